@@ -10,9 +10,9 @@ import (
 	"sync"
 )
 
-// Map is towns and shapes.
+// Map is a base map: towns, and shapes such as rivers and borders.
 type Map struct {
-	// Credit names whose data it is, to be shown with the map; empty where its source asks for none.
+	// Credit is the attribution to show with the map. It is empty if the source requires none.
 	Credit string
 	Towns  []Town // the largest first
 	Shapes []Shape
@@ -22,7 +22,7 @@ type Map struct {
 	Ignored []string
 }
 
-// Place is a point in units of 1e-7 degrees, as the treaty's positions are. Encode keeps 1e-5 degrees, about a metre.
+// Place is a point in units of 1e-7 degrees, like treaty.Position. Encode truncates it to 1e-5 degrees, about a metre.
 type Place struct{ LatE7, LonE7 int64 }
 
 // Town is a place with a name.
@@ -30,13 +30,13 @@ type Town struct {
 	Place
 
 	Name   string
-	People int64 // 0: not known
+	People int64 // the population, or 0 if it is unknown
 }
 
-// Kind is what a shape is.
+// Kind is the category of a shape, which determines its style on the map.
 type Kind string
 
-// Kinds of shapes. Other is a road, a railway, or whatever else an operator finds useful.
+// Kinds of shapes. Other covers roads, railways and any other feature in an operator's file.
 const (
 	Water  Kind = "water"
 	Border Kind = "border"
@@ -55,11 +55,11 @@ type Shape struct {
 //go:embed natural_earth.json
 var naturalEarth []byte
 
-// NaturalEarth is the map that is built in; nobody changes it.
+// NaturalEarth returns the built-in map. The caller must not modify it.
 var NaturalEarth = sync.OnceValue(func() *Map {
 	m, err := Decode(naturalEarth)
 	if err != nil {
-		panic(fmt.Sprintf("basemap: the map that is built in: %v", err))
+		panic(fmt.Sprintf("basemap: decode the built-in map: %v", err))
 	}
 	return m
 })

@@ -23,8 +23,8 @@ func at(lat, lon float64) basemap.Place {
 	return basemap.Place{LatE7: int64(lat * 1e7), LonE7: int64(lon * 1e7)}
 }
 
-// It would catch a map of which a GIS program's ordinary file shows only a part: names and sizes in another case or as
-// text, parts, heights.
+// Would catch features of an ordinary GIS file that are lost: properties in another letter case, populations as text,
+// multi-part geometries, and coordinates with heights.
 func TestRead(t *testing.T) {
 	m, err := basemap.Read(append([]byte("\ufeff"), collection(
 		one(`"NAME":"Lower  Ford","POP_MAX":"1 200"`, "Point", `[37.5,48.25,120]`),
@@ -64,8 +64,7 @@ func TestRead(t *testing.T) {
 	}
 }
 
-// It would catch a file that is taken for a map though it shows nothing, or shows it elsewhere, and an error that does
-// not say what to do.
+// Would catch an accepted file that shows nothing or has wrong coordinates, and an error without a remedy.
 func TestReadRefuses(t *testing.T) {
 	long := strings.Repeat("[37,48],", basemap.MaxPlaces)
 	for name, c := range map[string]struct {
@@ -95,8 +94,8 @@ func TestReadRefuses(t *testing.T) {
 	}
 }
 
-// It would catch a line that loses the stretch through the box because no vertex lies in it, and one that goes on where
-// it left the box.
+// Would catch a segment that is dropped because it crosses the box without a vertex inside, and a line that is not
+// clipped where it leaves the box.
 func TestWithin(t *testing.T) {
 	line := []basemap.Place{at(48, 30), at(48, 36), at(48, 40), at(60, 40), at(60, 37), at(49, 37), at(49, 30)}
 	m := &basemap.Map{
@@ -113,7 +112,7 @@ func TestWithin(t *testing.T) {
 	}
 }
 
-// It would catch a map that was generated from another folder, or not at all.
+// Would catch a built-in map that is empty, or was generated from the wrong data.
 func TestNaturalEarth(t *testing.T) {
 	m := basemap.NaturalEarth().Within(at(47, 36), at(49, 40))
 	text := string(m.Encode())

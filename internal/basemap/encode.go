@@ -9,11 +9,12 @@ import (
 // unit is the precision of an encoded place, in 1e-7 degrees.
 const unit = 100
 
-// Encode writes the compact JSON that pages read, an item a line:
+// Encode returns the compact JSON that pages read, with one item per line:
 //
-//	{"credit": "...", "towns": [[name, people, lon, lat], ...], "shapes": [[kind, name, area, [lon, lat, lon, lat, ...]], ...]}
+//	{"credit": "...", "towns": [[name, people, lon, lat], ...],
+//	 "shapes": [[kind, name, area, [lon, lat, lon, lat, ...]], ...]}
 //
-// in 1e-5 degrees, where each place of a shape after the first is its difference to the one before.
+// Coordinates are in 1e-5 degrees. Each point of a shape after the first is the difference from the previous point.
 func (m *Map) Encode() []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `{"credit":%s,"towns":[`, text(m.Credit))
@@ -35,9 +36,9 @@ func (m *Map) Encode() []byte {
 	return b.Bytes()
 }
 
-// text is a string in JSON.
+// text returns s as a JSON string.
 func text(s string) []byte {
-	b, _ := json.Marshal(s) // a string always has one
+	b, _ := json.Marshal(s) // marshalling a string cannot fail
 	return b
 }
 
@@ -48,7 +49,7 @@ func comma(i int) string {
 	return ","
 }
 
-// Decode reads what Encode wrote.
+// Decode parses the output of Encode.
 func Decode(b []byte) (*Map, error) {
 	var v struct {
 		Credit string

@@ -14,15 +14,15 @@ import (
 	"truceline/internal/geojson"
 )
 
-// Limits of an operator's own map: browsers draw it on phones.
+// Limits on an operator's own map, which browsers must be able to draw on phones.
 const (
 	MaxFile   = 16 << 20
 	MaxPlaces = 200_000
 )
 
-// Read makes a map of GeoJSON as QGIS, ogr2ogr and web servers write it. Points with a name are towns; lines and
-// polygons are water, borders or something else by what their properties say. A point without a name and a feature
-// without a geometry are counted in Ignored.
+// Read parses GeoJSON as QGIS, ogr2ogr and web servers write it. Named points become towns. Lines and polygons become
+// water, borders or other shapes, according to their properties. Unnamed points and features without a geometry are
+// counted in Ignored.
 func Read(b []byte) (*Map, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("the map has %d MB, at most %d: cut it to the land around the line, or simplify its shapes", len(b)>>20, MaxFile>>20)
@@ -49,12 +49,12 @@ func Read(b []byte) (*Map, error) {
 	return r.m, nil
 }
 
-// sort puts the largest towns first, and those of one size in the order of their source.
+// sort orders the towns by population, the largest first. Ties keep their order.
 func (m *Map) sort() {
 	slices.SortStableFunc(m.Towns, func(a, b Town) int { return cmp.Compare(b.People, a.People) })
 }
 
-// feature is any object of GeoJSON.
+// feature is any GeoJSON object: a collection, a feature or a geometry.
 type feature struct {
 	Type        string
 	Features    []feature
@@ -69,7 +69,7 @@ type reader struct {
 	m       *Map
 	places  int
 	skipped int
-	name    string // of the feature being read, with the next two
+	name    string // name, people and kind describe the current feature
 	people  int64
 	kind    Kind
 }
@@ -116,7 +116,7 @@ func (r *reader) feature(f *feature) error {
 	return fmt.Errorf("its type is %q: want a FeatureCollection of points, lines and polygons", f.Type)
 }
 
-// words by which the properties of Natural Earth, OpenStreetMap and ordinary tables tell what a shape is.
+// words lists the property values that identify each kind of shape in Natural Earth, OpenStreetMap and plain tables.
 var words = []struct {
 	kind  Kind
 	words []string
@@ -125,7 +125,7 @@ var words = []struct {
 	{Water, []string{"water", "river", "stream", "canal", "lake", "reservoir", "sea", "ocean"}},
 }
 
-// describe takes from a feature's properties what a map shows. Their names are written in any case.
+// describe sets r.name, r.people and r.kind from a feature's properties, whose names may be in any letter case.
 func (r *reader) describe(properties map[string]any) {
 	r.name, r.people, r.kind = "", 0, Other
 	var said strings.Builder
@@ -159,7 +159,7 @@ func (r *reader) describe(properties map[string]any) {
 	}
 }
 
-// number reads a count of people that is a number, or text such as "929 063".
+// number parses a population from a JSON number, or from text such as "929 063". It returns 0 if v is invalid.
 func number(v any) int64 {
 	f, ok := v.(float64)
 	if s, isText := v.(string); isText {
@@ -172,7 +172,7 @@ func number(v any) int64 {
 	return int64(f)
 }
 
-// points reads towns: a place, or a list of them.
+// points adds a town for a Point (depth 0), or for each point of a MultiPoint (depth 1).
 func (r *reader) points(f *feature, depth int) error {
 	if r.name == "" {
 		r.skipped++
@@ -191,7 +191,7 @@ func (r *reader) points(f *feature, depth int) error {
 	})
 }
 
-// shapes reads lines or rings, which lie so deep in lists.
+// shapes adds the lines or rings that are nested depth arrays deep in f's coordinates.
 func (r *reader) shapes(f *feature, depth int, area bool) error {
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
 		var line []geojson.Position
@@ -206,7 +206,7 @@ func (r *reader) shapes(f *feature, depth int, area bool) error {
 	})
 }
 
-// unlessNull replaces an error of encoding/json with a plain one.
+// unlessNull returns plain in place of an error of encoding/json, unless err is geojson.ErrNull.
 func unlessNull(err, plain error) error {
 	if errors.Is(err, geojson.ErrNull) {
 		return err
@@ -214,7 +214,7 @@ func unlessNull(err, plain error) error {
 	return plain
 }
 
-// each calls f for all that lies so deep in lists.
+// each calls f for every element that is nested depth arrays deep in raw.
 func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) error) error {
 	if depth == 0 {
 		return f(raw)
@@ -231,7 +231,7 @@ func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) er
 	return nil
 }
 
-// read checks places: longitude and latitude, whatever follows them.
+// read validates coordinates and converts them to places. It ignores any values after longitude and latitude.
 func (r *reader) read(coordinates []geojson.Position) ([]Place, error) {
 	if r.places += len(coordinates); r.places > MaxPlaces {
 		return nil, fmt.Errorf("the map has more than %d places: cut it to the land around the line, or simplify its shapes", MaxPlaces)

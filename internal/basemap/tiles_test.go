@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Would catch tiles that leave the page's map blank without a word to the operator.
+// Would catch tiles that leave the page's map blank without an error for the operator.
 func TestCheckTiles(t *testing.T) {
 	t.Parallel()
 	const known, foreign = `{"vector_layers":[{"id":"roads"}]}`, `{"vector_layers":[{"id":"streets"},{"id":"buildings"}]}`

@@ -1,7 +1,7 @@
 package basemap
 
-// Within is the part of a map near a box, given by its south-western and north-eastern corners. Lines are cut to the
-// stretches that may touch it; areas stay whole. It shares its places with the map.
+// Within returns the part of the map near the box with the south-western corner low and the north-eastern corner high.
+// Lines are clipped to the segments that may touch the box, and areas stay whole. The result shares its points with m.
 func (m *Map) Within(low, high Place) *Map {
 	out := &Map{Credit: m.Credit}
 	for _, t := range m.Towns {
@@ -17,7 +17,7 @@ func (m *Map) Within(low, high Place) *Map {
 			}
 			continue
 		}
-		ps, start := s.Places, -1 // where the stretch began that is being followed
+		ps, start := s.Places, -1 // start is the first point of the current run, or -1
 		for i := 1; i <= len(ps); i++ {
 			near := i < len(ps) && touches(low, high, ps[i-1], ps[i])
 			switch {
@@ -32,13 +32,13 @@ func (m *Map) Within(low, high Place) *Map {
 	return out
 }
 
-// touches reports whether a box and the one around two places share a point.
+// touches reports whether the box from low to high overlaps the bounding box of a and b.
 func touches(low, high, a, b Place) bool {
 	return max(a.LatE7, b.LatE7) >= low.LatE7 && min(a.LatE7, b.LatE7) <= high.LatE7 &&
 		max(a.LonE7, b.LonE7) >= low.LonE7 && min(a.LonE7, b.LonE7) <= high.LonE7
 }
 
-// corners are those of the box around some places.
+// corners returns the south-western and north-eastern corners of the bounding box of ps.
 func corners(ps []Place) (low, high Place) {
 	low, high = ps[0], ps[0]
 	for _, p := range ps {

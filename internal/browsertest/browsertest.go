@@ -15,8 +15,8 @@ import (
 	"truceline/internal/fullset"
 )
 
-// chromium is a running browser, which all tests share: to start it takes longer than most of them. It speaks the
-// Chrome DevTools Protocol over a pair of pipes: JSON messages, each ended by a zero byte.
+// chromium is a running browser. All tests share one, because starting it takes longer than most tests. It speaks the
+// Chrome DevTools Protocol over a pair of pipes, as JSON messages that each end with a zero byte.
 type chromium struct {
 	cmd  *exec.Cmd
 	home string
@@ -40,7 +40,7 @@ var sharedChromium = sync.OnceValues(func() (*chromium, error) {
 	return running, running.start(program)
 })
 
-// running is the shared one, once a test has asked for it.
+// running is the shared browser, or nil until a test needs it.
 var running *chromium
 
 // Main runs a package's tests and then ends the browser. Call it from TestMain.
@@ -64,16 +64,16 @@ func (c *chromium) start(program string) error {
 	c.to, c.from = to, bufio.NewReader(from)
 	c.cmd = exec.Command(program, "--headless", "--no-sandbox", "--disable-gpu", "--remote-debugging-pipe",
 		"--window-size=1400,1800",
-		"--disable-background-timer-throttling", // or each look at a hidden tab takes a second
+		"--disable-background-timer-throttling", // otherwise each poll of a hidden tab takes a second
 		"--host-resolver-rules=MAP *.example 127.0.0.1", "--user-data-dir="+c.home)
-	c.cmd.ExtraFiles = []*os.File{in, out} // 3 and 4, where the browser looks for them
-	// a pipe, for which Wait waits until the browser's last process has let go of it
+	c.cmd.ExtraFiles = []*os.File{in, out} // descriptors 3 and 4, which --remote-debugging-pipe uses
+	// A Stderr that is not a file gets a pipe, so Wait returns only after all of the browser's processes have exited.
 	c.cmd.Stderr = io.Discard
 	err = c.cmd.Start()
 	return errors.Join(err, in.Close(), out.Close())
 }
 
-// end ends the browser: it must be gone before its folder.
+// end stops the browser, and removes its profile folder after it has exited.
 func (c *chromium) end() {
 	if c.cmd != nil && c.cmd.Process != nil {
 		_ = c.to.Close()
@@ -82,14 +82,15 @@ func (c *chromium) end() {
 	_ = os.RemoveAll(c.home)
 }
 
-// Browser is one test's part of the shared browser: its pages know nothing of other tests' cookies, caches and storage.
+// Browser is one test's context in the shared browser, with its own cookies, caches and storage.
 type Browser struct {
 	t *testing.T
 	*chromium
 	context string
 }
 
-// Open returns a browser, or skips the test if the machine has none. Pages take seconds to load, so only CI opens them.
+// Open returns a browser, or skips the test if the machine has none. It also skips the test outside CI, because pages
+// take seconds to load.
 func Open(t *testing.T) *Browser {
 	t.Helper()
 	fullset.InCI(t)
@@ -108,7 +109,7 @@ func Open(t *testing.T) *Browser {
 	return b
 }
 
-// OpenTab opens an empty page and gives back its session.
+// OpenTab opens a blank page, and returns its session id.
 func (b *Browser) OpenTab() (session string) {
 	b.t.Helper()
 	var made struct{ TargetID, SessionID string }
@@ -141,7 +142,7 @@ func (b *Browser) Call(session, method string, params, result any) {
 		if err = json.Unmarshal(line[:len(line)-1], &answer); err != nil || answer.ID != b.last {
 			continue
 		}
-		// the page was left before it answered: who asks again asks the next one
+		// The page navigated away before it answered. A caller that retries reaches the new page.
 		if answer.Error != nil && strings.Contains(answer.Error.Message, "navigated") {
 			return
 		}
@@ -158,7 +159,7 @@ func (b *Browser) Call(session, method string, params, result any) {
 	}
 }
 
-// Grant allows the pages of this browser something that a person would be asked about, such as "geolocation".
+// Grant gives this browser's pages a permission, such as "geolocation", without a prompt.
 func (b *Browser) Grant(permission string) {
 	b.Call("", "Browser.grantPermissions", map[string]any{"permissions": []string{permission}, "browserContextId": b.context}, nil)
 }

@@ -14,17 +14,18 @@ import (
 	"path/filepath"
 )
 
-// ErrExists: the file is there already, and CreateNew never overwrites. Keep it, or move it away by hand.
+// ErrExists means that CreateNew found an existing file, which it never overwrites.
 var ErrExists = errors.New("already exists: key generation never overwrites")
 
-// ErrExposed: a secret file can be read or written by other accounts. Its owner must decide whether it is still secret.
+// ErrExposed means that other accounts can read or write a secret file. Its owner must decide whether it is still
+// secret.
 var ErrExposed = errors.New("secret file is open to other accounts")
 
-// ErrTooLarge: the file is longer than its reader allows.
+// ErrTooLarge means that a file exceeds the caller's size limit.
 var ErrTooLarge = errors.New("file too large")
 
-// WriteFile replaces path by data. The order is: create a temporary file beside it, write, fsync, rename over path,
-// fsync the directory; so a reader sees the old bytes or the new, never a mixture.
+// WriteFile atomically replaces the file at path, so that a reader sees either the old bytes or the new. It writes and
+// syncs a temporary file in the same directory, renames it to path, and syncs the directory.
 func WriteFile(path string, data []byte, perm fs.FileMode) error {
 	dir := filepath.Dir(path)
 	tmp, err := stage(dir, path, data, perm)
@@ -40,9 +41,8 @@ func WriteFile(path string, data []byte, perm fs.FileMode) error {
 	return nil
 }
 
-// CreateNew makes a file that must not exist yet. Two processes that race for one path get one file and one
-// ErrExists: the finished temporary file is linked to the name, which fails when the name is taken (as O_EXCL would,
-// but without ever showing a half-written file under it).
+// CreateNew creates a file that must not exist yet. It hard-links a finished temporary file to path, which fails if
+// path exists. Unlike O_EXCL, this never exposes a partly written file. Of two concurrent callers, one gets ErrExists.
 func CreateNew(path string, data []byte, perm fs.FileMode) error {
 	dir := filepath.Dir(path)
 	if _, err := os.Lstat(path); err == nil {
@@ -68,8 +68,8 @@ func CreateNew(path string, data []byte, perm fs.FileMode) error {
 	return nil
 }
 
-// stage writes data, synced, to a new temporary file in dir. Temporary names begin with a dot and the final name, so
-// that what a crash leaves behind is recognised; it is harmless and may be deleted.
+// stage writes data to a new temporary file in dir, syncs it, and returns its name. The name begins with a dot and the
+// final name, so that a leftover after a crash is recognizable. Such a file can be deleted.
 func stage(dir, path string, data []byte, perm fs.FileMode) (name string, err error) {
 	f, err := os.CreateTemp(dir, "."+filepath.Base(path)+".tmp-*")
 	if err != nil {
@@ -80,7 +80,7 @@ func stage(dir, path string, data []byte, perm fs.FileMode) (name string, err er
 			err = errors.Join(err, os.Remove(f.Name()))
 		}
 	}()
-	// CreateTemp makes the file 0600; Chmod before the bytes are in it, and regardless of the umask.
+	// CreateTemp uses mode 0600. Set the final mode before writing, with Chmod because it ignores the umask.
 	if err = f.Chmod(perm); err == nil {
 		_, err = f.Write(data)
 	}
@@ -93,7 +93,7 @@ func stage(dir, path string, data []byte, perm fs.FileMode) (name string, err er
 	return f.Name(), err
 }
 
-// SyncDir makes the names in a directory durable: what was created, renamed or removed in it.
+// SyncDir syncs a directory, which makes the creation, renaming and removal of its files durable.
 func SyncDir(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {
@@ -119,8 +119,8 @@ func ReadFile(path string, limit int) ([]byte, error) {
 	return readAll(f, path, limit)
 }
 
-// ReadKey reads a secret of at most limit bytes. It refuses a file that its group or others may read or write, or
-// that is not a plain file. The check and the read use one open file, so nobody can swap it in between.
+// ReadKey reads a secret of at most limit bytes. It refuses a file that is not regular, or that its group or others can
+// access. It checks and reads the same open file, so the file cannot be swapped in between.
 func ReadKey(path string, limit int) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {

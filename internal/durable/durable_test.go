@@ -32,7 +32,7 @@ func TestWriteFile(t *testing.T) {
 	onlyFiles(t, dir, "state")
 }
 
-// Would catch a failed write that damages what was there, or leaves rubbish.
+// Would catch a failed write that damages the old file, or leaves temporary files behind.
 func TestWriteFileFailureKeepsOld(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "state")
@@ -159,7 +159,8 @@ func child(dir string) (string, error) {
 	return string(out), err
 }
 
-// TestHoldLock is the second process of TestLockDir; alone it checks only that a missing directory is refused.
+// TestHoldLock is the second process of TestLockDir. When run alone, it checks only that a missing directory is
+// refused.
 func TestHoldLock(t *testing.T) {
 	dir := os.Getenv("DURABLE_TEST_HOLD")
 	if dir == "" {

@@ -8,7 +8,7 @@ import (
 // maxPEM bounds a certificate with its chain, or a key.
 const maxPEM = 256 << 10
 
-// ReadKeyPair reads a certificate and its key, both PEM. The key is a secret: see ReadKey.
+// ReadKeyPair reads a certificate and its private key from PEM files. The key file must pass the checks of ReadKey.
 func ReadKeyPair(cert, key string) (tls.Certificate, error) {
 	secret, err := ReadKey(key, maxPEM)
 	if err != nil {

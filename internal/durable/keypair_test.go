@@ -13,7 +13,7 @@ import (
 	"truceline/internal/durable"
 )
 
-// Would catch a TLS key that others can read and that is used all the same.
+// Would catch a TLS key that is used although other accounts can read it.
 func TestReadKeyPair(t *testing.T) {
 	public, secret, err := ed25519.GenerateKey(nil)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // LockName is the lock file in a locked directory.
 const LockName = "LOCK"
 
-// ErrLocked: another process holds the directory. Stop it first; two nodes with one key would contradict each other.
+// ErrLocked means that another process holds the directory. Two nodes with the same key would contradict each other.
 var ErrLocked = errors.New("directory is in use by another process")
 
 // Lock holds a directory for this process until Unlock, or until the process ends in any way.
@@ -22,9 +22,9 @@ type Lock struct {
 	f *os.File
 }
 
-// LockDir takes the directory, which must exist. It never waits. The kernel releases a flock when the process dies, so
-// there is no stale lock to delete; the file itself stays and means nothing. The process id written into it is for
-// people only. It guards one machine: a disk copied to a second machine is another matter (node/backup.go).
+// LockDir locks an existing directory, or fails at once with ErrLocked. The kernel releases a flock when the process
+// dies, so a leftover lock file is harmless. The process id in the file serves only for error messages. The lock does
+// not protect against a copy of the disk on another machine; see node/backup.go for that.
 func LockDir(dir string) (*Lock, error) {
 	path := filepath.Join(dir, LockName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
@@ -40,14 +40,15 @@ func LockDir(dir string) (*Lock, error) {
 		}
 		return nil, fmt.Errorf("lock %s: %w", dir, err)
 	}
-	// A failure to leave the process id is not a reason not to run: the flock is what counts.
+	// Errors in writing the process id are ignored, because only the flock matters.
 	if err := f.Truncate(0); err == nil {
 		_, _ = f.WriteAt(fmt.Appendf(nil, "%d\n", os.Getpid()), 0)
 	}
 	return &Lock{f: f}, nil
 }
 
-// Locked reports whether a process holds the directory. A concurrent attempt to lock it fails.
+// Locked reports whether a process holds the directory. It briefly takes a shared lock, so a concurrent LockDir may
+// fail.
 func Locked(dir string) (bool, error) {
 	f, err := os.Open(filepath.Join(dir, LockName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -64,5 +65,5 @@ func Locked(dir string) (bool, error) {
 	return false, err
 }
 
-// Unlock lets the next process in.
+// Unlock releases the directory.
 func (l *Lock) Unlock() error { return l.f.Close() }

@@ -10,16 +10,16 @@ import (
 	"truceline/treaty"
 )
 
-// cluster holds verdicts that refer to each other, or that are so close that they may be on one barrage or flight.
-// A link too many costs only time, whereas a missing one would change the events.
+// cluster holds verdicts that refer to each other, or that are so close that they may concern the same barrage or
+// flight. A needless link costs only time, whereas a missing one would change the events.
 type cluster struct {
 	verdicts    []*clustered // empty after the cluster was merged into another
 	first, last treaty.Time
 	component   *component
 
-	read     bool // barrages is up to date
+	read     bool // whether barrages is up to date
 	barrages []barrage.Barrage
-	visit    uint64 // the last search that looked at the cluster
+	visit    uint64 // the number of the last search that visited the cluster
 }
 
 type clustered struct {
@@ -47,12 +47,12 @@ func (c *cluster) readBarrages() []barrage.Barrage {
 // clusterIndex finds clusters by id and by time.
 type clusterIndex struct {
 	byID        map[treaty.Hash]*clustered
-	byReference map[treaty.Hash]*clustered // some verdict that has or names the id
+	byReference map[treaty.Hash]*clustered // for each id, one verdict that has it or refers to it
 	byMinute    map[treaty.Time][]placed
 	searches    uint64
 }
 
-// placed repeats a verdict's position, so that a search rejects distant verdicts without following a pointer.
+// placed holds a copy of a verdict's position, so that a search rejects distant verdicts without following a pointer.
 type placed struct {
 	latE7, lonE7 int64
 	flight       bool
@@ -126,7 +126,7 @@ func merge(a, b *cluster) *cluster {
 	return b
 }
 
-// eachNeighbour calls do for the verdicts that may be on the same barrage, act or flight as v.
+// eachNeighbour calls do for the verdicts that may concern the same barrage, act or flight as v.
 func (x *clusterIndex) eachNeighbour(v *treaty.Verdict, do func(*clustered)) {
 	// Successive rounds of a barrage lie within 1.5 km of each other, and so do two accords' verdicts on one act.
 	const northE7, turnE7 = 150_000, 3_600_000_000

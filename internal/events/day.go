@@ -7,11 +7,11 @@ import (
 	"truceline/treaty"
 )
 
-// A Day keeps the events that began on one day up to date. It has the results of Join, but after a change it joins only
+// A Day maintains the events that began on one day. It gives the same results as Join, but after a change it joins only
 // the verdicts that the change can affect. It is not safe for concurrent use.
 //
-// Verdicts that may be on one barrage, flight or case form a cluster. Clusters of which one may be the landing of
-// another form a component, and no event depends on a verdict outside its component.
+// Verdicts that may concern the same barrage, flight or case form a cluster. Two clusters are in the same component if
+// one may hold the impacts of the other's fire. No event depends on a verdict outside its component.
 type Day struct {
 	start    treaty.Time
 	clusters clusterIndex
@@ -31,13 +31,14 @@ type joinedEvent struct {
 	from *component
 }
 
-// NewDay returns the day that begins at a time, without verdicts.
+// NewDay returns an empty Day that begins at start.
 func NewDay(start treaty.Time) *Day { return &Day{start: start, clusters: newClusterIndex()} }
 
 // Has reports whether the verdict with an id has been added.
 func (d *Day) Has(id treaty.Hash) bool { return d.clusters.find(id) != nil }
 
-// Add adds a verdict, or replaces the facts about it. As with Join, add those of the adjacent days too.
+// Add adds a verdict, or updates the facts about a known one. As with Join, the caller should add the verdicts of the
+// adjacent days too.
 func (d *Day) Add(j Judged) {
 	if known := d.clusters.find(j.ID); known == nil {
 		d.changed = append(d.changed, d.clusters.insert(j)...)
@@ -61,7 +62,7 @@ func (d *Day) Events() []Event {
 
 func (d *Day) rejoin() {
 	pending := d.changed
-	if !d.joined { // the adjacent days matter only as far as this day's components reach
+	if !d.joined { // on the first join, start only from clusters that overlap this day
 		pending = slices.DeleteFunc(pending, func(c *cluster) bool { return !d.touches(c) })
 	}
 	for _, c := range pending {
@@ -77,7 +78,7 @@ func (d *Day) rejoin() {
 	d.events, d.changed, d.joined = mergeEvents(kept, added), nil, true
 }
 
-// touches reports whether a cluster has an act of the day.
+// touches reports whether the cluster's time span overlaps the day.
 func (d *Day) touches(c *cluster) bool {
 	return c.last >= d.start && c.first < d.start.Add(24*time.Hour)
 }
@@ -95,7 +96,8 @@ func (c *cluster) dissolve() []*cluster {
 	return old.clusters
 }
 
-// componentOf returns a new component with all clusters that are linked to c. It absorbs the unchanged ones it reaches.
+// componentOf returns a new component with all clusters that are linked to c. It dissolves and absorbs any existing
+// component that it reaches.
 func (d *Day) componentOf(c *cluster) *component {
 	k := &component{clusters: []*cluster{c}}
 	c.component = k

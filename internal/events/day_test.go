@@ -111,7 +111,7 @@ func BenchmarkBusyDay(b *testing.B) {
 		for b.Loop() {
 			i := len(took)
 			j, began := n.judged[i%held], time.Now()
-			j.UncertaintyM = uint32(i) // a verdict that comes again is joined again
+			j.UncertaintyM = uint32(i) // a changed verdict makes Day join its event again
 			day.Add(j)
 			day.Events()
 			took = append(took, time.Since(began))

@@ -20,8 +20,8 @@ func ExplainBasis(b treaty.Basis) string {
 	return "measured: the nations' own sensors and observers recorded it"
 }
 
-// Agreement states how a verdict was reached. The tally does not wait for the nations beyond a quorum, so their absence
-// from a verdict is not silence.
+// Agreement describes how many nations agreed on a verdict. It does not list the missing nations, because the tally
+// decides at a quorum without waiting for them.
 func Agreement(v *treaty.Verdict) string {
 	answered := len(v.Attesters) + len(v.Dissents)
 	nations := answered + len(v.Missing)
@@ -35,7 +35,7 @@ func Agreement(v *treaty.Verdict) string {
 	return text
 }
 
-// BlastNote accompanies a text that shows the signed class of a blast (IsBlast).
+// BlastNote is the caveat for any text that shows the signed class of a blast (see IsBlast).
 const BlastNote = "The cause of this blast is not established: the sensors only suggested its class."
 
 // SignedSummary returns a verdict's signed summary, followed by BlastNote if it applies.
@@ -55,7 +55,7 @@ func Summary(v *treaty.Verdict) string {
 	return text
 }
 
-// English states a size, such as "24 rounds, 1 strike". It is empty for the zero Size.
+// English formats a size, such as "24 rounds, 1 strike". It returns "" for the zero Size.
 func (s Size) English() string {
 	var parts []string
 	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
@@ -69,7 +69,7 @@ func (s Size) English() string {
 	return strings.Join(parts, ", ")
 }
 
-// ByBasis states a party's breaches, their bases and their size.
+// ByBasis formats a party's number of breaches, their split by basis, and their size.
 func (p PartyTotals) ByBasis() string {
 	bases := fmt.Sprintf("%d (%d measured, %d presumed, %d by inquiry)", p.Breaches(), p.Measured, p.Presumed, p.Inquiry)
 	return strings.TrimSuffix(bases+", "+p.English(), ", ")

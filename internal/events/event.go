@@ -23,13 +23,14 @@ type Judged struct {
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// UncertaintyM is the radius of the position's 95 % region in metres, or 0 if it is unknown.
 	UncertaintyM uint32 `json:"uncertainty_m,omitempty"`
-	// Reports are the statements behind Harm. Without them, an event adds up the Harm of its verdicts.
+	// Reports holds the nations' statements from which Harm was counted. If it is nil, an event adds up the Harm of its
+	// verdicts.
 	Reports *Reports `json:"-"`
-	// YieldsTo is the verdict that this INCONCLUSIVE left standing (standing.Status).
+	// YieldsTo is the earlier verdict that stands in place of this INCONCLUSIVE one (see standing.Status).
 	YieldsTo treaty.Hash `json:"-"`
 }
 
-// Status is the heading under which an event is counted.
+// Status is the category in which an event is counted.
 type Status string
 
 // The statuses.
@@ -37,7 +38,7 @@ const (
 	Breach      Status = "breach"
 	NoBreach    Status = "no_breach"
 	Undecided   Status = "undecided"
-	Crossing    Status = "crossing"    // a flight over the line that names nobody, and may be a homecoming
+	Crossing    Status = "crossing"    // a flight over the line that accuses no party, and may be a return
 	Impact      Status = "impact"      // shells landed, and no single firing position fits them
 	Unconfirmed Status = "unconfirmed" // a proposal that the other nations could not confirm
 	Withdrawn   Status = "withdrawn"
@@ -71,7 +72,7 @@ type Member struct {
 	Replaces []treaty.Hash `json:"replaces,omitempty"`
 
 	first  Judged          // the first verdict on the act
-	sensed *treaty.Verdict // the last that rests on sensors, or nil
+	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
 }
 
 // Event is a group of verdicts about one occurrence.
@@ -85,7 +86,7 @@ type Event struct {
 	Basis    treaty.Basis      `json:"basis"`
 	Class    treaty.EventClass `json:"class"`
 	Position treaty.Position   `json:"position"`
-	// Origin is the lead's OriginOf. It accuses nobody.
+	// Origin is the result of OriginOf for the lead verdict. It is not an accusation.
 	Origin treaty.Party `json:"origin,omitempty"`
 	// Time and Last are the times of the first and last act. An event belongs to the period that contains Time.
 	Time treaty.Time `json:"time"`
@@ -95,7 +96,7 @@ type Event struct {
 	Hit  *End `json:"hit,omitempty"`
 	// Size counts the acts that share the lead's outcome. It is zero in the answers of version 1.1.
 	Size Size `json:"size"`
-	// Harm is nil unless a nation has reported any.
+	// Harm is nil unless a nation has reported harm.
 	Harm *Harm `json:"harm,omitempty"`
 	// Members are in the order of their acts.
 	Members []Member `json:"verdicts"`
@@ -168,7 +169,7 @@ func roleOf(v *treaty.Verdict) Role {
 	return RoleOther
 }
 
-// status returns the status of an event that m leads.
+// status returns the status of an event whose lead verdict is m.
 func (m *Member) status() Status {
 	switch v := m.Verdict; {
 	case v.Withdrawn:
@@ -187,8 +188,8 @@ func (m *Member) status() Status {
 	return Undecided
 }
 
-// isUnconfirmed reports whether nobody attested an incident, or honest nations found nothing there. If a third of the
-// nations reached a finding, an honest one did, and the incident is undecided instead.
+// isUnconfirmed reports whether no nation attested an incident, or the honest nations found nothing there. If a third
+// of the nations reached a finding, at least one of them is honest, and the incident is undecided instead.
 func isUnconfirmed(v *treaty.Verdict) bool {
 	attested := len(v.Attesters) + len(v.Dissents)
 	notFound := slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && 3*len(v.Dissents) < attested+len(v.Missing)

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// night builds verdicts. A holds the north, and the line runs at kilometre 0.
+// night builds the verdicts of a test. Party A holds the north, and the line runs at kilometre 0.
 type night struct{ judged []Judged }
 
 func idOf(name string) (id treaty.Hash) {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// joinFire joins the rounds of each barrage, and adds the impacts that fit no other barrage.
+// joinFire joins the rounds of each barrage, and adds the impacts that fit only that barrage.
 func (g *groups) joinFire() {
 	for reading := range readFire(g.members) {
 		for _, b := range reading.Barrages {
@@ -23,7 +23,8 @@ func (g *groups) joinFire() {
 	}
 }
 
-// readFire groups members into barrages, in as few readings as their number allows.
+// readFire groups members into barrages. It calls barrage.Read once for each chunk of barrage.MaxIncidents, and yields
+// the results.
 func readFire(members []*Member) iter.Seq[*barrage.Reading] {
 	var fire []barrage.Judged
 	for _, m := range members {
@@ -32,7 +33,8 @@ func readFire(members []*Member) iter.Seq[*barrage.Reading] {
 		}
 	}
 	incidents := slices.DeleteFunc(barrage.Of(fire), func(i barrage.Incident) bool { return i.Check() != nil })
-	// Sound can confuse heavy weapons, so the class must neither split a barrage nor exclude a landing.
+	// Sound cannot reliably distinguish heavy weapons. Give them one class, so that the class neither splits a barrage
+	// nor excludes an impact.
 	for i := range incidents {
 		if treaty.ClassLaunch.Covers(incidents[i].Class) {
 			incidents[i].Class = treaty.ClassLaunch
@@ -69,8 +71,8 @@ func (g *groups) joinRounds(b *barrage.Barrage) {
 	}
 }
 
-// joinImpacts joins impacts to the fire that they fit, if all such fire is one event. Fire from the ground that was
-// hit does not fit: the impacts are more probably the enemy's answer.
+// joinImpacts joins impacts to the fire that may have caused them, if all such fire is one event. It ignores fire from
+// the side that was hit, because the impacts are then more probably return fire.
 func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage) {
 	var guns []int
 	for _, number := range impacts.LandingOf {

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// The judge gives a strike the origin of a crossing that is at most trackedFor earlier. The speeds bound how far a
-// flight gets in that time.
+// The judge links a strike to a crossing that is at most trackedFor earlier. The speeds bound the distance that a
+// flight covers in that time.
 const (
 	trackedFor    = 180 * time.Second
 	droneSpeed    = 70 // m/s
@@ -15,8 +15,8 @@ const (
 	positionSlack = 500 // metres
 )
 
-// joinFlights joins each strike to the crossing that it cites. A strike that was decided before its crossing states
-// an origin but cites nothing: it joins the only free crossing that fits.
+// joinFlights joins each strike to the crossing that it cites. A strike that was decided before its crossing states an
+// origin but cites nothing. It joins a crossing only if exactly one unclaimed crossing fits.
 func (g *groups) joinFlights() {
 	taken := map[int]bool{}
 	var uncited []int

@@ -19,7 +19,7 @@ type Toll struct {
 
 // Harm is the harm that nations have reported. No verdict depends on it.
 type Harm struct {
-	// Confirmed is known at first hand to enough nations that one of them is honest.
+	// Confirmed is the toll that enough nations know at first hand for one of them to be honest.
 	Confirmed Toll `json:"confirmed"`
 	// Reported is the highest figure from any source.
 	Reported Toll `json:"reported"`
@@ -104,7 +104,8 @@ func keepHarmWithBarrage(members []*Member) {
 	}
 }
 
-// plus returns the reports of r and of another case, which may be nil. Of a nation's reports on both, the other counts.
+// plus returns the reports of r followed by those of another case, which may be nil. If a nation has reported on both
+// cases, its report in other prevails.
 func (r *Reports) plus(other *Reports) *Reports {
 	if other == nil {
 		return r
@@ -112,7 +113,7 @@ func (r *Reports) plus(other *Reports) *Reports {
 	return &Reports{stricter(r.Net, other.Net), slices.Concat(r.Said, other.Said)}
 }
 
-// harmOf counts the harm of an event once.
+// harmOf returns the harm of an event, without counting the same victims twice.
 func harmOf(members []*Member) *Harm {
 	if !slices.ContainsFunc(members, func(m *Member) bool { return m.Reports != nil }) {
 		return harmByVerdict(members)
@@ -125,7 +126,8 @@ func harmOf(members []*Member) *Harm {
 	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
 }
 
-// HarmCount returns the event's harm with its range, nations and sources. It is nil if no member has Reports of any.
+// HarmCount returns the event's harm with its range, nations and sources. It returns nil if no member's Reports state
+// any harm.
 func (e *Event) HarmCount() *treaty.HarmCount {
 	members := make([]*Member, len(e.Members))
 	for i := range e.Members {
@@ -134,8 +136,8 @@ func (e *Event) HarmCount() *treaty.HarmCount {
 	return countHarm(members)
 }
 
-// countHarm adds up each nation's reports from each source first, and then confirms the sums across nations. Nobody
-// knows which round of a barrage killed, so nations report the same victims under different verdicts.
+// countHarm first adds up each nation's reports from each source, and then confirms the sums across nations. It is
+// unknown which round of a barrage caused a death, so nations report the same victims under different verdicts.
 func countHarm(members []*Member) *treaty.HarmCount {
 	type witness struct {
 		nation treaty.Nation

@@ -94,7 +94,8 @@ var (
 	rolesByWeight = []Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}
 )
 
-// byWeight orders members by their claim to lead an event: the best proven breach, or else the principal act.
+// byWeight orders members by their priority as an event's lead: breaches first, by the strength of their basis, and
+// then by role and time.
 func byWeight(a, b *Member) int {
 	proof := func(m *Member) int {
 		if m.Verdict.Outcome != treaty.Breach {
@@ -123,8 +124,8 @@ func newEvent(members []*Member) Event {
 	return e
 }
 
-// isCertain reports whether signed verdicts tie m to what its event's lead states. A strike that is no breach stays
-// likely beside a crossing that is one, since the nations did not find it proven.
+// isCertain reports whether signed verdicts link m to its event's lead. A strike without a BREACH is only likely, even
+// if its crossing is a breach, because the nations did not find the strike proven.
 func isCertain(m, lead *Member) bool {
 	switch {
 	case m == lead:
@@ -142,7 +143,8 @@ func cites(strike, crossing *Member) bool {
 	return f != nil && (f.Passage == crossing.ID || slices.Contains(crossing.Replaces, f.Passage))
 }
 
-// endOf summarizes the members with some roles. It takes the position of a certain one, and then of one with harm.
+// endOf summarizes the members that have one of the roles, or returns nil if there are none. For the position it
+// prefers a member whose link is certain, and then one with harm.
 func endOf(members []*Member, roles ...Role) *End {
 	var best *Member
 	n := 0

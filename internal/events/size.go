@@ -12,7 +12,7 @@ import (
 type Size struct {
 	Rounds  int `json:"rounds"`
 	Strikes int `json:"strikes"`
-	// Blasts are not shown to be fire (IsBlast). A breach has none.
+	// Blasts counts explosions that are not shown to be fire (see IsBlast). It is zero for a breach.
 	Blasts int `json:"blasts"`
 	// Other counts all remaining acts, such as crossings and vehicles.
 	Other int `json:"other_acts"`
@@ -41,8 +41,8 @@ func IsBlast(v *treaty.Verdict) bool {
 // IsBlast reports whether no act of the event is shown to be fire.
 func (e *Event) IsBlast() bool { return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 }
 
-// sizeOf counts the members with the lead's outcome, so that a party answers only for the rounds that name it. The
-// role with the most such members gives the size.
+// sizeOf counts only the members with the lead's outcome, so that a party is charged only with the rounds attributed to
+// it. It counts each role separately, and returns the largest count.
 func sizeOf(members []*Member, lead *Member) (largest Size) {
 	for _, role := range rolesByWeight {
 		var size Size
@@ -68,7 +68,7 @@ func (m *Member) size() Size {
 		return Size{Strikes: 1}
 	case IsBlast(v) || v.Class == treaty.ClassExplosion && v.Outcome != treaty.Breach:
 		return Size{Blasts: 1}
-	case munition && m.Role != RoleFire: // an inquiry has found where it hit
+	case munition && m.Role != RoleFire: // an inquiry has located the munition's impact
 		return Size{Strikes: 1}
 	case role == RoleFire || role == RoleImpact:
 		return Size{Rounds: 1}

@@ -6,7 +6,7 @@ import "truceline/treaty"
 type Totals struct {
 	// Parties are in the accord's order.
 	Parties [2]PartyTotals `json:"parties"`
-	// OtherCrossings came from the sea or a third state.
+	// OtherCrossings counts the crossings from the sea or a third state.
 	OtherCrossings int `json:"other_crossings"`
 	NoBreach       int `json:"no_breach"`
 	Undecided      int `json:"undecided"`
@@ -14,11 +14,12 @@ type Totals struct {
 	Unconfirmed    int `json:"unconfirmed"`
 	// Harm is not split by party, since its link to a gun is seldom proven.
 	Harm Harm `json:"harm"`
-	// Sizes are those of the events that accuse nobody. Only Measure sets them. A crossing is always one act.
+	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
+	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
 }
 
-// OtherSizes holds the size of the events of each status that accuses nobody.
+// OtherSizes holds the total size of the events of each status that accuses no party.
 type OtherSizes struct {
 	NoBreach    Size `json:"no_breach"`
 	Undecided   Size `json:"undecided"`
@@ -26,14 +27,14 @@ type OtherSizes struct {
 	Unconfirmed Size `json:"unconfirmed"`
 }
 
-// PartyTotals counts one party's breaches by basis, and the crossings from its ground that name nobody.
+// PartyTotals counts one party's breaches by basis, and the crossings from its ground that accuse no party.
 type PartyTotals struct {
 	Party     treaty.Party `json:"party"`
 	Measured  int          `json:"measured"`
 	Presumed  int          `json:"presumed"`
 	Inquiry   int          `json:"inquiry"`
 	Crossings int          `json:"crossings"`
-	// Size is that of the breaches. Only Measure sets it.
+	// Size is the total size of the party's breaches. Only Measure sets it.
 	Size
 }
 
@@ -43,7 +44,7 @@ func (p PartyTotals) Breaches() int { return p.Measured + p.Presumed + p.Inquiry
 // Breaches returns both parties' breaches of any basis.
 func (t Totals) Breaches() int { return t.Parties[0].Breaches() + t.Parties[1].Breaches() }
 
-// Crossings returns the crossings of any origin that name nobody.
+// Crossings returns the number of crossings of any origin that accuse no party.
 func (t Totals) Crossings() int {
 	return t.Parties[0].Crossings + t.Parties[1].Crossings + t.OtherCrossings
 }

@@ -17,7 +17,7 @@ type archive struct {
 	left  int64 // bytes that may still be unpacked
 }
 
-// entryName returns a file's path as a link would give it.
+// entryName normalizes a path in the archive or in a link, so that the two can be compared.
 func entryName(name string) string {
 	return strings.ToLower(path.Clean(strings.ReplaceAll(name, `\`, "/")))
 }

@@ -44,7 +44,8 @@ var fieldNames = [fieldCount]*regexp.Regexp{
 	fieldNote: whole(`description|descriptio|(?:note|remark|comment)s?|опис|описание|примітк[аи]|примечани[ея]|` +
 		`коментар|комментарий|remarques?|commentaire|beschreibung|bemerkung|opis|uwagi`),
 	fieldStatus: whole(`status|state|condition|assessment|статус|стан|состояние|état|statut|zustand|stan`),
-	// A Shapefile cuts names to ten characters. The group marks a flag, whose 1 means yes.
+	// A Shapefile truncates names to ten characters. The capture group matches a yes-or-no column, in which 1 means
+	// yes.
 	fieldConfidence: whole(`probabilit|reliabilit|рівеньвпевненості|уровеньуверенности|` +
 		`(?:is)?(confirmed|verified|certain|підтверджено|подтверждено)`),
 	fieldLat:     whole(`(?:lat|latitude|y|широта|breite|szerokość)(?:deg|dd)?`),
@@ -110,8 +111,8 @@ var (
 	errWhichMils = errors.New("a circle has 6000 or 6400 mils: name the column back_azimuth_mils6000 or _mils6400")
 )
 
-// fullCircle returns the units in a circle, by the first of some normalized units that decides it. Without any unit
-// an angle is in degrees.
+// fullCircle returns the number of angle units in a circle: 360, 6000 or 6400. It uses the first of the normalized unit
+// names that is unambiguous, and degrees if all are empty.
 func fullCircle(units ...string) (float64, error) {
 	var undecided error
 	for _, unit := range units {
@@ -132,7 +133,8 @@ func fullCircle(units ...string) (float64, error) {
 	return 360, undecided
 }
 
-// parseAngle returns an angle in degrees, and the unit that it was given in. A unit in the text precedes units.
+// parseAngle returns an angle in degrees, and the unit that it was given in. A unit in the text takes precedence over
+// the units argument.
 func parseAngle(text string, units ...string) (degrees float64, unit string, err error) {
 	if m := dashedMils.FindStringSubmatch(text); m != nil {
 		text, units = m[1]+m[2]+" mils", append(units, "6000")

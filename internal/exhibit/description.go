@@ -31,7 +31,7 @@ type Description struct {
 	// Area encloses all places in the file.
 	Area treaty.Circle `json:"area,omitzero"`
 
-	// Position and DirectionDeg are those of a camera.
+	// Position and DirectionDeg are a camera's position and direction of view.
 	Position     *treaty.Position `json:"position,omitempty"`
 	DirectionDeg *float64         `json:"direction_deg,omitempty"`
 
@@ -82,8 +82,8 @@ type Crater struct {
 }
 
 const (
-	maxListed = 40  // problems, and items of metadata
-	maxText   = 300 // characters
+	maxListed = 40  // the most problems, and items of metadata, that are listed
+	maxText   = 300 // the most characters in a text
 )
 
 // printable makes a text from a file safe for a terminal, and shortens it.

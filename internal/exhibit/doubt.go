@@ -7,8 +7,9 @@ import (
 	"unicode"
 )
 
-// Doubt has endless spellings, so a column that exists to express it counts as doubt unless its value is known to be
-// certain. Free text cannot be treated so, and is searched for common reservations in the six languages.
+// Analysts express doubt in countless ways. So a confidence or status column counts as doubtful unless its value is
+// known to mean certainty. That rule would not work for free text, which is searched for common words of doubt in the
+// six languages.
 
 var confidenceNames = strings.Fields(`
 	confidence conf certainty probability prob likelihood reliability score впевненість упевненість
@@ -46,7 +47,8 @@ var (
 // A confidenceScale describes the confidences of a whole layer.
 type confidenceScale struct {
 	used bool
-	// oneIsCertain is false unless the layer shows that 1 is a probability or a flag, and not the grade 1 of 5.
+	// oneIsCertain is true if the layer shows that the value 1 is a probability or a flag, and not the lowest grade of
+	// a scale.
 	oneIsCertain bool
 }
 
@@ -101,7 +103,8 @@ func hasReservation(text string) bool {
 			if len(slices.DeleteFunc(confidenceValue.FindAllString(text, -1), isLow)) == 0 {
 				return true
 			}
-			text = strings.ReplaceAll(text, word, " ") // "ймовірність" contains a stem
+			// remove the word, because "ймовірність" contains a stem of doubt
+			text = strings.ReplaceAll(text, word, " ")
 		case slices.Contains(reservationWords, word):
 			return true
 		}
@@ -110,7 +113,7 @@ func hasReservation(text string) bool {
 		slices.ContainsFunc(reservationStems, func(stem string) bool { return strings.Contains(text, stem) })
 }
 
-// readDoubt sets o.Doubtful, and adds any reason to the note that the note does not show yet.
+// readDoubt sets o.Doubtful, and appends the reasons for doubt to o.Note.
 func (f *feature) readDoubt(o *Object, scale confidenceScale) {
 	status, confidence := f.values[fieldStatus], f.values[fieldConfidence]
 	o.Doubtful = hasReservation(o.Name) || hasReservation(o.Note) || scale.used && !scale.isHigh(confidence) ||

@@ -133,7 +133,8 @@ func (f *feature) assignFields(columns map[string]column) {
 	}
 }
 
-// listsCraters tells craters from objects. Beside a class, a plain azimuth is the direction of a barrel.
+// listsCraters reports whether the columns describe craters and not objects. If there is a class column, a plain
+// azimuth is the direction of a barrel, and does not indicate a crater.
 func listsCraters(columns map[string]column) bool {
 	var has [fieldCount]bool
 	for name, c := range columns {
@@ -163,7 +164,8 @@ func (d *Description) reportColumns(columns map[string]column, craters bool) {
 	}
 }
 
-// checkAngleUnit keeps the small values of a column in unnamed mils from being read as degrees.
+// checkAngleUnit treats all azimuths without a unit as mils if any exceeds 360, so that the smaller ones are not
+// misread as degrees.
 func (d *Description) checkAngleUnit(features []feature) {
 	if slices.ContainsFunc(features, func(f feature) bool {
 		return f.units[fieldAzimuth]+f.values[fieldUnit] == "" && parseNumber(f.values[fieldAzimuth]) > 360

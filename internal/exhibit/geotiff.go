@@ -141,7 +141,7 @@ func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 	const geographic, userDefined, metre, utmScale = 2, 32767, 9001, 0.9996
 	code, datum := g.keys[keyProjectedCRS], g.keys[keyGeodeticCRS]
 	if projection := g.keys[keyProjection]; code == userDefined && datum == 4326 && projection/200 == 80 {
-		code = projection - 16000 + 32600 // UTM by its parts
+		code = projection - 16000 + 32600 // a UTM zone that is given as a datum and a projection
 	}
 	if g.keys[keyModel] == geographic {
 		code = datum
@@ -158,7 +158,7 @@ func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 	case within(28402, 28432), within(5562, 5565): // Gauss-Krüger of Pulkovo 1942 and UCS-2000
 		d.problemf("the datum of EPSG:%d was taken for WGS 84, which may move the footprint by 200 m", code)
 		return func(x, y float64) (treaty.Position, error) {
-			zone := math.Floor(x / 1e6) // the easting begins with it, and zone 1 is UTM's 31
+			zone := math.Floor(x / 1e6) // the easting's millions are the zone; zone 1 is UTM zone 31
 			return fromUTM((int(zone)+29)%60+1, false, 500_000+utmScale*(x-zone*1e6-500_000), utmScale*y)
 		}, nil
 	}

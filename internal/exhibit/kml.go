@@ -72,7 +72,7 @@ type kmlReader struct {
 	d        *Description
 	source   kmlSource
 	open     []kmlElement // the enclosing elements
-	count    int          // of placemarks
+	count    int          // the number of placemarks so far
 	features []feature
 }
 
@@ -103,7 +103,8 @@ func (d *Description) readKML(text []byte, source kmlSource) error {
 	return d.readFeatures(r.features)
 }
 
-// element reads an element whole, or else enters it.
+// element decodes an element that it knows as a whole. It pushes any other element onto r.open, so that its children
+// are read next.
 func (r *kmlReader) element(start *xml.StartElement) (err error) {
 	var e struct {
 		Text string `xml:",chardata"`

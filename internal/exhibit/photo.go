@@ -42,7 +42,8 @@ func imageFormatOf(head []byte) *imageFormat {
 	return nil
 }
 
-// A budgetReader fails after a number of bytes and seeks, which ends a loop among a file's offsets.
+// A budgetReader fails after a budget of bytes and seeks, so that offsets that form a cycle cannot cause an endless
+// loop.
 type budgetReader struct {
 	r    io.ReadSeeker
 	left int

@@ -23,8 +23,8 @@ var (
 	errTooLarge      = fmt.Errorf("only texts, workbooks and layers of up to %d MB are parsed", maxParsed>>20)
 )
 
-// errConvert names the command that converts a format of GIS programs, with all its layers and from any coordinate
-// system. A GeoPackage is an SQLite database, and the libraries for those in pure Go are very large.
+// errConvert returns an error with the command that converts an unsupported GIS format, with all its layers and from
+// any coordinate system. GeoPackage is unsupported because it needs SQLite, whose pure Go libraries are very large.
 func errConvert(format, file string) error {
 	return fmt.Errorf("it is %s; convert it with `ogr2ogr -f LIBKML marks.kmz %s`, or in QGIS with "+
 		"Export > Save Features As > KML, and file the result", format, file)

@@ -146,7 +146,7 @@ func TestItemCollection(t *testing.T) {
 		"item 2 has no footprint", "one page")
 }
 
-// Would catch content that is dropped without a word.
+// Would catch content that is dropped without being reported.
 func TestUnreadContentIsReported(t *testing.T) {
 	for content, want := range map[string]string{
 		"":                "kind, producer, time, place",

@@ -31,7 +31,7 @@ func readTIFFNumbers(r *io.SectionReader, wanted ...uint16) (map[uint16][]float6
 	return tags, f.err
 }
 
-// A tiffFile reads zeros after its first error.
+// A tiffFile reads numbers from a TIFF file. After its first error, all reads return zeros.
 type tiffFile struct {
 	r          *io.SectionReader
 	order      binary.ByteOrder

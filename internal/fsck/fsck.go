@@ -1,40 +1,41 @@
 // Package fsck defines the bounded report in which each store lists its faults and their repairs.
 package fsck
 
-// Finding is one thing that is wrong.
+// Finding is one fault in a store.
 type Finding struct {
-	// Store is the package whose bytes these are, Key where they are in it.
+	// Store names the store, and Key the damaged item in it.
 	Store string `json:"store"`
 	Key   string `json:"key"`
-	// Wrong says what is wrong, Repair what --repair does about it; empty: nothing can.
+	// Wrong describes the fault. Repair describes the action of --repair, and is empty if no repair is possible.
 	Wrong  string `json:"wrong"`
 	Repair string `json:"repair,omitempty"`
-	// Backup says that a repair puts the node into backup mode.
+	// Backup is true if the repair puts the node into backup mode.
 	Backup bool `json:"backup_mode,omitempty"`
 
-	// Remove are ranges of keys, each up to but not including its second, that nobody needs or that are made again:
-	// without them all is well. A finding in the database that has none takes a new store.
+	// Remove lists the key ranges [from, to) whose deletion repairs the fault, because their data is not needed or can
+	// be rebuilt. A fault in the database without such ranges needs a new store.
 	Remove [][2][]byte `json:"-"`
 }
 
-// NewStore is the repair of everything that removing a few keys does not repair.
+// NewStore describes the repair for any fault that deleting a few keys cannot fix.
 const NewStore = "move the store aside, and create a new one with the data that only this nation has; " +
 	"the node fetches the rest from the others, in backup mode"
 
-// Progress is told how far a check of one store is, and can end it with an error. Neither number is bytes.
+// Progress receives the progress of a store's check, in items and not in bytes. It can abort the check by returning an
+// error.
 type Progress func(store string, done, total uint64) error
 
 // MaxFindings bounds the findings of one run.
 const MaxFindings = 4096
 
-// Report gathers findings, at most MaxFindings.
+// Report collects up to MaxFindings findings.
 type Report struct {
 	Findings []Finding
-	// More is how many there were beyond the bound.
+	// More counts the findings that were dropped beyond MaxFindings.
 	More int
 }
 
-// Add takes one finding.
+// Add adds a finding, or only counts it if the report is full.
 func (r *Report) Add(f Finding) {
 	if len(r.Findings) == MaxFindings {
 		r.More++
@@ -43,10 +44,10 @@ func (r *Report) Add(f Finding) {
 	r.Findings = append(r.Findings, f)
 }
 
-// Damaged takes a finding that a new store repairs.
+// Damaged adds a finding whose repair is a new store.
 func (r *Report) Damaged(store, key, wrong string) {
 	r.Add(Finding{Store: store, Key: key, Wrong: wrong, Repair: NewStore, Backup: true})
 }
 
-// Key is the range of one key, for Finding.Remove.
+// Key returns the range that contains only the key k, for Finding.Remove.
 func Key(k []byte) [2][]byte { return [2][]byte{k, append(k[:len(k):len(k)], 0)} }

@@ -13,10 +13,10 @@ import (
 // Variable is the environment variable that turns the full set on.
 const Variable = "TRUCELINE_FULL"
 
-// On reports whether the full set is wanted.
+// On reports whether the full set of tests is enabled.
 func On() bool { return os.Getenv(Variable) != "" }
 
-// Only skips a test that is part of the full set where that is not wanted; why says what it takes.
+// Only skips the test unless the full set is enabled. why is the reason shown in the skip message.
 func Only(t testing.TB, why string) {
 	t.Helper()
 	if !On() {
@@ -24,8 +24,7 @@ func Only(t testing.TB, why string) {
 	}
 }
 
-// InCI skips a test that computes for many seconds, unless the variable CI is set, as by every `.ci/run`, or the full
-// set is wanted.
+// InCI skips a slow test, unless the full set is enabled or the variable CI is set, as `.ci/run` does.
 func InCI(t testing.TB) {
 	t.Helper()
 	if os.Getenv("CI") == "" && !On() {
@@ -33,16 +32,17 @@ func InCI(t testing.TB) {
 	}
 }
 
-// OldestBeside is the commit of the oldest release whose nodes work in one network with those of this tree. Whoever
-// moves it on tells the operators to upgrade to a release in between first.
+// OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before advancing
+// it, instruct operators to upgrade to an intermediate release first.
 const OldestBeside = "2b6a075"
 
-// HasCommit reports whether git knows a commit: a source tree without its history has no older programs.
+// HasCommit reports whether the git repository contains a commit. A source tree without history cannot build older
+// releases.
 func HasCommit(commit string) bool {
 	return exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// Build builds the program as it was at a commit, in a folder of its own.
+// Build builds the program truceline from a commit in the folder dir, and returns its path.
 func Build(commit, dir string) (program string, err error) {
 	program = filepath.Join(dir, "truceline")
 	build := exec.Command("sh", "-ec", `git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2"

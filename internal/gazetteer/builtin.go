@@ -15,16 +15,16 @@ import (
 	"sync"
 )
 
-// The page of an exported case folder has names from these files, and is verified byte by byte. A newer list must
-// therefore come beside them, and not in their place.
+// data holds the built-in lists. Exported case pages contain names from them, and are verified byte for byte. A newer
+// list must therefore be added as a new file, and must not replace these.
 //
 //go:embed data
 var data embed.FS
 
-// raionDigits is the length of the raion's code, with which that of a settlement begins.
+// raionDigits is the length of a raion's code, which is a prefix of its settlements' codes.
 const raionDigits = len("UA2310")
 
-// builtIn is the whole built-in list. Only a lookup by name and an operator's list need it.
+// builtIn returns the whole built-in list. Only a lookup by name and an operator's list need it.
 var builtIn = sync.OnceValue(func() *List { return newList(builtInIndex().within(-90, -180, 90, 180)) })
 
 // rowIndex finds built-in towns by position, and parses their rows on first use. A node needs only those near its
@@ -44,7 +44,8 @@ type csvFile struct {
 	text   []byte
 }
 
-// row locates a town on the earth and in a file. A float32 tells apart the four decimals that the files have.
+// row holds a town's position, and the location of its line in a file. A float32 is precise enough for the files' four
+// decimals.
 type row struct {
 	lat, lon     float32
 	file, offset int32
@@ -92,7 +93,7 @@ func (x *rowIndex) within(south, west, north, east float64) (towns []*Town) {
 		if lon := x.rows[i].lon; lon < float32(west) || lon > float32(east) {
 			continue
 		}
-		// Rounding may have let in a town just outside.
+		// Check the exact position, because rounding to float32 may admit a town just outside the box.
 		if t := x.town(i); t.Lat >= south && t.Lat <= north && t.Lon >= west && t.Lon <= east {
 			towns = append(towns, t)
 		}

@@ -8,7 +8,8 @@ import (
 	"unicode"
 )
 
-// Named returns the towns of a name in any language, or the town of a code. Letter case and punctuation do not count.
+// Named returns the towns with the given name in any language, or the town with the given code. It ignores letter case
+// and punctuation.
 func (l *List) Named(name string) []*Town { return l.orBuiltIn().byName()[key(name)] }
 
 // Similar returns the settlements of Ukraine whose names differ from name only as Russian, Ukrainian and their

@@ -28,7 +28,8 @@ func TestRegions(t *testing.T) {
 	}
 }
 
-// Would catch spelling rules that fail on real Russian names. Translated and renamed places are the rest.
+// Would catch spelling rules that fail on real Russian names. Some mismatches are expected, for translated and renamed
+// places.
 func TestRussianNamesSoundLikeUkrainianOnes(t *testing.T) {
 	t.Parallel()
 	all, alike := embedded("names_ru"), 0

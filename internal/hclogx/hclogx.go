@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// New bridges to an slog logger. SetLevel does nothing: the slog handler decides. Messages that are routine are written
-// at Debug.
+// New returns an hclog.Logger that writes to l. It lowers the messages in routine to Debug level. Its SetLevel does
+// nothing, because the slog handler sets the level.
 func New(l *slog.Logger, routine ...string) hclog.Logger { return &bridge{log: l, routine: routine} }
 
 type bridge struct {
@@ -38,7 +38,7 @@ func level(l hclog.Level) slog.Level {
 	}
 }
 
-// plain turns hclog's own wrappers into what slog can print.
+// plain converts hclog.Format and []byte arguments to strings, so that slog prints them readably.
 func plain(args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {
@@ -86,7 +86,7 @@ func (b *bridge) ImpliedArgs() []any            { return b.args }
 func (b *bridge) Name() string                  { return b.name }
 func (b *bridge) SetLevel(hclog.Level)          {}
 
-// GetLevel is the lowest level that is written.
+// GetLevel returns the lowest enabled level.
 func (b *bridge) GetLevel() hclog.Level {
 	for _, l := range []hclog.Level{hclog.Trace, hclog.Debug, hclog.Info, hclog.Warn, hclog.Error} {
 		if b.enabled(l) {
@@ -102,7 +102,7 @@ func (b *bridge) With(args ...any) hclog.Logger {
 	return &bridge{log: b.log.With(plain(args)...), routine: b.routine, name: b.name, args: all}
 }
 
-// Named adds to the name.
+// Named returns a logger with name appended to the current name.
 func (b *bridge) Named(name string) hclog.Logger {
 	if b.name != "" {
 		name = b.name + "." + name
@@ -110,17 +110,17 @@ func (b *bridge) Named(name string) hclog.Logger {
 	return b.ResetNamed(name)
 }
 
-// ResetNamed sets the name.
+// ResetNamed returns a logger with the given name.
 func (b *bridge) ResetNamed(name string) hclog.Logger {
 	return &bridge{log: b.log, routine: b.routine, name: name, args: b.args}
 }
 
-// StandardLogger writes each line at Info.
+// StandardLogger returns a log.Logger that writes each line at Info level.
 func (b *bridge) StandardLogger(o *hclog.StandardLoggerOptions) *log.Logger {
 	return log.New(b.StandardWriter(o), "", 0)
 }
 
-// StandardWriter writes each call as one line at Info.
+// StandardWriter returns a writer that logs each Write as one line at Info level.
 func (b *bridge) StandardWriter(*hclog.StandardLoggerOptions) io.Writer { return writer{b} }
 
 type writer struct{ b *bridge }

@@ -53,7 +53,7 @@ func (p *pacer) stop() {
 	debug.SetGCPercent(p.original)
 }
 
-// percentFor returns the GOGC with which a live heap of so many bytes grows to the goal.
+// percentFor returns the GOGC at which a heap with live bytes in use grows to the goal before the next collection.
 func percentFor(live int64) int {
 	return int(min(max(100*(goal-live)/max(live, 1), minPercent), maxPercent))
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// Bounds of large requests: with 4 MiB each they take 32 MiB at once.
+// Limits on large requests. With bodies of 4 MiB, the concurrent ones take at most 32 MiB.
 const (
-	smallBody             = 64 << 10 // up to here a request needs no turn: what a sensor sends in its everyday work
+	smallBody             = 64 << 10 // requests up to this size, such as a sensor's usual ones, never wait
 	largeBodies           = 8
 	largeBodiesOfAddress  = 4
 	turnWithin            = 10 * time.Second
@@ -18,7 +18,7 @@ const (
 	answerAfterBodyWithin = time.Minute
 )
 
-// Bodies lets large requests wait for each other, so that they do not fill the memory.
+// Bodies limits the number of concurrent large requests, so that they cannot exhaust memory.
 type Bodies struct {
 	all chan struct{}
 
@@ -26,19 +26,19 @@ type Bodies struct {
 	by map[string]*share
 }
 
-// share is what one address may take of Bodies.all.
+// share is one address's semaphore, which limits its part of Bodies.all.
 type share struct {
 	room  chan struct{}
 	users int
 }
 
-// NewBodies makes turns for one server.
+// NewBodies returns a limiter for one server.
 func NewBodies() *Bodies {
 	return &Bodies{all: make(chan struct{}, largeBodies), by: map[string]*share{}}
 }
 
-// Handler answers large requests by h when it is their turn, and calls busy when that takes too long. Who stalls while
-// he sends one is cut off.
+// Handler returns a handler that makes a large request wait for a free slot before it calls h. If the wait times out,
+// it calls busy instead. A client that stalls while sending a large body is disconnected.
 func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength >= 0 && r.ContentLength <= smallBody {
@@ -51,12 +51,13 @@ func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 			return
 		}
 		defer leave()
-		r.Body = &moving{r.Body, http.NewResponseController(w)}
+		r.Body = &deadlineBody{r.Body, http.NewResponseController(w)}
 		h.ServeHTTP(w, r)
 	})
 }
 
-// turn waits until an address may send a large request; nil: it took too long.
+// turn waits for a slot for a large request from address. It returns the function that releases the slot, or nil after
+// a timeout.
 func (b *Bodies) turn(ctx context.Context, address string) (leave func()) {
 	ctx, cancel := context.WithTimeout(ctx, turnWithin)
 	defer cancel()
@@ -91,17 +92,17 @@ func (b *Bodies) turn(ctx context.Context, address string) (leave func()) {
 	return leave
 }
 
-// moving is a body whose sender must go on sending.
-type moving struct {
+// deadlineBody is a request body whose reads fail if the client sends nothing for bodyStallsFor.
+type deadlineBody struct {
 	io.ReadCloser
 	conn *http.ResponseController
 }
 
-func (m *moving) Read(p []byte) (int, error) {
+func (m *deadlineBody) Read(p []byte) (int, error) {
 	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor)) // a test's recorder has no connection
 	n, err := m.ReadCloser.Read(p)
 	if err == io.EOF { //nolint:errorlint // readers return it bare
-		// The server goes on reading, to notice that the client hangs up: a deadline would look like that.
+		// Extend the deadline. The server keeps reading to detect a disconnect, and would mistake a timeout for one.
 		_ = m.conn.SetReadDeadline(time.Now().Add(answerAfterBodyWithin))
 	}
 	return n, err

@@ -12,14 +12,15 @@ import (
 	"time"
 )
 
-// Bounds of the connections of one server.
+// Limits on the connections of one server.
 const (
 	MaxConns            = 1024
 	MaxConnsOfAddress   = 128
-	ipv6NetworkOfPerson = 64 // a household holds 2^64 addresses: they count as one
+	ipv6NetworkOfPerson = 64 // prefix length: a household's whole /64 counts as one address
 )
 
-// AddressOf is what limits are kept by: an IPv4 address, or an IPv6 network. remote is HOST:PORT.
+// AddressOf returns the key under which a client's limits are counted: its IPv4 address, or its IPv6 /64 network.
+// remote is HOST:PORT.
 func AddressOf(remote string) string {
 	host, _, err := net.SplitHostPort(remote)
 	if err != nil {
@@ -38,9 +39,9 @@ func AddressOf(remote string) string {
 	return a.String()
 }
 
-// Conns are the open connections of one server.
+// Conns tracks and limits the open connections of one server.
 type Conns struct {
-	// unlimited says of a HOST:PORT that it connects for many people, as a reverse proxy does.
+	// unlimited reports whether a HOST:PORT is exempt from the limit per address, as a reverse proxy is.
 	unlimited func(remote string) bool
 
 	mu   sync.Mutex
@@ -50,11 +51,11 @@ type Conns struct {
 
 type connection struct {
 	address string
-	waits   time.Time // since when it is idle, or sends a request; zero: it is answered
+	waits   time.Time // since when it has been idle or sending a request; zero while it is being answered
 }
 
-// New makes an empty list. unlimited says whose connections, by HOST:PORT, have no limit of their own address; nil:
-// nobody's.
+// New returns a limiter without connections. unlimited reports whether a HOST:PORT is exempt from the limit per
+// address, and may be nil.
 func New(unlimited func(remote string) bool) *Conns {
 	if unlimited == nil {
 		unlimited = func(string) bool { return false }
@@ -64,7 +65,7 @@ func New(unlimited func(remote string) bool) *Conns {
 
 type connKey struct{}
 
-// Protect puts a server that does not run yet under the bounds.
+// Protect applies the limits to a server. Call it before the server starts.
 func (c *Conns) Protect(s *http.Server) {
 	s.ConnState = c.state
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -82,7 +83,7 @@ func (c *Conns) Protect(s *http.Server) {
 	})
 }
 
-// body tells when a request has been read to its end.
+// body is a request body that calls arrived when it has been read to its end.
 type body struct {
 	io.ReadCloser
 	arrived func()
@@ -96,7 +97,8 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// arrived notes that a request is here whole: until it is answered, its connection makes no room.
+// arrived records that a request has been read completely. Its connection cannot be evicted until the request is
+// answered.
 func (c *Conns) arrived(conn net.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -105,7 +107,8 @@ func (c *Conns) arrived(conn net.Conn) {
 	}
 }
 
-// state is http.Server.ConnState. A connection too many is closed before anything is read from it.
+// state is the server's ConnState hook. It closes a new connection at once if a limit is reached and no other
+// connection can be evicted.
 func (c *Conns) state(conn net.Conn, s http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,7 +132,8 @@ func (c *Conns) state(conn net.Conn, s http.ConnState) {
 	}
 }
 
-// makeRoom closes the connection that has waited the longest, of one address or, with "", of those that hold the most.
+// makeRoom closes the connection of address that has waited longest, and reports whether there was one. If address is
+// "", it chooses among the addresses with the most connections.
 func (c *Conns) makeRoom(address string) bool {
 	var oldest net.Conn
 	for conn, o := range c.open {

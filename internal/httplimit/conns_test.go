@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// from is a connection of an address.
+// from is a fake connection with a given remote address.
 type from struct {
 	net.Conn
 	address string
@@ -26,8 +26,8 @@ type at string
 func (at) Network() string  { return "tcp" }
 func (a at) String() string { return string(a) }
 
-// Would catch a few addresses that shut everybody out by holding connections open, and one who is cut off while he is
-// answered.
+// Would catch a few addresses that lock out all clients by holding connections open, and a client that is disconnected
+// while it is being answered.
 func TestIdleConnectionsMakeRoom(t *testing.T) {
 	c := New(nil)
 	connect := func(address string) *from {
@@ -35,7 +35,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 		c.state(f, http.StateNew)
 		return f
 	}
-	observer := connect("192.0.2.200:1") // idle longer than all others, but his is one only
+	observer := connect("192.0.2.200:1") // idle the longest, but the only connection of its address
 	asking := connect("192.0.2.1:1")
 	c.state(asking, http.StateActive)
 	c.arrived(asking)
@@ -67,7 +67,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	}
 }
 
-// Would catch requests that never end and keep out a client of the same address, as all are behind a proxy.
+// Would catch unfinished requests that lock out another client with the same address, as happens behind a proxy.
 func TestUnfinishedRequestsMakeRoom(t *testing.T) {
 	c := New(nil)
 	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -110,7 +110,7 @@ func TestUnfinishedRequestsMakeRoom(t *testing.T) {
 	}
 }
 
-// Would catch one address that has all the turns for large requests, and a turn that is never given back.
+// Would catch one address that takes all slots for large requests, and a slot that is never released.
 func TestLargeRequestsTakeTurns(t *testing.T) {
 	b := NewBodies()
 	begun, end := make(chan string, 100), make(chan struct{})

@@ -27,8 +27,8 @@ func (s *Summary) Pending() bool {
 // Case is everything that a node knows of an inquiry.
 type Case struct {
 	Summary
-	Nation treaty.Nation `json:"nation"` // of the node that answers
-	// Needs lists, in plain words, what a requested or open inquiry lacks for a verdict.
+	Nation treaty.Nation `json:"nation"` // the nation whose node sends this response
+	// Needs lists in plain words the steps that a requested or open inquiry still needs for a verdict.
 	Needs []string `json:"needs,omitempty"`
 	// Subject is the verdict in question, or the one that has superseded it during the inquiry. It is nil for an area.
 	Subject *Verdict `json:"subject,omitempty"`
@@ -50,7 +50,7 @@ type Case struct {
 type Sources struct {
 	Party   treaty.Party    `json:"party"`
 	Nations []treaty.Nation `json:"nations"`
-	Subject bool            `json:"subject"` // the sensors' verdict in question is a source
+	Subject bool            `json:"subject"` // whether the sensors' verdict in question counts as a source
 	Needed  int             `json:"needed"`
 }
 
@@ -94,14 +94,14 @@ type Exhibit struct {
 	Content *exhibit.Description `json:"content,omitempty"`
 	// Holders lists the nations that held the file when this node last asked them.
 	Holders []treaty.Nation `json:"holders"`
-	// HeldBy lists who held the object before it was filed, oldest first.
+	// HeldBy is the chain of custody before the exhibit was filed, oldest first.
 	HeldBy []string `json:"held_by,omitempty"`
 	// Retracted is true if the filer has retracted the exhibit, and Retraction is its reason.
 	Retracted  bool   `json:"retracted,omitempty"`
 	Retraction string `json:"retraction,omitempty"`
 	// RetractedLater is true if the inquiry had already ended. Its verdict then stands until a quorum withdraws it.
 	RetractedLater bool `json:"retracted_later,omitempty"`
-	// NotCounted says why the exhibit is not one of Case.Sources.
+	// NotCounted is the reason why the exhibit is not one of Case.Sources.
 	NotCounted string `json:"not_counted,omitempty"`
 }
 
@@ -203,7 +203,7 @@ type Receipt struct {
 	Record  treaty.Hash `json:"record"`
 	// Final is false if the record is still on its way into the ledger.
 	Final bool `json:"final"`
-	// Notes say in plain words where the record differs from the officer's request.
+	// Notes lists in plain words the differences between the record and the officer's request.
 	Notes []string `json:"notes,omitempty"`
 }
 

@@ -21,22 +21,21 @@ import (
 )
 
 const (
-	// ForNode is how long an agent may take for a node's signature: finality's first round has two seconds for
-	// everything.
+	// ForNode is the timeout for a node's signature. It equals the whole first round of finality.
 	ForNode = 2 * time.Second
-	// ForPerson is how long it may take where it can ask the person who waits for it, for a passphrase or the token's
-	// button.
+	// ForPerson is the timeout for a signature that may need a person to enter a passphrase or touch a token.
 	ForPerson = 5 * time.Minute
-	// listWithin is how long it may take to connect and to list its keys: nobody is asked for that.
+	// listWithin is the timeout for connecting and for listing keys, which need no person.
 	listWithin = 2 * time.Second
-	// askAgainAfter is how long an agent that failed is left alone, so that nobody waits for it again and again.
+	// askAgainAfter is how long calls fail at once after a failure, so that callers do not wait for repeated timeouts.
 	askAgainAfter = time.Second
 )
 
-// Prefix stands before a key agent's socket where else a keys' folder is named.
+// Prefix marks the path of an agent's socket in a setting that otherwise names a key folder.
 const Prefix = "agent:"
 
-// Agent is an agent behind a Unix socket. It connects when it must, and again when the connection is lost.
+// Agent is a client of an ssh-agent on a Unix socket. It connects on first use, and reconnects if the connection is
+// lost.
 type Agent struct {
 	socket string
 	signs  time.Duration // how long a signature may take
@@ -45,13 +44,15 @@ type Agent struct {
 	conn   net.Conn // nil: not connected
 	client agent.ExtendedAgent
 	failed time.Time
-	err    error // of the last try, until another succeeds
+	err    error // the error of the last attempt, or nil if it succeeded
 }
 
-// New is the agent behind a socket, which signs within a time: ForNode or ForPerson. Nothing is asked yet.
+// New returns a client for the agent at socket, without connecting. signs is the timeout for a signature: ForNode or
+// ForPerson.
 func New(socket string, signs time.Duration) *Agent { return &Agent{socket: socket, signs: signs} }
 
-// ask asks one question, on a connection that is made again after a failure.
+// ask runs one request with a timeout. It retries once if an existing connection was lost. For askAgainAfter after a
+// failure, it returns the same error at once.
 func (a *Agent) ask(within time.Duration, question func(agent.ExtendedAgent) error) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -61,7 +62,7 @@ func (a *Agent) ask(within time.Duration, question func(agent.ExtendedAgent) err
 	old := a.conn != nil
 	err := a.askOnce(within, question)
 	if err != nil && old && isLost(err) {
-		err = a.askOnce(within, question) // the agent was started again meanwhile
+		err = a.askOnce(within, question) // the agent may have restarted
 	}
 	if a.err = nil; err != nil {
 		a.failed, a.err = time.Now(), fmt.Errorf("the key agent at %s: %w", a.socket, cause(err, within))
@@ -75,8 +76,8 @@ func (a *Agent) askOnce(within time.Duration, question func(agent.ExtendedAgent)
 		if err != nil {
 			return err
 		}
-		// Of a connection that it can close, the client reads all the time, and the deadline of one answer would end it
-		// before the next question.
+		// Hide the connection's Close method. Given an io.Closer, the client reads continuously, and one request's
+		// deadline would end the connection before the next request.
 		a.conn, a.client = conn, agent.NewClient(struct{ io.ReadWriter }{conn})
 	}
 	err := a.conn.SetDeadline(time.Now().Add(within))
@@ -90,15 +91,15 @@ func (a *Agent) askOnce(within time.Duration, question func(agent.ExtendedAgent)
 	return err
 }
 
-// isTimeout also knows the client's errors, which are text.
+// isTimeout reports whether err is a timeout. It also matches the text, because the agent client does not wrap errors.
 func isTimeout(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || strings.Contains(err.Error(), os.ErrDeadlineExceeded.Error())
 }
 
-// isLost: the connection ended, while an agent that refuses keeps it.
+// isLost reports whether err means that the connection was closed. An agent that refuses a request keeps it open.
 func isLost(err error) bool { return strings.Contains(err.Error(), "client error") && !isTimeout(err) }
 
-// cause says what went wrong without the layers that it went through, and what to do.
+// cause replaces a low-level error by its root cause and, where possible, a remedy.
 func cause(err error, within time.Duration) error {
 	var op *net.OpError
 	switch {
@@ -122,7 +123,7 @@ type Key struct {
 	Comment string
 }
 
-// Keys are the agent's Ed25519 keys. That it shows no key of any kind is an error.
+// Keys returns the agent's Ed25519 keys. It returns an error if the agent lists no key of any type.
 func (a *Agent) Keys() (keys []Key, err error) {
 	err = a.ask(listWithin, func(c agent.ExtendedAgent) error {
 		all, err := c.List()
@@ -139,14 +140,15 @@ func (a *Agent) Keys() (keys []Key, err error) {
 	return keys, err
 }
 
-// lockedOrEmpty is one error, because a locked agent says that it has no keys.
+// lockedOrEmpty returns the error for an agent without keys. A locked agent also lists no keys, so the two cases look
+// the same.
 func (a *Agent) lockedOrEmpty() error {
 	return fmt.Errorf("it is locked or empty: SSH_AUTH_SOCK=%s ssh-add -X unlocks it, truceline keys load fills it",
 		a.socket)
 }
 
-// public is the Ed25519 key that an agent lists; ok is false for other kinds, those of FIDO tokens too: they do not
-// sign plain messages.
+// public returns a listed key as an Ed25519 key. ok is false for other types, including FIDO keys, which cannot sign
+// plain messages.
 func public(k *agent.Key) (pub ed25519.PublicKey, ok bool) {
 	if k.Type() != ssh.KeyAlgoED25519 {
 		return nil, false
@@ -175,8 +177,8 @@ func (a *Agent) Add(private ed25519.PrivateKey, comment string) error {
 	})
 }
 
-// Find is a signer with the agent's key of a public key or, if it has none or none is given, of a comment. The error
-// names what the agent has instead.
+// Find returns a signer for the agent's key with the given public key. If public is nil or not in the agent, it uses
+// the key with the given comment. If neither exists, the error lists the agent's keys.
 func (a *Agent) Find(public ed25519.PublicKey, comment string) (crypto.Signer, error) {
 	keys, err := a.Keys()
 	if err != nil {
@@ -202,7 +204,7 @@ func (a *Agent) Find(public ed25519.PublicKey, comment string) (crypto.Signer, e
 	return nil, fmt.Errorf("the key agent at %s has %s; it has %s", a.socket, wanted, strings.Join(have, ", "))
 }
 
-// fingerprint is a key's as ssh-add -l shows it.
+// fingerprint returns a key's fingerprint as ssh-add -l shows it.
 func fingerprint(pub ed25519.PublicKey) string {
 	key, err := ssh.NewPublicKey(pub)
 	if err != nil {
@@ -211,7 +213,8 @@ func fingerprint(pub ed25519.PublicKey) string {
 	return ssh.FingerprintSHA256(key)
 }
 
-// Signer signs with the agent's key of a public key. Whether the agent has it shows when it signs.
+// Signer returns a signer for the agent's key with the public key pub. It does not contact the agent, so a missing key
+// is reported only by Sign.
 func (a *Agent) Signer(pub ed25519.PublicKey) crypto.Signer { return signer{a, slices.Clone(pub)} }
 
 type signer struct {
@@ -221,11 +224,11 @@ type signer struct {
 
 func (s signer) Public() crypto.PublicKey { return s.pub }
 
-// Sign makes a plain Ed25519 signature of a whole message, and checks it: a signature that does not hold must not leave
-// this machine.
+// Sign returns a plain Ed25519 signature of a whole message. It verifies the signature first, so that an invalid one
+// never leaves this machine.
 func (s signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byte, error) {
 	if opts.HashFunc() != 0 {
-		return nil, errors.New("a key agent signs whole Ed25519 messages, no digests")
+		return nil, errors.New("a key agent signs whole Ed25519 messages, not digests")
 	}
 	key, err := ssh.NewPublicKey(s.pub)
 	if err != nil {
@@ -246,7 +249,7 @@ func (s signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byt
 	return sig.Blob, nil
 }
 
-// refused is why the agent does not sign, as far as the keys tell that it shows.
+// refused returns the likely reason why the agent refused to sign, judging by the keys that it lists.
 func (s signer) refused(c agent.ExtendedAgent) error {
 	all, err := c.List()
 	has := func(k *agent.Key) bool { pub, ok := public(k); return ok && s.pub.Equal(pub) }

@@ -43,7 +43,7 @@ func opensshAgent(t *testing.T) (socket string, stop func()) {
 	}
 	stop = func() { _ = cmd.Process.Kill(); _ = cmd.Wait(); _ = os.Remove(socket) }
 	t.Cleanup(stop)
-	if _, err := out.Read(make([]byte, 64)); err != nil { // it prints where it listens once it does
+	if _, err := out.Read(make([]byte, 64)); err != nil { // the agent prints its socket once it is listening
 		t.Fatal(err)
 	}
 	return socket, stop
@@ -59,7 +59,7 @@ func TestOpenSSHAgent(t *testing.T) {
 	if _, err := a.Find(pub, "POL treaty"); !says(err, "locked or empty") {
 		t.Errorf("an empty agent: %v", err)
 	}
-	a = New(socket, ForNode) // an agent that failed is left alone for a second
+	a = New(socket, ForNode) // a new client, because the old one backs off for a second after a failure
 	if err := a.Add(private, "cardno:000612345678"); err != nil {
 		t.Fatal(err)
 	}
@@ -85,14 +85,14 @@ func TestOpenSSHAgent(t *testing.T) {
 	if !bytes.Equal(sig, ed25519.Sign(private, message)) {
 		t.Error("the agent signs otherwise than the key itself")
 	}
-	// The agent is asked again after a pause that is longer than it has for an answer.
+	// Let the last request's deadline expire. The next request must still succeed.
 	if err := a.conn.SetDeadline(time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := key.Sign(nil, message, crypto.Hash(0)); err != nil {
 		t.Errorf("after a pause: %v", err)
 	}
-	// Locked, it says that it has no keys, and it takes none.
+	// A locked agent lists no keys, and accepts none.
 	if err := a.client.Lock([]byte("secret")); err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestOpenSSHAgent(t *testing.T) {
 	}
 }
 
-// TestSlowPrompt: an agent that asks a person for a passphrase has longer than one that signs for a node.
+// Would catch a node's short timeout being applied while the agent asks a person for a passphrase.
 func TestSlowPrompt(t *testing.T) {
 	_, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -137,7 +137,7 @@ func TestSlowPrompt(t *testing.T) {
 	}
 }
 
-// TestOtherAccount: the socket of another account's agent cannot be opened, and the error says whose it is to use.
+// The socket of another account's agent cannot be opened. Would catch an error that does not explain this.
 func TestOtherAccount(t *testing.T) {
 	socket, _ := opensshAgent(t)
 	if os.Getuid() == 0 { // root may open everything
@@ -155,7 +155,7 @@ func TestOtherAccount(t *testing.T) {
 
 func says(err error, what string) bool { return err != nil && strings.Contains(err.Error(), what) }
 
-// TestRestart: an agent that was started again is found again at once.
+// Would catch a client that does not reconnect at once to a restarted agent.
 func TestRestart(t *testing.T) {
 	socket := filepath.Join(t.TempDir(), "s")
 	pub, private, err := ed25519.GenerateKey(nil)
@@ -187,7 +187,7 @@ func TestRestart(t *testing.T) {
 	}
 }
 
-// TestLiar: an agent that signs with another key is found out before its signature is used.
+// Would catch a signature by the wrong key that is returned without being verified.
 func TestLiar(t *testing.T) {
 	pub, _, err := ed25519.GenerateKey(nil)
 	if err != nil {

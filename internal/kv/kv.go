@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Key is that of a part of a row: whose it is, its kind, and what tells it from others.
+// Key returns a database key: the owner's prefix, the kind of record, and the parts that identify the record.
 func Key(prefix, kind byte, parts ...[]byte) []byte {
 	k := append(make([]byte, 0, 48), prefix, kind)
 	for _, p := range parts {
@@ -18,7 +18,7 @@ func Key(prefix, kind byte, parts ...[]byte) []byte {
 	return k
 }
 
-// Get reads one value, nil where there is none.
+// Get returns a copy of the value of a key, or nil if the key does not exist.
 func Get(db pebble.Reader, key []byte) ([]byte, error) {
 	v, closer, err := db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -30,8 +30,8 @@ func Get(db pebble.Reader, key []byte) ([]byte, error) {
 	return append(make([]byte, 0, len(v)), v...), closer.Close()
 }
 
-// Each calls do for every key from one up to another, in order, until it returns an error. What do gets is valid during
-// the call only.
+// Each calls do for every key in [from, to) in order, until do returns an error. The key and value are valid only
+// during the call.
 func Each(db pebble.Reader, from, to []byte, do func(key, value []byte) error) error {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {

@@ -9,21 +9,21 @@ import (
 	_ "time/tzdata"
 )
 
-// Zone says how far local times are ahead of UTC. The zero Zone does not know.
+// Zone gives the offset of local times from UTC. The zero Zone has an unknown offset.
 type Zone struct {
 	rules *time.Location
 	name  string
 }
 
-// Fixed is the zone of an offset that never changes.
+// Fixed returns a zone with a constant offset.
 func Fixed(offset time.Duration) Zone {
 	return Zone{rules: time.FixedZone("", int(offset/time.Second))}
 }
 
-// Known reports whether the zone knows its offset.
+// Known reports whether z has an offset or a named time zone.
 func (z Zone) Known() bool { return z.rules != nil }
 
-// Offset reads an offset from UTC: Z, +03:00, +3:00, +0300, +03.
+// Offset parses an offset from UTC, such as Z, +03:00, +3:00, +0300 or +03.
 func Offset(s string) (time.Duration, error) {
 	if s == "Z" || s == "UTC" {
 		return 0, nil
@@ -44,8 +44,8 @@ func Offset(s string) (time.Duration, error) {
 	return 0, fmt.Errorf("%q is not an offset from UTC: write it as Z or +03:00", s)
 }
 
-// named finds a zone of the tz database. Names such as EST are offsets that mislead, and Local is another one on each
-// machine.
+// named loads a zone of the tz database. It accepts only UTC and names with a region, because names such as EST are
+// misleading fixed offsets, and Local differs between machines.
 func named(name string) (*time.Location, error) {
 	if name == "UTC" {
 		return time.UTC, nil
@@ -60,8 +60,8 @@ func named(name string) (*time.Location, error) {
 	return loc, nil
 }
 
-// Read makes a zone of the options that a configuration has for it, of which one may be set: offset, such as +03:00,
-// and zone, such as Europe/Kyiv.
+// Read returns the zone for two configuration options, of which at most one may be set: offset, such as +03:00, or
+// zone, such as Europe/Kyiv.
 func Read(offset, zone string) (z Zone, err error) {
 	switch {
 	case offset != "" && zone != "":
@@ -83,11 +83,11 @@ func Read(offset, zone string) (z Zone, err error) {
 	return z, nil
 }
 
-// ErrUnclear marks a local time that a zone has twice, or never.
+// ErrUnclear means that a local time occurs twice or not at all, because the clocks were changed.
 var ErrUnclear = errors.New("the clocks were changed")
 
-// Offset is how far a local time, whose own zone does not count, is ahead of UTC. In the hours in which clocks are
-// changed it is an error that says what may have been meant.
+// Offset returns the offset from UTC of a wall-clock time in z. It ignores the location of local. For a time that is
+// ambiguous or skipped, it returns ErrUnclear with both possible offsets.
 func (z Zone) Offset(local time.Time) (time.Duration, error) {
 	if z.rules == nil {
 		return 0, errors.New("its offset from UTC is unknown")
@@ -111,13 +111,13 @@ func (z Zone) Offset(local time.Time) (time.Duration, error) {
 		Text(before), Text(after))
 }
 
-// at is the offset at a time of UTC.
+// at returns the zone's offset at an instant.
 func (z Zone) at(utc time.Time) time.Duration {
 	_, seconds := utc.In(z.rules).Zone()
 	return time.Duration(seconds) * time.Second
 }
 
-// Text is an offset as ISO 8601 has it.
+// Text formats an offset as in ISO 8601, such as +03:00.
 func Text(offset time.Duration) string {
 	return time.Time{}.In(time.FixedZone("", int(offset/time.Second))).Format("-07:00")
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Would catch a report that is an hour off since the clocks were changed, and an hour that is guessed where there are
-// two or none.
+// Would catch a time that is an hour off after a change of the clocks, and a guess for a local time that occurs twice
+// or not at all.
 func TestOffset(t *testing.T) {
 	for at, want := range map[string]string{
 		"Europe/Kyiv 2026-03-28T10:25":         "+02:00",
@@ -41,7 +41,7 @@ func TestOffset(t *testing.T) {
 	}
 }
 
-// Would catch options that contradict each other, and a name that each machine understands in its own way.
+// Would catch contradictory options that are accepted, and a zone name whose meaning differs between machines.
 func TestRead(t *testing.T) {
 	for options, want := range map[[2]string]string{
 		{"", ""}: "", {"Z", ""}: "", {"+0300", ""}: "", {"+03", ""}: "", {"+3", ""}: "not an offset", {

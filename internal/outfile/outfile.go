@@ -19,19 +19,19 @@ import (
 	"truceline/internal/durable"
 )
 
-// Write puts data under path, and replaces an ordinary file that is there; it keeps that file's mode. Until somebody
-// reads a pipe it waits, for as long as ctx lasts.
+// Write writes data to path. It replaces an existing regular file, and keeps that file's mode. If path is a pipe, Write
+// waits for a reader until ctx ends.
 func Write(ctx context.Context, path string, data []byte, perm fs.FileMode) error {
 	t, err := find(path)
 	switch {
 	case err != nil:
 		return fmt.Errorf("write %s: %w", path, err)
 	case t.through:
-		return through(ctx, path, data)
+		return writeThrough(ctx, path, data)
 	case t.info == nil:
 		return durable.WriteFile(t.name, data, perm)
 	}
-	f, err := os.OpenFile(t.name, os.O_WRONLY, 0) // a file that its owner has protected is not replaced either
+	f, err := os.OpenFile(t.name, os.O_WRONLY, 0) // fail if the file is write-protected, which a rename would ignore
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
@@ -41,20 +41,20 @@ func Write(ctx context.Context, path string, data []byte, perm fs.FileMode) erro
 	return durable.WriteFile(t.name, data, t.info.Mode().Perm())
 }
 
-// Create is Write for a document that must not change under its readers: where an ordinary file is, it fails with
-// durable.ErrExists.
+// Create is like Write, but fails with durable.ErrExists instead of replacing a regular file.
 func Create(ctx context.Context, path string, data []byte, perm fs.FileMode) error {
 	t, err := find(path)
 	switch {
 	case err != nil:
 		return fmt.Errorf("create %s: %w", path, err)
 	case t.through:
-		return through(ctx, path, data)
+		return writeThrough(ctx, path, data)
 	}
 	return durable.CreateNew(t.name, data, perm)
 }
 
-// Read is what Write would replace, of at most limit bytes; nil where nothing is or what is there is written through.
+// Read returns the content that Write would replace, of at most limit bytes. It returns nil if path does not exist, or
+// is a pipe or device.
 func Read(path string, limit int) ([]byte, error) {
 	t, err := find(path)
 	if err != nil {
@@ -66,14 +66,14 @@ func Read(path string, limit int) ([]byte, error) {
 	return durable.ReadFile(t.name, limit)
 }
 
-// target is what a name stands for.
+// target is the destination to which a path resolves.
 type target struct {
-	name    string      // behind all links
-	info    fs.FileInfo // nil: nothing has the name
-	through bool        // it is not an ordinary file, or is open already and known by its number only
+	name    string      // the path after following all symbolic links
+	info    fs.FileInfo // nil if the file does not exist
+	through bool        // write directly: it is a pipe, a device or an open descriptor
 }
 
-const maxLinks = 40 // as Linux has it
+const maxLinks = 40 // the limit of Linux on nested symbolic links
 
 func find(path string) (target, error) {
 	if path == "" {
@@ -91,7 +91,7 @@ func find(path string) (target, error) {
 			return target{name: path}, nil
 		case err != nil:
 			return target{}, err
-		case strings.HasPrefix(path, "/proc/"): // /dev/stdout, /dev/fd/3: a link in its looks only
+		case strings.HasPrefix(path, "/proc/"): // /dev/stdout or /dev/fd/3: a descriptor that only looks like a link
 			return target{name: path, info: info, through: true}, nil
 		case info.Mode()&fs.ModeSymlink != 0:
 			to, err := os.Readlink(path)
@@ -110,14 +110,14 @@ func find(path string) (target, error) {
 			return target{name: path, info: info, through: !info.Mode().IsRegular()}, nil
 		}
 	}
-	return target{}, errors.New("its links lead in a circle")
+	return target{}, errors.New("its symbolic links lead in a circle")
 }
 
-// through writes to what is there. A pipe that nobody reads holds its writer up, so that is left to a goroutine: it
-// ends with the program if ctx ends first.
-func through(ctx context.Context, path string, data []byte) error {
+// writeThrough writes directly to a pipe, device or open descriptor. A pipe without a reader blocks, so the write
+// runs in a goroutine. If ctx ends first, that goroutine remains until the program exits.
+func writeThrough(ctx context.Context, path string, data []byte) error {
 	done := make(chan error, 1)
-	go func() { done <- pour(path, data) }()
+	go func() { done <- writeExisting(path, data) }()
 	select {
 	case err := <-done:
 		if err != nil {
@@ -129,12 +129,13 @@ func through(ctx context.Context, path string, data []byte) error {
 	}
 }
 
-func pour(path string, data []byte) error {
+func writeExisting(path string, data []byte) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
 	}
-	// What the program prints goes on behind these bytes, and not over them, only if both go through one descriptor.
+	// If path is standard output or standard error, use that descriptor. Otherwise the program's later output would
+	// overwrite these bytes.
 	for _, f := range []*os.File{os.Stdout, os.Stderr} {
 		if own, err := f.Stat(); err == nil && os.SameFile(own, info) {
 			_, err := f.Write(data)

@@ -31,7 +31,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// Would catch an output that takes the place of a link, and leaves the file that was meant as it was.
+// Would catch output that replaces a symbolic link instead of the link's target.
 func TestLinks(t *testing.T) {
 	t.Chdir(t.TempDir())
 	must(t, os.Mkdir("d", 0o700))
@@ -66,8 +66,8 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// Would catch a pipe that an ordinary file replaces, bytes that do not come through it, and a writer that waits for
-// ever.
+// Would catch a pipe that is replaced by a regular file, bytes that do not reach its reader, and a write that blocks
+// forever.
 func TestPipe(t *testing.T) {
 	pipe := filepath.Join(t.TempDir(), "pipe")
 	must(t, syscall.Mkfifo(pipe, 0o600))
@@ -105,7 +105,7 @@ func errText(err error) string {
 	return ""
 }
 
-// Would catch an open file, which /dev/fd shows as a link to its name, that is replaced under whoever has it open.
+// Would catch a write to /dev/fd/N that replaces the file, instead of writing to the open descriptor.
 func TestOpenFile(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "log")
 	must(t, os.WriteFile(name, []byte("begin "), 0o600))

@@ -12,14 +12,14 @@ import (
 	"truceline/treaty"
 )
 
-// Each pack is a text template whose data says whether the accord has clauses on flights.
+// files holds the packs. Each is a text template, whose data is true if the accord has clauses on flights.
 //
 //go:embed *.yaml flights.tmpl
 var files embed.FS
 
 // Names returns the names of all packs.
 func Names() (names []string) {
-	list, _ := files.ReadDir(".") // it is built in
+	list, _ := files.ReadDir(".") // reading an embedded folder cannot fail
 	for _, f := range list {
 		if name, ok := strings.CutSuffix(f.Name(), ".yaml"); ok {
 			names = append(names, name)

@@ -8,7 +8,8 @@ import (
 	"unicode"
 )
 
-// Text is one line of text from outside.
+// Text makes untrusted text safe to print on one line. It replaces newlines and tabs by spaces, and other unprintable
+// characters by U+FFFD.
 func Text(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -21,7 +22,7 @@ func Text(s string) string {
 	}, s)
 }
 
-// List are texts from outside with commas between them.
+// List applies Text to each word, and joins the results with commas.
 func List[T ~string](words []T) string {
 	out := make([]string, len(words))
 	for i, w := range words {
@@ -30,7 +31,7 @@ func List[T ~string](words []T) string {
 	return strings.Join(out, ", ")
 }
 
-// Metres is a length in m or km.
+// Metres formats a length in millimetres as m or km.
 func Metres(mm int64) string {
 	if mm >= 1_000_000 {
 		return fmt.Sprintf("%g km", float64(mm)/1e6)
@@ -38,7 +39,7 @@ func Metres(mm int64) string {
 	return fmt.Sprintf("%g m", float64(mm)/1e3)
 }
 
-// Percent is a number of millionths in percent.
+// Percent formats parts per million as a percentage.
 func Percent[T ~uint32](ppm T) string { return fmt.Sprintf("%g%%", float64(ppm)/1e4) }
 
 // Finding returns a finding as one phrase. Only a breach names a party, and its clause unless that is empty.

@@ -71,7 +71,7 @@ var pkcs8Prefix = []byte{
 	0x04, 0x22, 0x80, 0x20,
 }
 
-// EncodeKey returns the file of a nation's private key: a few words, then PKCS#8 in PEM.
+// EncodeKey returns the file of a nation's private key: a short text header, then PKCS#8 in PEM.
 func EncodeKey(nation treaty.Nation, key *PrivateKey) []byte {
 	words := fmt.Appendf(nil, "Truceline private key. Secret: it never leaves this machine.\n"+
 		"nation: %s\nrole: %s\nkind: %s\n", nation, treaty.RoleCosign, treaty.KindMLDSA44)

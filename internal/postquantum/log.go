@@ -177,7 +177,7 @@ func (l *Log) format(cosigs []*treaty.Cosignature) ([]byte, error) {
 		raw := append(binary.BigEndian.AppendUint32(nil, v.KeyHash()), sig...)
 		out = fmt.Appendf(out, "— %s %s\n", v.Name(), base64.StdEncoding.EncodeToString(raw))
 	}
-	line(l.logKey, ed25519.Sign(l.net.LogKey(), text)) // C2SP tools demand it; it carries no trust
+	line(l.logKey, ed25519.Sign(l.net.LogKey(), text)) // C2SP tools require the log's signature; it adds no trust
 	for i, c := range cosigs {
 		if c.Size != first.Size || c.Root != first.Root || i > 0 && cosigs[i-1].Nation >= c.Nation {
 			return nil, fmt.Errorf("%w: cosignatures of different checkpoints, or not in ascending order of nation",

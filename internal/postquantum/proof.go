@@ -20,7 +20,7 @@ type proofFile struct {
 	number uint64 // the entry's index, or the tree's size
 	hashes []tlog.Hash
 	note   []byte
-	tree   tlog.Tree // the note's
+	tree   tlog.Tree // the size and root that the note states
 }
 
 func formatEntryProof(index uint64, path []tlog.Hash, note []byte) []byte {
@@ -44,7 +44,7 @@ func parseProof(b []byte, numberLine int, format func(uint64, []tlog.Hash, []byt
 	}
 	head, note, _ := bytes.Cut(b, []byte("\n\n"))
 	if lines := strings.Split(string(head), "\n"); len(lines) > numberLine {
-		// Errors show in the comparison below.
+		// Parse errors are ignored here, because the comparison below detects them.
 		_, number, _ := strings.Cut(lines[numberLine], " ")
 		p.number, _ = strconv.ParseUint(number, 10, 62)
 		for _, line := range lines[numberLine+1:] {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Root is the folder of all recordings, or "" where it is absent.
+// Root returns the folder of all recordings, or "" if it does not exist.
 func Root(t testing.TB) string {
 	t.Helper()
 	dir := root(t)
@@ -19,7 +19,7 @@ func Root(t testing.TB) string {
 	return dir
 }
 
-// root is $TRUCELINE_DATA, or shared/data beside the checkout.
+// root returns $TRUCELINE_DATA, or else the folder shared/data beside the checkout.
 func root(t testing.TB) string {
 	t.Helper()
 	if dir := os.Getenv("TRUCELINE_DATA"); dir != "" {
@@ -41,8 +41,8 @@ func root(t testing.TB) string {
 	}
 }
 
-// Path is a file or folder of the recordings, such as "wire_samples/cat_034_048.pcap". Where it is absent the test is
-// skipped.
+// Path returns the path of a recording, such as "wire_samples/cat_034_048.pcap". It skips the test if the file or
+// folder is missing.
 func Path(t testing.TB, name string) string {
 	t.Helper()
 	path := filepath.Join(root(t), filepath.FromSlash(name))
@@ -52,7 +52,7 @@ func Path(t testing.TB, name string) string {
 	return path
 }
 
-// Read is the content of a file of the recordings. Where it is absent the test is skipped.
+// Read returns the content of a recording. It skips the test if the file is missing.
 func Read(t testing.TB, name string) []byte {
 	t.Helper()
 	b, err := os.ReadFile(Path(t, name))

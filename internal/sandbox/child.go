@@ -12,7 +12,8 @@ import (
 // The descriptors of exec.Cmd.ExtraFiles. Standard output is not used, because any package may print to it.
 const fromParent, toParent = 3, 4
 
-// serve is the whole life of a child. It confines itself before it sees a byte of the file.
+// serve is the main function of a child process, and never returns. It confines the process before reading any byte of
+// the file.
 func (p *Parser) serve() {
 	f := &remoteFile{in: os.NewFile(fromParent, "from parent"), out: os.NewFile(toParent, "to parent")}
 	debug.SetMemoryLimit(p.limits.Memory / 2) // collects garbage before it counts against the limit
@@ -26,7 +27,7 @@ func (p *Parser) serve() {
 	syscall.Exit(0)
 }
 
-// exitOn ends a child whose parent has gone.
+// exitOn exits the child process if err is not nil, which means that the parent has gone.
 func exitOn(err error) {
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s is for the program's own use: %v\n", childVariable, err)
@@ -51,7 +52,7 @@ func (f *remoteFile) send(m message, body []byte) {
 	}
 }
 
-// ReadAt relies on io.SectionReader to keep the range within the file.
+// ReadAt implements io.ReaderAt. It relies on io.SectionReader to keep the range within the file.
 func (f *remoteFile) ReadAt(p []byte, offset int64) (n int, err error) {
 	for n < len(p) {
 		at := offset + int64(n)

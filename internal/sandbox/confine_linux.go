@@ -29,10 +29,11 @@ func checkPlatform() error {
 	return nil
 }
 
-// confine restricts the calling process for good. It applies every restriction that it can, and reports the others.
-// It needs neither privileges nor namespaces, which the systemd unit and containers deny.
+// confine irreversibly restricts the calling process. It applies every restriction that it can, and returns an error
+// that lists the others. It needs neither privileges nor namespaces, which the systemd unit and containers deny.
 func confine(limits Limits) error {
-	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // a preference: end this process before the node
+	// best effort: the OOM killer should choose this process before the node
+	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
 	var errs []error
 	if err := setLimits(limits); err != nil {
 		errs = append(errs, fmt.Errorf("the parser's memory or processor time is not limited (%w)", err))
@@ -68,7 +69,7 @@ func closeInherited() error {
 		fd, _ := strconv.Atoi(e.Name())
 		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0)
 		if fd > toParent && err == nil && flags&unix.FD_CLOEXEC == 0 {
-			_ = unix.Close(fd) // Linux releases it in any case
+			_ = unix.Close(fd) // Linux releases the descriptor even after an error
 		}
 	}
 	return err
@@ -114,7 +115,7 @@ func filter() []unix.SockFilter {
 
 // installFilter applies the filter to all threads.
 func installFilter() error {
-	runtime.LockOSThread() // the first call affects one thread
+	runtime.LockOSThread() // PR_SET_NO_NEW_PRIVS affects only the calling thread
 	program := filter()
 	header := &unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {

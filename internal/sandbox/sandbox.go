@@ -48,9 +48,10 @@ func Register(name string, limits Limits, parse func(*io.SectionReader) []byte) 
 	return p
 }
 
-// The ways in which Run fails, besides an error of the file's reader.
+// Errors that Run returns, in addition to those of the file's reader.
 var (
-	// ErrNotStarted does not depend on the file, so a later attempt may succeed.
+	// ErrNotStarted means that the child process did not start. The file is not the cause, so a later attempt may
+	// succeed.
 	ErrNotStarted = errors.New("the parser did not start")
 	// ErrFailed means that the parser crashed, or exceeded a limit.
 	ErrFailed = errors.New("the parser failed")
@@ -90,8 +91,8 @@ func (p *Parser) runInProcess(file io.ReaderAt, size int64, cause error) (r Resu
 	return r, nil
 }
 
-// A message is the head of everything that a child sends. The parent answers kindReady with the file's size, and
-// kindRead with the bytes. The other kinds are followed by Length bytes.
+// A message is the header of each transmission from a child. The parent answers kindReady with the file's size, and
+// kindRead with a block of the file. kindReady and kindOutput are followed by Length bytes.
 type message struct{ Kind, Offset, Length int64 }
 
 const (

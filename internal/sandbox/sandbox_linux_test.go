@@ -37,14 +37,14 @@ var (
 
 var hoard []byte
 
-// obey plays a parser that its input has subverted. It returns the outcome of the command in the file.
+// obey simulates a parser that its input has subverted. It runs the command in the file, and returns the outcome.
 func obey(r *io.SectionReader) []byte {
 	text, _ := io.ReadAll(r)
 	command, argument, _ := strings.Cut(string(text), " ")
 	number, _ := strconv.Atoi(argument)
 	var err error
 	switch command {
-	case "read": // on several threads, of which some are older than the filter
+	case "read": // try on several threads, some of which started before the seccomp filter
 		errs := make(chan error)
 		for range 8 {
 			go func() {
@@ -90,7 +90,7 @@ func run(p *Parser, command string) (Result, error) {
 	return p.Run(strings.NewReader(command), int64(len(command)))
 }
 
-// Would catch a child that reaches anything of its parent.
+// Would catch a child process that can access any resource of its parent.
 func TestConfinement(t *testing.T) {
 	t.Setenv("SECRET", "1")
 	key := filepath.Join(t.TempDir(), "key")

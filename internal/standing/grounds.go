@@ -16,7 +16,7 @@ func (s *Set) Grounds(c *treaty.Consultation, trigger *treaty.Trigger) (breaches
 		}
 	}
 	slices.SortFunc(breaches, CompareGrounds)
-	// Any surplus dates from before the previous consultation closed, so it is at the start.
+	// Keep the last Count breaches. Any others date from before the previous consultation closed, so they come first.
 	return breaches[max(0, len(breaches)-int(c.Grounds.Count)):]
 }
 

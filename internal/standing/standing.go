@@ -78,8 +78,8 @@ func Current(h History, e Entry) (Entry, error) {
 	return later[len(later)-1], err
 }
 
-// Fate returns the verdict that now takes the place of a finding: the first that annuls it, or else its last
-// amendment. It returns the zero value if nothing supersedes the finding.
+// Fate returns the verdict that now takes the place of a finding: the first that annuls it, or else its last amendment.
+// It returns the zero value if nothing supersedes the finding.
 func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
 	later, err := successors(h, id)
 	if err != nil || len(later) == 0 {

@@ -15,14 +15,14 @@ import (
 // maxDepth bounds nesting: GeoJSON inside an expanded entity takes eight levels.
 const maxDepth = 16
 
-// level is an object or a list that is open.
+// level is a JSON object or array that has not been closed yet.
 type level struct {
-	names map[string]bool // of an object; nil: a list
-	value bool            // in an object: a name has come, its value is next
+	names map[string]bool // the object's field names so far; nil for an array
+	value bool            // whether the next token is the value of an object's field
 }
 
-// Split checks the values of b, which follow each other with nothing but white space between them, and returns each
-// one's bytes: at least one, at most most.
+// Split validates a sequence of JSON values that only white space separates, and returns the bytes of each. It returns
+// an error if there is no value, or if their number exceeds most.
 func Split(b []byte, most int) (values [][]byte, err error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("not UTF-8")
@@ -43,7 +43,7 @@ func Split(b []byte, most int) (values [][]byte, err error) {
 		}
 		if n := len(open); n > 0 && open[n-1].names != nil && !open[n-1].value {
 			if name, is := token.(string); is {
-				// as encoding/json does: the Kelvin sign is a k, a long s an s
+				// Fold case as encoding/json does, for which the Kelvin sign equals k, and a long s equals s.
 				folded := strings.ToLower(strings.ToUpper(name))
 				if open[n-1].names[folded] {
 					return nil, fmt.Errorf("field %.40q comes twice", name)
@@ -78,7 +78,7 @@ func Split(b []byte, most int) (values [][]byte, err error) {
 	}
 }
 
-// Unmarshal reads one value into v. Fields that v has not are passed over.
+// Unmarshal validates a single JSON value, and decodes it into v. It ignores unknown fields.
 func Unmarshal(b []byte, v any) error {
 	if _, err := Split(b, 1); err != nil {
 		return err

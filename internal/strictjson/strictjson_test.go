@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Would catch a message of which a reader gets another value than its sender, or its neighbour, reads.
+// Would catch an accepted message that two JSON parsers could read differently.
 func TestSplit(t *testing.T) {
 	deep := strings.Repeat("[", maxDepth) + strings.Repeat("]", maxDepth)
 	for _, c := range []struct{ in, want string }{
@@ -47,7 +47,7 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// Would catch a panic, a value that encoding/json does not read after all, and one that is not what was sent.
+// Would catch a panic, an accepted value that encoding/json cannot decode, and a value that differs from the input.
 func FuzzSplit(f *testing.F) {
 	for _, s := range []string{`{"a":[1,{"b":null}],"c":"d"}`, `{"a":1}{"a":2}`, `[[[]]]`, `{"a":1,"A":2}`, `"`, `1e9 true`, `1e999`} {
 		f.Add([]byte(s))
@@ -59,7 +59,7 @@ func FuzzSplit(f *testing.F) {
 		}
 		read := func(b []byte) *json.Decoder {
 			d := json.NewDecoder(bytes.NewReader(b))
-			d.UseNumber() // 1e999 is a number, and none that a float64 holds
+			d.UseNumber() // 1e999 is valid JSON, but overflows a float64
 			return d
 		}
 		d := read(b)

@@ -50,7 +50,7 @@ func (c *Canvas) Label(name string, x, y, radius float64, prominent bool) bool {
 		return false
 	}
 	dx, dy, ok := c.PlaceLabel(name, x, y, radius)
-	if !ok && radius == 0 { // a sign may cover the dot
+	if !ok && radius == 0 { // a marker may cover the dot, so try farther away
 		dx, dy, ok = c.PlaceLabel(name, x, y, 12)
 	}
 	if !ok {

@@ -24,7 +24,7 @@ func SideColour(party int) string { return [...]string{"#6b6f76", "#5a4a9f", "#b
 
 func sideClass(party int) string { return [...]string{"side-none", "side-0", "side-1"}[party+1] }
 
-// Canvas is a map while it is drawn. Later elements cover earlier ones, and later labels avoid earlier ones.
+// Canvas is a map under construction. Later elements cover earlier ones, and later labels avoid earlier ones.
 type Canvas struct {
 	Layout
 	body     strings.Builder
@@ -120,7 +120,7 @@ func (c *Canvas) SVG(label string) string {
 		c.Width, c.Height, Escape(label), paper, &c.body, &top.body)
 }
 
-// Nested returns the map as a part of a larger drawing, from top downwards.
+// Nested returns the map as an element of a larger SVG drawing, with its upper edge at y = top.
 func (c *Canvas) Nested(top float64, label string) string {
 	return fmt.Sprintf(`<svg y="%g" width="%g" height="%g">%s</svg>`, top, c.Width, c.Height, c.SVG(label))
 }

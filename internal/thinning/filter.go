@@ -10,19 +10,22 @@ const (
 	// usualStep is the longest time between two kept plots. The judge's rules were measured with radars that scan every
 	// 2 to 4 s. The tenth of a second allows for the jitter of a radar that reports every second.
 	usualStep = 3100 * time.Millisecond
-	// closeStep is the time between kept plots where each may decide. The judge uses no plots that are closer.
+	// closeStep is the time between kept plots where each may affect a finding (see isCritical). The judge ignores
+	// plots that are closer in time.
 	closeStep = 950 * time.Millisecond
-	// heldStep is the least time between the plots that are held, which bounds their number.
+	// heldStep is the least time between undecided plots in filter.held, which bounds their number.
 	heldStep = 90 * time.Millisecond
 	// clockReset is how far back a track's time must jump to begin a new track.
 	clockReset = 10 * time.Second
-	// fastSpeed, in m/s, is that of a missile or a jet, which a radar sees for a few seconds only.
+	// fastSpeed is the speed in m/s above which a track may be a missile or a jet, which a radar sees for only a few
+	// seconds.
 	fastSpeed = 110
-	// A plot is off its course, or off a line, if it is farther than sigmas of its error and margin metres.
+	// A plot counts as off its course, or away from a line, if the distance exceeds sigmas standard errors plus margin
+	// metres.
 	sigmas, margin = 3, 20
 )
 
-// fix is a plot with the caller's item.
+// fix is a radar plot, with the caller's item that it stands for.
 type fix[T any] struct {
 	t     treaty.Time
 	at    vec
@@ -39,11 +42,12 @@ type filter[T any] struct {
 	begin  treaty.Time // zero before the first fix
 	kept   fix[T]
 	latest treaty.Time
-	held   []fix[T] // since kept, by time; the newest may be the track's last
-	dense  bool     // a fix has been held
+	held   []fix[T] // undecided fixes after kept, by time; the newest may be the track's last
+	dense  bool     // whether any fix of this track has been held
 	owner  treaty.Party
 
-	// The nearest line is clearance metres from surveyed. A line has thousands of segments.
+	// clearance is the distance in metres from the point surveyed to the nearest line. It is cached, because a line has
+	// thousands of segments.
 	surveyed  vec
 	clearance float64
 }
@@ -79,7 +83,7 @@ func (f *filter[T]) end() {
 	}
 }
 
-// keep keeps a fix, and of those before it the one at a turn.
+// keep keeps x. Of the held fixes before x, it keeps only the one at a turn, if any.
 func (f *filter[T]) keep(x fix[T]) {
 	turn := f.turn(&x)
 	for i := range f.held {
@@ -93,8 +97,8 @@ func (f *filter[T]) keep(x fix[T]) {
 	f.decide(x.item, true)
 }
 
-// turn returns the index of the held fix that lies farthest off the straight way to x, or -1 if all lie on it. Its
-// neighbours must be off too, or a radar's outliers would be the plots that are kept.
+// turn returns the index of the held fix that deviates most from the straight path to x, or -1 if none deviates. Its
+// neighbours must deviate too, so that a radar's outliers are not kept as turns.
 func (f *filter[T]) turn(x *fix[T]) int {
 	from, way := &f.kept, x.at.sub(f.kept.at)
 	off := func(i int) float64 {
@@ -114,12 +118,12 @@ func (f *filter[T]) turn(x *fix[T]) int {
 	return turn
 }
 
-// isCritical reports whether a fix has new markings, is fast, or may reach a line before the next usual step.
+// isCritical reports whether a fix shows a new owner, is fast, or may reach a line within usualStep.
 func (f *filter[T]) isCritical(x *fix[T]) bool {
 	if x.owner != "" && x.owner != f.owner {
 		return true
 	}
-	if n := len(f.held); n > 0 { // the fix before it decides, or an outlier would choose itself
+	if n := len(f.held); n > 0 { // judge by the previous fix, so that an outlier cannot select itself
 		x = &f.held[n-1]
 	}
 	speed := max(0, x.at.distance(f.kept.at)-sigmas*x.sigma) / x.t.Sub(f.kept.t).Seconds()

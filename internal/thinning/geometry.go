@@ -68,7 +68,7 @@ func placeOf(d *treaty.Detection) (at vec, sigma float64) {
 // Lines are the lines beside which tracks keep more plots. The zero value has none.
 type Lines struct{ segments [][2]vec }
 
-// LinesOf returns all lines of an accord, whenever they apply.
+// LinesOf returns all lines of an accord, regardless of when they are in force.
 func LinesOf(a *treaty.Accord) (l Lines) {
 	for i := range a.Lines {
 		l = l.With(a.Lines[i].Vertices)
@@ -104,5 +104,5 @@ func (l Lines) distance(at vec) float64 {
 	if len(l.segments) == 0 {
 		return least
 	}
-	return onSurface(foot.position()).distance(below) // a long segment runs below the surface
+	return onSurface(foot.position()).distance(below) // project the foot point, because a long chord runs underground
 }

@@ -50,10 +50,10 @@ func isRound(c treaty.EventClass) bool {
 		c == treaty.ClassRocketArtillery
 }
 
-// round is a weapon radar's reports under one name.
+// round collects a weapon radar's reports of one projectile, which share a track number.
 type round[T any] struct {
 	key          key
-	began, heard treaty.Time // arrivals
+	began, heard treaty.Time // the arrival times of the first and the latest report
 
 	plots            []report[T] // by time
 	origins, impacts []report[T] // by arrival: a radar may refine its estimates
@@ -61,7 +61,7 @@ type round[T any] struct {
 	// closed is set once the reports have been passed on. Further plots are thinned like any track's.
 	closed  bool
 	removed bool
-	// hasRival marks an origin or an impact that has waited beside others, any of which may be the partner.
+	// hasRival is set if this lone origin or impact was waiting together with others, so that its partner is ambiguous.
 	hasRival bool
 }
 
@@ -70,9 +70,10 @@ const (
 	roundQuiet = 5 * time.Second
 	// longestRound bounds the wait for the end of a round, so that its trajectory is sealed in time.
 	longestRound = 40 * time.Second
-	// A round has leastPlots or more, and is faster than slowestRound, in m/s, over speedKnown or longer.
+	// A round needs at least leastPlots plots. A track that averages at most slowestRound m/s over speedKnown or longer
+	// is not a round.
 	leastPlots, slowestRound, speedKnown = 3, 30, 2 * time.Second
-	// roundPoints is how many points a trajectory gets at most: as many as the judge fits a flight to.
+	// roundPoints is the most points in a trajectory. The judge uses no more than that for its fit.
 	roundPoints = 16
 )
 
@@ -115,7 +116,8 @@ func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 	}
 }
 
-// isOver reports whether a report under the round's name belongs to another round. Radars reuse their numbers.
+// isOver reports whether a new report with the round's track number belongs to another round, because radars reuse
+// their numbers.
 func (r *round[T]) isOver(at treaty.Time, p part) bool {
 	apart := func(earlier []report[T]) bool {
 		return len(earlier) > 0 && at.Sub(earlier[len(earlier)-1].Time.Value).Abs() > roundQuiet
@@ -168,7 +170,8 @@ func (t *Thinner[T]) remove(r *round[T]) {
 	}
 }
 
-// sole returns the part of a round that has only an origin or only an impact, and the time of that.
+// sole returns the part and time of a round that has only an origin or only an impact. For any other round it returns
+// noPart.
 func (r *round[T]) sole() (part, treaty.Time) {
 	switch {
 	case r.removed || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
@@ -179,8 +182,9 @@ func (r *round[T]) sole() (part, treaty.Time) {
 	return impactPart, r.impacts[0].Time.Value
 }
 
-// partner returns the other half of an origin or an impact that came under another name, or nil. The two must be the
-// sensor's only waiting halves, or the only ones of their time.
+// partner returns the impact that belongs to a lone origin, or the reverse, if the radar reported it under another
+// track number. The two must be the sensor's only unpaired reports, or its only ones with that time. Otherwise partner
+// returns nil.
 func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	own, at := r.sole()
 	if own == noPart {
@@ -211,7 +215,7 @@ func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	return nil
 }
 
-// closeRound passes on a round's trajectory, or its reports if they make none.
+// closeRound emits a round as one trajectory, or thins its reports separately if they do not form one.
 func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
 	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
@@ -229,7 +233,7 @@ func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 		t.thin(now, x)
 	}
 	r.closed, r.origins, r.impacts = true, nil, nil
-	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // for isOver
+	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // isOver still needs the last plot
 }
 
 // trajectory returns the round as one detection. It has the time, id and raw digest of its first report, so that the

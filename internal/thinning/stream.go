@@ -29,7 +29,7 @@ func (s *Stream) Add(at treaty.Time, d *treaty.Detection) {
 	s.thinner.Add(at, d, struct{}{})
 }
 
-// Close lets time pass until nothing is held.
+// Close advances time until all held detections have been decided.
 func (s *Stream) Close() {
 	for s.thinner.Due() != 0 {
 		s.expire(s.thinner.Due())

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// Config holds what a Thinner needs of the accord and the judge. The zero value is valid.
+// Config holds the accord's lines and the judge's extrapolation, for a Thinner. The zero value is valid.
 type Config struct {
 	Lines Lines
 	// Extrapolate adds the missing origin and impact to a round's trajectory.
@@ -16,7 +16,7 @@ type Config struct {
 
 // Sink receives a Thinner's results. Each tag reaches exactly one of its functions, once.
 type Sink[T any] struct {
-	// Keep receives a detection that is to be sealed as it came.
+	// Keep receives a detection that is to be sealed unchanged.
 	Keep func(d *treaty.Detection, tag T)
 	// Replace receives a trajectory that is to be sealed in place of some detections.
 	Replace func(d *treaty.Detection, tags []T)
@@ -55,11 +55,11 @@ type report[T any] struct {
 }
 
 const (
-	// trackQuiet is how long after its last report a track has ended.
+	// trackQuiet is the time without a report after which a track ends.
 	trackQuiet = 2 * time.Second
 	// sweepEvery is the least time between two searches for tracks that have ended.
 	sweepEvery = 250 * time.Millisecond
-	// Beyond maxTracks open tracks and rounds, or maxHeld reports, everything is released.
+	// At maxTracks open tracks and rounds, or maxHeld held reports, the Thinner flushes everything.
 	maxTracks, maxHeld = 8192, 65_536
 )
 
@@ -94,7 +94,7 @@ func (t *Thinner[T]) Due() treaty.Time { return t.due }
 
 // Expire ends the tracks and rounds that have had no report for some seconds.
 func (t *Thinner[T]) Expire(now treaty.Time) {
-	if t.due == 0 || now < t.due && t.due.Sub(now) <= 2*roundQuiet { // more: the clock was set back
+	if t.due == 0 || now < t.due && t.due.Sub(now) <= 2*roundQuiet { // a longer wait means that the clock was set back
 		return
 	}
 	t.sweep(now, func(heard treaty.Time, quiet time.Duration) bool {
@@ -133,7 +133,7 @@ func (t *Thinner[T]) sweep(now treaty.Time, ended func(heard treaty.Time, quiet 
 	}
 }
 
-// wake makes Expire due at a time, or earlier.
+// wake schedules Expire for the time at, unless it is already due earlier.
 func (t *Thinner[T]) wake(at treaty.Time) {
 	if t.due == 0 || at < t.due {
 		t.due = at
@@ -149,7 +149,8 @@ func (t *Thinner[T]) decide(r report[T], keep bool) {
 	}
 }
 
-// replace passes on a trajectory in place of some reports. If it is invalid, as at an absurd height, they stay.
+// replace emits the trajectory d in place of some reports. If d is invalid, for example at an absurd height, it keeps
+// the reports instead.
 func (t *Thinner[T]) replace(d *treaty.Detection, reports ...report[T]) {
 	if d.Check() != nil {
 		for _, r := range reports {

@@ -16,7 +16,7 @@ const start = treaty.Time(1.8e18)
 
 var site = treaty.Position{LatE7: 48e7, LonE7: 37e7, HAEmm: 200_000}
 
-// place returns the position so many metres from the site.
+// place returns the position at an offset in metres from the test site.
 func place(east, north, up float64) treaty.Position {
 	meridian, parallel := wgs84.Radii(48)
 	const e7 = 180e7 / math.Pi

@@ -13,17 +13,18 @@ type track[T any] struct {
 	key   key
 	heard treaty.Time // when its newest report arrived
 
-	// Of a track without a number:
+	// These fields are used only for a track without a number.
 	first treaty.Time
 	last  fix[report[T]]
 	plots int
 }
 
 const (
-	// A plot without a number repeats another if it follows within repeatWithin, as near as their errors and
-	// repeatSpeed, in m/s, allow.
+	// An unnumbered plot continues a track if it follows the last plot within repeatWithin, at a distance that their
+	// errors and a speed of repeatSpeed m/s can explain.
 	repeatWithin, repeatSpeed = 500 * time.Millisecond, 300
-	// Such plots are thinned after provenAfter and provenPlots. A beam sweeps over a swarm in less time.
+	// An unnumbered track is thinned only after provenAfter and provenPlots, because a beam that sweeps over a swarm
+	// briefly looks like one track.
 	provenAfter, provenPlots = time.Second, 4
 	// maxUnnumbered bounds the tracks without a number of one sensor.
 	maxUnnumbered = 256
@@ -117,7 +118,7 @@ func hasPlace(d *treaty.Detection) bool {
 	return (d.Location != nil || d.RangeBearing != nil) && d.Modality != treaty.ModalityHuman
 }
 
-// flies reports whether a detection is of something in the air. A radar need not say what it has found.
+// flies reports whether a detection is of an airborne object. An unclassified radar plot counts as airborne.
 func flies(d *treaty.Detection) bool {
 	switch d.MotionClass() {
 	case treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile:
@@ -126,7 +127,7 @@ func flies(d *treaty.Detection) bool {
 	return isUnclassified(d.Class) && d.Modality == treaty.ModalityRadar
 }
 
-// moves reports whether a detection may be of something that moves. A launch or a blast is an event: each one counts.
+// moves reports whether a detection may be of a moving object. Launches and blasts are not, so each of them is kept.
 func moves(d *treaty.Detection) bool {
 	c := d.MotionClass()
 	return c == treaty.ClassVehicle || c == treaty.ClassTank || c == treaty.ClassPerson ||

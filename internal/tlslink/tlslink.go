@@ -1,5 +1,5 @@
-// Package tlslink accepts sensors' TLS connections with client certificates. A connection has its peer's name before
-// the first read, and a slow peer delays only itself.
+// Package tlslink accepts sensors' TLS connections with client certificates. Each peer is identified before the first
+// read, and a slow peer delays only its own connection.
 package tlslink
 
 import (
@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// patience bounds a handshake.
-const patience = 10 * time.Second
+// handshakeTimeout is the timeout for a dial or a handshake.
+const handshakeTimeout = 10 * time.Second
 
-// PeerName names who showed a certificate: "tls:" and its SHA-256.
+// PeerName returns the name of a TLS peer: "tls:" and the SHA-256 of its certificate.
 func PeerName(c tls.ConnectionState) string {
 	if len(c.PeerCertificates) == 0 {
 		return "tls:nobody"
@@ -26,7 +26,7 @@ func PeerName(c tls.ConnectionState) string {
 	return "tls:" + hex.EncodeToString(sum[:])
 }
 
-// addressOf names who showed none: "tcp:" and the IP address, which proves little.
+// addressOf returns the name of a peer without TLS: "tcp:" and its IP address, which is not authenticated.
 func addressOf(a net.Addr) string {
 	host, _, err := net.SplitHostPort(a.String())
 	if err != nil {
@@ -35,7 +35,7 @@ func addressOf(a net.Addr) string {
 	return "tcp:" + host
 }
 
-// CheckClient reports what is wrong with the settings of Dial. server is what people call the other end.
+// CheckClient validates the arguments for Dial, and returns all errors. server describes the other end in the messages.
 func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error {
 	errs := checkAddress(addr)
 	switch {
@@ -56,7 +56,7 @@ func checkAddress(addr string) []error {
 
 // Dial connects to host:port, with TLS unless conf is nil.
 func Dial(ctx context.Context, addr string, conf *tls.Config) (c net.Conn, peer string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	c, err = new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil || conf == nil {
@@ -67,7 +67,7 @@ func Dial(ctx context.Context, addr string, conf *tls.Config) (c net.Conn, peer 
 	}
 	conf = conf.Clone()
 	if conf.ServerName == "" {
-		conf.ServerName, _, _ = net.SplitHostPort(addr) // the dialler has read it
+		conf.ServerName, _, _ = net.SplitHostPort(addr) // the dial succeeded, so addr is valid
 	}
 	t := tls.Client(c, conf)
 	if err := t.HandshakeContext(ctx); err != nil {
@@ -77,13 +77,13 @@ func Dial(ctx context.Context, addr string, conf *tls.Config) (c net.Conn, peer 
 	return t, PeerName(t.ConnectionState()), nil
 }
 
-// Server accepts connections.
+// Server accepts TCP or TLS connections, and calls Serve for each.
 type Server struct {
-	// TLS must ask for client certificates. Without it peers are named by their addresses.
+	// TLS must require client certificates. If it is nil, peers are named by their addresses.
 	TLS *tls.Config
-	// Most bounds the connections at once, handshakes too.
+	// Most bounds the concurrent connections, including those in their handshake.
 	Most int
-	// Serve serves one connection to its end, which comes at the latest when done is closed.
+	// Serve handles one connection. It must return when done is closed, at the latest.
 	Serve func(c net.Conn, peer string, done <-chan struct{})
 
 	mu       sync.Mutex
@@ -94,7 +94,7 @@ type Server struct {
 	work     sync.WaitGroup
 }
 
-// CheckServer reports what is wrong with the settings of a Server.
+// CheckServer validates the settings of a Server, and returns all errors.
 func CheckServer(addr string, conf *tls.Config, most int) []error {
 	errs := checkAddress(addr)
 	if conf != nil && conf.ClientAuth != tls.RequireAndVerifyClientCert {
@@ -106,15 +106,16 @@ func CheckServer(addr string, conf *tls.Config, most int) []error {
 	return errs
 }
 
-// Addr is where it listens, after Listen.
+// Addr returns the listener's address. It is nil before Listen.
 func (s *Server) Addr() net.Addr { s.mu.Lock(); defer s.mu.Unlock(); return s.addr }
 
-// Lost is closed when nobody listens any more, for whatever reason; nil before Listen.
+// Lost returns a channel that is closed when the server stops accepting, for any reason. It is nil before Listen.
 func (s *Server) Lost() <-chan struct{} { s.mu.Lock(); defer s.mu.Unlock(); return s.lost }
 
-// Listen listens at host:port, also again after the listener has failed.
+// Listen listens at host:port and accepts connections, like Accept. It may be called again after the listener has
+// failed.
 func (s *Server) Listen(ctx context.Context, addr string) (done <-chan struct{}, err error) {
-	_ = s.Close() // a listener that failed may say so again
+	_ = s.Close() // a failed listener may return its error again
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
@@ -122,7 +123,7 @@ func (s *Server) Listen(ctx context.Context, addr string) (done <-chan struct{},
 	return s.Accept(l), nil
 }
 
-// Accept takes connections from a listener until Close, which closes done.
+// Accept accepts connections from l in the background. Close stops it, and closes the returned channel.
 func (s *Server) Accept(l net.Listener) (done <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -140,17 +141,17 @@ func (s *Server) Accept(l net.Listener) (done <-chan struct{}) {
 			case room <- struct{}{}:
 				s.work.Go(func() { defer func() { <-room }(); s.serve(c, end) })
 			default:
-				_ = c.Close() // it may come again when there is room
+				_ = c.Close() // the server is full; the peer can reconnect later
 			}
 		}
 	})
 	return end
 }
 
-// serve runs one connection; whatever a peer sends ends at most its own.
+// serve performs the handshake, and calls Serve. A failed handshake ends only this connection.
 func (s *Server) serve(c net.Conn, done <-chan struct{}) {
 	over := make(chan struct{})
-	s.work.Go(func() { // Close ends handshakes and connections alike
+	s.work.Go(func() { // lets Close interrupt both the handshake and Serve
 		select {
 		case <-done:
 		case <-over:
@@ -161,7 +162,7 @@ func (s *Server) serve(c net.Conn, done <-chan struct{}) {
 	peer := addressOf(c.RemoteAddr())
 	if s.TLS != nil {
 		t := tls.Server(c, s.TLS)
-		_ = t.SetDeadline(time.Now().Add(patience))
+		_ = t.SetDeadline(time.Now().Add(handshakeTimeout))
 		if t.Handshake() != nil {
 			return
 		}

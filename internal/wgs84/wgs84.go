@@ -12,13 +12,13 @@ const (
 
 const deg = math.Pi / 180
 
-// Place is where something is; a treaty.Position is one.
+// Place is a geodetic position, such as a treaty.Position.
 type Place interface {
 	Degrees() (lat, lon float64)
 	Height() float64 // metres above the ellipsoid
 }
 
-// Centred is a place in metres from the centre of the Earth.
+// Centred returns the earth-centred, earth-fixed coordinates of a place, in metres.
 func Centred(p Place) (x, y, z float64) {
 	lat, lon := p.Degrees()
 	sl, cl := math.Sincos(lat * deg)
@@ -28,7 +28,7 @@ func Centred(p Place) (x, y, z float64) {
 	return (n + h) * cl * co, (n + h) * cl * so, (n*(1-Ecc2) + h) * sl
 }
 
-// Offset is where b lies from a, metres east, north and up at a.
+// Offset returns the position of b in the local east-north-up frame at a, in metres.
 func Offset(a, b Place) (east, north, up float64) {
 	px, py, pz := Centred(a)
 	qx, qy, qz := Centred(b)
@@ -39,13 +39,13 @@ func Offset(a, b Place) (east, north, up float64) {
 	return -so*dx + co*dy, -sl*co*dx - sl*so*dy + cl*dz, cl*co*dx + cl*so*dy + sl*dz
 }
 
-// Apart is how far b lies from a along the ground, metres.
+// Apart returns the horizontal distance from a to b, in metres.
 func Apart(a, b Place) float64 {
 	east, north, _ := Offset(a, b)
 	return math.Hypot(east, north)
 }
 
-// Radii are those of the meridian and of the parallel at a latitude in degrees, metres.
+// Radii returns the meridian's radius of curvature and the parallel's radius at a latitude in degrees, both in metres.
 func Radii(lat float64) (meridian, parallel float64) {
 	s, c := math.Sincos(lat * deg)
 	w := 1 - Ecc2*s*s

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// samples are what can stand in a placeholder: texts, or the messages with a prefix. A number takes every form that a
-// language has.
+// samples lists test values for each placeholder: literal texts, or the prefix of other messages. Numbers are tried in
+// every plural form of the language.
 var samples = map[string][]string{
 	"a": {"3"}, "accord": {"0a1b2c3d4e5f"}, "article": {"Article 5"}, "b": {"301"}, "before": {"2"}, "clause": {"1.2"},
 	"cause": {"the source is paused"},
@@ -31,7 +31,7 @@ var samples = map[string][]string{
 	"word": {"likelihood."},
 }
 
-// sentences are all that a message can say.
+// sentences returns every sentence that a message produces with the sample values.
 func (w *Words) sentences(t *testing.T, key string) []string {
 	out := slices.Sorted(maps.Values(w.texts[key]))
 	for _, hole := range placeholder.FindAllString(w.texts[key]["other"], -1) {
@@ -61,11 +61,11 @@ func (w *Words) sentences(t *testing.T, key string) []string {
 	return out
 }
 
-// unprintable is what no newspaper would print: a hole, a code, words without a meaning, and signs that stand twice.
+// unprintable matches defects in a sentence: an unfilled placeholder, an internal code, the word "undetermined", and
+// doubled spaces or punctuation.
 var unprintable = regexp.MustCompile(`[{}]|\b[A-Z]+_[A-Z_]+\b|(?i:undetermined)|  |\.\.|,,| ,|: :|% %`)
 
-// It lists every sentence that pages and reports can make (go test -v -run Sentences), and would catch one that cannot
-// be printed.
+// Would catch a defective sentence in a page or report. To list all sentences, run go test -v -run Sentences.
 func TestSentences(t *testing.T) {
 	for _, w := range all() {
 		n := 0

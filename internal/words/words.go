@@ -5,8 +5,8 @@
 // isolated. Users' texts and the ledger's English summaries are not translated.
 //
 // Write each message as a whole sentence with placeholders, and add it to every language. A number n selects the CLDR
-// plural form. The message "translation" says that a language is model-made; change it once a specialist has checked
-// that language.
+// plural form. The message "translation" states that a model translated the language; change it once a specialist has
+// checked that language.
 package words
 
 import (
@@ -30,7 +30,7 @@ import (
 //go:embed messages
 var embedded embed.FS
 
-// Files are the messages as they are served to browsers: CODE.json for each language.
+// Files returns the catalogue as it is served to browsers: one file CODE.json for each language.
 func Files() fs.FS {
 	sub, err := fs.Sub(embedded, "messages")
 	if err != nil {
@@ -39,10 +39,10 @@ func Files() fs.FS {
 	return sub
 }
 
-// Language is one of those that the catalogue has: its BCP 47 code, and its own name for itself.
+// Language is a language of the catalogue, with its BCP 47 code and its native name.
 type Language struct{ Code, Name string }
 
-// Languages are all of them. The first is used where nobody chooses.
+// Languages returns all languages of the catalogue. The first is the default.
 func Languages() []Language {
 	return []Language{
 		{"en", "English"},
@@ -54,7 +54,7 @@ func Languages() []Language {
 	}
 }
 
-// Args are what stands in the placeholders of a message. A number is written as people of the language write it.
+// Args maps a message's placeholders to their values. Integers are formatted by the rules of the language.
 type Args map[string]any
 
 // text is a message, by CLDR plural category. A message without a number has only "other".
@@ -79,7 +79,7 @@ type Words struct {
 	texts   map[string]text
 }
 
-// all reads the messages on first use: reading them at the start would slow every command down.
+// all returns the messages of every language. It loads them on first use, so that other commands start faster.
 var all = sync.OnceValue(func() []*Words { return MustLoad(embedded, "messages") })
 
 // MustLoad reads an embedded catalogue, which has a file CODE.json in dir for each language.
@@ -99,7 +99,7 @@ func MustLoad(files embed.FS, dir string) (out []*Words) {
 	return out
 }
 
-// In are the messages of a language, by its code.
+// In returns the messages of the language with the given code, and reports whether the catalogue has it.
 func In(code string) (w *Words, ok bool) {
 	i := slices.IndexFunc(all(), func(w *Words) bool { return w.Code == code })
 	if i < 0 {
@@ -108,10 +108,9 @@ func In(code string) (w *Words, ok bool) {
 	return all()[i], true
 }
 
-// For are the messages of the first language in an Accept-Language header that the catalogue has; English if there is
-// none.
+// For returns the messages of the best supported language in an Accept-Language header, or English if there is none.
 func For(accept string) *Words {
-	tags, _, _ := language.ParseAcceptLanguage(accept) // best first; what cannot be read asks for nothing
+	tags, _, _ := language.ParseAcceptLanguage(accept) // sorted by preference; an invalid header gives no tags
 	for _, t := range tags {
 		base, _ := t.Base()
 		if w, ok := In(base.String()); ok {
@@ -124,8 +123,8 @@ func For(accept string) *Words {
 // Has reports whether there is a message of that name.
 func (w *Words) Has(key string) bool { return w.texts[key] != nil }
 
-// Text is a message with its placeholders filled. A number n chooses the form. A name without a message stands for
-// itself.
+// Text returns a message with its placeholders filled. The argument n selects the plural form. If there is no such
+// message, Text returns the key.
 func (w *Words) Text(key string, args ...Args) string {
 	t, ok := w.texts[key]
 	if !ok {
@@ -165,7 +164,7 @@ func whole(v any) (int64, bool) {
 	return 0, false
 }
 
-// form is the CLDR plural category of a whole number.
+// form returns the CLDR plural category of an integer.
 func (w *Words) form(n int64) string {
 	return forms[plural.Cardinal.MatchPlural(w.tag, int(n%10_000_000), 0, 0, 0, 0)]
 }
@@ -187,29 +186,29 @@ func isolate(s string) string {
 		case r >= '\u2066' && r <= '\u2068':
 			open++
 		case r == '\u2069' && open == 1:
-			return -1 // it would end our isolate
+			return -1 // drop it, because it would close the enclosing isolate
 		case r == '\u2069':
 			open--
 		case r == '\n' || r == '\r' || r == '\u2029' || r == '\u0085':
-			return ' ' // so would the end of a paragraph
+			return ' ' // a paragraph break would close the enclosing isolate
 		}
 		return r
 	}, s)
 	return firstStrong + s + strings.Repeat(pop, open)
 }
 
-// Number writes a whole number.
+// Number formats an integer with the language's digit grouping.
 func (w *Words) Number(n int64) string {
 	if n > -10_000 && n < 10_000 {
-		return strconv.FormatInt(n, 10) // no language needs groups there, and some want none
+		return strconv.FormatInt(n, 10) // four digits need no grouping, and some languages forbid it
 	}
 	return w.numbers.Sprint(number.Decimal(n))
 }
 
-// Day writes a date.
+// Day formats a date in the language's order.
 func (w *Words) Day(t time.Time) string {
 	return w.Text("date", Args{"y": t.Format("2006"), "m": t.Format("01"), "d": t.Format("02")})
 }
 
-// Time writes a date and a time of day to the minute, both UTC.
+// Time formats a date and a time of day in UTC, to the minute.
 func (w *Words) Time(t time.Time) string { return w.Day(t.UTC()) + " " + t.UTC().Format("15:04") }

@@ -10,8 +10,8 @@ import (
 
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
-// It would catch a message that one language lacks or has in addition, one that drops or invents a placeholder, a form
-// for numbers that is missing, and a language that does not say who translated it.
+// Would catch a missing or surplus message in one language, a missing or surplus placeholder, a missing plural form,
+// and a language that does not name its translator.
 func TestLanguagesAgree(t *testing.T) {
 	english := all()[0]
 	for _, w := range all() {
@@ -49,8 +49,8 @@ func names(s string) []string {
 	return out
 }
 
-// It would catch wrong endings after numbers, English grouping of digits, a date in another order, and a text that is
-// taken for a message.
+// Would catch a wrong plural form, English digit grouping in another language, a date in the wrong order, and a text
+// that is mistaken for a message.
 func TestWriting(t *testing.T) {
 	noon := time.Date(2026, 12, 3, 12, 5, 0, 0, time.UTC)
 	for _, c := range []struct{ code, want string }{
@@ -78,7 +78,7 @@ func TestWriting(t *testing.T) {
 	}
 }
 
-// It would catch a reader who gets a language that he did not ask for.
+// Would catch a response in a language that the reader did not ask for.
 func TestFor(t *testing.T) {
 	for accept, want := range map[string]string{
 		"": "en", "uk": "uk", "uk-UA,ru;q=0.9,en;q=0.8": "uk", "sv,pl;q=0.3,de;q=0.7": "de", "be,kk": "en",

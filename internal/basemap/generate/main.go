@@ -53,7 +53,8 @@ func run(args []string) error {
 			if strings.HasPrefix(filepath.Base(f), "rivers") {
 				s.Kind = basemap.Water
 			}
-			// What is left are claims and breakaway lands: where an accord has a line, that line is what counts.
+			// Skip the remaining shapes, which are territorial claims and breakaway regions. Only an accord's own line
+			// should show those.
 			if s.Kind != basemap.Other {
 				m.Shapes = append(m.Shapes, s)
 			}
@@ -63,7 +64,7 @@ func run(args []string) error {
 	return os.WriteFile(file, m.Encode(), 0o644)
 }
 
-// places reads a table by its header.
+// places reads towns from a CSV file with a header, and sorts them by population, the largest first.
 func places(path string) ([]basemap.Town, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -97,8 +98,8 @@ func places(path string) ([]basemap.Town, error) {
 	return towns, nil
 }
 
-// joined puts lines together where two of one kind and name, and no third, end at one place: a dashed line must not
-// begin again every kilometre.
+// joined concatenates lines of the same kind and name where exactly two of them meet. Otherwise the pattern of a dashed
+// line would restart every kilometre.
 func joined(shapes []basemap.Shape) []basemap.Shape {
 	type end struct {
 		kind basemap.Kind
@@ -121,7 +122,7 @@ func joined(shapes []basemap.Shape) []basemap.Shape {
 			continue
 		}
 		used[i], s.Places = true, slices.Clone(s.Places)
-		for range 2 { // on from its end, then from its beginning
+		for range 2 { // extend the line at its end, then reverse it and extend the other end
 			for {
 				tail := endsOf(&s)[1]
 				next := slices.DeleteFunc(slices.Clone(ends[tail]), func(k int) bool { return used[k] })

@@ -11,7 +11,8 @@ import (
 
 // Event is a group of attestations about one occurrence.
 type Event struct {
-	// Lead gives the event its finding. Members include it, and are in the order of their acts.
+	// Lead is the attestation that determines the event's finding. Members includes it, and is in the order of the
+	// acts.
 	Lead    *treaty.Attestation
 	Members []*treaty.Attestation
 }
@@ -42,13 +43,14 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 	}
 	if a.Flight != nil {
 		v.Flight = new(*a.Flight)
-		v.Flight.Passage = treaty.Hash{} // it names a verdict, and the members are named by incident
+		v.Flight.Passage = treaty.Hash{} // Passage is a verdict's id, but pending members have incident ids
 	}
 	return v
 }
 
-// IDs returns an id of the event for each member, so that an id stays valid while rounds join the event. All ids change
-// when the event gains a finding that accuses or clears: a decision cannot cover one that the officer has not seen.
+// IDs returns one id of the event for each member, so that an id stays valid when more rounds join the event. All ids
+// change when the event gains a new BREACH or NO_BREACH finding, so that an officer's decision cannot cover a finding
+// that the officer has not seen.
 func (e *Event) IDs() []treaty.Hash {
 	var findings []string
 	for _, m := range e.Members {

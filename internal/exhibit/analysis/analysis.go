@@ -50,7 +50,7 @@ type Input struct {
 	Net     *treaty.Network
 	Docket  *treaty.Docket // the notices; nil if they are unknown
 	Subject Subject
-	// Verdicts are those that stand in Subject.Period.
+	// Verdicts holds the standing verdicts in Subject.Period.
 	Verdicts []Verdict
 	Exhibits []Exhibit
 }
@@ -66,13 +66,13 @@ type Exhibit struct {
 	ID treaty.Hash
 	*treaty.InquiryExhibit
 	AlsoIn  []treaty.Hash        // other inquiries with the same file
-	Content *exhibit.Description // nil if the file is not at hand
+	Content *exhibit.Description // nil if this node does not hold the file
 }
 
 // A Report holds all results for one inquiry.
 type Report struct {
 	Subject Subject `json:"subject"`
-	// Nearby lists the nearest of NearbyCount verdicts.
+	// Nearby lists the nearest verdicts, and NearbyCount counts all nearby ones.
 	Nearby      []Event      `json:"nearby,omitempty"`
 	NearbyCount int          `json:"nearby_count"`
 	Crossings   Crossings    `json:"crossings"`

@@ -19,7 +19,8 @@ func north(km float64) treaty.Position {
 	return ground.Shifted(treaty.Position{LatE7: 48e7, LonE7: 38e7}, 0, km*1000, 0)
 }
 
-// inquiryAt returns an inquiry under an accord that has withdrawn guns from 100 mm by 25 km since the day before.
+// inquiryAt returns an inquiry under an accord that, since the previous day, bans guns of 100 mm or more within 25 km
+// of the line.
 func inquiryAt(km float64, exhibits ...Exhibit) Input {
 	net := treatytest.NewWith(4, func(a *treaty.Accord) {
 		a.Policy.Rules = 2
@@ -69,7 +70,7 @@ func TestCrossingsAndNearbyVerdicts(t *testing.T) {
 	cross(treaty.FlightUnknown, "", time.Hour)
 	cross(treaty.FlightWingedDrone, "A", 3*time.Minute) // too slow
 	cross(treaty.FlightSmallDrone, "A", time.Hour)      // out of range
-	cross(treaty.FlightGlideBomb, "A", time.Hour)       // down long before
+	cross(treaty.FlightGlideBomb, "A", time.Hour)       // it would have landed long before
 	cross(treaty.FlightMissile, "A", -time.Minute)      // after the blast
 	add(-3, time.Hour, &treaty.Flight{Act: treaty.ActStrike, Passage: cross(treaty.FlightMissile, "A", time.Hour)})
 	add(-145, -10*time.Minute, nil)

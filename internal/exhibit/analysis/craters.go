@@ -51,7 +51,7 @@ func (in *Input) firingArea(atlas *ground.Atlas, x Exhibit) FiringArea {
 			continue
 		}
 		sector := crater.NewSector(c.Position, *c.BackAzimuthDeg, c.SigmaDeg, c.Class, c.CalibreMm)
-		shares := sector.Shares(atlas, in.Subject.Until) // a crater's own time is that of its survey
+		shares := sector.Shares(atlas, in.Subject.Until) // use the subject's time: a crater's is that of its survey
 		area.Sectors = append(area.Sectors, Sector{c.Name, sector, in.shares(shares, 1)})
 		for side := range sums {
 			sums[side] += shares[side]

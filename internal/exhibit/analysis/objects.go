@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// A Ruling applies the accord's clauses on presence to an annotated object.
+// A Ruling is the result of applying the accord's clauses on the presence of weapons to an annotated object.
 type Ruling struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
@@ -64,7 +64,7 @@ func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (r
 	return rulings
 }
 
-// rule weighs an object's presence at one time.
+// rule applies the clauses on presence to an object at the time t.
 func (in *Input) rule(atlas *ground.Atlas, rules *treaty.Rules, o exhibit.Object, t treaty.Time) Ruling {
 	frame := ground.NewFrame(o.Position)
 	here := atlas.At(&frame, t).Here()

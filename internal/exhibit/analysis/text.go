@@ -83,7 +83,7 @@ func (s Shares) String() string {
 	return text
 }
 
-// percent never rounds to none or all: a small share leaves room for a gun.
+// percent formats a share. It never rounds to 0 % or 100 %, because even a small area can hold a gun.
 func percent(share treaty.PPM) string {
 	switch {
 	case share > 0 && share < 10_000:

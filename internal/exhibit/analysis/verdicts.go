@@ -92,7 +92,8 @@ var performance = []struct {
 	{treaty.FlightAircraft, 700, longestFlight, 3000e3},
 }
 
-// inReach ignores a passage's heading, since a drone or a cruise missile can turn back.
+// inReach reports whether the crossing in v could have reached the subject in time. It ignores the heading, since a
+// drone or a cruise missile can turn back.
 func (s Subject) inReach(v *treaty.Verdict) bool {
 	distance := s.Distance(v.Position)
 	shortest, longest := s.From.Sub(v.Time), s.Until.Sub(v.Time)+timeTolerance

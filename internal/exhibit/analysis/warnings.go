@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// A Warning is a reason to look twice at an exhibit.
+// A Warning is a reason for the officer to check an exhibit.
 type Warning struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
@@ -27,7 +27,8 @@ const (
 	sightM = 2000
 )
 
-// warnings checks both the record and the file, since a nation may describe its file wrongly.
+// warnings returns the warnings for an exhibit. It checks both the record and the file, since a nation may describe its
+// file wrongly.
 func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 	warn := func(kind, text string) {
 		if w := (Warning{x.ID, x.Name, kind, text}); text != "" && !slices.Contains(warnings, w) {
@@ -123,7 +124,8 @@ func (s Subject) footprintMisfit(rings ...[]treaty.Position) string {
 
 // touches reports whether a polygon overlaps the subject's area.
 func (s Subject) touches(ring []treaty.Position) bool {
-	if exhibit.Distance(s.Area.Centre, ring[0]) > ground.Diameter/2 { // the plane would mirror the Earth's far side
+	// too far for a local plane, which would mirror the Earth's far side
+	if exhibit.Distance(s.Area.Centre, ring[0]) > ground.Diameter/2 {
 		return false
 	}
 	frame := ground.NewFrame(s.Area.Centre)

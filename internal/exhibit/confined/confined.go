@@ -21,7 +21,7 @@ var parser = sandbox.Register("exhibit",
 		return b
 	})
 
-// A Reading is the outcome of Read. Its description states the other fields in words.
+// A Reading is the result of Read. Its Description also reports Failure and Unconfined as text.
 type Reading struct {
 	*exhibit.Description
 	// Failure is the reason why the description is empty, or nil.
@@ -30,7 +30,7 @@ type Reading struct {
 	Unconfined string
 }
 
-// Final reports whether another attempt on the same file would be in vain.
+// Final reports whether another attempt on the same file would give the same result.
 func (r Reading) Final() bool { return !errors.Is(r.Failure, sandbox.ErrNotStarted) }
 
 // Read describes a file like exhibit.Read. It returns an error only if r does.

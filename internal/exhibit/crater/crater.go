@@ -66,7 +66,7 @@ func (s Sector) Deviation(p treaty.Position) (degrees float64, inside bool) {
 	return degrees, degrees < s.HalfWidthDeg && distance > s.NearM && distance < s.FarM
 }
 
-// point returns a point in the crater's frame. across runs from -1 to 1.
+// point returns a point of the sector in the crater's local frame. across runs from -1 at one edge to 1 at the other.
 func (s Sector) point(across, distance float64) ground.Vec {
 	sin, cos := num.Sincos(num.Mul(s.AzimuthDeg+num.Mul(across, s.HalfWidthDeg), radiansPerDegree))
 	return ground.Vec{num.Mul(sin, distance), num.Mul(cos, distance)}
@@ -87,8 +87,8 @@ func (s Sector) Outline() []treaty.Position {
 	return ring
 }
 
-// Shares returns the parts of the sector's area that the accord's first party, its second party and neither held at a
-// time. They describe the ground, and are no probabilities of who fired.
+// Shares returns the fractions of the sector's area that the accord's first party, its second party and neither party
+// held at the time t. They are not probabilities of who fired.
 func (s Sector) Shares(atlas *ground.Atlas, t treaty.Time) (shares [3]float64) {
 	const rays, rings = 15, 100
 	var points []ground.Vec

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The slow twin throws points at the map, and counts those in the sector that lie north of the line at 48 degrees.
+// The reference samples points on the map, and counts those in the sector that lie north of the line at 48 degrees.
 func TestSharesAgainstSampling(t *testing.T) {
 	atlas, random := ground.NewAtlas(treatytest.Accord(4, nil)), rand.New(rand.NewPCG(1, 2))
 	for _, azimuth := range []float64{0, 50, 85, 180, 300, 355} {
