@@ -37,8 +37,14 @@ func (c *cluster) appendTo(judged []Judged) []Judged {
 func (c *cluster) readBarrages() []barrage.Barrage {
 	if !c.read {
 		c.read, c.barrages = true, nil
-		for reading := range readFire(standingMembers(c.appendTo(nil))) {
+		members := standingMembers(c.appendTo(nil))
+		at := indexByVerdict(members)
+		timeOf := func(id treaty.Hash) treaty.Time { return members[at[id]].sensed.Time }
+		for reading := range readFire(members) {
 			c.barrages = append(c.barrages, reading.Barrages...)
+			for i := range reading.Barrages {
+				c.barrages = append(c.barrages, runsOf(&reading.Barrages[i], timeOf)...)
+			}
 		}
 	}
 	return c.barrages

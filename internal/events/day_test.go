@@ -42,7 +42,7 @@ func TestDayAgreesWithJoin(t *testing.T) {
 		n.shelling(rng, 14, 1+rng.IntN(4), 1500, []int{4, 40, 400}[seed%3])
 		for i := range 24 {
 			name, second, other := fmt.Sprint(i), rng.IntN(1500), n.judged[rng.IntN(len(n.judged))]
-			switch rng.IntN(6) {
+			switch rng.IntN(7) {
 			case 0:
 				n.crossing(name, second, "A", "B")
 			case 1:
@@ -54,6 +54,8 @@ func TestDayAgreesWithJoin(t *testing.T) {
 				}
 			case 3:
 				n.gun(name, second, 3, "").Case = other.Verdict.Incident
+			case 4:
+				n.add(name, second, 3, treaty.ClassImpact, "").Position = other.Verdict.Position
 			default:
 				n.gun(name, second, 3, "").Position = other.Verdict.Position
 			}

@@ -10,15 +10,22 @@ import (
 )
 
 // joinFire joins the rounds of each barrage, and adds the impacts that fit only that barrage.
-func (g *groups) joinFire() {
+func (g *groups) joinFire(withRuns bool) {
 	for reading := range readFire(g.members) {
 		for _, b := range reading.Barrages {
-			g.joinRounds(&b)
+			if !isImpacts(&b) {
+				g.joinRounds(&b)
+			}
 		}
 		for _, b := range reading.Barrages {
-			if b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined {
-				g.joinImpacts(reading, &b)
+			if !isImpacts(&b) {
+				continue
 			}
+			if withRuns {
+				b.Verdicts = g.joinRuns(reading, &b)
+			}
+			g.joinRounds(&b)
+			g.joinImpacts(reading, &b)
 		}
 	}
 }

@@ -11,11 +11,14 @@ import (
 //
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, pass the
 // verdicts of a day before and after it too, and keep the events whose Time is in the period.
-func Join(judged []Judged) []Event {
+func Join(judged []Judged) []Event { return join(judged, true) }
+
+// join implements Join. withRuns enables joinRuns, which version 1.1 lacks.
+func join(judged []Judged, withRuns bool) []Event {
 	g := newGroups(standingMembers(judged))
 	keepHarmWithBarrage(g.members)
 	g.joinFlights()
-	g.joinFire()
+	g.joinFire(withRuns)
 	all, place := [][]*Member{}, map[int]int{}
 	for i, m := range g.members {
 		lead := g.leadOf(i)
@@ -31,14 +34,14 @@ func Join(judged []Judged) []Event {
 	return list
 }
 
-// JoinAsReleased is like Join, but returns the harm that version 1.1 computed, which can count a victim twice. Only
-// released formats of the case page may use it.
+// JoinAsReleased is like Join, but returns the events and the harm that version 1.1 computed, which can count a victim
+// twice. Only released formats of the case page may use it.
 func JoinAsReleased(judged []Judged) []Event {
 	judged = slices.Clone(judged)
 	for i := range judged {
 		judged[i].Reports = nil
 	}
-	return Join(judged)
+	return join(judged, false)
 }
 
 // groups is a disjoint-set forest of members. The root of each tree is the lead of an event.

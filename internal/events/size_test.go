@@ -2,6 +2,7 @@ package events
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"truceline/treaty"
@@ -65,6 +66,27 @@ func TestHarmCountsOnce(t *testing.T) {
 		}
 		if got := JoinAsReleased(n.judged)[0].Harm.Confirmed.Killed; got != c.released {
 			t.Errorf("%s: released pages confirm %d, want %d", name, got, c.released)
+		}
+	}
+}
+
+// Would catch a stray impact that separates a barrage's landings from its gun, so that the dead count twice.
+func TestStrayImpactLeavesABarrageWhole(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ rounds, straySecond int }{{5, 420}, {5, -200}, {1, 300}} {
+		var n night
+		n.barrage(c.rounds)
+		n.impact("stray", c.straySecond, -2)
+		for nation, under := range map[treaty.Nation]string{"AUT": "g0", "BEL": "g0", "CZE": "i0", "DNK": "i0"} {
+			n.report(under, nation, "own-patrol", 2)
+		}
+		list := Join(n.judged)
+		h, text := Count(twoParties, list).Harm, describe(list)
+		if len(list) != 2 || !strings.Contains(text, "stray impact: stray") || h.Confirmed.Killed != 2 {
+			t.Errorf("%+v: %d dead in %s", c, h.Confirmed.Killed, text)
+		}
+		if released := describe(JoinAsReleased(n.judged)); strings.Contains(released, "i0?") {
+			t.Errorf("%+v: released pages change: %s", c, released)
 		}
 	}
 }

@@ -1,0 +1,82 @@
+package events
+
+import (
+	"slices"
+	"time"
+
+	"truceline/attribution/barrage"
+	"truceline/treaty"
+)
+
+// runsOf splits a series of impacts at its unusually long pauses. It returns the runs that are unlikely to fit a gun by
+// chance: those with three impacts, or half of the series. It returns nil if the series has no such pause.
+func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs []barrage.Barrage) {
+	ids := series.Verdicts
+	if !isImpacts(series) || len(ids) < 2 {
+		return nil
+	}
+	pauses := make([]time.Duration, len(ids)-1)
+	for i := range pauses {
+		pauses[i] = timeOf(ids[i+1]).Sub(timeOf(ids[i]))
+	}
+	longPause := time.Minute
+	if len(pauses) > 1 {
+		median := slices.Sorted(slices.Values(pauses))[(len(pauses)-1)/2]
+		longPause = max(longPause, 3*median)
+	}
+	start := 0
+	for end := 1; end <= len(ids); end++ {
+		if end < len(ids) && pauses[end-1] <= longPause {
+			continue
+		}
+		if n := end - start; n < len(ids) && (n >= 3 || 2*n >= len(ids)) {
+			run := *series
+			run.Verdicts, run.First, run.Last = ids[start:end], timeOf(ids[start]), timeOf(ids[end-1])
+			runs = append(runs, run)
+		}
+		start = end
+	}
+	return runs
+}
+
+// joinRuns handles a series of impacts that fits no fire as a whole. One stray impact, minutes before or after a
+// barrage's landings, would otherwise separate them all from their gun, and their victims would count in both events.
+//
+// It matches each run of the series again by itself, and returns the impacts that remain without a gun.
+func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (rest []treaty.Hash) {
+	rest = series.Verdicts
+	if len(series.LandingOf) > 0 {
+		return rest
+	}
+	for _, run := range runsOf(series, func(id treaty.Hash) treaty.Time { return g.members[g.at[id]].sensed.Time }) {
+		var rounds []*Member
+		for i := range reading.Barrages {
+			if fire := &reading.Barrages[i]; len(fire.LandedAt) == 0 && run.MayBeLandingOf(fire) {
+				rounds = append(rounds, g.membersOf(fire.Verdicts)...)
+			}
+		}
+		for again := range readFire(append(g.membersOf(run.Verdicts), rounds...)) {
+			for _, b := range again.Barrages {
+				if isImpacts(&b) {
+					g.joinImpacts(again, &b)
+				}
+			}
+		}
+		rest = slices.DeleteFunc(slices.Clone(rest), func(id treaty.Hash) bool {
+			return slices.Contains(rounds, g.members[g.leadOf(g.at[id])])
+		})
+	}
+	return rest
+}
+
+func (g *groups) membersOf(ids []treaty.Hash) []*Member {
+	members := make([]*Member, len(ids))
+	for i, id := range ids {
+		members[i] = g.members[g.at[id]]
+	}
+	return members
+}
+
+func isImpacts(b *barrage.Barrage) bool {
+	return b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined
+}
