@@ -28,17 +28,17 @@ type Accord struct {
 	Policy   Policy      `cbor:"11,keyasint" json:"policy"`
 	// Weapons are the kinds of weapon that clauses name by id: classes narrowed by calibre.
 	Weapons []Weapon `cbor:"12,keyasint,omitempty" json:"weapons,omitempty"` // by id, ascending
-	// The next four fields say when breaches are put to the governments (guarantee.go), and need Answers. Under rules 2
-	// stretches do not: they also name watchers (watch.go).
+	// The next four fields say when breaches are put to the governments (consult_terms.go), and need Answers. Under rules 2
+	// stretches do not: they also name watchers (accord_watch.go).
 	Stretches []Stretch `cbor:"13,keyasint,omitempty" json:"stretches,omitempty"` // along the line
 	Triggers  []Trigger `cbor:"14,keyasint,omitempty" json:"triggers,omitempty"`  // by id, ascending
 	Answers   *Answers  `cbor:"15,keyasint,omitempty" json:"answers,omitempty"`
 	QuietNs   int64     `cbor:"16,keyasint,omitempty" json:"quiet_ns,omitempty"`
-	// Follows is the accord whose place this one takes at Founded (successor.go); zero: it is the first of its line.
+	// Follows is the accord whose place this one takes at Founded (accord_successor.go); zero: it is the first of its line.
 	Follows Hash `cbor:"17,keyasint,omitzero" json:"follows,omitzero"`
-	// Flights, under rules 2, say how long the tally keeps passages (flight.go). They affect no finding.
+	// Flights, under rules 2, say how long the tally keeps passages (verdict_flight.go). They affect no finding.
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // by kind, ascending
-	// Translations, under rules 2, are names and clauses in other languages (translation.go).
+	// Translations, under rules 2, are names and clauses in other languages (accord_translation.go).
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // ascending
 	// Inquiries, under rules 3, is nil if the accord has none (inquiry.go).
 	Inquiries *InquiryTerms `cbor:"20,keyasint,omitempty" json:"inquiries,omitempty"`
@@ -130,7 +130,7 @@ func (a *Act) UnmarshalText(b []byte) error {
 
 // Clause is a node of the clause tree: "2.1" refines "2" and cannot hold where "2" does not. A clause holds for an
 // event when the class is one of Classes or the weapon one of Weapons, the place is in one of Zones or, without zones,
-// within WithinMm of the line, and the time lies in [From, Until). Rules (ruling.go) is where that is computed.
+// within WithinMm of the line, and the time lies in [From, Until). Rules (verdict_charge.go) is where that is computed.
 type Clause struct {
 	ID       ClauseID     `cbor:"1,keyasint" json:"id"`
 	Text     string       `cbor:"2,keyasint" json:"text"`
@@ -180,7 +180,7 @@ type Policy struct {
 	// nations must place an explosion alike, so it is the accord that says it.
 	PWaveMm int64 `cbor:"11,keyasint,omitempty" json:"p_wave_mm,omitempty"`
 	SWaveMm int64 `cbor:"12,keyasint,omitempty" json:"s_wave_mm,omitempty"`
-	// Rules is the set of rules that the ledger keeps (ruleset.go).
+	// Rules is the set of rules that the ledger keeps (accord_ruleset.go).
 	Rules uint32 `cbor:"13,keyasint,omitempty" json:"rules,omitempty"`
 	// Publish, under rules 2, is what the public is shown.
 	Publish Publish `cbor:"14,keyasint,omitempty" json:"publish,omitempty"`

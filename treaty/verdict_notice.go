@@ -15,7 +15,7 @@ type Notice struct {
 	Zone  string        `cbor:"3,keyasint,omitempty" json:"zone,omitempty"`  // only there; empty: anywhere
 	From  Time          `cbor:"4,keyasint" json:"from"`
 	Until Time          `cbor:"5,keyasint" json:"until"`
-	// Classes and Area, under rules 3, limit the notice to those classes and to a circle (noticescope.go).
+	// Classes and Area, under rules 3, limit the notice to those classes and to a circle (verdict_notice_scope.go).
 	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
 }

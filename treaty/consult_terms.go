@@ -14,7 +14,7 @@ import (
 const Quarter = 15 * time.Minute
 
 // Stretch is a part of the contact line, from one distance along the line in force to another. Triggers count in how
-// many stretches the accord is broken, and under rules 2 a stretch can name its watchers (watch.go).
+// many stretches the accord is broken, and under rules 2 a stretch can name its watchers (accord_watch.go).
 type Stretch struct {
 	ID     string `cbor:"1,keyasint" json:"id"`
 	FromMm int64  `cbor:"2,keyasint,omitempty" json:"from_mm,omitempty"`

@@ -24,7 +24,7 @@ const (
 )
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
-// others (opening.go).
+// others (evidence_opening.go).
 func (p Policy) SealsHaveRoots() bool { return p.Rules >= 1 }
 
 // CountsHourly reports whether the ledger says each hour how much it has derived, so that readers know when a list is
@@ -39,7 +39,7 @@ func (p Policy) RoundsBind() bool { return p.Rules >= 1 }
 // (Remark.Withdraws).
 func (p Policy) WithdrawsVerdicts() bool { return p.Rules >= 1 }
 
-// NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (watch.go).
+// NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (accord_watch.go).
 func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 
 // ReportsDenseFire reports whether a day's coverage says where fire was too dense to judge (Coverage.TooDense).
@@ -71,13 +71,13 @@ func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 // JudgesSightings reports whether detections can be NotFiring, so that patrols can show the presence of a weapon.
 func (p Policy) JudgesSightings() bool { return p.Rules >= 2 }
 
-// PresumesStrikes reports whether a clause can make a party answer for the strikes that come from its ground (basis.go).
+// PresumesStrikes reports whether a clause can make a party answer for the strikes that come from its ground (verdict_basis.go).
 func (p Policy) PresumesStrikes() bool { return p.Rules >= 3 }
 
 // NamesGround reports whether a verdict says on whose ground its event was (Verdict.Ground).
 func (p Policy) NamesGround() bool { return p.Rules >= 3 }
 
-// NarrowsNotices reports whether a notice names the classes and the area that it excuses (noticescope.go).
+// NarrowsNotices reports whether a notice names the classes and the area that it excuses (verdict_notice_scope.go).
 func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 
 // AllowsInquiries reports whether the accord can have inquiries (inquiry.go).

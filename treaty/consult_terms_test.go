@@ -41,7 +41,7 @@ func TestGuaranteeTermsAreChecked(t *testing.T) {
 	}
 }
 
-// metres is how far apart two places are: the same thing that along.go does in integers, by other means.
+// metres is how far apart two places are: the same thing that accord_line_distance.go does in integers, by other means.
 func metres(a, b treaty.Position) float64 {
 	e, n, u := wgs84.Offset(a, b)
 	return math.Sqrt(e*e + n*n + u*u)

@@ -72,7 +72,7 @@ type Answer struct {
 	Office  string `cbor:"9,keyasint,omitempty" json:"office,omitempty"`
 	Person  string `cbor:"10,keyasint,omitempty" json:"person,omitempty"`
 	Article string `cbor:"11,keyasint,omitempty" json:"article,omitempty"`
-	// Confidential is the digest of measures that only some governments are told (confidential.go).
+	// Confidential is the digest of measures that only some governments are told (consult_confidential.go).
 	Confidential Hash `cbor:"12,keyasint,omitzero" json:"confidential,omitzero"`
 }
 
