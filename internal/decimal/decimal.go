@@ -21,7 +21,7 @@ type number struct {
 	negative        bool
 	whole, fraction string
 	exponent        int
-	plain           bool // no plus sign, no exponent, and digits on both sides of any point
+	plain           bool // true if there is no plus sign or exponent, and any point has digits on both sides
 }
 
 func scan(s string) (n number, ok bool) {
@@ -112,7 +112,7 @@ func ParseExact(s string, places int) (int64, error) {
 	return ParsePlain(s, places)
 }
 
-// ParseIn is like Parse for a unit that need not be a power of ten. The caller bounds the length of s.
+// ParseIn is like Parse for a unit that need not be a power of ten. The caller must bound the length of s.
 func ParseIn(s string, unit *big.Rat) (v int64, ok bool) {
 	if _, ok := scan(s); !ok {
 		return 0, false

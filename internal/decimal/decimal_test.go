@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Would catch another rounding, an overflow, and a form that accords must not contain.
+// Would catch wrong rounding, an overflow, and the acceptance of a form that accords must not contain.
 func TestForms(t *testing.T) {
 	t.Parallel()
 	const refused, loose, plain, exact = 0, 1, 2, 3

@@ -18,12 +18,11 @@ type CRS struct {
 	}
 }
 
-// wgs84 are the names of longitude and latitude in WGS 84, as the end of a URN, a URL or a short name. EPSG 4326 has
-// latitude first elsewhere, but GeoJSON has longitude first whatever its crs says.
+// wgs84 lists the codes of WGS 84 longitude and latitude, as they end a URN, a URL or a short name. EPSG 4326 normally
+// has latitude first, but GeoJSON always has longitude first.
 var wgs84 = []string{"CRS84", "CRS84H", "4326", "4979"}
 
-// Check refuses every system but the one that GeoJSON is in anyhow: QGIS, ogr2ogr and web servers write that. nil is
-// no member.
+// Check returns an error unless c is nil or names WGS 84, as the files of QGIS, ogr2ogr and web servers often do.
 func (c *CRS) Check() error {
 	if c == nil {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// Would catch places that are some hundred metres off since they are in the system of a paper map.
+// Would catch positions that are hundreds of metres off because they use the coordinate system of a paper map.
 func TestCRS(t *testing.T) {
 	for text, want := range map[string]string{
 		`null`: "",

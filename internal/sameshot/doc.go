@@ -2,7 +2,7 @@
 // works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
 //
 // The tests compare shared detections (1, 2), time and place (3 to 5, 11 to 13), fits with their uncertainty (6 to 8),
-// or predicted arrivals (9, 10). A new question takes one of these rows. It does not get a threshold of its own.
+// or predicted arrivals (9, 10). New code must use one of these rows, and not add a threshold of its own.
 //
 //	    Question                       Threshold                      Reason
 //	--  -----------------------------  -----------------------------  -----------------------------------------------
@@ -13,14 +13,14 @@
 //	    other breach cites?                                           to predict the tally.
 //
 //	2   Are two results of a search    Overlaps: at least half of     An event grows from a few arrivals to hundreds,
-//	    the same event?                the SMALLER set                and must still match its early self. Unlike in
+//	    the same event?                the SMALLER set                and must still match its first fit. Unlike in
 //	                                                                  1, no liar chooses either set.
 //
 //	3   Is this event a shot that the  Shot: 0.1 s and about 300 m    Most early arrivals can turn out to be of other
 //	    node has called a breach?                                     shots, and then 2 fails. The next gun of a
 //	                                                                  battery, 0.2 s later, must stay apart.
 //
-//	4   Has the assessment of a        Splinter: 0.5 s and about      An early call can be 0.5 s off. Applied to all
+//	4   Has the assessment of a        Splinter: 0.5 s and about      An early fit can be 0.5 s off. Applied to all
 //	    fragment found such a shot     300 m, only if the assessment  events, as in 3, this would merge the guns of a
 //	    again?                         left its own event (by 3)      battery.
 //
@@ -30,7 +30,7 @@
 //
 //	6   Does a fit without some        PlaceRadius: 1 km plus three   Fewer sensors or shifted clocks move a fit by
 //	    nations, or with other         sigmas, at most 5 km           far more than 3 allows. Any noise fits a place
-//	    clocks, find the same place?                                  that is vaguer than 5 km.
+//	    clocks, find the same place?                                  that is uncertain by more than 5 km.
 //
 //	7   Are two fits of one search     MinInterval: 0.25 s, places    A weapon fires no faster, so a fit must not be
 //	    one shot?                      within their joint error       supported by its own copy.
@@ -39,8 +39,8 @@
 //	    a shot?                        sigmas, at any place           another place, so no test of place applies.
 //
 //	9   Is an arrival the sound of     From ArrivalSigmas (4) before  Reflections from up to 25 m further follow the
-//	    another event (owned,          its predicted time to Coda     direct sound. Events that share no detection
-//	    borrowed, of others)?          (0.15 s) after; with echoes    can still be one shot, so 1 and 2 do not apply.
+//	    another event,                 its predicted time to Coda     direct sound. Events that share no detection
+//	    or of its echo?                (0.15 s) after; with echoes    can still be one shot, so 1 and 2 do not apply.
 //	                                   to EchoTime (3 s) after        A hill adds a detour of up to 1 km.
 //
 //	10  Is a fit a duplicate of other  Bulk: three quarters of its    In a barrage, other shots explain many arrivals
@@ -65,6 +65,6 @@
 // treaty; (6) Shot.SamePlace and Review.Twins in attribution/sound; (7 to 10) attribution/sound; (11) StillThere and
 // the grouping of acts in attribution/sight; (12) attribution/internal/flight; (13) attribution/judge.
 //
-// Rows 1 and 5 decide what the tally writes into the ledger. A change to row 2 or to rows 6 to 13 changes assessments,
+// Rows 1 and 5 affect the entries that the tally derives. A change to row 2 or to rows 6 to 13 changes assessments,
 // and so needs a new attribution.Method.
 package sameshot

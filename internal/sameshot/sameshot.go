@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Majority returns the smallest count that is more than half of n (row 1).
+// Majority returns the smallest count that is more than half of n (row 1 of the table in doc.go).
 func Majority(n int) int { return int(n/2) + 1 }
 
 // MinOverlap is the share of the smaller set of detections at which two sets are one event (row 2).
@@ -28,16 +28,16 @@ type Origin struct{ TimeNs, LatE7, LonE7 int64 }
 
 // The largest differences in time between two origins of one shot.
 const (
-	ShotWindow     = 100 * time.Millisecond // row 3
-	SplinterWindow = 500 * time.Millisecond // row 4
-	actWindow      = time.Second            // row 5
-	RoundWindow    = 5 * time.Second        // row 13
+	ShotWindow     = 100 * time.Millisecond // row 3: a shot that is already a breach
+	SplinterWindow = 500 * time.Millisecond // row 4: a fragment of a known shot
+	actWindow      = time.Second            // row 5: two verdicts on one act
+	RoundWindow    = 5 * time.Second        // row 13: two radar tracks of one round
 )
 
 // The largest differences in latitude and in longitude, in 1e-7 degree.
 const (
-	shotOffsetE7 = 30_000  // rows 3 and 4
-	actOffsetE7  = 100_000 // row 5
+	shotOffsetE7 = 30_000  // about 300 m, for Shot and Splinter (rows 3 and 4)
+	actOffsetE7  = 100_000 // about 1 km, for Act (row 5)
 )
 
 // Shot reports whether two origins are one shot (row 3).
@@ -64,11 +64,11 @@ func PlaceRadius(variance float64) float64 { return min(5000, 1000+float64(3*mat
 
 // The thresholds of fits and arrivals. Times are in seconds.
 const (
-	MinInterval   = 0.25 // row 7
-	EchoSkew      = 0.15 // row 8
-	ArrivalSigmas = 4    // row 9
-	Coda          = 0.15 // row 9
-	EchoTime      = 3    // row 9
+	MinInterval   = 0.25 // row 7: the shortest time between two shots of one weapon
+	EchoSkew      = 0.15 // row 8: the largest difference in origin time between a shot and its echo
+	ArrivalSigmas = 4    // row 9: how early an arrival may be, in standard deviations
+	Coda          = 0.15 // row 9: how long nearby reflections follow the direct sound
+	EchoTime      = 3    // row 9: how long distant echoes follow the direct sound
 )
 
 // Bulk returns three quarters of n arrivals, rounded up (row 10).
@@ -76,9 +76,9 @@ func Bulk(n int) int { return n - int(n/4) }
 
 // The thresholds of sightings (row 11).
 const (
-	SightingRadius = 150.0 // metres
+	SightingRadius = 150.0 // metres between two sightings of one weapon or act
 	SightingWindow = time.Minute
-	ReportWindow   = time.Hour // between single reports of a standing weapon, which add their errors to the radius
+	ReportWindow   = time.Hour // between reports of a stationary weapon, whose errors widen the radius
 )
 
 // The thresholds of passages (row 12). Distances are in metres.

@@ -1,5 +1,5 @@
-// Package sigcache remembers recent valid signatures. A node meets most signatures several times: a record when it is
-// relayed and when it is ordered, a vote alone and in a certificate. Nodes in one process also meet the same ones.
+// Package sigcache caches recent valid signatures. A node verifies most signatures several times: a record when it is
+// relayed and when it is ordered, and a vote alone and in a certificate. Each treaty.Network has one cache.
 package sigcache
 
 import (
@@ -58,7 +58,7 @@ func (c *Cache) Add(id ID) {
 	c.newer[id] = struct{}{}
 }
 
-// Verify reports whether a signature is valid, and calls verify unless that is known.
+// Verify reports whether a signature is valid. It calls verify only on a cache miss, and caches a success.
 func (c *Cache) Verify(id ID, verify func() bool) bool {
 	if c.Has(id) {
 		return true

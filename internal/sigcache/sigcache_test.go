@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Would catch a valid signature that vouches for other rules, another key, another message or other bytes, and an
-// invalid one that passes at the second attempt.
+// Would catch a cache hit for different rules, key, message or signature, and an invalid signature that passes at the
+// second attempt.
 func TestOnlyTheSameVerificationIsSkipped(t *testing.T) {
 	var c Cache
 	verify := func(parts [4]string, valid bool) bool {

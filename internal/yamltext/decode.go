@@ -20,15 +20,15 @@ import (
 // ErrSeveral means that a file has more than one YAML document.
 var ErrSeveral = errors.New("more than one YAML document in one file")
 
-// Decode reads one document into a value, and refuses unknown fields. It departs from YAML where YAML would change what
-// a person wrote:
+// Decode decodes one YAML document, and refuses unknown fields. It departs from YAML where YAML would misread the
+// author:
 //
 //   - 045 is 45, and not an octal number;
-//   - a whole number with a fraction, such as 10.000, is refused instead of cut off;
-//   - a time may be written as Time accepts it;
-//   - a text that "#2" would cut short is refused.
+//   - an integer with a fraction, such as 10.000, is refused instead of truncated;
+//   - a time may have any form that Time accepts;
+//   - an unquoted text such as "Post #2", which YAML would cut at the #, is refused.
 //
-// It returns io.EOF if there is no document, and a *yaml.TypeError that lists the problems at single places.
+// It returns io.EOF if there is no document, and a *yaml.TypeError that lists the problems with single values.
 func Decode(b []byte, into any) error {
 	b, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
 	if err != nil {
@@ -39,8 +39,8 @@ func Decode(b []byte, into any) error {
 		return err
 	}
 	var r review
-	r.comments(&doc)
-	r.values(&doc, reflect.TypeOf(into))
+	r.checkComments(&doc)
+	r.checkValues(&doc, reflect.TypeOf(into))
 	d := yaml.NewDecoder(bytes.NewReader(r.corrected(b)))
 	d.KnownFields(true)
 	err = d.Decode(into)
@@ -51,7 +51,7 @@ func Decode(b []byte, into any) error {
 	} else if err != nil {
 		return err
 	}
-	// A malformed remainder is mostly the result of a problem that was found already, and that one names the cause.
+	// Trailing garbage usually results from a problem found above, so report that problem, which names the cause.
 	switch err := d.Decode(new(yaml.Node)); {
 	case err != nil && len(r.problems) > 0:
 		return &yaml.TypeError{Errors: r.problems}
@@ -61,7 +61,7 @@ func Decode(b []byte, into any) error {
 	return nil
 }
 
-// Message returns an error of Decode without the library's prefixes.
+// Message returns the text of an error of Decode, without the YAML library's prefixes.
 func Message(err error) string {
 	return strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "unmarshal errors:\n", "")
 }
@@ -74,8 +74,8 @@ var (
 		`^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?(?:([Zz]|UTC)|([-+]\d\d)(?::?(\d\d))?)$`)
 )
 
-// Time returns a time as RFC 3339 has it. The time may have a space for its T, no seconds, and an offset such as +0200,
-// +02 or UTC. Any other text is returned unchanged.
+// Time normalizes a timestamp to RFC 3339. The input may have a space instead of T, no seconds, and an offset such as
+// +0200, +02 or UTC. Any other text is returned unchanged.
 func Time(s string) string {
 	m := timestamp.FindStringSubmatch(s)
 	if m == nil {
@@ -91,7 +91,7 @@ func Time(s string) string {
 	return m[1] + "T" + m[2] + m[3] + offset
 }
 
-// review collects what is wrong with a document, and the scalars to be respelt before the library reads them.
+// review collects a document's problems, and the scalars to rewrite before the YAML library decodes them.
 type review struct {
 	problems []string
 	edits    []edit // in the order of the text
@@ -106,8 +106,9 @@ func (r *review) refuse(n *yaml.Node, format string, args ...any) {
 	r.problems = append(r.problems, fmt.Sprintf("line %d: ", n.Line)+fmt.Sprintf(format, args...))
 }
 
-// comments refuses a comment without a space after its # behind words, or one that is a number behind a word.
-func (r *review) comments(n *yaml.Node) {
+// checkComments refuses a comment that is probably part of the unquoted text before it. Such a comment has no space
+// after its #, and either follows several words or begins with a digit.
+func (r *review) checkComments(n *yaml.Node) {
 	rest, _ := strings.CutPrefix(n.LineComment, "#")
 	if n.Kind == yaml.ScalarNode && n.Style == 0 && n.Tag == "!!str" && rest != "" && !strings.ContainsAny(rest[:1], " \t#") &&
 		(strings.Contains(n.Value, " ") || rest[0] >= '0' && rest[0] <= '9') {
@@ -115,29 +116,29 @@ func (r *review) comments(n *yaml.Node) {
 			n.LineComment)
 	}
 	for _, child := range n.Content {
-		r.comments(child)
+		r.checkComments(child)
 	}
 }
 
-// values reviews the scalars of a node by the type that they are read into.
-func (r *review) values(n *yaml.Node, t reflect.Type) {
+// checkValues checks and normalizes the scalars under n, according to the Go type t into which n is decoded.
+func (r *review) checkValues(n *yaml.Node, t reflect.Type) {
 	for t != nil && t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	switch {
 	case t == nil:
 	case n.Kind == yaml.DocumentNode:
-		r.values(n.Content[0], t)
+		r.checkValues(n.Content[0], t)
 	case t == reflect.TypeFor[time.Time]():
 		r.respell(n, Time(n.Value))
-	case readsItself(t):
+	case hasUnmarshaler(t):
 	case n.Kind == yaml.SequenceNode && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
 		for _, item := range n.Content {
-			r.values(item, t.Elem())
+			r.checkValues(item, t.Elem())
 		}
 	case n.Kind == yaml.MappingNode:
 		for pair := range slices.Chunk(n.Content, 2) {
-			r.values(pair[1], fieldType(t, pair[0].Value))
+			r.checkValues(pair[1], fieldType(t, pair[0].Value))
 		}
 	case n.Kind == yaml.ScalarNode && n.Style == 0 && t.Kind() >= reflect.Int && t.Kind() <= reflect.Float64:
 		if t.Kind() < reflect.Float32 && t != reflect.TypeFor[time.Duration]() && fraction.MatchString(n.Value) {
@@ -147,7 +148,7 @@ func (r *review) values(n *yaml.Node, t reflect.Type) {
 	}
 }
 
-func readsItself(t reflect.Type) bool {
+func hasUnmarshaler(t reflect.Type) bool {
 	p := reflect.PointerTo(t)
 	return t == reflect.TypeFor[yaml.Node]() || p.Implements(reflect.TypeFor[yaml.Unmarshaler]()) ||
 		p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
@@ -181,7 +182,8 @@ func (r *review) respell(n *yaml.Node, value string) {
 	}
 }
 
-// corrected applies the edits to the text, because only a decoder of text can refuse unknown fields.
+// corrected returns b with the edits applied. Editing the nodes would not do, because the library refuses unknown
+// fields only when it decodes text.
 func (r *review) corrected(b []byte) []byte {
 	if len(r.edits) == 0 {
 		return b

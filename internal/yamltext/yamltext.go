@@ -1,5 +1,5 @@
-// Package yamltext is the one reader of the YAML that people write: accords, node.yaml, inventories and scenarios.
-// Check explains why a file is not YAML text, and Decode reads numbers, times and texts as their author meant them.
+// Package yamltext reads all YAML that people write: accords, node.yaml, inventories and scenarios. Check explains why
+// a file is not YAML text, and Decode reads numbers, times and texts as their author meant them.
 package yamltext
 
 import (
@@ -11,7 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// maxKeys of one mapping. The library compares each with all before it, when it fills values: 40,000 take seconds.
+// maxKeys bounds the keys of one mapping. The library's check for duplicates is quadratic: 40,000 keys take seconds.
 const maxKeys = 5000
 
 // Check refuses an empty file, bytes that are neither UTF-8 nor UTF-16 with a byte-order mark, and a mapping of too
@@ -33,9 +33,9 @@ func Check(b []byte) error {
 	return Keys(b)
 }
 
-// Keys refuses a mapping of too many keys. What is not YAML has none: who reads it says why.
+// Keys returns an error if a mapping has more than maxKeys keys. It ignores invalid YAML, which the decoder reports.
 func Keys(b []byte) error {
-	var n yaml.Node // that alone takes no longer than the file is
+	var n yaml.Node // decoding into a Node takes only linear time
 	if len(b) < 2*maxKeys || yaml.Unmarshal(b, &n) != nil {
 		return nil
 	}

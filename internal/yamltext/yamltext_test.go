@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// Would catch a file in a Windows code page whose writer is not told how to save it, and one in another Unicode
-// encoding that is refused.
+// Would catch a missing remedy for a file in a Windows code page, and the refusal of a valid UTF-16 file.
 func TestCheck(t *testing.T) {
 	var many strings.Builder
 	many.WriteString("a: b\nc:\n")
