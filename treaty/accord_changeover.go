@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// heldBefore is for how long before its founding an accord's terms hold. It is more than the time around a change for
-// which both accords judge.
-const heldBefore = time.Minute
+// termsLeadTime is how long before its founding a successor's terms apply. It exceeds the period around a changeover in
+// which both accords judge acts.
+const termsLeadTime = time.Minute
 
-// AroundChange is an accord as acts are judged by it: of one that follows another, what holds from its founding on
-// holds for acts right before that too. Else it would have no line there, and could forbid nothing.
+// AroundChange returns the accord to use for judging acts. In a successor, the lines, zones and clauses that begin at
+// its founding are moved termsLeadTime earlier. Otherwise it could not judge an act just before the changeover.
 func (a *Accord) AroundChange() *Accord {
 	if a.Follows.IsZero() {
 		return a
@@ -20,7 +20,7 @@ func (a *Accord) AroundChange() *Accord {
 	b.Lines, b.Zones, b.Clauses = slices.Clone(a.Lines), slices.Clone(a.Zones), slices.Clone(a.Clauses)
 	early := func(from *Time) {
 		if *from == a.Founded {
-			*from = a.Founded.Add(-heldBefore)
+			*from = a.Founded.Add(-termsLeadTime)
 		}
 	}
 	for i := range b.Lines {
@@ -35,9 +35,9 @@ func (a *Accord) AroundChange() *Accord {
 	return &b
 }
 
-// Carry is what notices that count in the ledger of another accord, the one before or the one that follows, are worth
-// under this one. They hold for the same times, where their zone is the same in both. What was announced early enough
-// there is so here, or an accord that asks for more notice would make breaches of exercises that everybody was told of.
+// Carry converts notices that count under the predecessor or successor, other, into notices under a. It drops a notice
+// whose zone differs between the two accords. A notice that was early enough under other is early enough under a, so
+// that a longer notice period cannot turn an announced exercise into a breach.
 func (a *Accord) Carry(other *Accord, notices []CountedNotice) (out []CountedNotice) {
 	for _, n := range notices {
 		if n.Notice.Zone != "" && !a.sameZone(other, n.Notice.Zone) {
@@ -52,7 +52,7 @@ func (a *Accord) Carry(other *Accord, notices []CountedNotice) (out []CountedNot
 	return out
 }
 
-// sameZone reports whether a zone is the same place in two accords, from the later one's founding on.
+// sameZone reports whether a zone covers the same area in both accords, from the later accord's founding on.
 func (a *Accord) sameZone(other *Accord, id string) bool {
 	change := max(a.Founded, other.Founded)
 	find := func(x *Accord) int { return slices.IndexFunc(x.Zones, func(z Zone) bool { return z.ID == id }) }
@@ -72,7 +72,7 @@ func (a *Accord) sameZone(other *Accord, id string) bool {
 	})
 }
 
-// linesFrom are the lines in force at a time or later, in their order.
+// linesFrom returns the lines in force at t or later, sorted by their start.
 func (a *Accord) linesFrom(t Time) []Line {
 	ls := slices.DeleteFunc(slices.Clone(a.Lines), func(l Line) bool { return l.Until != 0 && l.Until <= t })
 	slices.SortStableFunc(ls, func(l, m Line) int { return cmp.Compare(l.From, m.From) })

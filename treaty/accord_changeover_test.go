@@ -9,9 +9,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// An exercise is announced some days ahead, and then another accord is in force. Catches a notice that is lost with the
-// change, one that holds in a zone that was redrawn or at other times than it says, and one that comes too late because
-// the new accord asks for more notice.
+// An exercise is announced days ahead, and then the accord changes. Would catch a notice that is lost in the
+// changeover, that applies in a redrawn zone or outside its period, or that becomes late because the successor requires
+// more notice.
 func TestCarry(t *testing.T) {
 	const day = treaty.Time(24 * time.Hour)
 	asks := func(ahead treaty.Time) func(*treaty.Accord) {
@@ -41,8 +41,8 @@ func TestCarry(t *testing.T) {
 	for name, c := range map[string]struct {
 		zone  string
 		next  func(*treaty.Accord)
-		ahead treaty.Time // of the change, when it was announced
-		at    treaty.Time // after the change
+		ahead treaty.Time // how long before the changeover the exercise was announced
+		at    treaty.Time // time of the act, after the changeover
 		want  bool
 	}{
 		"anywhere":                         {ahead: 10 * day, want: true},

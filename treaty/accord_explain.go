@@ -8,9 +8,9 @@ import (
 	"truceline/internal/decimal"
 )
 
-// What the rules say, in words that a duty officer can read.
+// This file describes clauses, triggers and charges in plain English, for duty officers and negotiators.
 
-// Explain is the way from a conduct to its charges, a step a line. charges are what Weigh made of the same conduct.
+// Explain returns the reasoning from a conduct to its charges, one step per line. charges is the result of Weigh for c.
 func (r *Rules) Explain(c *Conduct, charges []Charge) []string {
 	out := []string{fmt.Sprintf("Act: %s at %s.", c.Act, c.Time)}
 	for _, h := range c.Weapons {
@@ -71,7 +71,7 @@ func (r *Rules) step(ch *Charge, c *Conduct) string {
 	return head + strings.Join(out, "; ") + "."
 }
 
-// String is the probability in percent, rounded down.
+// String returns the probability in percent, rounded down.
 func (p PPB) String() string { return decimal.Format(int64(p/100_000), 2) + " %" }
 
 func calibreOf(h *Hypothesis) string {
@@ -84,8 +84,7 @@ func calibreOf(h *Hypothesis) string {
 	return fmt.Sprintf("%d to %d mm", h.FromMm, h.ToMm)
 }
 
-// Describe says in plain words what a clause does, beside its text: who may not do what, where, from when to when,
-// except when.
+// Describe returns a clause's effect in plain words: the forbidden act, its place, its period and its exceptions.
 func (a *Accord) Describe(c *Clause) []string {
 	out := []string{"Forbidden: " + a.actWords(c) + ".", "Where: " + a.placeWords(c) + "."}
 	switch {
@@ -214,7 +213,7 @@ func (a *Accord) exceptionWords(e *Exception) string {
 // Deprecated: the limits of flights affect no finding. Describe says whom a clause on flights names.
 func (a *Accord) DescribeFlights() []string { return nil }
 
-// DescribeTrigger says in plain words when a trigger is met and what follows.
+// DescribeTrigger returns a trigger's condition and its consequence in plain words.
 func (a *Accord) DescribeTrigger(t *Trigger) []string {
 	ids := make([]string, len(t.Clauses))
 	for i, c := range t.Clauses {
@@ -237,7 +236,7 @@ func (a *Accord) DescribeTrigger(t *Trigger) []string {
 		SpanWords(a.Answers.First()), SpanWords(a.Answers.Full()))}
 }
 
-// DescribeAnswers says in plain words how a consultation goes on.
+// DescribeAnswers returns the accord's procedure for consultations in plain words.
 func (a *Accord) DescribeAnswers() []string {
 	if a.Answers == nil {
 		return []string{"Consultations: none. Breaches are found, and nothing follows from them under this accord."}

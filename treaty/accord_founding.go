@@ -8,19 +8,19 @@ import (
 	"strings"
 )
 
-// ErrIncomplete: not every member has signed the accord. Ask those it names for their signature files and merge them.
+// ErrIncomplete means that some members have not signed the accord. Obtain their signature files and merge them.
 var ErrIncomplete = errors.New("not signed by every member")
 
-// consent is what a nation signs to found a network: the digest of the accord's canonical bytes. The header says it
-// again, with the nation and the roster epoch.
+// consent is the payload that a nation signs to found a network: the accord's digest. The header repeats the digest,
+// and adds the nation and the epoch.
 type consent struct {
 	Accord Hash `cbor:"1,keyasint"`
 }
 
-// SignAccord makes one nation's signature of an accord, a COSE_Sign1 of TypeAccord: a file that travels to whoever
-// puts the founding document together. Nations sign alone and in any order; nobody waits for anybody.
+// SignAccord returns one nation's signature of an accord, a COSE_Sign1 of TypeAccord. The nation sends it to whoever
+// assembles the founding document. Nations sign independently, in any order.
 //
-// Before this is called the nation must have compared the accord's Fingerprint with the others, by voice.
+// The nation must first have compared the accord's Fingerprint with the other nations, by voice.
 func SignAccord(a *Accord, nation Nation, key crypto.Signer) ([]byte, error) {
 	net, err := NewNetwork(a)
 	if err != nil {
@@ -33,7 +33,7 @@ func SignAccord(a *Accord, nation Nation, key crypto.Signer) ([]byte, error) {
 	return s.Sign(TypeAccord, Encode(consent{Accord: net.Digest}))
 }
 
-// verifyConsent checks one signature of the network's accord and says whose it is.
+// verifyConsent verifies one signature of the network's accord, and returns its signer.
 func (n *Network) verifyConsent(raw []byte) (Nation, error) {
 	s, err := ParseSigned(raw, maxConsent)
 	if err != nil {
@@ -59,11 +59,13 @@ const maxConsent = 512
 // Founding is the document that founds a network: the accord and every member's signature of it. A node starts from
 // it and trusts nothing else.
 type Founding struct {
-	Accord     []byte   `cbor:"1,keyasint"` // canonical bytes
-	Signatures [][]byte `cbor:"2,keyasint"` // COSE_Sign1 of TypeAccord, by nation, ascending; fewer than all while it is gathered
+	Accord []byte `cbor:"1,keyasint"` // the accord's canonical encoding
+	// Signatures are COSE_Sign1 messages of TypeAccord, sorted by nation. Some are missing until all members have
+	// signed.
+	Signatures [][]byte `cbor:"2,keyasint"`
 }
 
-// NewFounding begins a founding document that nobody has signed yet.
+// NewFounding returns a founding document without signatures.
 func NewFounding(a *Accord) (*Founding, error) {
 	if err := errors.Join(a.CheckRules(), a.Check()); err != nil {
 		return nil, err
@@ -71,10 +73,10 @@ func NewFounding(a *Accord) (*Founding, error) {
 	return &Founding{Accord: Encode(a), Signatures: [][]byte{}}, nil
 }
 
-// Encode is the document's one encoding.
+// Encode returns the document's canonical encoding.
 func (f *Founding) Encode() []byte { return Encode(f) }
 
-// DecodeFounding reads a founding document, complete or not, strictly. Open says what it is worth.
+// DecodeFounding decodes a founding document, which may be incomplete. It verifies nothing; use Open for that.
 func DecodeFounding(b []byte) (*Founding, error) {
 	f := new(Founding)
 	if err := Decode(b, MaxFounding, f); err != nil {
@@ -83,8 +85,8 @@ func DecodeFounding(b []byte) (*Founding, error) {
 	return f, nil
 }
 
-// Open checks the accord and every signature that is there, and lists the members that have not signed. The network
-// it returns must not be run while anybody is missing; VerifyFounding refuses it.
+// Open validates the accord, verifies the signatures that are present, and returns the members that have not signed.
+// The network must not be run while any are missing; VerifyFounding enforces that.
 func (f *Founding) Open() (net *Network, missing []Nation, err error) {
 	a, err := DecodeAccord(f.Accord)
 	if err != nil {
@@ -108,8 +110,8 @@ func (f *Founding) Open() (net *Network, missing []Nation, err error) {
 	return net, net.Missing(have), nil
 }
 
-// Merge adds signature files, in any order; one that is there already is passed over. Nothing is added when any of
-// them is wrong: the error names it by its place in sigs.
+// Merge adds signatures in any order, and skips those of nations that have already signed. If one is invalid it adds
+// none, and the error gives that signature's position in sigs, from 1.
 func (f *Founding) Merge(sigs ...[]byte) error {
 	net, missing, err := f.Open()
 	if err != nil {
@@ -137,8 +139,8 @@ func (f *Founding) Merge(sigs ...[]byte) error {
 	return nil
 }
 
-// VerifyFounding reads a founding document and makes its network: every member's signature must be there and hold.
-// Errors: ErrIncomplete, which names the missing; ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrBadSignature.
+// VerifyFounding decodes a founding document and returns its network, if every member's signature is present and valid.
+// Errors: ErrIncomplete, with the missing nations; ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrBadSignature.
 func VerifyFounding(b []byte) (*Network, error) {
 	f, err := DecodeFounding(b)
 	if err != nil {
@@ -160,8 +162,8 @@ func VerifyFounding(b []byte) (*Network, error) {
 	return net, nil
 }
 
-// Fingerprint is a digest in groups of four hexadecimal characters, four groups a line: for reading over the phone.
-// All of it must be compared: whoever can make accords at will finds two that share any short part.
+// Fingerprint formats the digest for reading aloud: groups of four hexadecimal characters, four groups per line. People
+// must compare all of it, because a drafter can find two accords whose digests share any short part.
 func (h Hash) Fingerprint() string {
 	var b strings.Builder
 	for i := 0; i < len(h); i += 2 {
@@ -173,8 +175,7 @@ func (h Hash) Fingerprint() string {
 	return b.String()
 }
 
-// Spoken is the same digest as sixteen words that can be said in any language: proquints (arXiv:0901.4016), one for
-// each group of Fingerprint.
+// Spoken formats the digest as sixteen pronounceable words (proquints, arXiv:0901.4016), one per group of Fingerprint.
 func (h Hash) Spoken() string {
 	const consonants, vowels = "bdfghjklmnprstvz", "aiou"
 	var b strings.Builder

@@ -39,7 +39,7 @@ func TestFoundingCeremony(t *testing.T) {
 	if !errors.Is(err, treaty.ErrIncomplete) || !strings.Contains(err.Error(), "2 of 5 missing: BEL, DNK") {
 		t.Errorf("two missing: %v", err)
 	}
-	// What another drafter gathered, with one nation in both.
+	// A second drafter has collected other signatures. One nation is in both documents.
 	other := found(t, f, ns[3], ns[1], ns[0])
 	if err := partial.Merge(other.Signatures...); err != nil {
 		t.Fatal(err)
@@ -64,7 +64,8 @@ func TestFoundingCeremony(t *testing.T) {
 	}
 }
 
-// Would catch a signature of another accord, by a stranger, of another kind, or twice, that counts towards founding.
+// Would catch a signature that counts although it is for another accord, by a non-member, of another type, or a
+// duplicate.
 func TestFoundingRefusals(t *testing.T) {
 	f := treatytest.New(4)
 	ns := f.Net.Nations()

@@ -5,65 +5,64 @@ import (
 	"slices"
 )
 
-// How far along the contact line a place lies, in integers alone: every node must count a breach in the same stretch.
-// The surface is flat around each vertex of the line, with the lengths that a degree has on the WGS 84 ellipsoid at its
-// latitude.
+// This file computes distances along and from the contact line. It uses only integers, because every node must assign a
+// breach to the same stretch. It treats the Earth as flat around each vertex, with the lengths of a degree that the WGS
+// 84 ellipsoid has at the vertex's latitude.
 
-// maxAlongMm bounds a distance along a line: half around the earth.
+// maxAlongMm bounds a distance along a line: half the Earth's circumference.
 const maxAlongMm = int64(20_000_000_000)
 
-// fixed is the one of fixed-point numbers.
-const fixed = int64(1) << 30
+// fixedOne is 1.0 in fixed point with 30 fractional bits.
+const fixedOne = int64(1) << 30
 
-// cosine is the cosine of an angle in units of 1e-7 degrees, between -90 and 90 degrees, times fixed. It is off by less
-// than 1e-8.
+// cosine returns the cosine of an angle between -90 and 90 degrees, scaled by fixedOne. The error is below 1e-8.
 func cosine(degreesE7 int64) int64 {
 	x := degreesE7 * 1874033015 / 1_000_000_000 // radians: pi/180e7 * 2^30
 	square := x * x >> 30
-	sum, term := fixed, fixed
-	for k := int64(2); k <= 16; k += 2 { // Taylor
+	sum, term := fixedOne, fixedOne
+	for k := int64(2); k <= 16; k += 2 { // Taylor series
 		term = -(term * square >> 30) / (k * (k - 1))
 		sum += term
 	}
 	return sum
 }
 
-// perDegree is how many centimetres a degree of latitude and one of longitude have at a latitude.
-func perDegree(latE7 int64) (north, east int64) {
+// cmPerDegree returns the lengths in centimetres of a degree of latitude and of longitude at a latitude.
+func cmPerDegree(latE7 int64) (north, east int64) {
 	c := cosine(latE7)
 	square := c * c >> 30
-	twice := 2*square - fixed                // cos 2x
-	thrice := (4*square - 3*fixed) * c >> 30 // cos 3x
-	north = 11_113_295 - (55_982*twice)>>30 + (118*(2*(twice*twice>>30)-fixed))>>30
+	twice := 2*square - fixedOne                // cos 2x
+	thrice := (4*square - 3*fixedOne) * c >> 30 // cos 3x
+	north = 11_113_295 - (55_982*twice)>>30 + (118*(2*(twice*twice>>30)-fixedOne))>>30
 	east = (11_141_284*c)>>30 - (9_350*thrice)>>30
 	return north, east
 }
 
-// Plane is the earth around a place, taken for flat: good to a part in a thousand over some 30 km.
+// Plane is a flat approximation of the Earth around an origin. It is accurate to 0.1 % over about 30 km.
 type Plane struct {
-	origin            Position
-	perNorth, perEast int64 // centimetres in a degree
+	origin             Position
+	cmPerLat, cmPerLon int64 // centimetres per degree of latitude and of longitude
 }
 
-// PlaneAt is the plane around a place.
+// PlaneAt returns the plane whose origin is p.
 func PlaneAt(p Position) Plane {
-	north, east := perDegree(p.LatE7)
+	north, east := cmPerDegree(p.LatE7)
 	return Plane{p, north, east}
 }
 
-// Offset is how far north and east of the plane's origin a place lies, in centimetres.
+// Offset returns how far north and east of the plane's origin p lies, in centimetres.
 func (l *Plane) Offset(p Position) (north, east int64) {
 	lon := p.LonE7 - l.origin.LonE7
-	switch { // the short way around
+	switch { // take the shorter way around the Earth
 	case lon > 180e7:
 		lon -= 360e7
 	case lon < -180e7:
 		lon += 360e7
 	}
-	return (p.LatE7 - l.origin.LatE7) * l.perNorth / 1e7, lon * l.perEast / 1e7
+	return (p.LatE7 - l.origin.LatE7) * l.cmPerLat / 1e7, lon * l.cmPerLon / 1e7
 }
 
-// squareRoot is the largest integer whose square is not above v.
+// squareRoot returns the square root of v, rounded down, or 0 if v is negative.
 func squareRoot(v int64) int64 {
 	if v <= 0 {
 		return 0
@@ -78,53 +77,53 @@ func squareRoot(v int64) int64 {
 	}
 }
 
-// along is where on a line, from its beginning, a place lies that is next to it, in centimetres; how far away it is,
-// squared; and how long the line is. At the same distance the first place of the line counts.
-func (l *Line) along(p Position) (at, away, length int64) {
-	away = -1
+// project finds the point of the line nearest to p. It returns that point's distance from the line's start, its squared
+// distance from p in cm², and the line's length. Of equally near points the first counts.
+func (l *Line) project(p Position) (alongCm, distSq, lengthCm int64) {
+	distSq = -1
 	for i := range l.Vertices[1:] {
-		s := newSegment(l.Vertices[i], l.Vertices[i+1], length)
-		at, away = s.nearer(p, at, away)
-		length += s.length
+		s := newSegment(l.Vertices[i], l.Vertices[i+1], lengthCm)
+		alongCm, distSq = s.nearer(p, alongCm, distSq)
+		lengthCm += s.length
 	}
-	return at, away, length
+	return alongCm, distSq, lengthCm
 }
 
 // segment is the part of a line between two vertices, in centimetres on the plane of the first.
 type segment struct {
 	plane               Plane
 	north, east, length int64
-	before              int64 // length of the line before it
+	startCm             int64 // distance along the line to the segment's start
 }
 
-func newSegment(from, to Position, before int64) segment {
-	s := segment{plane: PlaneAt(from), before: before}
+func newSegment(from, to Position, startCm int64) segment {
+	s := segment{plane: PlaneAt(from), startCm: startCm}
 	s.north, s.east = s.plane.Offset(to)
 	s.length = squareRoot(s.north*s.north + s.east*s.east)
 	return s
 }
 
-// nearer returns where along the line the segment is next to a place, and the squared distance, if that is less than
-// away or away is -1. Otherwise it returns at and away.
-func (s *segment) nearer(p Position, at, away int64) (int64, int64) {
+// nearer projects p onto the segment. It returns the projection's distance along the line and squared distance from p
+// if that is below distSq, or if distSq is -1. Otherwise it returns alongCm and distSq unchanged.
+func (s *segment) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	pn, pe := s.plane.Offset(p)
 	dot := pn*s.north + pe*s.east
-	here, far := int64(0), pn*pn+pe*pe
+	ownAlongCm, ownDistSq := int64(0), pn*pn+pe*pe
 	switch {
 	case dot >= s.north*s.north+s.east*s.east:
-		here, far = s.length, (pn-s.north)*(pn-s.north)+(pe-s.east)*(pe-s.east)
+		ownAlongCm, ownDistSq = s.length, (pn-s.north)*(pn-s.north)+(pe-s.east)*(pe-s.east)
 	case dot > 0:
-		here = dot / s.length
-		far -= here * here
+		ownAlongCm = dot / s.length
+		ownDistSq -= ownAlongCm * ownAlongCm
 	}
-	if away < 0 || far < away {
-		return s.before + here, max(0, far)
+	if distSq < 0 || ownDistSq < distSq {
+		return s.startCm + ownAlongCm, max(0, ownDistSq)
 	}
-	return at, away
+	return alongCm, distSq
 }
 
-// StretchOf is the place in Stretches of the stretch of the line in force at a time that is next to a place, -1 if
-// there is none. Lines that are in force together are gone along one after the other, in the order of the accord.
+// StretchOf returns the index in Stretches of the stretch nearest to p at time t, or -1 if the nearest point of the
+// line is in no stretch. Lines that are in force together are measured end to end, in the accord's order.
 func (a *Accord) StretchOf(p Position, t Time) int {
 	if mm, ok := a.Along(p, t); ok {
 		return slices.IndexFunc(a.Stretches, func(s Stretch) bool { return mm >= s.FromMm && mm < s.ToMm })
@@ -132,44 +131,43 @@ func (a *Accord) StretchOf(p Position, t Time) int {
 	return -1
 }
 
-// Along is how far along the lines in force at a time, as StretchOf goes along them, a place lies, in millimetres;
-// false: there is no line.
+// Along returns the distance in millimetres, along the lines in force at t, of the point nearest to p. ok is false if
+// no line is in force.
 func (a *Accord) Along(p Position, t Time) (mm int64, ok bool) {
-	at, away := a.nextTo(p, t)
-	return at * 10, away >= 0
+	alongCm, distSq := a.project(p, t)
+	return alongCm * 10, distSq >= 0
 }
 
-// FromLine is how far a place lies from the nearest line in force at a time, in millimetres; false: there is no line.
+// FromLine returns the distance in millimetres from p to the nearest line in force at t. ok is false if there is none.
 func (a *Accord) FromLine(p Position, t Time) (mm int64, ok bool) {
-	_, away := a.nextTo(p, t)
-	return squareRoot(away) * 10, away >= 0
+	_, distSq := a.project(p, t)
+	return squareRoot(distSq) * 10, distSq >= 0
 }
 
-// nextTo is how far along the lines in force at a time a place lies, in centimetres, and how far away it is, squared;
-// -1: there is no line.
-func (a *Accord) nextTo(p Position, t Time) (at, away int64) {
-	away = -1
+// project is like Line.project for all lines in force at t, joined end to end. distSq is -1 if there is none.
+func (a *Accord) project(p Position, t Time) (alongCm, distSq int64) {
+	distSq = -1
 	length := int64(0)
 	for i := range a.Lines {
 		l := &a.Lines[i]
 		if !inSpan(l.From, l.Until, t) {
 			continue
 		}
-		here, far, long := l.along(p)
-		if away < 0 || far < away {
-			at, away = length+here, far
+		lineAlongCm, lineDistSq, lineLengthCm := l.project(p)
+		if distSq < 0 || lineDistSq < distSq {
+			alongCm, distSq = length+lineAlongCm, lineDistSq
 		}
-		length += long
+		length += lineLengthCm
 	}
-	return at, away
+	return alongCm, distSq
 }
 
-// LineLength is how long the lines are that are in force at a time, in millimetres.
+// LineLength returns the total length in millimetres of the lines in force at t.
 func (a *Accord) LineLength(t Time) (mm int64) {
 	for i := range a.Lines {
 		if l := &a.Lines[i]; inSpan(l.From, l.Until, t) {
-			_, _, long := l.along(l.Vertices[0])
-			mm += long * 10
+			_, _, lengthCm := l.project(l.Vertices[0])
+			mm += lengthCm * 10
 		}
 	}
 	return mm

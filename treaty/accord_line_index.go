@@ -1,22 +1,23 @@
 package treaty
 
-// lineIndex gives the answers of Line.along without visiting every vertex: it skips the blocks of segments whose
-// bounding boxes are too far away to hold the nearest one.
+// lineIndex computes the same result as Line.project without visiting every vertex. It skips each block of segments
+// whose bounding box is too far away to contain the nearest point.
 type lineIndex struct {
 	blocks []lineBlock
-	length int64 // centimetres
+	length int64 // the line's length in centimetres
 }
 
 const (
 	blockSegments = 16
-	// blockSlackCm exceeds what rounding can take from a distance in Line.along.
+	// blockSlackCm is a safety margin that exceeds the rounding error of a distance in Line.project.
 	blockSlackCm = 100_000
 )
 
 // lineBlock is a run of segments with its bounding box.
 type lineBlock struct {
 	segments []segment
-	// centre is the box's middle, with the least scale of any of the vertices; north and east are half its size.
+	// centre is the plane at the box's middle, with the smallest scale of any of its vertices. north and east are half
+	// the box's height and width, in centimetres.
 	centre      Plane
 	north, east int64
 }
@@ -29,11 +30,11 @@ func newLineIndex(vertices []Position) (x lineIndex) {
 		for _, v := range part {
 			low.LatE7, low.LonE7 = min(low.LatE7, v.LatE7), min(low.LonE7, v.LonE7)
 			high.LatE7, high.LonE7 = max(high.LatE7, v.LatE7), max(high.LonE7, v.LonE7)
-			north, east := perDegree(v.LatE7)
-			b.centre.perNorth, b.centre.perEast = min(b.centre.perNorth, north), min(b.centre.perEast, east)
+			north, east := cmPerDegree(v.LatE7)
+			b.centre.cmPerLat, b.centre.cmPerLon = min(b.centre.cmPerLat, north), min(b.centre.cmPerLon, east)
 		}
-		if high.LonE7-low.LonE7 > 90e7 { // it may cross the date line, so longitude says nothing
-			b.centre.perEast = 0
+		if high.LonE7-low.LonE7 > 90e7 { // the block may cross the date line, so ignore longitude
+			b.centre.cmPerLon = 0
 		}
 		b.centre.origin = Position{LatE7: (low.LatE7 + high.LatE7) / 2, LonE7: (low.LonE7 + high.LonE7) / 2}
 		b.north, b.east = b.centre.Offset(high)
@@ -46,35 +47,35 @@ func newLineIndex(vertices []Position) (x lineIndex) {
 	return x
 }
 
-// leastAway returns a lower bound of the squared distance from a place to the block.
-func (b *lineBlock) leastAway(p Position) int64 {
+// minDistSq returns a lower bound of the squared distance from p to the block, in cm².
+func (b *lineBlock) minDistSq(p Position) int64 {
 	north, east := b.centre.Offset(p)
 	north, east = max(0, max(north, -north)-b.north-blockSlackCm), max(0, max(east, -east)-b.east-blockSlackCm)
 	return north*north + east*east
 }
 
-// nearer is segment.nearer for all of the block's segments.
-func (b *lineBlock) nearer(p Position, at, away int64) (int64, int64) {
+// nearer applies segment.nearer to each of the block's segments.
+func (b *lineBlock) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	for i := range b.segments {
-		at, away = b.segments[i].nearer(p, at, away)
+		alongCm, distSq = b.segments[i].nearer(p, alongCm, distSq)
 	}
-	return at, away
+	return alongCm, distSq
 }
 
-// along returns what Line.along does: where on the line the place lies, and the square of how far from it.
-func (x *lineIndex) along(p Position) (at, away int64) {
+// project returns the distance along the line of the point nearest to p, and its squared distance from p in cm².
+func (x *lineIndex) project(p Position) (alongCm, distSq int64) {
 	nearest, least := 0, int64(-1)
 	for i := range x.blocks {
-		if d := x.blocks[i].leastAway(p); least < 0 || d < least {
+		if d := x.blocks[i].minDistSq(p); least < 0 || d < least {
 			nearest, least = i, d
 		}
 	}
 	_, bound := x.blocks[nearest].nearer(p, 0, -1)
-	away = -1
+	distSq = -1
 	for i := range x.blocks {
-		if b := &x.blocks[i]; b.leastAway(p) <= bound {
-			at, away = b.nearer(p, at, away)
+		if b := &x.blocks[i]; b.minDistSq(p) <= bound {
+			alongCm, distSq = b.nearer(p, alongCm, distSq)
 		}
 	}
-	return at, away
+	return alongCm, distSq
 }

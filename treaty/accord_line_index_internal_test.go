@@ -22,8 +22,8 @@ func TestLineIndexTwin(t *testing.T) {
 		x := newLineIndex(l.Vertices)
 		for range 100 {
 			p := near(l.Vertices[r.IntN(len(l.Vertices))], 1<<r.IntN(29))
-			at, away, length := l.along(p)
-			if gotAt, gotAway := x.along(p); gotAt != at || gotAway != away || x.length != length {
+			at, away, length := l.project(p)
+			if gotAt, gotAway := x.project(p); gotAt != at || gotAway != away || x.length != length {
 				t.Fatalf("seed %d, %v: %d and %d, want %d and %d", seed, p, gotAt, gotAway, at, away)
 			}
 		}

@@ -2,17 +2,17 @@ package treaty
 
 import "slices"
 
-// Stop is a place on the contact line, with the way on from there.
+// Stop is a sample point on the contact line, with the line's direction there.
 type Stop struct {
 	At          Position
-	north, east int64 // of a vector along the line, in centimetres
+	north, east int64 // a vector along the line, in centimetres
 }
 
-// stops are the middles of all pieces of a length, counted from the beginning of the lines in force at a time as
-// StretchOf counts. Less than half a piece at the end is none.
+// stops divides the lines in force at t into pieces of pieceMm, measured as in StretchOf, and returns their midpoints.
+// A remainder shorter than half a piece has no stop.
 func (a *Accord) stops(pieceMm int64, t Time) (stops []Stop) {
 	piece := pieceMm / 10
-	length := int64(0) // of the line as far as we have gone, in centimetres
+	length := int64(0) // distance along the line so far, in centimetres
 	for i := range a.Lines {
 		l := &a.Lines[i]
 		if !inSpan(l.From, l.Until, t) {
@@ -24,7 +24,7 @@ func (a *Accord) stops(pieceMm int64, t Time) (stops []Stop) {
 			segment := squareRoot(north*north + east*east)
 			for next := int64(len(stops))*piece + piece/2; next < length+segment; next += piece {
 				along := next - length
-				stops = append(stops, Stop{from.place(north*along/segment, east*along/segment), north, east})
+				stops = append(stops, Stop{from.positionAt(north*along/segment, east*along/segment), north, east})
 			}
 			length += segment
 		}
@@ -38,18 +38,19 @@ func (a *Accord) SameLines(t, u Time) bool {
 		func(l Line) bool { return inSpan(l.From, l.Until, t) != inSpan(l.From, l.Until, u) })
 }
 
-// Beside is the place so far to the left of the line, to its right where that is negative.
+// Beside returns the position leftMm to the left of the stop, at right angles to the line. A negative leftMm means
+// right.
 func (s Stop) Beside(leftMm int64) Position {
 	left, segment := leftMm/10, squareRoot(s.north*s.north+s.east*s.east)
 	l := PlaneAt(s.At)
-	return l.place(left*s.east/segment, -left*s.north/segment)
+	return l.positionAt(left*s.east/segment, -left*s.north/segment)
 }
 
-// place is the place that lies so far from the plane's origin, on its height.
-func (l *Plane) place(north, east int64) Position {
+// positionAt returns the position at an offset in centimetres from the plane's origin, at the origin's height.
+func (l *Plane) positionAt(north, east int64) Position {
 	p := l.origin
-	p.LatE7 += north * 1e7 / l.perNorth
-	p.LonE7 += east * 1e7 / l.perEast
+	p.LatE7 += north * 1e7 / l.cmPerLat
+	p.LonE7 += east * 1e7 / l.cmPerLon
 	switch {
 	case p.LonE7 > 180e7:
 		p.LonE7 -= 360e7

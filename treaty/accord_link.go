@@ -6,23 +6,22 @@ import (
 	"slices"
 )
 
-// Link is the file by which an observer gets from an accord that he trusts to the one that follows it. Either the
-// ledger of the first says what follows, or, where its network can certify nothing any more, a quorum of its
-// governments do.
+// Link is the file that proves to an observer which accord follows a trusted one. It holds either the Successor entry
+// of the trusted accord's ledger or, if that network can no longer finalize, the handovers of a quorum of governments.
 type Link struct {
-	Founding []byte `cbor:"1,keyasint"` // of the accord that follows, signed by all its members
-	// Entry is what the ledger says (Successor), and Proof that it is FINAL, a C2SP tlog-proof.
+	Founding []byte `cbor:"1,keyasint"` // the successor's founding document, signed by all its members
+	// Entry is the Successor entry, and Proof the C2SP tlog-proof that the entry is FINAL.
 	Entry []byte `cbor:"2,keyasint,omitempty"`
 	Proof []byte `cbor:"3,keyasint,omitempty"`
-	// Handovers are the governments' words, and Checkpoint the one that they name, as it was cosigned.
+	// Handovers are the governments' signed Handover messages, and Checkpoint the cosigned checkpoint that they name.
 	Handovers  [][]byte `cbor:"4,keyasint,omitempty"`
 	Checkpoint []byte   `cbor:"5,keyasint,omitempty"`
 }
 
-// MaxLink bounds a link.
+// MaxLink bounds an encoded Link.
 const MaxLink = MaxFounding + MaxRecord + MaxProof + MaxNations*maxHandover + MaxCheckpointNote + 64
 
-// DecodeLink reads a link strictly; Network.Follow says what it is worth.
+// DecodeLink decodes a link. Network.Follow verifies it.
 func DecodeLink(b []byte) (*Link, error) {
 	l := new(Link)
 	if err := Decode(b, MaxLink, l); err != nil {
@@ -31,10 +30,9 @@ func DecodeLink(b []byte) (*Link, error) {
 	return l, nil
 }
 
-// Handover is a government's word that the network of its accord can certify nothing any more, and which accord takes
-// its place.
+// Handover is a government's statement that its accord's network can no longer finalize, and which accord replaces it.
 type Handover struct {
-	Accord Hash `cbor:"1,keyasint" json:"accord"` // that takes over
+	Accord Hash `cbor:"1,keyasint" json:"accord"` // the successor's digest
 	// Size and Root are the last checkpoint of the ledger that nations cosigned.
 	Size uint64 `cbor:"2,keyasint" json:"size"`
 	Root Hash   `cbor:"3,keyasint" json:"root"`
@@ -46,8 +44,7 @@ const TypeHandover ContentType = "application/vnd.truceline.handover-v1+cbor"
 // maxHandover bounds a signed handover: header (256), payload (80), signature (64), framing.
 const maxHandover = 512
 
-// SignHandover signs a handover with one of a nation's government keys under the accord that can certify nothing any
-// more.
+// SignHandover signs a handover with one of the nation's government keys. net is the network that has failed.
 func SignHandover(net *Network, nation Nation, key crypto.Signer, h *Handover) ([]byte, error) {
 	if h.Accord.IsZero() || h.Size == 0 || h.Root.IsZero() {
 		return nil, fmt.Errorf("%w: a handover names an accord and a checkpoint", ErrMalformed)
@@ -67,8 +64,8 @@ func (n *Network) openHandover(raw []byte) (h Handover, who Nation, err error) {
 	return h, who, nil
 }
 
-// Follow checks that a link leads from this accord to the next. confirmed says that this accord's own ledger names it;
-// else its governments do, for a network that can certify nothing any more, and a confirmed successor takes precedence.
+// Follow verifies a link, and returns the successor's network. confirmed is true if this accord's ledger names the
+// successor, and false if only the governments' handovers do. A confirmed successor takes precedence.
 // Errors: those of VerifyFounding and VerifyEntry; ErrNoQuorum with too few governments.
 func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 	if next, err = VerifyFounding(l.Founding); err != nil {
@@ -78,7 +75,7 @@ func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 		return nil, false, err
 	}
 	if len(l.Entry) == 0 {
-		return next, false, n.handedOver(l, next.Digest)
+		return next, false, n.checkHandovers(l, next.Digest)
 	}
 	if _, _, err := VerifyEntry(l.Entry, l.Proof, n.Policy()); err != nil {
 		return nil, false, fmt.Errorf("the successor entry of accord %s: %w", n.Digest.Short(), err)
@@ -94,8 +91,8 @@ func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 	return next, true, nil
 }
 
-// HandedOver is what a quorum of the governments say in a link that Follow takes; nil where this accord's own ledger
-// names its successor.
+// HandedOver verifies a link as Follow does, and returns the handover that a quorum of governments signed. It returns
+// nil if the link rests on a Successor entry instead.
 func (n *Network) HandedOver(l *Link) (*Handover, error) {
 	_, confirmed, err := n.Follow(l)
 	if err != nil || confirmed {
@@ -105,9 +102,9 @@ func (n *Network) HandedOver(l *Link) (*Handover, error) {
 	return &h, err
 }
 
-// handedOver checks that a quorum of the governments name an accord, and the same last checkpoint, which a quorum of
-// the nations cosigned.
-func (n *Network) handedOver(l *Link, accord Hash) error {
+// checkHandovers returns an error unless a quorum of governments name the given accord and the same last checkpoint,
+// and a quorum of nations cosigned that checkpoint.
+func (n *Network) checkHandovers(l *Link, accord Hash) error {
 	var first Handover
 	var have []Nation
 	for i, raw := range l.Handovers {

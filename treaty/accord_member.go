@@ -8,16 +8,15 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/curve"
 )
 
-// KeyRole is what a key may sign. One key, one role.
+// KeyRole is the purpose of a key. Each key has exactly one role.
 type KeyRole uint8
 
 // The roles.
 const (
-	RoleTreaty KeyRole = iota + 1 // records and finality votes
-	RoleCosign                    // C2SP cosignatures of checkpoints
+	RoleTreaty KeyRole = iota + 1 // signs records and finality votes
+	RoleCosign                    // signs C2SP cosignatures of checkpoints
 	RoleNode                      // the libp2p identity
-	// RoleGovernment signs a government's answers, on a machine of its own; RoleSpare does too, should that key be
-	// lost.
+	// RoleGovernment signs a government's answers, on a separate machine. RoleSpare is the backup for that key.
 	RoleGovernment
 	RoleSpare
 )
@@ -34,10 +33,10 @@ func (r *KeyRole) UnmarshalText(b []byte) error {
 	return err
 }
 
-// KeyKind numbers signature algorithms, so that another kind can stand beside Ed25519 without new formats.
+// KeyKind identifies a signature algorithm, so that others can be added to Ed25519 without changing formats.
 type KeyKind uint8
 
-// The kinds. ML-DSA-44 keys are carried and not yet used.
+// The key kinds. Records and votes are signed only with Ed25519.
 const (
 	KindEd25519 KeyKind = iota + 1
 	KindMLDSA44
@@ -65,27 +64,27 @@ type Key struct {
 	Public []byte  `cbor:"3,keyasint" json:"public"`
 }
 
-// Member is one guarantor nation: exactly one Ed25519 key in each role, and at most one more of another kind.
+// Member is one nation of the accord. It has one Ed25519 key for each of its roles, and may add one of another kind.
 type Member struct {
 	Nation Nation `cbor:"1,keyasint" json:"nation"`
 	Name   string `cbor:"2,keyasint" json:"name"`
-	Keys   []Key  `cbor:"3,keyasint" json:"keys"` // by role, then kind, rising
+	Keys   []Key  `cbor:"3,keyasint" json:"keys"` // sorted by role, then by kind
 }
 
-func (p *problems) keys(m Member, seen map[string]string) {
+func (p *problems) checkKeys(m Member, seen map[string]string) {
 	have := map[KeyRole]bool{}
 	for i, k := range m.Keys {
 		size, known := publicSize[k.Kind]
-		p.bad(!known || !roleNames.valid(uint8(k.Role)), "%s: key %d has an unknown role or kind", m.Nation, i)
-		p.bad(known && len(k.Public) != size, "%s: %s key has %d bytes, %s has %d", m.Nation, k.Role, len(k.Public),
+		p.addIf(!known || !roleNames.valid(uint8(k.Role)), "%s: key %d has an unknown role or kind", m.Nation, i)
+		p.addIf(known && len(k.Public) != size, "%s: %s key has %d bytes, %s has %d", m.Nation, k.Role, len(k.Public),
 			k.Kind, size)
-		p.bad(i > 0 && (m.Keys[i-1].Role > k.Role || m.Keys[i-1].Role == k.Role && m.Keys[i-1].Kind >= k.Kind),
+		p.addIf(i > 0 && (m.Keys[i-1].Role > k.Role || m.Keys[i-1].Role == k.Role && m.Keys[i-1].Kind >= k.Kind),
 			"%s: keys are not in ascending order of role and kind", m.Nation)
-		p.bad(k.Kind == KindEd25519 && !soundKey(k.Public),
+		p.addIf(k.Kind == KindEd25519 && !isSafeKey(k.Public),
 			"%s: the %s key is not an Ed25519 public key that one holder alone can sign for", m.Nation, k.Role)
 		who := fmt.Sprintf("%s's %s key", m.Nation, k.Role)
 		if other, twice := seen[string(k.Public)]; twice {
-			p.bad(true, "%s is also %s: every role of every nation has its own key", who, other)
+			p.addIf(true, "%s is also %s: every role of every nation has its own key", who, other)
 		}
 		seen[string(k.Public)] = who
 		if k.Kind == KindEd25519 {
@@ -93,13 +92,13 @@ func (p *problems) keys(m Member, seen map[string]string) {
 		}
 	}
 	for _, r := range []KeyRole{RoleTreaty, RoleCosign, RoleNode} {
-		p.bad(!have[r], "%s has no Ed25519 %s key", m.Nation, r)
+		p.addIf(!have[r], "%s has no Ed25519 %s key", m.Nation, r)
 	}
 }
 
-// soundKey reports whether an Ed25519 public key is a point of the curve, and not one of the few of small order, under
-// which anybody can make signatures that hold (zip215_test.go shows one).
-func soundKey(public []byte) bool {
+// isSafeKey reports whether an Ed25519 public key is a point of the curve, and not of small order. Anybody can forge
+// signatures for a key of small order, as zip215_test.go shows.
+func isSafeKey(public []byte) bool {
 	var y curve.CompressedEdwardsY
 	var a curve.EdwardsPoint
 	if _, err := y.SetBytes(public); err != nil {
@@ -111,7 +110,7 @@ func soundKey(public []byte) bool {
 	return !a.IsSmallOrder()
 }
 
-// key finds a nation's Ed25519 key for a role; Check has made sure there is one.
+// key returns the member's Ed25519 key for a role, or nil. Accord.Check ensures a treaty, a cosign and a node key.
 func (m *Member) key(r KeyRole) ed25519.PublicKey {
 	for _, k := range m.Keys {
 		if k.Role == r && k.Kind == KindEd25519 {

@@ -8,41 +8,40 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// Sets of rules have numbers. The accord names the one that its ledger keeps (Policy.Rules): which records there are,
-// how they are counted, and the words of what follows from them. A ledger never changes its set, or its nodes would no
-// longer agree on its bytes.
+// The "rules" are the numbered versions of the protocol. Policy.Rules fixes which records exist, how they are counted,
+// and the text of derived entries. A ledger never changes its rules, or its nodes would disagree on its bytes.
 
 const (
-	// NewestRules is the newest set of rules that this program reads. It reads all before it too; 0 is that of accords
-	// that name none.
+	// NewestRules is the newest version that this program supports. It supports all earlier ones too. An accord that
+	// names no version has rules 0.
 	NewestRules = 4
-	// DefaultRules is the set that new accords name. A released set never changes: two versions of the program would
-	// count one ledger differently.
+	// DefaultRules is the version for new accords. A released version never changes, because two releases of the
+	// program would then count one ledger differently.
 	DefaultRules = 3
-	// frozenRules is the newest set that no longer changes. Only exercises accept a later one.
+	// frozenRules is the newest version that no longer changes. Only exercises may use a later one.
 	frozenRules = 3
 )
 
-// SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
-// others (evidence_opening.go).
+// SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one can be disclosed
+// without the others (Opening).
 func (p Policy) SealsHaveRoots() bool { return p.Rules >= 1 }
 
-// CountsHourly reports whether the ledger says each hour how much it has derived, so that readers know when a list is
-// whole (HourlyCount).
+// CountsHourly reports whether the ledger has an HourlyCount each hour, with which readers check lists for
+// completeness.
 func (p Policy) CountsHourly() bool { return p.Rules >= 1 }
 
-// RoundsBind reports whether the outcome of a round of answers stands with its last deadline, and what else follows
-// from that (consensus/tally/consult).
+// RoundsBind reports whether the last deadline of a consultation's round is binding, so that a later answer cannot
+// change the round's outcome (consensus/tally/consult).
 func (p Policy) RoundsBind() bool { return p.Rules >= 1 }
 
 // WithdrawsVerdicts reports whether a quorum can withdraw a finding that turns out wrong, however old it is
 // (Remark.Withdraws).
 func (p Policy) WithdrawsVerdicts() bool { return p.Rules >= 1 }
 
-// NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (accord_watch.go).
+// NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (Watch).
 func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 
-// ReportsDenseFire reports whether a day's coverage says where fire was too dense to judge (Coverage.TooDense).
+// ReportsDenseFire reports whether a day's coverage includes where fire was too dense to judge (Coverage.TooDense).
 func (p Policy) ReportsDenseFire() bool { return p.Rules >= 2 }
 
 // LimitsRemarks reports whether a nation's remarks beyond MaxRemarks in an hour have no effect.
@@ -57,8 +56,8 @@ func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 // AnchorsEarlierLogs reports whether a quorum can file the final state of an earlier accord's log (Anchor).
 func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
 
-// KeepsKeys reports whether members may keep their keys from the accord before. A cosignature binds only the origin of
-// a checkpoint, and rival successors have the same, so the origin then ends with the accord's digest.
+// KeepsKeys reports whether members may keep their keys from the previous accord. The log's origin then ends with the
+// accord's digest, because a cosignature covers only the origin, which rival successors would otherwise share.
 func (p Policy) KeepsKeys() bool { return p.Rules >= 2 }
 
 // HidesRecipients reports whether a file of confidential measures conceals whom it is for. Programs that know only
@@ -71,16 +70,16 @@ func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 // JudgesSightings reports whether detections can be NotFiring, so that patrols can show the presence of a weapon.
 func (p Policy) JudgesSightings() bool { return p.Rules >= 2 }
 
-// PresumesStrikes reports whether a clause can make a party answer for the strikes that come from its ground (verdict_basis.go).
+// PresumesStrikes reports whether a clause can make a party responsible for strikes from its ground (ByOrigin).
 func (p Policy) PresumesStrikes() bool { return p.Rules >= 3 }
 
-// NamesGround reports whether a verdict says on whose ground its event was (Verdict.Ground).
+// NamesGround reports whether a verdict names the party that holds the event's place (Verdict.Ground).
 func (p Policy) NamesGround() bool { return p.Rules >= 3 }
 
-// NarrowsNotices reports whether a notice names the classes and the area that it excuses (verdict_notice_scope.go).
+// NarrowsNotices reports whether a notice must name the classes and the area that it excuses.
 func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 
-// AllowsInquiries reports whether the accord can have inquiries (inquiry.go).
+// AllowsInquiries reports whether the accord can have inquiries.
 func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
 
 // SealsReportWait reports whether windows time out by the nations' Seal.Waited, and not by ledger time.
@@ -92,8 +91,8 @@ func (p Policy) QuotesGuarantee() bool { return p.Rules >= 4 }
 // BindsDeterminations reports whether a determination counts only for the verdict that its officer saw.
 func (p Policy) BindsDeterminations() bool { return p.Rules >= 4 }
 
-// WeighsSources reports whether only evidence against the accused is a source in an inquiry, and only a file's first
-// exhibit describes it.
+// WeighsSources reports whether an inquiry counts only evidence against the accused towards its required sources, and
+// takes a file's description from the first exhibit of that file.
 func (p Policy) WeighsSources() bool { return p.Rules >= 4 }
 
 // HearsNamedParty reports whether a hearing starts when f+1 nations have named a party, and not with the inquiry.
@@ -102,16 +101,16 @@ func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
 // CountsActTimes reports whether a breach by inquiry counts for triggers at the time of its act, not of its verdict.
 func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 
-// NearestDetection returns a detection as the rules can say it.
+// NearestDetection returns d, with any class or field that the rules lack replaced by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {
-	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire
+	if d.NotFiring && !p.JudgesSightings() { // without NotFiring, a weapon's class would mean that it fired
 		d.Class, d.NotFiring = ClassVehicle, false
 	}
 	d.Class = p.NearestClass(d.Class)
 	return d
 }
 
-// NearestClass returns a class if the rules have it, or else the nearest that they have.
+// NearestClass returns c if the rules define it, and otherwise the nearest class that they define.
 func (p Policy) NearestClass(c EventClass) EventClass {
 	if p.JudgesFlights() {
 		return c
@@ -119,7 +118,7 @@ func (p Policy) NearestClass(c EventClass) EventClass {
 	return c.BeforeFlights()
 }
 
-// NearestReason returns a reason if the rules have it, or else the nearest that they have.
+// NearestReason returns r if the rules define it, and otherwise the nearest reason that they define.
 func (p Policy) NearestReason(r Reason) Reason {
 	switch {
 	case p.JudgesFlights() || r < ReasonMayBeReturning:
@@ -130,8 +129,8 @@ func (p Policy) NearestReason(r Reason) Reason {
 	return ReasonOwnerUnknown
 }
 
-// hasWords reports whether the rules have the class, the reasons and the flight of an assessment or a verdict.
-func (p Policy) hasWords(c EventClass, reasons []Reason, f *Flight) bool {
+// canExpress reports whether the rules define the class, the reasons and the flight of an assessment or a verdict.
+func (p Policy) canExpress(c EventClass, reasons []Reason, f *Flight) bool {
 	return p.NearestClass(c) == c && (f == nil || p.JudgesFlights()) &&
 		!slices.ContainsFunc(reasons, func(r Reason) bool { return p.NearestReason(r) != r })
 }
@@ -141,20 +140,20 @@ func (p Policy) hasWords(c EventClass, reasons []Reason, f *Flight) bool {
 func (b *Batch) CheckRules(p Policy) error {
 	for i := range b.Detections {
 		if c := b.Detections[i].Class; p.NearestClass(c) != c {
-			return b.wrong(i, fmt.Errorf("%w: class %s needs rules 2", ErrMalformed, c))
+			return b.detectionError(i, fmt.Errorf("%w: class %s needs rules 2", ErrMalformed, c))
 		}
 		if b.Detections[i].NotFiring && !p.JudgesSightings() {
-			return b.wrong(i, fmt.Errorf("%w: not_firing needs rules 2", ErrMalformed))
+			return b.detectionError(i, fmt.Errorf("%w: not_firing needs rules 2", ErrMalformed))
 		}
 	}
 	return nil
 }
 
-// CheckRules reports whether a record says what the accord's rules have, and no more: programs that know only these do not
-// read the rest.
+// CheckRules returns an error unless the record has the fields that the accord's rules require, and none that they
+// lack. Older programs would refuse a record with a later field.
 func (r *Record) CheckRules(p Policy) error {
 	if r.Seal != nil && r.Seal.Root.IsZero() != (r.Seal.Count == 0 || !p.SealsHaveRoots()) {
-		return fmt.Errorf("%w: seal: a root, or none, against the accord's rules", ErrMalformed)
+		return fmt.Errorf("%w: seal: a root is required exactly if there are detections, from rules 1 on", ErrMalformed)
 	}
 	if r.Seal != nil && r.Seal.Waited != 0 && !p.SealsReportWait() {
 		return fmt.Errorf("%w: seal: waited needs rules 4", ErrMalformed)
@@ -165,10 +164,10 @@ func (r *Record) CheckRules(p Policy) error {
 	if r.Remark != nil && r.Remark.Earlier != nil && !p.WithdrawsEarlierVerdicts() {
 		return fmt.Errorf("%w: remark: withdrawing an earlier accord's verdict needs rules 2", ErrMalformed)
 	}
-	if in := r.Incident; in != nil && !p.hasWords(in.Class, nil, nil) {
+	if in := r.Incident; in != nil && !p.canExpress(in.Class, nil, nil) {
 		return fmt.Errorf("%w: incident: class %s needs rules 2", ErrMalformed, in.Class)
 	}
-	if a := r.Attestation; a != nil && !p.hasWords(a.Assessment.Class, a.Assessment.Reasons, a.Assessment.Flight) {
+	if a := r.Attestation; a != nil && !p.canExpress(a.Assessment.Class, a.Assessment.Reasons, a.Assessment.Flight) {
 		return fmt.Errorf("%w: attestation: its class, a reason or its flight needs rules 2", ErrMalformed)
 	}
 	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.Flight != nil && !p.JudgesFlights() {
@@ -195,12 +194,12 @@ func (r *Record) CheckRules(p Policy) error {
 	return nil
 }
 
-// ErrUnknownRules: the accord names a set of rules that only later versions of the program know. What its members have
-// signed can be verified all the same, but not counted again.
+// ErrUnknownRules means that the accord names rules which only a later version of the program supports. This version
+// can still verify the members' signatures, but cannot recount the ledger.
 var ErrUnknownRules = errors.New("unknown rules")
 
-// CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
-// or found anything under it.
+// CheckRules returns ErrUnknownRules unless this program supports the accord's rules. If it fails, the program must not
+// run a node, or sign, support or found anything under the accord.
 func (a *Accord) CheckRules() error {
 	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
 		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in "+
@@ -217,15 +216,16 @@ func checkRules(set uint32) error {
 		ErrUnknownRules, set, NewestRules, set)
 }
 
-// whyUnreadable puts unknown rules before what else is wrong with an accord: they may allow what looks malformed here.
-func whyUnreadable(set uint32, err error) error {
+// withUnknownRules prefixes a non-nil err with ErrUnknownRules if the rules are too new, since they may allow the
+// accord.
+func withUnknownRules(set uint32, err error) error {
 	if newer := checkRules(set); err != nil && newer != nil {
 		return fmt.Errorf("%w (%w)", newer, err)
 	}
 	return err
 }
 
-// rulesIn is the set of rules that an accord names in bytes which need not be readable otherwise.
+// rulesIn returns Policy.Rules of an encoded accord that may have unknown fields, or 0 if it cannot be read.
 func rulesIn(accord []byte) uint32 {
 	var a struct {
 		Policy struct {

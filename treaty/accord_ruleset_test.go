@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// later changes an accord into one whose rules no program knows yet.
+// later gives an accord rules that are newer than this program.
 func later(a *treaty.Accord) {
 	treatytest.Consulting(a)
 	a.Policy.Rules = treaty.NewestRules + 1
@@ -27,8 +27,8 @@ func refusedAsLater(t *testing.T, what string, err error) {
 	}
 }
 
-// Would catch a nation that signs or founds under rules which its program cannot keep, or a program that takes the
-// signatures of others for wrong because it is older.
+// Would catch a program that signs or founds under rules that it does not support, or that rejects other nations' valid
+// signatures under them.
 func TestUnknownRules(t *testing.T) {
 	f := treatytest.NewWith(4, treatytest.Consulting)
 	a := treatytest.Accord(4, later)
@@ -61,8 +61,8 @@ func TestUnknownRules(t *testing.T) {
 	}
 }
 
-// A member signs what the accord's rules do not have. Would catch nodes that take it in and wait for it to be ordered,
-// which it never is: they would depose one leader after the other.
+// Would catch nodes that accept a record which the accord's rules do not allow. It would never be ordered, so they
+// would depose one leader after another.
 func TestRecordAgainstRules(t *testing.T) {
 	v := &treaty.Verdict{Outcome: treaty.Breach, Party: "A", Clause: "1"}
 	rooted := &treaty.Seal{Window: 1, Count: 1, Digest: h("a"), Root: h("b")}
@@ -85,7 +85,7 @@ func TestRecordAgainstRules(t *testing.T) {
 	}
 }
 
-// What a later accord may have besides is not a misspelling of its authors.
+// Would catch an error that reports the new fields of a later accord as misspellings, and not as unknown rules.
 func TestUnknownRulesComeFirst(t *testing.T) {
 	a := treatytest.Accord(4, later)
 	var fields map[int]any

@@ -8,11 +8,10 @@ import (
 	"time"
 )
 
-// Accords follow each other, each with a ledger and an origin of its own: a successor takes the place of the
-// accord that it names in Follows, at the time at which it is founded.
+// Each accord has its own ledger and origin. At its time of founding, a successor replaces the accord named in Follows.
 
-// SuccessorLead is how long before its time this accord's successor must have been decided, so that every node and
-// observer can get ready. An exercise, whose clock may run fast, needs less.
+// SuccessorLead returns how long before a changeover the successor must be chosen, so that nodes and observers can
+// prepare. It is shorter for an exercise, whose clock may run fast.
 func (a *Accord) SuccessorLead() time.Duration {
 	if a.Exercise {
 		return time.Minute
@@ -20,22 +19,22 @@ func (a *Accord) SuccessorLead() time.Duration {
 	return 24 * time.Hour
 }
 
-// CheckFollows reports everything for which an accord that passes Check cannot follow another.
+// CheckFollows returns an error that lists every reason why a, which must pass Check, cannot succeed before.
 func (a *Accord) CheckFollows(before *Accord) error {
 	var p problems
 	digest := before.Digest()
 	if a.Follows.IsZero() {
-		p.bad(true, "it names no accord that it follows: follows must be %s", digest)
+		p.addIf(true, "it names no accord that it follows: follows must be %s", digest)
 	} else {
-		p.bad(a.Follows != digest, "it follows accord %s, and this is accord %s", a.Follows.Short(), digest.Short())
+		p.addIf(a.Follows != digest, "it follows accord %s, and this is accord %s", a.Follows.Short(), digest.Short())
 	}
-	p.bad(a.Exercise && !before.Exercise, "it is an exercise and follows an accord that is not one")
-	p.bad(!a.Exercise && before.Exercise, "it is not an exercise and follows one")
-	p.bad(a.Epoch != before.Epoch+1, "its epoch is %d, must be %d: one more than that of its predecessor", a.Epoch,
+	p.addIf(a.Exercise && !before.Exercise, "it is an exercise and follows an accord that is not one")
+	p.addIf(!a.Exercise && before.Exercise, "it is not an exercise and follows one")
+	p.addIf(a.Epoch != before.Epoch+1, "its epoch is %d, must be %d: one more than that of its predecessor", a.Epoch,
 		before.Epoch+1)
-	p.bad(a.Founded <= before.Founded, "it is founded at %s, which is not later than its predecessor, at %s", a.Founded,
-		before.Founded)
-	p.bad(a.Origin == before.Origin, "its origin %q is its predecessor's: every ledger needs its own origin",
+	p.addIf(a.Founded <= before.Founded,
+		"it is founded at %s, which is not later than its predecessor, at %s", a.Founded, before.Founded)
+	p.addIf(a.Origin == before.Origin, "its origin %q is its predecessor's: every ledger needs its own origin",
 		a.Origin)
 	name := func(m Member, k Key) string { return string(m.Nation) + "'s " + k.Role.String() + " key" }
 	old := map[string]string{}
@@ -47,17 +46,17 @@ func (a *Accord) CheckFollows(before *Accord) error {
 	for _, m := range a.Members {
 		for _, k := range m.Keys {
 			was, reused := old[string(k.Public)]
-			p.bad(reused && !a.Policy.KeepsKeys(),
+			p.addIf(reused && !a.Policy.KeepsKeys(),
 				"%s was %s in the previous accord: every member makes new keys, and a new card", name(m, k), was)
-			p.bad(reused && a.Policy.KeepsKeys() && was != name(m, k),
+			p.addIf(reused && a.Policy.KeepsKeys() && was != name(m, k),
 				"%s was %s in the previous accord: a key can be kept only by its nation, in its role", name(m, k), was)
 		}
 	}
 	return p.err("successor")
 }
 
-// Successor is a first draft of what follows an accord: the same terms from another time on, without lines that have
-// ended by then, and without members.
+// Successor returns a draft of the accord that follows a at the given time. It has the same terms and at least
+// DefaultRules, but no members, and no lines that have ended by then.
 func (a *Accord) Successor(at Time) *Accord {
 	next := *a
 	next.Follows, next.Epoch, next.Founded, next.Origin, next.Members = a.Digest(), a.Epoch+1, at, nextOrigin(a.Origin),
@@ -67,7 +66,7 @@ func (a *Accord) Successor(at Time) *Accord {
 	return &next
 }
 
-// nextOrigin counts the last part of a ledger's name up: line.example/1, line.example/2.
+// nextOrigin increments the last part of an origin: line.example/1 becomes line.example/2.
 func nextOrigin(origin string) string {
 	i := strings.LastIndexByte(origin, '/')
 	if n, err := strconv.ParseUint(origin[i+1:], 10, 32); i > 0 && err == nil {

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an accord that takes over from another one with a stolen key, as an exercise, or in a ledger that cannot
-// be told from the old one.
+// Would catch a successor that reuses a key which may be stolen, turns a real accord into an exercise, or keeps the old
+// ledger's origin.
 func TestCheckFollows(t *testing.T) {
 	first := treatytest.New(4)
 	before := first.Net.Accord
@@ -51,7 +51,7 @@ func TestCheckFollows(t *testing.T) {
 	}
 }
 
-// Would catch a successor whose file loses whom it follows, and a draft that no accord can be made of.
+// Would catch a successor's file that loses its predecessor's digest, and a draft that cannot become a valid accord.
 func TestSuccessorFile(t *testing.T) {
 	before := treatytest.Accord(4, treatytest.Consulting)
 	draft := before.Successor(before.Founded + 1)

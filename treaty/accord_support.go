@@ -2,14 +2,14 @@ package treaty
 
 import "fmt"
 
-// Support is a nation's word, in the ledger of the accord in force, for the accord that is to follow it. Its latest
-// counts; one that names no accord takes the earlier one back.
+// Support is a nation's vote for a successor, filed in the ledger of the accord in force. Its latest vote counts, and
+// one without an accord retracts the earlier vote.
 type Support struct {
 	Accord Hash `cbor:"1,keyasint,omitzero" json:"accord,omitzero"`
-	From   Time `cbor:"2,keyasint,omitempty" json:"from,omitempty"` // when that accord is founded
+	From   Time `cbor:"2,keyasint,omitempty" json:"from,omitempty"` // the successor's time of founding
 }
 
-// Check bounds a support; whether the accord can follow is for Accord.CheckFollows to say, before a nation signs.
+// Check validates a support. A nation must also call Accord.CheckFollows before it signs one.
 func (s *Support) Check() error {
 	if s.From < 0 || s.Accord.IsZero() != (s.From == 0) {
 		return fmt.Errorf("%w: a support names an accord and when it is founded, or neither", ErrMalformed)
@@ -17,12 +17,12 @@ func (s *Support) Check() error {
 	return nil
 }
 
-// Successor is what the ledger of an accord says of the one that follows it: the only link between the two. Like a
-// verdict it is derived by every node's tally and signed by none. A ledger has at most one.
+// Successor is the ledger entry that names the next accord, once a quorum supports it. Every node's tally derives it,
+// and no nation signs it. A ledger has at most one.
 type Successor struct {
 	Accord     Hash     `cbor:"1,keyasint" json:"accord"`
-	From       Time     `cbor:"2,keyasint" json:"from"`       // when it takes over
-	Supporters []Nation `cbor:"3,keyasint" json:"supporters"` // rising
+	From       Time     `cbor:"2,keyasint" json:"from"`       // the time of the changeover
+	Supporters []Nation `cbor:"3,keyasint" json:"supporters"` // in ascending order
 	LedgerTime Time     `cbor:"4,keyasint" json:"ledger_time"`
 	Exercise   bool     `cbor:"5,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
@@ -32,7 +32,7 @@ type Successor struct {
 // TypeSuccessor marks a successor's ledger entry.
 const TypeSuccessor ContentType = "application/vnd.truceline.successor-v1+cbor"
 
-// SuccessorEntry is a successor's ledger entry; its SHA-256 is the entry's id.
+// SuccessorEntry returns a successor's ledger entry. Its SHA-256 is the entry's id.
 func (n *Network) SuccessorEntry(s *Successor) []byte { return n.derivedEntry(TypeSuccessor, s) }
 
 // ParseSuccessor reads a successor's ledger entry of this network.

@@ -10,7 +10,7 @@ import (
 // Translation is a name or a clause of the accord in another language, under rules 2. It is for readers: verdicts quote
 // the accord's own text.
 type Translation struct {
-	Language string `cbor:"1,keyasint" json:"language"` // such as uk
+	Language string `cbor:"1,keyasint" json:"language"` // a language code, such as uk
 	Of       string `cbor:"2,keyasint" json:"of"`       // clauses, guarantee, parties, stretches or zones
 	ID       string `cbor:"3,keyasint" json:"id"`
 	Text     string `cbor:"4,keyasint" json:"text"`
@@ -29,8 +29,8 @@ func (a *Accord) translated(language, of, id, otherwise string) string {
 	return otherwise
 }
 
-// In returns a copy of the accord for display, with the names of parties and zones and the texts of clauses and
-// guarantee in a language, as far as it has them. The copy has another digest.
+// In returns a copy of the accord for display, with its parties, zones, clauses and guarantee translated into a
+// language where a translation exists. The copy has another digest.
 func (a *Accord) In(language string) *Accord {
 	if len(a.Translations) == 0 {
 		return a
@@ -66,8 +66,8 @@ func (a *Accord) StretchName(language, id string) string {
 var languageCode = regexp.MustCompile(`^[a-z]{2,3}$`)
 
 func (a *Accord) checkTranslations(p *problems) {
-	p.bad(len(a.Translations) > 0 && a.Policy.Rules < 2, "translations need `rules: 2` in the policy")
-	p.bad(len(a.Translations) > maxTranslations, "%d translations, at most %d", len(a.Translations), maxTranslations)
+	p.addIf(len(a.Translations) > 0 && a.Policy.Rules < 2, "translations need `rules: 2` in the policy")
+	p.addIf(len(a.Translations) > maxTranslations, "%d translations, at most %d", len(a.Translations), maxTranslations)
 	for i, t := range a.Translations[:min(len(a.Translations), maxTranslations)] {
 		known, limit := false, 2*MaxName // Cyrillic letters take two bytes
 		switch t.Of {
@@ -82,11 +82,11 @@ func (a *Accord) checkTranslations(p *problems) {
 		case "guarantee":
 			known, limit = t.ID == "text" && a.Guarantee != "", 2*MaxGuarantee
 		}
-		p.bad(!languageCode.MatchString(t.Language), "translations: %q is not a language code such as uk", t.Language)
-		p.bad(!known, "translations: %s: %s: the accord has no %q; use parties, zones, stretches or clauses, "+
+		p.addIf(!languageCode.MatchString(t.Language), "translations: %q is not a language code such as uk", t.Language)
+		p.addIf(!known, "translations: %s: %s: the accord has no %q; use parties, zones, stretches or clauses, "+
 			"or guarantee with the id text", t.Language, t.Of, t.ID)
-		p.text("translation of "+t.ID, t.Text, 1, limit)
-		p.bad(i > 0 && compareTranslations(a.Translations[i-1], t) >= 0, "translations are not in ascending order")
+		p.checkText("translation of "+t.ID, t.Text, 1, limit)
+		p.addIf(i > 0 && compareTranslations(a.Translations[i-1], t) >= 0, "translations are not in ascending order")
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch translations that are lost between the file and the signed accord, that change the accord's own
-// text, or that older rules accept.
+// Would catch translations that are lost between the file and the signed accord, that change the accord's own text, or
+// that older rules accept.
 func TestTranslations(t *testing.T) {
 	plain := string(treaty.FormatAccordYAML(treatytest.Accord(4, func(a *treaty.Accord) { a.Policy.Rules = 2 })))
 	file := plain + "translations:\n  uk:\n    parties: {A: Північ}\n    clauses: {\"1\": Вогонь заборонено.}\n"

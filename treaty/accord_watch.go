@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Under rules 2 a stretch or a zone can name its watchers and its e. Without them e follows from who claims to have a
-// sensor nearby, and any nation can claim one anywhere.
+// Under rules 2 a stretch or a zone can name its watchers, and the number e of them that may lie. Otherwise e depends
+// on how many nations claim a sensor nearby, and any nation can claim one anywhere.
 
 const (
 	// NeighbourReachMm is how far beyond a stretch or zone its watchers still count: the range at which a gun is heard.
@@ -19,8 +19,8 @@ const (
 	MaxMicrophones = 10_000
 )
 
-// Watch is whose evidence counts at a place, and how many of those nations may lie. The zero value stands for a place
-// without watchers: every nation counts, and e follows from how many have a sensor nearby.
+// Watch lists the nations whose evidence counts at a place, and how many of them may lie. The zero value means a place
+// without watchers: every nation counts, and e depends on how many have a sensor nearby.
 type Watch struct {
 	// Area is the id of the stretch, or of the zone if IsZone is set.
 	Area   string
@@ -28,12 +28,12 @@ type Watch struct {
 	// Watchers are the area's own. Neighbours are the other nations that watch an area within NeighbourReachMm. Both
 	// are ascending and read-only.
 	Watchers, Neighbours []Nation
-	// Resilience is e.
+	// Resilience is e, the number of Watchers that may lie.
 	Resilience int
-	// NeighbourResilience is how many of Neighbours may lie besides: the sum of their areas' e, each capped by the number
-	// of nations that the area adds.
+	// NeighbourResilience is the number of Neighbours that may also lie: the sum of their areas' e, each capped by the
+	// number of nations that the area adds.
 	NeighbourResilience int
-	// Microphones is how many the area declares; 0: it does not say.
+	// Microphones is the number of microphones that the area declares, or 0 if it declares none.
 	Microphones int
 }
 
@@ -45,8 +45,8 @@ func (w Watch) Counts(k Nation) bool {
 	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
 }
 
-// Honest returns how many of some distinct nations are surely honest. Near the edge of an area, its liars and those of
-// its neighbours add up.
+// Honest returns the minimum number of honest nations among the given distinct nations. Near the edge of an area, the
+// liars among its watchers and among its neighbours add up.
 func (w Watch) Honest(nations []Nation) int {
 	own, neighbours := 0, 0
 	for _, k := range nations {
@@ -68,7 +68,7 @@ func (w Watch) ResilienceOr(estimate int) int {
 	return estimate
 }
 
-// Describe returns the area's watchers, its e and its declared microphones in words; nothing without watchers.
+// Describe returns the area's watchers, its e and its declared microphones in words, or nil if it has no watchers.
 func (w Watch) Describe() []string {
 	if !w.Named() {
 		return nil
@@ -87,10 +87,10 @@ func (w Watch) Describe() []string {
 	return out
 }
 
-// WatchAt is WatchMap.At for a single question.
+// WatchAt is like WatchMap.At, but builds the map on each call.
 func (a *Accord) WatchAt(p Position, t Time) Watch { return NewWatchMap(a).At(p, t) }
 
-// MicrophonesAt is WatchMap.MicrophonesAt for a single question.
+// MicrophonesAt is like WatchMap.MicrophonesAt, but builds the map on each call.
 func (a *Accord) MicrophonesAt(p Position, t Time) Watch { return NewWatchMap(a).MicrophonesAt(p, t) }
 
 // NationList is a list of nations. Stretch holds it by pointer, because programs compare stretches with ==.
@@ -132,7 +132,7 @@ func (a *Accord) ZoneWatch(z *Zone) Watch {
 	})
 }
 
-// completeWatch applies the default e and the policy's least e.
+// completeWatch sets w.Resilience to its default if it is 0, and raises it to the policy's minimum.
 func (a *Accord) completeWatch(w Watch) Watch {
 	if !w.Named() {
 		return Watch{}
@@ -141,7 +141,7 @@ func (a *Accord) completeWatch(w Watch) Watch {
 	return w
 }
 
-// DeclaredMicrophones returns how many microphones the stretches and zones that a nation watches declare together.
+// DeclaredMicrophones returns the total of the microphones declared by the stretches and zones that nation k watches.
 func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
 	for i := range a.Stretches {
 		if s := &a.Stretches[i]; slices.Contains(s.Watchers.All(), k) {
@@ -156,27 +156,27 @@ func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
 	return n
 }
 
-// checkWatchers checks the watchers of all stretches and zones. Whether they are enough is a question for lint.
+// checkWatchers validates the watchers of all stretches and zones. Package lint checks whether there are enough.
 func (a *Accord) checkWatchers(p *problems) {
 	check := func(area string, watchers []Nation, resilience, microphones uint32) {
 		if len(watchers) == 0 {
-			p.bad(resilience != 0 || microphones != 0, "%s: resilience and microphones need watchers", area)
+			p.addIf(resilience != 0 || microphones != 0, "%s: resilience and microphones need watchers", area)
 			return
 		}
-		p.bad(!a.Policy.NamesWatchers(), "%s: watchers need `rules: 2` in the policy", area)
-		p.bad(len(watchers) > MaxNations, "%s: %d watchers, at most %d", area, len(watchers), MaxNations)
-		p.bad(!risingBy(watchers), "%s: name each watcher once, in ascending order", area)
+		p.addIf(!a.Policy.NamesWatchers(), "%s: watchers need `rules: 2` in the policy", area)
+		p.addIf(len(watchers) > MaxNations, "%s: %d watchers, at most %d", area, len(watchers), MaxNations)
+		p.addIf(!ascending(watchers), "%s: name each watcher once, in ascending order", area)
 		for _, k := range watchers {
 			isMember := slices.ContainsFunc(a.Members, func(m Member) bool { return m.Nation == k })
-			p.bad(!k.Valid(), "%s: watcher %q is not an ISO 3166-1 alpha-3 code", area, k)
-			p.bad(k.Valid() && len(a.Members) > 0 && !isMember, "%s: watcher %s is not a member", area, k)
+			p.addIf(!k.Valid(), "%s: watcher %q is not an ISO 3166-1 alpha-3 code", area, k)
+			p.addIf(k.Valid() && len(a.Members) > 0 && !isMember, "%s: watcher %s is not a member", area, k)
 		}
-		p.bad(int64(resilience) >= int64(len(watchers)), "%s: resilience is %d, must be less than its %d watchers",
+		p.addIf(int64(resilience) >= int64(len(watchers)), "%s: resilience is %d, must be less than its %d watchers",
 			area, resilience, len(watchers))
-		p.bad(microphones > MaxMicrophones, "%s: %d microphones, at most %d", area, microphones, MaxMicrophones)
+		p.addIf(microphones > MaxMicrophones, "%s: %d microphones, at most %d", area, microphones, MaxMicrophones)
 	}
 	for _, s := range a.Stretches {
-		p.bad(s.Watchers != nil && len(*s.Watchers) == 0, "stretch %q: leave out the empty list of watchers", s.ID)
+		p.addIf(s.Watchers != nil && len(*s.Watchers) == 0, "stretch %q: leave out the empty list of watchers", s.ID)
 		check(fmt.Sprintf("stretch %q", s.ID), s.Watchers.All(), s.Resilience, s.Microphones)
 	}
 	for _, z := range a.Zones {

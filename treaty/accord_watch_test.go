@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// watched gives an accord of seven a line that runs north for 111 km, two watched stretches, an open rest and a watched
-// zone around km 80.
+// watched gives an accord of seven nations a line that runs north for 111 km. It has two watched stretches, an
+// unwatched remainder, and a watched zone around km 80.
 func watched(a *treaty.Accord) {
 	var n []treaty.Nation
 	for _, m := range a.Members {
@@ -34,8 +34,8 @@ func atKm(north, east int64) treaty.Position {
 	return treaty.Position{LatE7: 48e7 + north*89_930, LonE7: 30e7 + east*134_000}
 }
 
-// Would catch a nation that counts far from what it watches, a neighbour that is not heard at the edge, or the e of the
-// wrong area.
+// Would catch a nation that counts far from its own area, a neighbour that is ignored at an edge, or the wrong area's
+// e.
 func TestWatchAt(t *testing.T) {
 	a := treatytest.Accord(7, watched)
 	if err := a.Check(); err != nil {

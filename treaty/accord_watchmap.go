@@ -2,14 +2,14 @@ package treaty
 
 import "slices"
 
-// WatchMap says who watches each place under an accord. It is immutable and safe for concurrent use.
+// WatchMap finds the watchers of any place under an accord. It is immutable and safe for concurrent use.
 type WatchMap struct {
-	accord *Accord // nil: it names no watchers
+	accord *Accord // nil if the accord names no watchers
 	lines  []lineIndex
-	rings  []lineIndex // by zone; only of those with watchers
+	rings  []lineIndex // by zone index; empty for a zone without watchers
 }
 
-// NewWatchMap prepares an accord that Check accepts.
+// NewWatchMap returns the WatchMap of an accord that passes Check.
 func NewWatchMap(a *Accord) *WatchMap {
 	if !a.HasWatchers() {
 		return new(WatchMap)
@@ -30,15 +30,15 @@ func NewWatchMap(a *Accord) *WatchMap {
 // Any reports whether the accord names watchers anywhere.
 func (m *WatchMap) Any() bool { return m.accord != nil }
 
-// At returns whose evidence counts for an act at a place and time, and e there. The judge, the tally and coverage all
-// ask this function. A zone with watchers goes before the stretch, and of two zones the one with the lower id.
+// At returns the Watch for an act at a place and time. The judge, the tally and coverage all use it. A zone with
+// watchers takes precedence over the stretch, and of two such zones the one with the lower id does.
 func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
 
 // AreaAt is like At, but faster, and may leave neighbours out. It is for callers that need only e.
 func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
 
-// MicrophonesAt returns whose microphones may stand at a place. A microphone that a nation claims outside the areas it
-// watches counts nowhere, so a neighbour is heard only as far as sound carries from its own area.
+// MicrophonesAt returns the nations whose microphones may stand at a place. A microphone outside the areas that its
+// nation watches never counts, so a neighbour's evidence reaches only as far as sound carries from its own area.
 func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
 
 func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
@@ -55,18 +55,18 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 			near = append(near, area)
 		}
 	}
-	at, away := m.nextTo(p, t)
-	alongMm, haveLine := at*10, away >= 0
+	alongCm, distSq := m.project(p, t)
+	alongMm, haveLine := alongCm*10, distSq >= 0
 	for i := range a.Zones {
 		switch z := &a.Zones[i]; {
 		case len(z.Watchers) == 0 || !inSpan(z.From, z.Until, t):
 		case z.Band != nil && haveLine:
-			inside, awayMm := outside(squareRoot(away)*10, z.Band.FromMm, z.Band.ToMm)
+			inside, awayMm := outside(squareRoot(distSq)*10, z.Band.FromMm, z.Band.ToMm)
 			consider(a.ZoneWatch(z), inside, awayMm)
 		case z.Band == nil && inRing(z.Ring, p):
 			consider(a.ZoneWatch(z), true, 0)
 		case z.Band == nil:
-			_, square := m.rings[i].along(p)
+			_, square := m.rings[i].project(p)
 			consider(a.ZoneWatch(z), false, squareRoot(square)*10)
 		}
 	}
@@ -96,20 +96,20 @@ func (w *Watch) addNeighbours(areas []Watch) {
 	w.Neighbours = slices.Compact(w.Neighbours)
 }
 
-// nextTo returns what Accord.nextTo does.
-func (m *WatchMap) nextTo(p Position, t Time) (at, away int64) {
-	away = -1
+// project is a faster equivalent of Accord.project.
+func (m *WatchMap) project(p Position, t Time) (alongCm, distSq int64) {
+	distSq = -1
 	length := int64(0)
 	for i := range m.lines {
 		if l := &m.accord.Lines[i]; !inSpan(l.From, l.Until, t) {
 			continue
 		}
-		if here, far := m.lines[i].along(p); away < 0 || far < away {
-			at, away = length+here, far
+		if lineAlongCm, lineDistSq := m.lines[i].project(p); distSq < 0 || lineDistSq < distSq {
+			alongCm, distSq = length+lineAlongCm, lineDistSq
 		}
 		length += m.lines[i].length
 	}
-	return at, away
+	return alongCm, distSq
 }
 
 // outside returns whether x lies in [from, to), and how far outside it lies.

@@ -7,8 +7,8 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// encMode is RFC 8949 section 4.2.1 (core deterministic) without floats in any type of ours; an empty list is an
-// empty list and never null.
+// encMode is the core deterministic encoding of RFC 8949 section 4.2.1. It encodes a nil slice as an empty list, never
+// as null. No type of this package contains a float.
 var encMode = func() cbor.EncMode {
 	o := cbor.CoreDetEncOptions()
 	o.NilContainers = cbor.NilContainerAsEmpty
@@ -39,8 +39,8 @@ var decMode = func() cbor.DecMode {
 	return m
 }()
 
-// Encode is the one encoding of a value of this package. It panics when v cannot be encoded, which is a bug of ours:
-// every type here is plain data.
+// Encode returns the canonical encoding of v. It panics if v cannot be encoded, which is a bug: every type of this
+// package is plain data.
 func Encode(v any) []byte {
 	b, err := encMode.Marshal(v)
 	if err != nil {
@@ -49,7 +49,7 @@ func Encode(v any) []byte {
 	return b
 }
 
-// Decode reads b into v and accepts it only if b is exactly Encode(*v), at most limit bytes.
+// Decode decodes b into v. It accepts b only if it has at most limit bytes, and is exactly Encode(v).
 // Errors: ErrTooLarge, ErrMalformed.
 func Decode(b []byte, limit int, v any) error {
 	if len(b) > limit {

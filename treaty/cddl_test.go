@@ -16,7 +16,7 @@ import (
 
 type cddl map[string]cType
 
-// cType reports whether a decoded CBOR item has its type.
+// cType is a CDDL type, against which a decoded CBOR item can be checked.
 type cType interface {
 	check(c cddl, v any) error
 }
@@ -41,7 +41,7 @@ type (
 		entries []cEntry
 	}
 	cEntry struct {
-		low, high int // occurrence; high -1: any number
+		low, high int // the allowed number of occurrences; a high of -1 means no limit
 		key       int64
 		item      cType
 	}

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// described are the Go types and the rules that describe them.
+// described maps each rule of treaty.cddl to a value of the Go type that it describes.
 var described = map[string]any{
 	"header": treaty.Header{}, "seal": treaty.Seal{}, "incident": treaty.Incident{}, "seal-cite": treaty.SealCite{},
 	"attestation": treaty.Attestation{}, "assessment": treaty.Assessment{}, "party-odds": treaty.PartyOdds{},
@@ -85,7 +85,7 @@ func TestCDDLMatchesStructs(t *testing.T) {
 			t.Errorf("%s has no fields for keys %v of treaty.cddl", typ, want)
 		}
 	}
-	// Every map with a name has a Go type, but for the one that is not exported.
+	// Every named CDDL map must have a Go type in described, except the one whose type is not exported.
 	for rule, typ := range c {
 		if g, ok := typ.(cGroup); ok && !g.array && described[rule] == nil && rule != "consent" {
 			t.Errorf("rule %s describes no Go type", rule)
@@ -100,7 +100,7 @@ func TestCDDLRulesAreUsed(t *testing.T) {
 	for r := range decoders {
 		used[r] = true
 	}
-	// Words that stand in byte strings, one byte each.
+	// These enumerations are used only inside byte strings, so no rule refers to them.
 	used["modality"], used["reason"] = true, true
 	var walk func(x cType)
 	walk = func(x cType) {
@@ -135,7 +135,7 @@ func TestCDDLRulesAreUsed(t *testing.T) {
 	}
 }
 
-// Would catch a word that was added to a list in Go and not in the description.
+// Would catch a value that was added to an enumeration in Go but not in treaty.cddl.
 func TestCDDLMatchesEnums(t *testing.T) {
 	c := readCDDL(t)
 	for rule, valid := range map[string]func(uint8) bool{

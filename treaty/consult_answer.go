@@ -10,15 +10,15 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// Stance is what a government says in a consultation.
+// Stance is a government's position in a consultation.
 type Stance uint8
 
 // The stances.
 const (
 	StanceAffirm Stance = iota + 1 // the guarantee applies
-	StanceNotYet                   // it is looking into it
+	StanceNotYet                   // the government has not decided yet
 	StanceReject                   // the guarantee does not apply
-	StanceClose                    // the matter is over
+	StanceClose                    // the consultation should end
 )
 
 var stanceNames = names{"", "affirm", "not-yet", "reject", "close"}
@@ -32,7 +32,7 @@ func (s *Stance) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Mandate is what a government's parliament has said of its measures.
+// Mandate is a parliament's decision on its government's measures.
 type Mandate uint8
 
 // The mandates.
@@ -41,7 +41,7 @@ const (
 	MandatePending
 	MandateGiven
 	MandateRefused
-	MandateConditional // it agrees on conditions that are not met yet; of rules 1
+	MandateConditional // under rules 1: approval on conditions that are not met yet
 )
 
 var mandateNames = names{"", "not-needed", "pending", "given", "refused", "conditional"}
@@ -55,51 +55,58 @@ func (m *Mandate) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Answer is what a government says in a consultation. It signs it with its government key, on a machine of its own, and
-// any nation may bring it into the ledger. A later answer, with a higher number, takes the place of an earlier one.
+// Answer is a government's response in a consultation. The government signs it with its own key, on a separate machine,
+// and any nation may deliver it to the ledger. An answer with a higher number replaces an earlier one.
 type Answer struct {
 	Consultation Hash    `cbor:"1,keyasint" json:"consultation"`
 	Number       uint64  `cbor:"2,keyasint" json:"number"`
 	Stance       Stance  `cbor:"3,keyasint" json:"stance"`
 	Mandate      Mandate `cbor:"4,keyasint" json:"mandate"`
-	// Until is when a mandate that was given ends, Act the SHA-256 of the parliament's act.
+	// Until is the time at which a given mandate expires. Act is the SHA-256 of the parliament's act.
 	Until Time `cbor:"5,keyasint,omitempty" json:"until,omitempty"`
 	Act   Hash `cbor:"6,keyasint,omitzero" json:"act,omitzero"`
-	// Measures are what the government does, in words.
+	// Measures describes in free text the actions that the government takes.
 	Measures string `cbor:"7,keyasint,omitempty" json:"measures,omitempty"`
 	Time     Time   `cbor:"8,keyasint" json:"time"`
-	// What follows is of rules 1. Office and Person say who answers, Article on what of the guarantee the answer rests.
+	// Office and Person identify the author of the answer, and Article the provision of the guarantee on which it
+	// rests. All three need rules 1.
 	Office  string `cbor:"9,keyasint,omitempty" json:"office,omitempty"`
 	Person  string `cbor:"10,keyasint,omitempty" json:"person,omitempty"`
 	Article string `cbor:"11,keyasint,omitempty" json:"article,omitempty"`
-	// Confidential is the digest of measures that only some governments are told (consult_confidential.go).
+	// Confidential, under rules 1, is the digest of measures that are disclosed only to some governments.
 	Confidential Hash `cbor:"12,keyasint,omitzero" json:"confidential,omitzero"`
 }
 
 // TypeAnswer marks a government's answer.
 const TypeAnswer ContentType = "application/vnd.truceline.answer-v1+cbor"
 
-// MaxAnswer bounds a signed answer: measures in words, and under 512 bytes beside them.
+// MaxAnswer bounds a signed answer: the text of the measures, and under 512 bytes for the rest.
 const MaxAnswer = MaxText + 512
 
-// Check bounds an answer.
+// Check validates an answer.
 func (a *Answer) Check() error {
 	switch {
-	case a.Consultation.IsZero() || a.Number == 0 || a.Number > 1<<62 || a.Time <= 0:
-		return fmt.Errorf("%w: an answer names a consultation, its number and its time", ErrMalformed)
-	case !a.Stance.Valid() || !a.Mandate.Valid():
-		return fmt.Errorf("%w: an answer without stance or mandate", ErrMalformed)
+	case a.Consultation.IsZero():
+		return fmt.Errorf("%w: answer without a consultation", ErrMalformed)
+	case a.Number == 0 || a.Number > maxIndex:
+		return fmt.Errorf("%w: answer: number is %d, must be 1 to 2^62", ErrMalformed, a.Number)
+	case a.Time <= 0:
+		return fmt.Errorf("%w: answer without a time", ErrMalformed)
+	case !a.Stance.Valid():
+		return fmt.Errorf("%w: answer: stance %d is missing or unknown", ErrMalformed, a.Stance)
+	case !a.Mandate.Valid():
+		return fmt.Errorf("%w: answer: mandate %d is missing or unknown", ErrMalformed, a.Mandate)
 	case a.Mandate != MandateGiven && a.Until != 0:
 		return fmt.Errorf("%w: only a mandate that was given ends at a time", ErrMalformed)
 	case a.Mandate == MandateNotNeeded && !a.Act.IsZero():
-		return fmt.Errorf("%w: an act of parliament, and a mandate that is not needed", ErrMalformed)
+		return fmt.Errorf("%w: answer names an act of parliament, but its mandate is not needed", ErrMalformed)
 	}
 	return errors.Join(checkText("measures", a.Measures, MaxText), checkText("office", a.Office, MaxName),
 		checkText("person", a.Person, MaxName), checkText("article", a.Article, MaxName))
 }
 
-// checkRules reports whether an accord's rules have all that the answer says. Programs that know no others refuse the
-// rest.
+// checkRules returns an error if the answer uses a field or value that the accord's rules lack. Older programs would
+// refuse such an answer.
 func (a *Answer) checkRules(p Policy) error {
 	switch {
 	case p.RoundsBind():
@@ -153,7 +160,7 @@ func (g *Guarantor) isGovernment(pub ed25519.PublicKey) bool {
 	return false
 }
 
-// OpenAnswer reads a government's answer and checks its signature against the keys that the accord lists.
+// OpenAnswer decodes a government's answer and verifies its signature against the government's keys in the accord.
 // Errors: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature.
 func (n *Network) OpenAnswer(raw []byte) (*Answer, Nation, error) {
 	payload, who, err := n.openGovernment(raw, TypeAnswer, MaxAnswer)
@@ -170,7 +177,7 @@ func (n *Network) OpenAnswer(raw []byte) (*Answer, Nation, error) {
 	return a, who, nil
 }
 
-// BySpareKey reports whether an answer that OpenAnswer has taken is signed with the government's spare key.
+// BySpareKey reports whether an answer that OpenAnswer accepted is signed with the government's spare key.
 func (n *Network) BySpareKey(raw []byte) bool {
 	s, err := ParseSigned(raw, MaxAnswer)
 	if err != nil {
@@ -180,7 +187,7 @@ func (n *Network) BySpareKey(raw []byte) bool {
 	return ok && len(m.government) > 1 && bytes.Equal(KeyID(m.government[1]), s.Header.KeyID)
 }
 
-// openGovernment reads what a government has signed, and checks its signature against the keys that the accord lists.
+// openGovernment parses a signed message of type t, and verifies it against its issuer's government keys.
 func (n *Network) openGovernment(raw []byte, t ContentType, limit int) (payload []byte, who Nation, err error) {
 	s, err := ParseSigned(raw, limit)
 	if err != nil {
@@ -206,8 +213,7 @@ func (n *Network) openGovernment(raw []byte, t ContentType, limit int) (payload 
 	return nil, "", fmt.Errorf("%w: not signed with a government key of %s", ErrBadSignature, who)
 }
 
-// PeekAnswer reads a government's answer without knowing the network, and so without checking who signed it: for
-// answers in the ledger.
+// PeekAnswer decodes a government's answer without verifying its signature. Use it only for answers in the ledger.
 func PeekAnswer(raw []byte) (*Answer, Nation, error) {
 	s, err := ParseSigned(raw, MaxAnswer)
 	if err != nil {
@@ -220,14 +226,14 @@ func PeekAnswer(raw []byte) (*Answer, Nation, error) {
 	return a, s.Header.Claims.Issuer, a.Check()
 }
 
-// Request is a nation's wish for a consultation about what a party does. f+1 nations together open one, whatever the
-// triggers say.
+// Request is a nation's request for a consultation about a party. Requests of f+1 nations open one, even if no trigger
+// is met.
 type Request struct {
 	Party Party  `cbor:"1,keyasint" json:"party"`
-	Text  string `cbor:"2,keyasint" json:"text"` // why
+	Text  string `cbor:"2,keyasint" json:"text"` // the reason for the request
 }
 
-// Check bounds a request.
+// Check validates a request.
 func (r *Request) Check() error {
 	if r.Party == "" || r.Text == "" {
 		return fmt.Errorf("%w: a request for a consultation names a party and says why", ErrMalformed)
@@ -238,12 +244,12 @@ func (r *Request) Check() error {
 	return checkText("request", r.Text, MaxText)
 }
 
-// Delivery brings a government's answer into the ledger; whose node does so does not matter.
+// Delivery is the record that carries a government's answer into the ledger. Any nation may file it.
 type Delivery struct {
 	Answer []byte `cbor:"1,keyasint" json:"answer"`
 }
 
-// Check bounds a delivery; what is in it is for Network.OpenAnswer to say.
+// Check validates the size of a delivery. Network.OpenAnswer validates the answer inside.
 func (d *Delivery) Check() error {
 	if len(d.Answer) == 0 || len(d.Answer) > MaxAnswer {
 		return fmt.Errorf("%w: an answer of %d bytes, must be 1 to %d", ErrMalformed, len(d.Answer), MaxAnswer)
@@ -251,18 +257,23 @@ func (d *Delivery) Check() error {
 	return nil
 }
 
-// Reply is what a party says to a verdict or a consultation. A party holds no key: a text counts as its own once f+1
-// nations have filed the same.
+// Reply is a party's response to a verdict or a consultation. A party has no key, so a text counts as the party's own
+// once f+1 nations have filed it.
 type Reply struct {
 	About Hash   `cbor:"1,keyasint" json:"about"`
 	Party Party  `cbor:"2,keyasint" json:"party"`
 	Text  string `cbor:"3,keyasint" json:"text"`
 }
 
-// Check bounds a reply.
+// Check validates a reply.
 func (r *Reply) Check() error {
-	if r.About.IsZero() || r.Party == "" || r.Text == "" {
-		return fmt.Errorf("%w: a reply names what it is about, a party and its words", ErrMalformed)
+	switch {
+	case r.About.IsZero():
+		return fmt.Errorf("%w: a reply must name a verdict or a consultation", ErrMalformed)
+	case r.Party == "":
+		return fmt.Errorf("%w: a reply must name a party", ErrMalformed)
+	case r.Text == "":
+		return fmt.Errorf("%w: a reply must have a text", ErrMalformed)
 	}
 	if err := checkText("party", string(r.Party), MaxName); err != nil {
 		return err

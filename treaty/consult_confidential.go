@@ -2,21 +2,22 @@ package treaty
 
 import "fmt"
 
-// Confidential is what a government tells some others of its measures and not the public. Its answer, which everybody
-// sees, has the digest alone. Whoever is given this can show later that it is what the government said then.
+// Confidential holds measures that a government discloses to some other governments, but not to the public. The public
+// answer contains only their digest, with which a recipient can later prove the text.
 type Confidential struct {
-	Answer []byte `cbor:"1,keyasint" json:"answer"` // as the government has signed it
-	Salt   Hash   `cbor:"2,keyasint" json:"salt"`   // or the digest of a few words could be guessed
+	Answer []byte `cbor:"1,keyasint" json:"answer"` // the government's signed answer
+	Salt   Hash   `cbor:"2,keyasint" json:"salt"`   // prevents guessing a short text from its digest
 	Text   string `cbor:"3,keyasint" json:"text"`
 }
 
-// MaxConfidential bounds an encoded Confidential: some 30 pages beside the answer.
+// MaxConfidential bounds an encoded Confidential: the answer and about 30 pages of text.
 const MaxConfidential = 64 << 10
 
-// Digest is what the answer has of it.
+// Digest returns the salted hash of the text, which Answer.Confidential must equal.
 func (c *Confidential) Digest() Hash { return HashOf(append(c.Salt[:], c.Text...)) }
 
-// OpenConfidential reads what a government has told, and checks that its answer is signed and names exactly this text.
+// OpenConfidential decodes confidential measures. It verifies the enclosed answer's signature, and that the answer
+// commits to exactly this text.
 func (n *Network) OpenConfidential(raw []byte) (c *Confidential, a *Answer, who Nation, err error) {
 	c = new(Confidential)
 	if err := Decode(raw, MaxConfidential, c); err != nil {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch another text that passes for what a government told, and fields that an accord's rules do not have.
+// Would catch a forged text that passes as a government's confidential measures, and fields that the rules lack.
 func TestConfidential(t *testing.T) {
 	f := treatytest.NewWith(4, rules1)
 	_, told := confidentialAnswer()

@@ -2,23 +2,23 @@ package treaty
 
 import "fmt"
 
-// ConsultationState is how far a consultation is.
+// ConsultationState is the stage of a consultation.
 type ConsultationState uint8
 
-// The states. No state decides anything for a government: silence is never consent.
+// The states of a consultation. No state decides anything for a government, and silence never counts as consent.
 const (
 	// ConsultationOpen waits for the governments' answers.
 	ConsultationOpen ConsultationState = iota + 1
-	// ConsultationAffirmed: enough governments have said that the guarantee applies.
+	// ConsultationAffirmed means that enough governments have answered that the guarantee applies.
 	ConsultationAffirmed
-	// ConsultationLapsed: the time for answers has passed without. It may still be affirmed, and the next trigger opens
-	// it again.
+	// ConsultationLapsed means that the last deadline passed without enough affirmations. The consultation may still be
+	// affirmed, and the next trigger reopens it.
 	ConsultationLapsed
-	// ConsultationVoid: the breaches that began it stand no more.
+	// ConsultationVoid means that the breaches which opened the consultation have been superseded or withdrawn.
 	ConsultationVoid
-	// ConsultationStandingDown: it was quiet for as long as the accord asks.
+	// ConsultationStandingDown means that no relevant breach occurred for the accord's quiet period.
 	ConsultationStandingDown
-	// ConsultationClosed: enough governments have said that it is over.
+	// ConsultationClosed means that enough governments have voted to close the consultation.
 	ConsultationClosed
 )
 
@@ -33,22 +33,22 @@ func (s *ConsultationState) UnmarshalText(b []byte) error {
 	return err
 }
 
-// ConsultationEvent is why the ledger tells of a consultation.
+// ConsultationEvent is the change to a consultation that a ledger entry reports.
 type ConsultationEvent uint8
 
 // The events.
 const (
 	EventTrigger   ConsultationEvent = iota + 1 // a trigger is met: a round of answers begins
-	EventAsked                                  // f+1 nations ask: the same
-	EventFirst                                  // the first time to answer is over
-	EventFull                                   // the full time is over
+	EventAsked                                  // f+1 nations requested a consultation: a round begins
+	EventFirst                                  // the first deadline for answers has passed
+	EventFull                                   // the last deadline for answers has passed
 	EventAffirmed                               // enough governments have affirmed
-	EventUndone                                 // no trigger is met any more by the breaches that still stand
-	EventQuiet                                  // it was quiet for long enough
-	EventAgain                                  // it was, and is not any more
-	EventClosed                                 // enough governments have closed it
+	EventUndone                                 // the remaining breaches no longer meet any trigger
+	EventQuiet                                  // the quiet period has passed without a breach
+	EventAgain                                  // a new breach has ended the quiet period
+	EventClosed                                 // enough governments have closed the consultation
 	EventAnswer                                 // a government has answered
-	EventTooFew                                 // it was affirmed, and fewer than needed affirm now
+	EventTooFew                                 // affirmations have fallen below the required number
 	EventWithdrawn                              // the nations have withdrawn a breach by this party
 )
 
@@ -67,85 +67,99 @@ func (e *ConsultationEvent) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Consultation is what the ledger tells of the governments' consultation about one party, each time that something
-// happens to it. Like a verdict it is derived by every node's tally and signed by none. One stands for a party at a
-// time.
+// Consultation is the ledger entry that reports one change to the governments' consultation about a party. Every node's
+// tally derives it, and no nation signs it. A party has at most one consultation at a time.
 type Consultation struct {
-	// Opened is the id of the entry that began the consultation, by which everybody names it; zero in that entry
-	// itself.
+	// Opened is the id of the consultation's first entry, which identifies the consultation. It is zero in that entry.
 	Opened Hash              `cbor:"1,keyasint,omitzero" json:"opened,omitzero"`
 	Party  Party             `cbor:"2,keyasint" json:"party"`
 	State  ConsultationState `cbor:"3,keyasint" json:"state"`
 	Event  ConsultationEvent `cbor:"4,keyasint" json:"event"`
-	Round  uint32            `cbor:"5,keyasint" json:"round"` // of answers, from 1
-	// Grounds are what began the round, set with EventTrigger.
+	Round  uint32            `cbor:"5,keyasint" json:"round"` // number of the round of answers, from 1
+	// Grounds are the breaches that began the round. They are set with EventTrigger.
 	Grounds *Grounds `cbor:"6,keyasint,omitempty" json:"grounds,omitempty"`
-	// Answers are the governments' latest, by nation. Silent are those without one since the round began, unless they
-	// have affirmed.
+	// Answers holds each government's latest answer, sorted by nation. Silent lists the governments that have neither
+	// answered since the round began nor affirmed earlier.
 	Answers []GovernmentStance `cbor:"7,keyasint" json:"answers"`
 	Silent  []Nation           `cbor:"8,keyasint" json:"silent"`
-	// First and Full are when the round's deadlines pass unless ledger time stands still; 0 once they have, or do not
-	// matter.
+	// First and Full are the times of the round's two deadlines, assuming that ledger time keeps advancing. Each is 0
+	// once it has passed or no longer applies.
 	First Time `cbor:"9,keyasint,omitempty" json:"first_deadline,omitempty"`
 	Full  Time `cbor:"10,keyasint,omitempty" json:"full_deadline,omitempty"`
-	// LedgerTime is the ledger's time at which it happened.
+	// LedgerTime is the ledger time of the event.
 	LedgerTime Time `cbor:"11,keyasint" json:"ledger_time"`
 	Exercise   bool `cbor:"12,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
 	Summary string `cbor:"13,keyasint" json:"summary"`
-	// Answer is the record that brought the answer which an EventAnswer tells of, and Answered counts all such records
-	// so far: with the answers at hand anybody can check that none was left out or put in. Both are of rules 1.
+	// Answer is the id of the record that delivered the answer of an EventAnswer. Answered counts all such records so
+	// far, so that a reader can check that a list of answers is complete. Both need rules 1.
 	Answer   Hash         `cbor:"14,keyasint,omitzero" json:"answer,omitzero"`
 	Answered RunningCount `cbor:"15,keyasint,omitzero" json:"answered,omitzero"`
-	// Withdrawn is the verdict that an EventWithdrawn tells of.
+	// Withdrawn is the id of the withdrawn verdict, in an EventWithdrawn.
 	Withdrawn Hash `cbor:"16,keyasint,omitzero" json:"withdrawn,omitzero"`
 }
 
-// Grounds are the breaches that met a trigger: all that stood then, of its clauses and between its times.
+// Grounds describes the breaches that met a trigger: all breaches of its clauses from From to Until that were neither
+// superseded nor withdrawn at that moment.
 type Grounds struct {
-	Trigger   string   `cbor:"1,keyasint" json:"trigger"`
-	From      Time     `cbor:"2,keyasint" json:"from"`
-	Until     Time     `cbor:"3,keyasint" json:"until"`
-	Quarters  uint32   `cbor:"4,keyasint" json:"quarters"`
-	Stretches []string `cbor:"5,keyasint,omitempty" json:"stretches,omitempty"` // in which they lie, along the line
-	// Count is how many verdicts there are, and Verdicts the SHA-256 of their ids, one after the other, rising: with
-	// the verdicts at hand anybody can check that none was left out or put in.
+	Trigger  string `cbor:"1,keyasint" json:"trigger"`
+	From     Time   `cbor:"2,keyasint" json:"from"`
+	Until    Time   `cbor:"3,keyasint" json:"until"`
+	Quarters uint32 `cbor:"4,keyasint" json:"quarters"`
+	// stretches with a breach, in line order
+	Stretches []string `cbor:"5,keyasint,omitempty" json:"stretches,omitempty"`
+	// Count is the number of verdicts, and Verdicts the SHA-256 of their ids, concatenated in ascending order. A reader
+	// can check with them that a list of the verdicts is complete.
 	Count    uint32 `cbor:"6,keyasint" json:"count"`
 	Verdicts Hash   `cbor:"7,keyasint" json:"verdicts"`
 }
 
-// GovernmentStance is where a government stands, and the record that brought its answer.
+// GovernmentStance is a government's current stance, with the id of the record that delivered its answer.
 type GovernmentStance struct {
 	Nation Nation `cbor:"1,keyasint" json:"nation"`
 	Stance Stance `cbor:"2,keyasint" json:"stance"`
 	Record Hash   `cbor:"3,keyasint" json:"record"`
-	// What follows is of rules 1. Late is an answer that came while no round ran.
+	// Mandate and Until are copied from the answer. Late is true if the answer arrived while no round was running.
+	// These fields and Holds need rules 1.
 	Mandate Mandate `cbor:"4,keyasint,omitempty" json:"mandate,omitempty"`
 	Until   Time    `cbor:"5,keyasint,omitempty" json:"until,omitempty"`
 	Late    bool    `cbor:"6,keyasint,omitempty" json:"late,omitempty"`
-	// Holds is until when an earlier affirmation counts that this answer withdraws.
+	// Holds is set if this answer withdraws an earlier affirmation, which still counts until that time.
 	Holds Time `cbor:"7,keyasint,omitempty" json:"holds,omitempty"`
 }
 
 // TypeConsultation marks a consultation's ledger entry.
 const TypeConsultation ContentType = "application/vnd.truceline.consultation-v1+cbor"
 
-// ConsultationEntry is a consultation's ledger entry; its SHA-256 is the entry's id.
+// ConsultationEntry returns a consultation's ledger entry. Its SHA-256 is the entry's id.
 func (n *Network) ConsultationEntry(c *Consultation) []byte {
 	return n.derivedEntry(TypeConsultation, c)
 }
 
-// PeekConsultation reads a consultation's ledger entry without knowing the network, as PeekVerdict does a verdict's.
+// PeekConsultation decodes a consultation's ledger entry of any network, and returns the accord and epoch that it
+// names.
 func PeekConsultation(entry []byte) (c *Consultation, accord Hash, epoch uint32, err error) {
 	c = new(Consultation)
 	accord, epoch, err = peekDerived(entry, TypeConsultation, c)
-	if err == nil && (!c.State.Valid() || !c.Event.Valid() || c.Round == 0) {
-		err = fmt.Errorf("%w: consultation without state, event or round", ErrMalformed)
+	if err == nil {
+		err = c.check()
 	}
 	if err != nil {
 		return nil, Hash{}, 0, err
 	}
 	return c, accord, epoch, nil
+}
+
+func (c *Consultation) check() error {
+	switch {
+	case !c.State.Valid():
+		return fmt.Errorf("%w: consultation: state %d is missing or unknown", ErrMalformed, c.State)
+	case !c.Event.Valid():
+		return fmt.Errorf("%w: consultation: event %d is missing or unknown", ErrMalformed, c.Event)
+	case c.Round == 0:
+		return fmt.Errorf("%w: consultation without a round", ErrMalformed)
+	}
+	return nil
 }
 
 // ParseConsultation reads a consultation's ledger entry of this network.
@@ -160,7 +174,7 @@ func (n *Network) ParseConsultation(entry []byte) (*Consultation, error) {
 	return c, nil
 }
 
-// Name is by what everybody names the consultation that an entry tells of: id is the entry's own.
+// Name returns the id of the consultation, which is the id of its first entry. id is the id of c's own entry.
 func (c *Consultation) Name(id Hash) Hash {
 	if c.Opened.IsZero() {
 		return id

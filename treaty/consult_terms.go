@@ -6,39 +6,39 @@ import (
 	"time"
 )
 
-// What an accord says of consultations: when breaches are put to the governments, and how long these have to answer. An
-// accord without Answers has none of it.
+// This file defines an accord's terms for consultations: which breaches open one, and how long governments have to
+// answer. An accord without Answers has no consultations.
 
-// Quarter is the unit in which breaches are counted: a quarter-hour of the acts' own time with at least one BREACH that
-// stands. Thirty shells of one battery are thirty verdicts and one quarter.
+// Quarter is the unit in which triggers count breaches. A quarter-hour counts if the act of at least one current BREACH
+// lies in it. So thirty shells of one salvo are thirty verdicts, but one quarter.
 const Quarter = 15 * time.Minute
 
-// Stretch is a part of the contact line, from one distance along the line in force to another. Triggers count in how
-// many stretches the accord is broken, and under rules 2 a stretch can name its watchers (accord_watch.go).
+// Stretch is a named part of the contact line, between two distances along it. Triggers count the stretches that have
+// breaches, and under rules 2 a stretch can name its watchers (accord_watch.go).
 type Stretch struct {
 	ID     string `cbor:"1,keyasint" json:"id"`
 	FromMm int64  `cbor:"2,keyasint,omitempty" json:"from_mm,omitempty"`
 	ToMm   int64  `cbor:"3,keyasint" json:"to_mm"`
-	// Watchers are the nations whose evidence counts here, ascending; none: every nation's.
+	// Watchers are the nations whose evidence counts here, in ascending order. If it is nil, every nation's counts.
 	Watchers *NationList `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
-	// Resilience is e, the number of watchers that may lie; 0: the function Resilience of their number.
+	// Resilience is e, the number of watchers that may lie. If it is 0, the function Resilience gives the default.
 	Resilience uint32 `cbor:"5,keyasint,omitempty" json:"resilience,omitempty"`
-	// Microphones is how many the watchers deploy here together. Evidence quotas follow it.
+	// Microphones is the total number that the watchers deploy here. It determines their evidence quotas.
 	Microphones uint32 `cbor:"6,keyasint,omitempty" json:"microphones,omitempty"`
 }
 
-// Trigger puts a party's breaches of some clauses to the governments, once they lie in so many quarters within a span
-// of time.
+// Trigger is a condition that opens a consultation: one party has breached any of Clauses in at least Quarters
+// quarter-hours within a period of WithinNs.
 type Trigger struct {
 	ID       string     `cbor:"1,keyasint" json:"id"`
-	Clauses  []ClauseID `cbor:"2,keyasint" json:"clauses"` // rising; each covers those that refine it
+	Clauses  []ClauseID `cbor:"2,keyasint" json:"clauses"` // sorted; each includes its subclauses
 	Quarters uint32     `cbor:"3,keyasint" json:"quarters"`
-	WithinNs int64      `cbor:"4,keyasint" json:"within_ns"` // whole quarters
-	// Stretches is in how many stretches of the line these breaches must lie, 0: anywhere.
+	WithinNs int64      `cbor:"4,keyasint" json:"within_ns"` // a multiple of Quarter
+	// Stretches is the number of stretches in which the breaches must lie, or 0 if their place does not matter.
 	Stretches uint32 `cbor:"5,keyasint,omitempty" json:"stretches,omitempty"`
 }
 
-// Within is the span of time that counts.
+// Within returns the length of the period in which the breaches must lie.
 func (t *Trigger) Within() time.Duration { return time.Duration(t.WithinNs) }
 
 // Covers reports whether a breach of a clause counts for the trigger.
@@ -48,23 +48,23 @@ func (t *Trigger) Covers(c ClauseID) bool {
 	})
 }
 
-// Answers is how long governments have to answer, in ledger time, and how many of them decide.
+// Answers holds the governments' deadlines in a consultation, in ledger time, and the numbers that decide it.
 type Answers struct {
-	FirstNs int64 `cbor:"1,keyasint" json:"first_ns"` // then who is silent is listed for the first time
-	FullNs  int64 `cbor:"2,keyasint" json:"full_ns"`  // then a consultation that is not affirmed lapses
-	// Affirm is how many governments it takes to say that the guarantee applies, Close how many to say that it is over;
-	// 0: a quorum.
+	FirstNs int64 `cbor:"1,keyasint" json:"first_ns"` // time until silent governments are first listed
+	FullNs  int64 `cbor:"2,keyasint" json:"full_ns"`  // time until a consultation lapses, unless it is affirmed
+	// Affirm is the number of governments needed to affirm that the guarantee applies, and Close the number needed to
+	// close the consultation. 0 means a quorum.
 	Affirm uint32 `cbor:"3,keyasint,omitempty" json:"affirm,omitempty"`
 	Close  uint32 `cbor:"4,keyasint,omitempty" json:"close,omitempty"`
 }
 
-// First is the first deadline, Full the last.
+// First returns the time from the start of a round of answers to its first deadline.
 func (a *Answers) First() time.Duration { return time.Duration(a.FirstNs) }
 
-// Full is the last deadline.
+// Full returns the time from the start of a round of answers to its last deadline.
 func (a *Answers) Full() time.Duration { return time.Duration(a.FullNs) }
 
-// Quiet is how long nothing may happen after a consultation was affirmed, before it stands down.
+// Quiet returns the time without a relevant breach after which an affirmed consultation stands down.
 func (a *Accord) Quiet() time.Duration { return time.Duration(a.QuietNs) }
 
 // GuaranteeLines returns the lines of the guarantee's wording that are not blank.
@@ -77,91 +77,92 @@ func (a *Accord) GuaranteeLines() (lines []string) {
 	return lines
 }
 
-// ToAffirm is how many governments it takes to affirm.
-func (n *Network) ToAffirm() int { return n.decisive(n.Accord.Answers.Affirm) }
+// ToAffirm returns the number of governments needed to affirm a consultation.
+func (n *Network) ToAffirm() int { return n.governmentsNeeded(n.Accord.Answers.Affirm) }
 
-// ToClose is how many governments it takes to close a consultation.
-func (n *Network) ToClose() int { return n.decisive(n.Accord.Answers.Close) }
+// ToClose returns the number of governments needed to close a consultation.
+func (n *Network) ToClose() int { return n.governmentsNeeded(n.Accord.Answers.Close) }
 
-func (n *Network) decisive(stated uint32) int {
+func (n *Network) governmentsNeeded(stated uint32) int {
 	if stated == 0 {
 		return n.Q
 	}
 	return int(stated)
 }
 
-// Bounds of what an accord may ask for.
+// Limits on an accord's terms for consultations.
 const (
-	// MaxStretches bounds the stretches of a line: 1,000 km by 10 km.
+	// MaxStretches bounds the stretches: a line of 1,000 km in stretches of 10 km.
 	MaxStretches = 100
-	// MaxTriggers bounds the triggers.
+	// MaxTriggers bounds the number of triggers in an accord.
 	MaxTriggers = 32
-	// MaxWithin bounds the span over which breaches are counted: what lies in it is kept by every node.
+	// MaxWithin bounds a trigger's period, because every node keeps the breaches of that period in memory.
 	MaxWithin = 31 * 24 * time.Hour
 	// MaxGuarantee bounds the wording of the guarantee, in bytes.
 	MaxGuarantee = 4096
-	// leastAnswer is the shortest time to answer, for exercises; mostAnswer the longest.
-	leastAnswer = 5 * time.Second
-	mostAnswer  = 366 * 24 * time.Hour
+	// minAnswerTime and maxAnswerTime bound the deadlines for answers. The minimum is short enough for exercises.
+	minAnswerTime = 5 * time.Second
+	maxAnswerTime = 366 * 24 * time.Hour
 )
 
 func (a *Accord) checkGuarantee(p *problems) {
-	p.text("guarantee", a.Guarantee, 0, MaxGuarantee)
-	p.bad(a.Guarantee != "" && !a.Policy.QuotesGuarantee(), "`guarantee` needs `rules: 4` in the policy")
+	p.checkText("guarantee", a.Guarantee, 0, MaxGuarantee)
+	p.addIf(a.Guarantee != "" && !a.Policy.QuotesGuarantee(), "`guarantee` needs `rules: 4` in the policy")
 	if a.Answers == nil {
-		p.bad(len(a.Triggers) > 0 || len(a.Stretches) > 0 && !a.Policy.NamesWatchers() || a.QuietNs != 0,
+		p.addIf(len(a.Triggers) > 0 || len(a.Stretches) > 0 && !a.Policy.NamesWatchers() || a.QuietNs != 0,
 			"triggers, stretches and quiet need answers: how long governments have to answer")
 		return
 	}
 	for _, m := range a.Members {
-		p.bad(m.key(RoleGovernment) == nil,
+		p.addIf(m.key(RoleGovernment) == nil,
 			"%s has no government key, with which its government answers: truceline keys government", m.Nation)
 	}
 	w := a.Answers
-	p.bad(w.First() < leastAnswer || w.Full() < w.First() || w.Full() > mostAnswer,
-		"answers: first must be at least %s, and full between first and one year", leastAnswer)
-	p.bad(a.Quiet() < leastAnswer || a.Quiet() > 10*mostAnswer, "quiet is %s, must be %s to 10 years", a.Quiet(),
-		leastAnswer)
+	p.addIf(w.First() < minAnswerTime || w.Full() < w.First() || w.Full() > maxAnswerTime,
+		"answers: first must be at least %s, and full between first and one year", minAnswerTime)
+	p.addIf(a.Quiet() < minAnswerTime || a.Quiet() > 10*maxAnswerTime, "quiet is %s, must be %s to 10 years", a.Quiet(),
+		minAnswerTime)
 	if n := len(a.Members); n > 0 {
 		for _, k := range []struct {
 			name string
 			v    uint32
 		}{{"affirm", w.Affirm}, {"close", w.Close}} {
-			p.bad(k.v != 0 && (int(k.v) <= Faulty(n) || int(k.v) > n),
+			p.addIf(k.v != 0 && (int(k.v) <= Faulty(n) || int(k.v) > n),
 				"answers: %s is %d, must be %d to %d: the %d that may lie must not decide alone",
 				k.name, k.v, Faulty(n)+1, n, Faulty(n))
 		}
 	}
-	p.triggers(a)
+	p.checkTriggers(a)
 }
 
 func (a *Accord) checkStretches(p *problems) {
-	p.bad(len(a.Stretches) > MaxStretches, "%d stretches, at most %d", len(a.Stretches), MaxStretches)
+	p.addIf(len(a.Stretches) > MaxStretches, "%d stretches, at most %d", len(a.Stretches), MaxStretches)
 	for i, s := range a.Stretches {
-		p.text("stretch id", s.ID, 1, MaxName)
-		p.bad(slices.ContainsFunc(a.Stretches[:i], func(o Stretch) bool {
+		p.checkText("stretch id", s.ID, 1, MaxName)
+		p.addIf(slices.ContainsFunc(a.Stretches[:i], func(o Stretch) bool {
 			return o.ID == s.ID
 		}), "two stretches have the id %q", s.ID)
-		p.bad(s.FromMm < 0 || s.ToMm <= s.FromMm || s.ToMm > maxAlongMm,
+		p.addIf(s.FromMm < 0 || s.ToMm <= s.FromMm || s.ToMm > maxAlongMm,
 			"stretch %q goes from %d mm to %d mm along the line", s.ID, s.FromMm, s.ToMm)
-		p.bad(i > 0 && s.FromMm < a.Stretches[i-1].ToMm,
+		p.addIf(i > 0 && s.FromMm < a.Stretches[i-1].ToMm,
 			"stretch %q overlaps the one before it, or comes before it along the line", s.ID)
 	}
 }
 
-func (p *problems) triggers(a *Accord) {
-	p.bad(len(a.Triggers) > MaxTriggers, "%d triggers, at most %d", len(a.Triggers), MaxTriggers)
+func (p *problems) checkTriggers(a *Accord) {
+	p.addIf(len(a.Triggers) > MaxTriggers, "%d triggers, at most %d", len(a.Triggers), MaxTriggers)
 	for i, t := range a.Triggers {
-		p.text("trigger id", t.ID, 1, MaxName)
-		p.bad(i > 0 && a.Triggers[i-1].ID >= t.ID, "triggers are not in ascending order at %q", t.ID)
-		p.bad(len(t.Clauses) == 0 || !risingBy(t.Clauses), "trigger %q: clauses must be set, in ascending order", t.ID)
+		p.checkText("trigger id", t.ID, 1, MaxName)
+		p.addIf(i > 0 && a.Triggers[i-1].ID >= t.ID, "triggers are not in ascending order at %q", t.ID)
+		p.addIf(len(t.Clauses) == 0 || !ascending(t.Clauses),
+			"trigger %q: clauses must be set, in ascending order", t.ID)
 		for _, id := range t.Clauses {
-			p.bad(!slices.ContainsFunc(a.Clauses, func(c Clause) bool {
+			p.addIf(!slices.ContainsFunc(a.Clauses, func(c Clause) bool {
 				return c.ID == id
 			}), "trigger %q names unknown clause %q", t.ID, id)
 		}
-		p.bad(t.Quarters == 0, "trigger %q: quarters must be 1 or more", t.ID)
-		p.bad(t.Within() < Quarter || t.Within() > MaxWithin || t.Within()%Quarter != 0,
+		p.addIf(t.Quarters == 0, "trigger %q: quarters must be 1 or more", t.ID)
+		p.addIf(t.Within() < Quarter || t.Within() > MaxWithin || t.Within()%Quarter != 0,
 			"trigger %q: within is %s, must be whole quarter-hours, up to %d days", t.ID, t.Within(),
 			MaxWithin/(24*time.Hour))
 	}

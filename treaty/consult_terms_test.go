@@ -15,8 +15,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Every mistake that a drafter can make about consultations must be named; an accord without them keeps its bytes (the
-// golden vectors).
+// Would catch a mistake in the terms for consultations that Check does not name. The golden vectors show that an accord
+// without such terms keeps its bytes.
 func TestGuaranteeTermsAreChecked(t *testing.T) {
 	for _, c := range []struct {
 		change func(*treaty.Accord)
@@ -41,20 +41,20 @@ func TestGuaranteeTermsAreChecked(t *testing.T) {
 	}
 }
 
-// metres is how far apart two places are: the same thing that accord_line_distance.go does in integers, by other means.
+// metres returns the distance between two positions, computed independently of accord_line_distance.go.
 func metres(a, b treaty.Position) float64 {
 	e, n, u := wgs84.Offset(a, b)
 	return math.Sqrt(e*e + n*n + u*u)
 }
 
-// Places near a random line are at the distance along it that floating point finds. Catches a wrong length of a degree,
-// an overflow and a place that is put next to the wrong part of the line.
+// Compares distances along a random line with floating point. Would catch a wrong length of a degree, an overflow, and
+// a projection onto the wrong segment.
 func TestAlongTheLine(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 7))
 	for range 300 {
 		from := treaty.Position{LatE7: rng.Int64N(140e7) - 70e7, LonE7: rng.Int64N(360e7) - 180e7}
 		line := []treaty.Position{from}
-		for range 1 + rng.IntN(20) { // it goes east by 1 to 11 km and at most half as far north or south
+		for range 1 + rng.IntN(20) { // each segment runs 1 to 11 km east, and at most half as far north or south
 			last := line[len(line)-1]
 			step := 1e5 + rng.Int64N(9e5)
 			next := treaty.Position{LatE7: last.LatE7 + rng.Int64N(step) - step/2, LonE7: last.LonE7 + step*2}
@@ -74,7 +74,7 @@ func TestAlongTheLine(t *testing.T) {
 			t.Fatalf("%v: %.0f m long, floating point says %.0f m", line, got, length)
 		}
 		k := rng.IntN(len(line))
-		edge, off := int64(lengths[k]*1000), int64(length)+20_000 // 0.1 % and 20 m
+		edge, off := int64(lengths[k]*1000), int64(length)+20_000 // the tolerance is 0.1 % plus 20 m
 		a.Stretches = []treaty.Stretch{{ID: "around", FromMm: max(0, edge-off), ToMm: edge + off}}
 		place := line[k]
 		place.LatE7 += 100 // some metres north
@@ -99,7 +99,7 @@ func TestAlongTheLine(t *testing.T) {
 	}
 }
 
-// An answer counts when a government key signed it for this accord, and for no other reason.
+// Would catch an answer that counts without the signature of a government key under this accord.
 func TestAnswersAreTheGovernments(t *testing.T) {
 	f := treatytest.NewWith(4, treatytest.Consulting)
 	a := &treaty.Answer{
@@ -129,7 +129,7 @@ func TestAnswersAreTheGovernments(t *testing.T) {
 	}
 }
 
-// BenchmarkStretchOf is a place beside a line of 2,900 vertices, as long as the published line of contact.
+// BenchmarkStretchOf measures a lookup on a line of 2,900 vertices, as many as the published line of contact has.
 func BenchmarkStretchOf(b *testing.B) {
 	l := treaty.Line{From: 1}
 	for i := range int64(2_900) {

@@ -9,66 +9,68 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// ContentType says what kind of thing a signature is over; it is in every protected header, so that bytes signed as
-// one thing can never be shown as another.
+// ContentType is the kind of a signed message. It is in every protected header, so a signature on one kind of message
+// cannot be presented as a signature on another.
 type ContentType string
 
-// The signed things, and what each signature says. A new encoding of one takes a new number and keeps the old. Two more
-// have C2SP's form and name the log's origin instead of the accord: a cosignature, "I verified a commit certificate for
-// this checkpoint, and executed every rule up to it", with a key of its own; and the log signature, which says nothing:
-// C2SP tools want one, so everybody can derive its key from the accord.
+// The content types, each with the claim that its signer makes. A new encoding gets a new version number, and the old
+// one stays.
+//
+// Two more signatures use C2SP's format, and name the log's origin instead of the accord. A cosignature, made with a
+// separate key, claims "I verified a commit certificate for this checkpoint, and executed every rule up to it". The log
+// signature claims nothing: C2SP tools require one, and anybody can derive its key from the accord.
 const (
-	// TypeSeal: "this is the hash of everything my sensors gave me in that window".
+	// TypeSeal claims "this is the hash of all my sensors' detections in that window".
 	TypeSeal ContentType = "application/vnd.truceline.seal-v1+cbor"
-	// TypeIncident: "these detections are one event; judge it". It binds nobody.
+	// TypeIncident claims "these detections are one event; judge it". It binds no nation.
 	TypeIncident ContentType = "application/vnd.truceline.incident-v1+cbor"
-	// TypeAttestation: "my own computation, from evidence that I hold, says this".
+	// TypeAttestation claims "this is the result of my own computation, from evidence that I hold".
 	TypeAttestation ContentType = "application/vnd.truceline.attestation-v1+cbor"
-	// TypeRemark: a statement for the record; on a day's coverage it says where fire would have been found. Or "I no
-	// longer stand by this verdict": once a quorum says so, however late, one that finds nothing takes its place.
+	// TypeRemark marks a free-text statement, a report of a day's coverage, or the withdrawal of a verdict. Once a
+	// quorum has withdrawn a verdict, however late, a verdict without a finding replaces it.
 	TypeRemark ContentType = "application/vnd.truceline.remark-v1+cbor"
-	// TypeMisbehaviour: "here are two statements". They are the proof, not the reporter's word.
+	// TypeMisbehaviour marks two contradictory statements. They are the proof, so the reporter need not be trusted.
 	TypeMisbehaviour ContentType = "application/vnd.truceline.misbehaviour-v1+cbor"
-	// TypeNotice: "we were told of this exercise, return fire or flight". It counts when f+1 nations file the same.
+	// TypeNotice claims "we were notified of this exercise, return fire or flight". It counts when f+1 nations file it.
 	TypeNotice ContentType = "application/vnd.truceline.notice-v1+cbor"
-	// TypeRequest: "my nation wants a consultation". It counts when f+1 nations file it.
+	// TypeRequest claims "my nation requests a consultation". It counts when f+1 nations file it.
 	TypeRequest ContentType = "application/vnd.truceline.request-v1+cbor"
-	// TypeDelivery brings an answer: "this is what my government says in that consultation". The answer is signed with
-	// the government's key, and whose node files it does not matter.
+	// TypeDelivery marks a record that carries a government's answer in a consultation. The answer is signed with the
+	// government's key, so any nation may file the record.
 	TypeDelivery ContentType = "application/vnd.truceline.delivery-v1+cbor"
-	// TypeReply: "this party told us so". It counts when f+1 nations file it.
+	// TypeReply claims "this party sent us this reply". It counts when f+1 nations file it.
 	TypeReply ContentType = "application/vnd.truceline.reply-v1+cbor"
-	// TypeSupport: "this accord should follow the one in force; all its members have signed it, and all keys are new".
-	// A quorum's latest decide.
+	// TypeSupport claims "this accord should follow the one in force; all its members have signed it, and it passes
+	// CheckFollows". A successor is chosen when it has the latest support of a quorum.
 	TypeSupport ContentType = "application/vnd.truceline.support-v1+cbor"
-	// TypeAnchor: "this is the log of that earlier accord, as my node holds it". It counts when a quorum files the same.
+	// TypeAnchor claims "this is my node's log of that earlier accord". It counts when a quorum files the same.
 	TypeAnchor ContentType = "application/vnd.truceline.anchor-v1+cbor"
-	// TypeInquiryRequest: "my nation wants this question examined". It counts when f+1 nations file the same.
+	// TypeInquiryRequest claims "my nation requests this inquiry". It counts when f+1 nations file the same.
 	TypeInquiryRequest ContentType = "application/vnd.truceline.inquiry-request-v1+cbor"
-	// TypeInquiryExhibit: "my nation holds this file, and submits it to that inquiry".
+	// TypeInquiryExhibit claims "my nation holds this file, and submits it to that inquiry".
 	TypeInquiryExhibit ContentType = "application/vnd.truceline.inquiry-exhibit-v1+cbor"
-	// TypeDetermination: "my officer concludes this from these exhibits, whose files my node holds".
+	// TypeDetermination claims "my officer concludes this from these exhibits, whose files my node holds".
 	TypeDetermination ContentType = "application/vnd.truceline.determination-v1+cbor"
-	// TypeStatus and TypeProposal are hints: a wrong one costs time.
+	// TypeStatus and TypeProposal mark hints in the finality protocol. A false one delays it, but cannot break safety.
 	TypeStatus   ContentType = "application/vnd.truceline.status-v1+cbor"
 	TypeProposal ContentType = "application/vnd.truceline.proposal-v1+cbor"
-	// TypeVote is a prepare: "I have applied exactly these records, they extend the last certificate, and none that I
-	// have held too long is left out", in later rounds also "the wishes bind me to what q nations prepared". Or a
-	// commit: "q nations prepared this in this round; I am locked on it".
+	// TypeVote marks a prepare or a commit. A prepare claims "I have applied exactly these records, they extend the
+	// last certificate, and they omit no overdue record that I hold", or in later rounds "the wishes bind me to the
+	// checkpoint that q nations prepared". A commit claims "q nations prepared this in this round; I am locked on it".
 	TypeVote ContentType = "application/vnd.truceline.vote-v1+cbor"
-	// TypeWish: "I vote in no earlier round any more; this is the highest prepare certificate I know".
+	// TypeWish claims "I will vote in no earlier round; this is the highest prepare certificate that I know".
 	TypeWish ContentType = "application/vnd.truceline.wish-v1+cbor"
-	// TypeViewChange: "the leader of this view, or of a later one, should order now".
+	// TypeViewChange claims "the leader of this view, or of a later one, should lead Raft now".
 	TypeViewChange ContentType = "application/vnd.truceline.view-change-v1+cbor"
-	// TypeHead: "as leader I have ordered exactly this, up to that index".
+	// TypeHead claims "as leader I have ordered exactly these entries, up to that index".
 	TypeHead ContentType = "application/vnd.truceline.head-v1+cbor"
-	// TypeReceipt: "I have this record, and it will be ordered by that entry".
+	// TypeReceipt claims "I have this record, and will order it no later than that index".
 	TypeReceipt ContentType = "application/vnd.truceline.receipt-v1+cbor"
-	// TypeAccord: "my government is bound by this text".
+	// TypeAccord claims "my government is bound by this text".
 	TypeAccord ContentType = "application/vnd.truceline.accord-signature-v1+cbor"
 )
 
-// Header is the protected header of every signature but a C2SP cosignature: what, who, and under which accord.
+// Header is the COSE protected header of a signed message. It names the content type, the signer and the accord.
 type Header struct {
 	Alg    int64       `cbor:"1,keyasint"` // -8, EdDSA (RFC 9053)
 	Type   ContentType `cbor:"3,keyasint"`
@@ -86,10 +88,10 @@ type Claims struct {
 
 const algEdDSA = -8
 
-// maxHeader bounds the protected header: 90 fixed bytes, a content type under 64 and a nation.
+// maxHeader bounds the protected header: 90 fixed bytes, a content type of under 64 bytes, and a nation.
 const maxHeader = 256
 
-// KeyID is the first 8 bytes of the SHA-256 of a public key.
+// KeyID returns the first 8 bytes of the SHA-256 of a public key.
 func KeyID(public []byte) []byte {
 	h := HashOf(public)
 	return h[:8]
@@ -99,13 +101,13 @@ func KeyID(public []byte) []byte {
 type Signed struct {
 	Header  Header
 	Payload []byte
-	Raw     []byte // as received: what is hashed and stored
+	Raw     []byte // the message as received; these bytes are hashed and stored
 
 	protected []byte
 	sig       []byte
 }
 
-// ID is the SHA-256 of the signed bytes: a record's name everywhere.
+// ID returns the SHA-256 of the whole signed message, which is a record's id.
 func (s *Signed) ID() Hash { return HashOf(s.Raw) }
 
 // tagSign1 is the encoding of CBOR tag 18, COSE_Sign1; 0x84 follows, an array of four.
@@ -139,8 +141,8 @@ func readByteString(b []byte) (s, rest []byte, ok bool) {
 	return b[head : head+n : head+n], b[head+n:], true
 }
 
-// readSign1 reads the array of a COSE_Sign1 in its one encoding: protected, an empty map, payload, signature. It is
-// written out because it is on every path; a test holds it against the CBOR library.
+// readSign1 parses the canonical array of a COSE_Sign1: protected header, an empty map, payload, signature. It avoids
+// the CBOR library for speed, since every message passes through it. A fuzz test compares the two.
 func readSign1(b []byte) (protected, payload, sig []byte, ok bool) {
 	if len(b) == 0 || b[0] != 0x84 {
 		return nil, nil, nil, false
@@ -155,11 +157,11 @@ func readSign1(b []byte) (protected, payload, sig []byte, ok bool) {
 	return protected, payload, sig, ok && len(b) == 0
 }
 
-// ParseSigned reads a COSE_Sign1 of at most limit bytes and checks that it is in its one encoding.
+// ParseSigned parses a COSE_Sign1 of at most limit bytes, and checks that its encoding is canonical.
 // Errors: ErrTooLarge, ErrMalformed.
 func ParseSigned(raw []byte, limit int) (*Signed, error) { return parseSigned(raw, limit, nil) }
 
-// ParseSigned is ParseSigned, quicker for what members of this network sign.
+// ParseSigned is like the function ParseSigned, but faster for messages of this network's members.
 func (n *Network) ParseSigned(raw []byte, limit int) (*Signed, error) {
 	return parseSigned(raw, limit, n.knownHeaders)
 }
@@ -188,14 +190,14 @@ func parseSigned(raw []byte, limit int, known map[string]Header) (*Signed, error
 	case !h.Claims.Issuer.Valid():
 		return nil, fmt.Errorf("%w: issuer %q is not a nation", ErrMalformed, h.Claims.Issuer)
 	case len(h.KeyID) != 8:
-		return nil, fmt.Errorf("%w: key id of %d bytes", ErrMalformed, len(h.KeyID))
+		return nil, fmt.Errorf("%w: key id of %d bytes, must be 8", ErrMalformed, len(h.KeyID))
 	case len(s.sig) != ed25519.SignatureSize:
-		return nil, fmt.Errorf("%w: signature of %d bytes", ErrMalformed, len(s.sig))
+		return nil, fmt.Errorf("%w: signature of %d bytes, must be 64", ErrMalformed, len(s.sig))
 	}
 	return s, nil
 }
 
-// toBeSigned is the Sig_structure of RFC 9052 section 4.4 with empty external data.
+// toBeSigned returns the Sig_structure of RFC 9052 section 4.4, with empty external data.
 func toBeSigned(protected, payload []byte) []byte {
 	b := make([]byte, 0, 32+len(protected)+len(payload))
 	b = append(b, 0x84, 0x6a)
@@ -220,7 +222,7 @@ func appendBytes(b, s []byte) []byte {
 	return append(b, s...)
 }
 
-// Signer signs as one nation under one accord. Key may sit in hardware; it signs Ed25519 over whole messages.
+// Signer signs as one nation under one accord. Key may be held in hardware, and must sign whole messages with Ed25519.
 type Signer struct {
 	Nation Nation
 	Accord Hash
@@ -228,7 +230,7 @@ type Signer struct {
 	Key    crypto.Signer
 }
 
-// NewSigner makes a signer for one nation of a network. The key must be the nation's treaty key in the roster.
+// NewSigner returns a signer for one nation of a network. key must be the nation's treaty key in the accord.
 func NewSigner(net *Network, nation Nation, key crypto.Signer) (*Signer, error) {
 	if err := net.Accord.CheckRules(); err != nil {
 		return nil, err
@@ -251,7 +253,7 @@ func header(t ContentType, nation Nation, accord Hash, epoch uint32, public []by
 	})
 }
 
-// sign makes the signature alone.
+// sign returns the protected header and the signature for a payload.
 func (s *Signer) sign(t ContentType, payload []byte) (protected, sig []byte, err error) {
 	pub, ok := s.Key.Public().(ed25519.PublicKey)
 	if !ok {
@@ -265,7 +267,7 @@ func (s *Signer) sign(t ContentType, payload []byte) (protected, sig []byte, err
 	return protected, sig, nil
 }
 
-// Sign makes the COSE_Sign1 of a payload.
+// Sign signs a payload and returns the COSE_Sign1 message.
 func (s *Signer) Sign(t ContentType, payload []byte) ([]byte, error) {
 	protected, sig, err := s.sign(t, payload)
 	if err != nil {
@@ -274,7 +276,7 @@ func (s *Signer) Sign(t ContentType, payload []byte) ([]byte, error) {
 	return encodeSign1(protected, payload, sig), nil
 }
 
-// encodeSign1 is Encode(coseSign1) behind tag 18, written out because it is on every path.
+// encodeSign1 returns the canonical encoding of a COSE_Sign1, with tag 18. It avoids the CBOR library for speed.
 func encodeSign1(protected, payload, sig []byte) []byte {
 	b := make([]byte, 0, 16+len(protected)+len(payload)+len(sig))
 	b = append(b, tagSign1, 0x84)

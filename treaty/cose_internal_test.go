@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// coseSign1 is the array inside CBOR tag 18, for the library.
+// coseSign1 is the array inside CBOR tag 18, for decoding with the CBOR library.
 type coseSign1 struct {
 	_           struct{} `cbor:",toarray"`
 	Protected   []byte
@@ -14,8 +14,8 @@ type coseSign1 struct {
 	Signature   []byte
 }
 
-// The hand-written reader must accept exactly what the library reads and writes back unchanged: one byte string more or
-// a longer form, and two encodings of one record would have two ids.
+// readSign1 must accept exactly the inputs that the CBOR library decodes and re-encodes unchanged. If it accepted a
+// second encoding, one record could have two ids.
 func FuzzTakeSign1(f *testing.F) {
 	for _, n := range []int{0, 1, 23, 24, 255, 256, 65535, 65536} {
 		f.Add(Encode(coseSign1{

@@ -15,9 +15,32 @@
 //	Checkpoint   the ledger's size and root, and its index in the Raft log
 //	Certificate  q votes of one round for one checkpoint
 //
-// A decoder encodes the value again and compares, so each value has one encoding. Hashes cover the stored bytes.
+// # Files
+//
+// The prefix of a file names its subject:
+//
+//	accord_    the agreement: members, clauses, the line's geometry, watchers, rules, founding and succession
+//	evidence_  detections, batches and seals, citations, proofs of single detections, and coverage
+//	verdict_   assessments and verdicts, and how clauses, weapons and notices apply to an act (verdict_charge.go)
+//	ledger_    records and their admission, derived entries, votes, C2SP formats, and proofs of misbehaviour
+//	consult_   triggers, the governments' answers, and the entries of a consultation
+//	inquiry_   exhibits and determinations
+//	file_      formats for people: YAML, GeoJSON, KML and key files
+//
+// The other files serve all subjects: cbor.go and cose.go encode and sign, network.go and signatures.go verify,
+// quorum.go defines f, q and e, and limits.go bounds every size. ids.go, position.go, enums.go, errors.go and
+// spanwords.go hold the basic types and their text forms.
+//
+// # Terms
+//
+// Of n nations, f may be Byzantine and q are a quorum. A finding at one place must hold without any e nations. "Rules
+// N" is version N of the protocol (Policy.Rules); a feature "under rules N" exists in all later versions too. A derived
+// entry is a ledger entry that every node's tally computes, and that no nation signs. "Odds" in a name means a
+// probability. docs/reference/glossary.md has the other terms.
+//
+// # Encoding
+//
+// Each value has one canonical encoding: a decoder encodes the value again and compares. Hashes cover the stored bytes.
 // docs/developers/signatures.md lists the formats and the meaning of each signature, and docs/DATA.md their versions. A
 // released vector in testdata/vectors never changes.
-//
-// The files named file_* handle formats for people: YAML, GeoJSON, KML and key files.
 package treaty

@@ -10,8 +10,8 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// edgeCases are the twelve signatures of Chalkias, Garillot and Nikolaenko, "Taming the many EdDSAs" (SSR 2020), table
-// 5: those on which the world's verifiers disagree. under is what ZIP-215 says.
+// edgeCases are the twelve signatures on which Ed25519 verifiers disagree, from Chalkias, Garillot and Nikolaenko,
+// "Taming the many EdDSAs" (SSR 2020), table 5. The field under is the result under ZIP-215.
 var edgeCases = []struct {
 	what              string
 	message, key, sig string
@@ -122,9 +122,8 @@ var smallOrder = []string{
 	"eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
 }
 
-// Would catch one node that checks a signature alone and another that checks it in a batch answering differently: a
-// liar could split the network with one such signature. Every edge case, alone and in batches with good ones and with
-// itself.
+// Would catch single and batch verification that disagree, with which a liar could split the network. It tests every
+// edge case alone, in a batch with valid signatures, and in a batch with copies of itself.
 func TestSingleAndBatchAgree(t *testing.T) {
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -171,7 +170,7 @@ func TestSingleAndBatchAgree(t *testing.T) {
 	}
 	zero := make([]byte, 32)
 	for _, a := range smallOrder {
-		for _, r := range smallOrder { // 196 signatures of nobody: ZIP-215 accepts each, of anything
+		for _, r := range smallOrder { // 196 signatures that need no key, and that ZIP-215 accepts for any message
 			try("A "+a+" R "+r, unhex(t, a), []byte("Zcash"), append(unhex(t, r), zero...), true)
 		}
 	}

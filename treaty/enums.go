@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// names holds the words of one enumeration, by number; number 0 is always "unset" and illegal in signed bytes.
+// names holds the text of each value of an enumeration. The value 0 normally means unset, and is then invalid.
 type names []string
 
 func (n names) text(v uint8) string {
@@ -28,7 +28,7 @@ func (n names) parse(what string, b []byte) (uint8, error) {
 
 func (n names) valid(v uint8) bool { return v > 0 && int(v) < len(n) && n[v] != "" }
 
-// Modality is how a sensor senses. The numbers are SAPIENT's NodeType (BSI Flex 335 v2), 32 and up are ours.
+// Modality is a kind of sensor. Values below 32 are SAPIENT's NodeType (BSI Flex 335 v2); the others are Truceline's.
 type Modality uint8
 
 // The modalities; SAPIENT numbers below 32.
@@ -66,10 +66,10 @@ func (m *Modality) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Mode reports whether a detection is of the world. Only ModeReal may reach a verdict, except under an exercise accord.
+// Mode distinguishes real detections from artificial ones. Only ModeReal may reach a verdict, except in an exercise.
 type Mode uint8
 
-// The modes. The zero Mode is illegal, so that nothing is ever silently real.
+// The modes. The zero Mode is invalid, so that no detection is real by default.
 const (
 	ModeReal Mode = iota + 1
 	ModeExercise
@@ -89,14 +89,14 @@ func (m *Mode) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Trust says how the node knows that a detection came from its sensor.
+// Trust is the means by which the node authenticated a detection's sensor.
 type Trust uint8
 
 // The levels of trust, best first.
 const (
 	TrustSensorSigned Trust = iota + 1
 	TrustChannel            // an authenticated channel, bound to the sensor
-	TrustNetwork            // an address
+	TrustNetwork            // only the sender's network address
 	TrustManual             // typed in or read from a file by an operator
 )
 
@@ -111,11 +111,11 @@ func (t *Trust) UnmarshalText(b []byte) error {
 	return err
 }
 
-// EventClass is what a sensor or a nation says happened.
+// EventClass is the kind of event that a sensor or an assessment reports.
 type EventClass uint8
 
-// The classes. The first block is what sensors report, the second what an assessment may
-// conclude beyond it.
+// The classes. Sensors report those of the first block. An assessment may also conclude the more specific ones after
+// it.
 const (
 	ClassUndetermined EventClass = iota + 1
 	ClassExplosion
@@ -139,14 +139,15 @@ const (
 	ClassQuarryBlast
 	ClassThunder
 
-	// What must be seen, or told by people: by its sound a tank's gun is any gun, and a missile's start a rocket's.
+	// ClassTank and ClassMissile need a sighting or a human report: a tank's gun sounds like any gun, and a missile's
+	// launch like a rocket's.
 	ClassTank
 	ClassMissile
 
 	ClassDroneStrike // a drone that blows up where it hits
 
-	// Under rules 2.
-	ClassAircraft // manned
+	// ClassAircraft and ClassGlideBomb need rules 2.
+	ClassAircraft // a manned aircraft
 	ClassGlideBomb
 )
 
@@ -171,7 +172,7 @@ func (c *EventClass) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Phase is which wave of an event an arrival is (QuakeML phaseHint).
+// Phase is the kind of wave that caused an arrival (QuakeML phaseHint).
 type Phase uint8
 
 // The phases.
@@ -196,7 +197,7 @@ func (p *Phase) UnmarshalText(b []byte) error {
 	return err
 }
 
-// TimeSource is where a sensor's time comes from.
+// TimeSource is the reference of a sensor's clock.
 type TimeSource uint8
 
 // The sources of time, best first.
@@ -220,7 +221,7 @@ func (t *TimeSource) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Finding is the answer to "was the agreement broken?": an assessment's, and a verdict's outcome.
+// Finding is the outcome of an assessment or a verdict: whether the accord was broken.
 type Finding uint8
 
 // The findings.
@@ -241,7 +242,7 @@ func (f *Finding) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Confidence is how good the grounds are, kept apart from likelihood (ICD 203, section D.6.e.(2)).
+// Confidence is the quality of a finding's evidence, as distinct from its likelihood (ICD 203, section D.6.e.(2)).
 type Confidence uint8
 
 // The levels of confidence.
@@ -262,7 +263,7 @@ func (c *Confidence) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Likelihood is the ICD 203 word for a probability.
+// Likelihood returns the phrase that the intelligence standard ICD 203 uses for a probability.
 func Likelihood(p PPM) string {
 	switch {
 	case p < 10_000:
@@ -284,38 +285,38 @@ func Likelihood(p PPM) string {
 	}
 }
 
-// Reason says why an assessment or verdict is what it is, for machines and people.
+// Reason is a code that explains the outcome of an assessment or a verdict.
 type Reason uint8
 
-// The reasons. Numbers are in signed bytes: add at the end only.
+// The reasons. Their numbers are signed, so add new ones only at the end.
 const (
-	ReasonCloseToLine     Reason = iota + 1 // the line is within the place's uncertainty
-	ReasonSingleNation                      // only one nation's sensors heard it
+	ReasonCloseToLine     Reason = iota + 1 // the line is within the position's uncertainty
+	ReasonSingleNation                      // only one nation's sensors detected the event
 	ReasonNotResilient                      // the finding changes when e nations' evidence is taken away
-	ReasonClassAmbiguous                    // it may not be fire at all
-	ReasonLowCoverage                       // too few sensors could have heard it
-	ReasonException                         // an exception of the accord applies, or it may be air defence
+	ReasonClassAmbiguous                    // the event may not be weapon fire
+	ReasonLowCoverage                       // too few sensors were in range of the event
+	ReasonException                         // an exception of the accord applies, or the fire may be air defence
 	ReasonMirrorSolution                    // a second place fits nearly as well
-	ReasonNearThreshold                     // within the guard band of a threshold
+	ReasonNearThreshold                     // a probability is within the guard band of a threshold
 	ReasonNotFire                           // natural or civil source
 	ReasonOutsideZones                      // no clause covers that place and time
 	ReasonNotConfirmed                      // this nation's own computation finds no such event
 	ReasonDeadline                          // the deadline passed before a quorum agreed
-	ReasonNoQuorum                          // every nation has spoken and no finding has a quorum
+	ReasonNoQuorum                          // all nations have attested, and no finding has a quorum
 	ReasonNotIndependent                    // too few nations' evidence was sealed before it could be copied
-	ReasonOneModality                       // too few modalities and too few nations
-	ReasonExcluded                          // only detections that are not REAL
+	ReasonOneModality                       // too few kinds of sensor, and too few nations
+	ReasonExcluded                          // none of the detections has mode REAL
 	ReasonOperator                          // the duty officer changed or declined the automatic finding
 	ReasonPoorFit                           // the measurements do not agree with one place and time
-	ReasonQuietCoverage                     // sensors that should have heard it did not
+	ReasonQuietCoverage                     // sensors that should have detected the event did not
 	ReasonBelowLikelihood                   // a factor lies below the accord's threshold
-	ReasonOwnerUnknown                      // nobody can tell whose act it was
+	ReasonOwnerUnknown                      // the evidence does not show which party acted
 
-	// Under rules 2. Only nodes of version 1.0 give the first two.
-	ReasonMayBeReturning  // an earlier flight the other way may be the same thing coming home
-	ReasonNotWatched      // the line was not watched well enough to exclude that
+	// The remaining reasons need rules 2. Only nodes of version 1.0 give the first two.
+	ReasonMayBeReturning  // the object may be returning from an earlier flight the other way
+	ReasonNotWatched      // the line was not watched well enough to exclude a return flight
 	ReasonAirDefence      // nothing shows that the fire was aimed across the line
-	ReasonContestedGround // somebody who came over the line may have fired
+	ReasonContestedGround // the other party's troops may have crossed the line and fired
 )
 
 var reasonNames = names{

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Window numbers the slices of ingest time: window k is [k*W, (k+1)*W) since 1970, W from the accord's policy.
+// Window is the number of a period of ingest time. Window k is [k*W, (k+1)*W) since 1970, where W is Policy.Window.
 type Window uint64
 
-// WindowOf is the window that t lies in.
+// WindowOf returns the window that contains t, for windows of length w.
 func WindowOf(t Time, w time.Duration) Window {
 	if t < 0 {
 		return 0
@@ -17,11 +17,11 @@ func WindowOf(t Time, w time.Duration) Window {
 	return Window(t / Time(w))
 }
 
-// End is the first instant after the window.
+// End returns the first instant after the window.
 func (k Window) End(w time.Duration) Time { return Time(k+1) * Time(w) }
 
-// Batch is what one nation's node took in during one window. Its SHA-256 is committed to by a Seal before anyone else
-// may see it; the salt keeps a digest of few detections from being guessed.
+// Batch holds the detections that one node received during one window. The node commits to the batch's SHA-256 with a
+// Seal before it shows the batch to others. The salt prevents guessing a small batch from its digest.
 type Batch struct {
 	Accord     Hash        `cbor:"1,keyasint" json:"accord"`
 	Nation     Nation      `cbor:"2,keyasint" json:"nation"`
@@ -30,8 +30,8 @@ type Batch struct {
 	Detections []Detection `cbor:"5,keyasint" json:"detections"`
 }
 
-// unreadBatch is a Batch whose detections are bytes still.
-type unreadBatch struct {
+// rawBatch is a Batch whose detections are not decoded yet.
+type rawBatch struct {
 	Accord     Hash         `cbor:"1,keyasint"`
 	Nation     Nation       `cbor:"2,keyasint"`
 	Window     Window       `cbor:"3,keyasint"`
@@ -39,21 +39,20 @@ type unreadBatch struct {
 	Detections []rawMessage `cbor:"5,keyasint"`
 }
 
-// Digest is the SHA-256 of the batch's one encoding.
+// Digest returns the SHA-256 of the batch's canonical encoding.
 func (b *Batch) Digest() Hash { return HashOf(Encode(b)) }
 
-// DecodeBatch reads and checks a revealed batch. Whether it belongs to a seal is the caller's question: compare
-// HashOf(bytes) with the seal's digest.
+// DecodeBatch decodes and validates a revealed batch. The caller must compare HashOf(raw) with the seal's digest.
 //
-// It reads one detection after the other and stops at the first that is none: a byte can stand for an empty value of a
-// hundred, so that all at once would cost everybody a hundred times what its author sealed.
+// It decodes the detections one by one, and stops at the first invalid one. One byte of CBOR can expand to an empty
+// struct of a hundred bytes, so decoding all at once would let a hostile batch take a hundred times its size.
 func DecodeBatch(raw []byte) (*Batch, error) {
-	var all unreadBatch
+	var all rawBatch
 	if err := Decode(raw, MaxBatch, &all); err != nil {
 		return nil, fmt.Errorf("batch: %w", err)
 	}
 	b := &Batch{Accord: all.Accord, Nation: all.Nation, Window: all.Window, Salt: all.Salt}
-	if err := b.check(len(all.Detections)); err != nil {
+	if err := b.checkHeader(len(all.Detections)); err != nil {
 		return nil, err
 	}
 	b.Detections = make([]Detection, len(all.Detections))
@@ -63,30 +62,30 @@ func DecodeBatch(raw []byte) (*Batch, error) {
 			err = b.Detections[i].Check()
 		}
 		if err != nil {
-			return nil, b.wrong(i, err)
+			return nil, b.detectionError(i, err)
 		}
 	}
 	return b, nil
 }
 
-// Check bounds a batch and every detection in it.
+// Check validates a batch and every detection in it.
 func (b *Batch) Check() error {
-	if err := b.check(len(b.Detections)); err != nil {
+	if err := b.checkHeader(len(b.Detections)); err != nil {
 		return err
 	}
 	for i := range b.Detections {
 		if err := b.Detections[i].Check(); err != nil {
-			return b.wrong(i, err)
+			return b.detectionError(i, err)
 		}
 	}
 	return nil
 }
 
-// check bounds all but the detections, of which there are n.
-func (b *Batch) check(n int) error {
+// checkHeader validates the batch's nation and salt, and the number n of its detections.
+func (b *Batch) checkHeader(n int) error {
 	switch {
 	case !b.Nation.Valid():
-		return fmt.Errorf("%w: batch of nation %q", ErrMalformed, b.Nation)
+		return fmt.Errorf("%w: batch: nation %q is not a valid code", ErrMalformed, b.Nation)
 	case b.Salt.IsZero():
 		return fmt.Errorf("%w: batch without salt", ErrMalformed)
 	case n == 0:
@@ -97,26 +96,26 @@ func (b *Batch) check(n int) error {
 	return nil
 }
 
-func (b *Batch) wrong(i int, err error) error {
+func (b *Batch) detectionError(i int, err error) error {
 	return fmt.Errorf("batch of %s, window %d, detection %d: %w", b.Nation, b.Window, i, err)
 }
 
-// Seal commits its author to the batch of one window, or to having heard nothing (Count 0, Digest zero).
+// Seal commits its author to the batch of one window. For a window without detections, Count and Digest are zero.
 type Seal struct {
 	Window Window `cbor:"1,keyasint" json:"window"`
 	Digest Hash   `cbor:"2,keyasint" json:"digest"`
 	Count  uint32 `cbor:"3,keyasint" json:"count"`
 	// Prev is the record id of this nation's previous seal, zero for its first.
 	Prev Hash `cbor:"4,keyasint" json:"prev"`
-	// Root is Batch.Root; set exactly where there are detections and the accord's rules ask for it (Policy.Rules).
+	// Root is Batch.Root. It is set exactly if the batch has detections and Policy.SealsHaveRoots is true.
 	Root Hash `cbor:"5,keyasint,omitzero" json:"root,omitzero"`
-	// Waited, under rules 4, is the ledger time until which the author has waited for other nations' seals: it saw a
-	// FINAL ledger time of at least Waited minus Policy.SealWait, and every record that it held a SealWait later is
-	// FINAL. It is at most the author's FINAL ledger time, and 0 if the author has not run for long enough.
+	// Waited, under rules 4, is the ledger time until which the author has waited for other nations' seals. The author
+	// saw a FINAL ledger time of at least Waited minus Policy.SealWait, and every record that it held one SealWait
+	// later is now FINAL. Waited is at most the author's FINAL ledger time, and 0 if its node has not run long enough.
 	Waited Time `cbor:"6,keyasint,omitempty" json:"waited,omitempty"`
 }
 
-// Check bounds a seal.
+// Check validates a seal.
 func (s *Seal) Check() error {
 	if s.Waited < 0 {
 		return fmt.Errorf("%w: seal: waited is negative", ErrMalformed)
@@ -133,16 +132,16 @@ func (s *Seal) Check() error {
 	return nil
 }
 
-// Ref names one detection in the ledger: the seal it was committed by, and its index in that batch.
+// Ref identifies one detection by the record id of its seal and its index in that seal's batch.
 type Ref struct {
 	Seal  Hash
 	Index uint32
 }
 
-// Cites names detections, grouped by seal: seals in ascending order of their bytes, indexes rising. Made by NewCites.
+// Cites is a set of cited detections, grouped by seal. Seals and indexes are in ascending order. NewCites builds one.
 type Cites []SealCite
 
-// SealCite is the cited detections of one sealed batch.
+// SealCite lists the cited detections of one sealed batch.
 type SealCite struct {
 	Seal    Hash     `cbor:"1,keyasint" json:"seal"`
 	Indexes []uint32 `cbor:"2,keyasint" json:"indexes"`
@@ -157,7 +156,7 @@ func (c Cites) Has(r Ref) bool {
 	return ok
 }
 
-// Check bounds cites and their order.
+// Check validates the number and the order of the citations.
 func (c Cites) Check() error {
 	if len(c) == 0 {
 		return fmt.Errorf("%w: nothing is cited", ErrMalformed)
@@ -174,8 +173,11 @@ func (c Cites) Check() error {
 			return fmt.Errorf("%w: a cited seal without indexes", ErrMalformed)
 		}
 		for j, x := range s.Indexes {
-			if j > 0 && s.Indexes[j-1] >= x || x >= MaxDetections {
-				return fmt.Errorf("%w: cited indexes are not in ascending order below %d", ErrMalformed, MaxDetections)
+			if x >= MaxDetections {
+				return fmt.Errorf("%w: cited index %d, must be below %d", ErrMalformed, x, MaxDetections)
+			}
+			if j > 0 && s.Indexes[j-1] >= x {
+				return fmt.Errorf("%w: cited indexes are not in ascending order at %d", ErrMalformed, x)
 			}
 		}
 		n += len(s.Indexes)

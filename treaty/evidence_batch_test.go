@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a sealed batch that costs everybody a hundred times its size to refuse: two million originals of one byte
-// each.
+// Would catch a decoder that allocates a hundred times a bad batch's size before refusing it. The batch has two million
+// originals of one byte each.
 func TestBadBatchIsCheap(t *testing.T) {
 	const each, many = 20_000, 104
 	b := &treaty.Batch{Nation: "BEL", Window: 1, Salt: h("salt")}

@@ -9,7 +9,7 @@ import (
 
 func compareHash(a, b Hash) int { return bytes.Compare(a[:], b[:]) }
 
-// CompareHash orders digests by their bytes: the order of everything that is sorted before it is signed or summed.
+// CompareHash orders digests by their bytes. Lists are sorted in this order before they are signed or summed.
 func CompareHash(a, b Hash) int { return compareHash(a, b) }
 
 // Compare orders refs by seal, then index.
@@ -17,7 +17,7 @@ func (r Ref) Compare(o Ref) int {
 	return cmp.Or(compareHash(r.Seal, o.Seal), cmp.Compare(r.Index, o.Index))
 }
 
-// NewCites groups refs, in any order and with repeats, into their one form.
+// NewCites returns the canonical Cites for refs, which may be unsorted and contain duplicates.
 func NewCites(refs []Ref) Cites {
 	refs = slices.Clone(refs)
 	slices.SortFunc(refs, Ref.Compare)
@@ -33,7 +33,7 @@ func NewCites(refs []Ref) Cites {
 	return c
 }
 
-// All is every cited detection, in order.
+// All returns an iterator over the cited detections, in ascending order.
 func (c Cites) All() iter.Seq[Ref] {
 	return func(yield func(Ref) bool) {
 		for _, s := range c {
@@ -46,7 +46,7 @@ func (c Cites) All() iter.Seq[Ref] {
 	}
 }
 
-// Len is how many detections are cited.
+// Len returns the number of cited detections.
 func (c Cites) Len() int {
 	n := 0
 	for _, s := range c {

@@ -8,73 +8,74 @@ import (
 	"time"
 )
 
-// Coverage is what a nation says of one UTC day: for fire of a class, and each piece of the contact line, in how many
-// of 24 hours it would have been found wherever in that piece it came from. It says never which hours: holes repeat,
-// and that would be a timetable for shooting.
+// Coverage is a nation's report on one UTC day. For each piece of the contact line, it gives the number of hours in
+// which fire of one class would have been detected anywhere in that piece. It never names the hours: gaps recur, so
+// that would tell a party when to fire.
 //
-// It is filed as a remark, which has no effect on the tally, so a ledger may have it under any accord, and programs
-// that do not know it show its text:
+// It is filed as a remark, which does not affect the tally. So it is valid under any accord, and older programs show
+// its text:
 //
 //	COVERAGE 2026-12-20 MORTAR
 //	12*24 1*20 87*0
 //
-// which is 12 pieces covered for 24 hours, one for 20 and 87 never.
+// This means 12 pieces covered for 24 hours, one for 20 hours, and 87 never.
 //
-// Under rules 2 a further remark says in how many hours fire was too dense to judge somewhere in each piece. Those
-// hours are never covered:
+// Under rules 2 a further remark gives the number of hours in which fire was too dense to judge somewhere in each
+// piece. Those hours never count as covered:
 //
 //	COVERAGE 2026-12-20 TOO_DENSE
 //	12*0 1*4 87*0
 type Coverage struct {
-	Day   Time // its beginning
+	Day   Time // the start of the day
 	Class EventClass
-	Hours []uint8 // by piece, from the beginning of the lines in force when the day ended
+	Hours []uint8 // for each piece, in order along the lines in force at the day's end
 	// TooDense means that Hours are those in which fire was too dense to judge. Class is then 0.
 	TooDense bool
 }
 
-// tooDense stands in a remark in place of a class.
+// tooDense replaces the class in the text of a remark on dense fire.
 const tooDense = "TOO_DENSE"
 
 const (
-	// CoverageKmMm is the length for which coverage is computed, CoveragePieceMm that of the pieces of which is spoken:
-	// in one so long it does not show where a sensor is missing.
+	// CoverageKmMm is the spacing at which coverage is computed. CoveragePieceMm is the length of a reported piece,
+	// which is long enough to hide where a single sensor is missing.
 	CoverageKmMm    = int64(1_000_000)
 	CoveragePieceMm = 10 * CoverageKmMm
-	// CoverageDelay is how long after the end of a day it may be spoken of.
+	// CoverageDelay is the time from the end of a day until its coverage may be filed.
 	CoverageDelay = 24 * time.Hour
-	// CoverageDay is how long a day is.
+	// CoverageDay is the period that one report covers.
 	CoverageDay = 24 * time.Hour
-	// maxPieces bounds the text: 4,000 km, where no two pieces are alike, are MaxText.
+	// maxPieces limits a report to 4,000 km of line, whose text fits in MaxText even if all pieces differ.
 	maxPieces = 400
 )
 
-// DayOf is the beginning of the UTC day of a time.
+// DayOf returns the start of the UTC day that contains t.
 func DayOf(t Time) Time { return t - t%Time(CoverageDay) }
 
-// Date is the UTC day of a time, such as 2026-12-20.
+// Date returns the UTC date of t, such as 2026-12-20.
 func (t Time) Date() string { return t.Std().Format(time.DateOnly) }
 
-// CoverageAbout is what all remarks on the coverage of a day are about, so that they are found together.
+// CoverageAbout returns the value of Remark.About that all coverage reports of a day share, so that an index groups
+// them.
 func CoverageAbout(day Time) Hash { return HashOf([]byte("coverage " + day.Date())) }
 
-// CoverageStops are the middles of the kilometres of which a day's coverage speaks: along the lines in force when it
-// ended, 4,000 km at most.
+// CoverageStops returns the points at which a day's coverage is computed: the midpoint of each kilometre of the lines
+// in force at the day's end, up to 4,000 km.
 func (a *Accord) CoverageStops(day Time) []Stop {
 	stops := a.stops(CoverageKmMm, day.Add(CoverageDay-1))
 	return stops[:min(len(stops), maxPieces*int(CoveragePieceMm/CoverageKmMm))]
 }
 
-// CoveragePieces is how many pieces these kilometres make.
+// CoveragePieces returns the number of pieces in a day's coverage report.
 func (a *Accord) CoveragePieces(day Time) int {
 	const km = int(CoveragePieceMm / CoverageKmMm)
 	return (len(a.CoverageStops(day)) + km - 1) / km
 }
 
-// Due is when it may be filed first.
+// Due returns the earliest time at which the report may be filed.
 func (c *Coverage) Due() Time { return c.Day.Add(CoverageDay + CoverageDelay) }
 
-// Remark is how a nation says it.
+// Remark returns the remark with which a nation files the report.
 func (c *Coverage) Remark() *Remark {
 	var b strings.Builder
 	subject := tooDense
@@ -96,8 +97,8 @@ func (c *Coverage) Remark() *Remark {
 	return &Remark{About: CoverageAbout(c.Day), Text: b.String()}
 }
 
-// ReadCoverage reads a record as one on a day's coverage; false where it is none, is not in the one form that Remark
-// writes, or was signed before it was due.
+// ReadCoverage parses the coverage report in a record. It reports false if the record has none, if the text is not
+// exactly as Remark writes it, or if the record was signed before the report was due.
 func ReadCoverage(r *Record) (*Coverage, bool) {
 	if r.Remark == nil || len(r.Remark.Text) > MaxText {
 		return nil, false
@@ -127,9 +128,9 @@ func ReadCoverage(r *Record) (*Coverage, bool) {
 	return c, r.Time >= c.Due() && *r.Remark == *c.Remark()
 }
 
-// CountCoverage is in how many hours of a day fire of a class would have been found in each piece of the line, as far
-// as a quorum of nations say so. Of one nation's records the largest number counts for each piece, so that their order
-// does not matter. It does not verify signatures.
+// CountCoverage returns, for each piece of the line, the largest number of covered hours that a quorum of nations
+// report for a day and class. If a nation filed several reports its maximum counts, so their order does not matter. It
+// does not verify signatures.
 func (n *Network) CountCoverage(day Time, class EventClass, records []*Record) []uint8 {
 	return n.countHours(day, records, func(c *Coverage) bool { return !c.TooDense && c.Class == class })
 }
@@ -148,22 +149,22 @@ func (n *Network) CountTooDense(day Time, records []*Record) (out []int) {
 }
 
 func (n *Network) countHours(day Time, records []*Record, wanted func(*Coverage) bool) []uint8 {
-	said := make([][]uint8, n.Accord.CoveragePieces(day)) // by piece, then nation
-	for i := range said {
-		said[i] = make([]uint8, n.N)
+	reported := make([][]uint8, n.Accord.CoveragePieces(day)) // hours by piece, then by nation
+	for i := range reported {
+		reported[i] = make([]uint8, n.N)
 	}
 	for _, r := range records {
 		c, ok := ReadCoverage(r)
 		nation := n.Index(r.Nation)
-		if !ok || nation < 0 || c.Day != day || !wanted(c) || len(c.Hours) != len(said) {
+		if !ok || nation < 0 || c.Day != day || !wanted(c) || len(c.Hours) != len(reported) {
 			continue
 		}
 		for i, h := range c.Hours {
-			said[i][nation] = max(said[i][nation], h)
+			reported[i][nation] = max(reported[i][nation], h)
 		}
 	}
-	out := make([]uint8, len(said))
-	for i, by := range said {
+	out := make([]uint8, len(reported))
+	for i, by := range reported {
 		slices.Sort(by)
 		out[i] = by[n.N-n.Q]
 	}

@@ -12,13 +12,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// coverageDay is a day after the test accords were founded, and coverageDue when it may be spoken of.
+// coverageDay is a day after the test accords' founding, and coverageDue the time at which its report is due.
 var (
 	coverageDay = treaty.DayOf(treatytest.Founded) + treaty.Time(treaty.CoverageDay)
 	coverageDue = coverageDay.Add(48 * time.Hour)
 )
 
-// covering is a nation's record on that day's mortars.
+// covering returns a nation's signed report of mortar coverage on coverageDay.
 func covering(t *testing.T, f *treatytest.Fixture, k treaty.Nation, at treaty.Time, hours []uint8) *treaty.Record {
 	t.Helper()
 	c := &treaty.Coverage{Day: coverageDay, Class: treaty.ClassMortar, Hours: hours}
@@ -29,8 +29,7 @@ func covering(t *testing.T, f *treatytest.Fixture, k treaty.Nation, at treaty.Ti
 	return r
 }
 
-// Catches f liars who make a blind hour covered or a covered one blind, whatever they say, how often and in whatever
-// order.
+// Would catch f liars who can raise or lower the counted coverage, with any number of reports in any order.
 func TestLiarsDoNotChangeCoverage(t *testing.T) {
 	rng := rand.New(rand.NewPCG(36, 1))
 	for _, n := range []int{4, 5, 6, 7, 35} {
@@ -50,7 +49,7 @@ func TestLiarsDoNotChangeCoverage(t *testing.T) {
 					records = append(records, covering(t, f, k, coverageDue, truth))
 					continue
 				}
-				for range rng.IntN(3) { // none, or two that differ
+				for range rng.IntN(3) { // a liar files up to two reports
 					lie := make([]uint8, pieces)
 					for i := range lie {
 						lie[i] = uint8(rng.IntN(25))
@@ -74,7 +73,7 @@ func TestLiarsDoNotChangeCoverage(t *testing.T) {
 	}
 }
 
-// Catches a remark that is counted although it was made too early, or is not coverage in the one form.
+// Would catch a report that counts although it was signed too early, or is not in canonical form.
 func TestOnlyCoverageIsRead(t *testing.T) {
 	f := treatytest.New(4)
 	hours := []uint8{24, 24, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 24}
@@ -123,7 +122,7 @@ func TestOnlyCoverageIsRead(t *testing.T) {
 	}
 }
 
-// Catches places beside the line that are not where a floating-point geometry has them, or on the wrong side.
+// Would catch a Stop.Beside that disagrees with floating-point geometry, or is on the wrong side of the line.
 func TestStopsBesideTheLine(t *testing.T) {
 	a := treatytest.Accord(4, nil) // along 48 degrees north, the first party to the north
 	stops := a.CoverageStops(coverageDay)

@@ -15,18 +15,18 @@ type TimeQuantity struct {
 	SigmaNs int64 `cbor:"2,keyasint" json:"sigma_ns"`
 }
 
-// Pose is where a sensor stood when it measured.
+// Pose is the position of a sensor at the time of a measurement.
 type Pose struct {
 	Position Position `cbor:"1,keyasint" json:"position"`
 	// SigmaMm is the 1-sigma uncertainty of each horizontal coordinate, mm.
 	SigmaMm int64 `cbor:"2,keyasint" json:"sigma_mm"`
 }
 
-// Detection is one measurement by one sensor, in sensor space, never fused away. Exactly one of the measurement
-// fields is set. Field names follow QuakeML, SAPIENT and FIRMS.
+// Detection is one measurement by one sensor, before any fusion with others. Exactly one of the measurement fields,
+// Arrival to Gap, is set. Field names follow QuakeML, SAPIENT and FIRMS.
 type Detection struct {
 	Sensor   SensorID `cbor:"1,keyasint" json:"sensor"`
-	NativeID string   `cbor:"2,keyasint,omitempty" json:"native_id,omitempty"` // the source's own id of it, for dedupe
+	NativeID string   `cbor:"2,keyasint,omitempty" json:"native_id,omitempty"` // the source's id, to detect duplicates
 	Modality Modality `cbor:"3,keyasint" json:"modality"`
 	Mode     Mode     `cbor:"4,keyasint" json:"mode"`
 	// Time is the phenomenon time: of arrival at the sensor, of exposure, or of the report.
@@ -37,12 +37,12 @@ type Detection struct {
 	// Confidence is the source's own probability that the detection is real and of this class.
 	Confidence PPM   `cbor:"9,keyasint" json:"confidence_ppm"`
 	Trust      Trust `cbor:"10,keyasint" json:"trust"`
-	// Raw is the SHA-256 of the raw bytes this was decoded from; the node keeps them.
+	// Raw is the SHA-256 of the sensor's raw message, which the node stores.
 	Raw Hash `cbor:"11,keyasint" json:"raw"`
-	// Originals are what the source said where this is a conversion of it.
+	// Originals are the source's own values for fields that were converted.
 	Originals []Original `cbor:"12,keyasint,omitempty" json:"originals,omitempty"`
-	// Owner is the party whose vehicle, aircraft, weapon or person it is, by its markings or by who saw it; "" where
-	// the sensor cannot tell. It is a code of the accord's.
+	// Owner is the code of the party that owns the vehicle, aircraft, weapon or person, judging by markings or an
+	// observer's report. It is empty if the sensor cannot tell.
 	Owner Party `cbor:"13,keyasint,omitempty" json:"owner,omitempty"`
 	// NotFiring, under rules 2, marks a heavy weapon that was seen standing or driving. It is not evidence of fire.
 	NotFiring bool `cbor:"14,keyasint,omitempty" json:"not_firing,omitempty"`
@@ -69,7 +69,7 @@ func (d *Detection) MotionClass() EventClass {
 // Arrival is a wave reaching a sensor at Detection.Time (QuakeML Pick).
 type Arrival struct {
 	Phase Phase `cbor:"1,keyasint" json:"phase"`
-	// BackAzimuth, where an array measured it.
+	// BackAzimuth is the direction towards the source, if an array measured it.
 	BackAzimuth *Angle `cbor:"2,keyasint,omitempty" json:"back_azimuth,omitempty"`
 	// SNRmB is the signal to noise ratio in millibel (1/100 dB), AmplitudeMB the level in millibel re 20 uPa.
 	SNRmB       int64 `cbor:"3,keyasint,omitempty" json:"snr_mb,omitempty"`
@@ -78,13 +78,13 @@ type Arrival struct {
 	PeriodUs int64 `cbor:"5,keyasint,omitempty" json:"period_us,omitempty"`
 }
 
-// Angle is microradians clockwise from true north, or above the horizon, with 1 sigma.
+// Angle is an azimuth (clockwise from true north) or an elevation in microradians, with its standard deviation.
 type Angle struct {
 	Urad      int64 `cbor:"1,keyasint" json:"urad"`
 	SigmaUrad int64 `cbor:"2,keyasint" json:"sigma_urad"`
 }
 
-// AnyDirection is where a measured calm blows from: half a turn either way.
+// AnyDirection returns an angle whose uncertainty is half a turn. It is the wind direction of a measured calm.
 func AnyDirection() *Angle { return &Angle{SigmaUrad: fullTurnUrad / 2} }
 
 // Bearing is a direction without a distance.
@@ -101,13 +101,13 @@ type RangeBearing struct {
 	SigmaRangeMm int64  `cbor:"4,keyasint" json:"sigma_range_mm"`
 }
 
-// Location is a finished place.
+// Location is a position that the sensor itself has computed, with its uncertainty.
 type Location struct {
 	Position   Position   `cbor:"1,keyasint" json:"position"`
 	Covariance Covariance `cbor:"2,keyasint" json:"covariance"`
 }
 
-// Trajectory is a track of a projectile or vehicle with what the sensor extrapolated from it.
+// Trajectory is the track of a projectile or vehicle, with the launch and impact points that the sensor extrapolated.
 type Trajectory struct {
 	Points []TrackPoint `cbor:"1,keyasint" json:"points"`
 	Launch *Location    `cbor:"2,keyasint,omitempty" json:"launch_point,omitempty"`
@@ -115,7 +115,7 @@ type Trajectory struct {
 	Rounds uint32       `cbor:"4,keyasint,omitempty" json:"rounds,omitempty"`
 }
 
-// TrackPoint is one fix of a track; at most MaxTrack of them.
+// TrackPoint is one position fix of a track.
 type TrackPoint struct {
 	Time     Time     `cbor:"1,keyasint" json:"time"`
 	Position Position `cbor:"2,keyasint" json:"position"`
@@ -136,41 +136,42 @@ type ThermalPixel struct {
 	Day       bool     `cbor:"7,keyasint,omitempty" json:"day,omitempty"`
 }
 
-// HumanReport is what a patrol, camera crew or observation post says, in the terms of the OSCE SMM daily reports.
+// HumanReport is the report of a patrol, camera crew or observation post, in the terms of the OSCE SMM daily reports.
 type HumanReport struct {
 	Means       string `cbor:"1,keyasint" json:"means"`       // PATROL, CAMERA, UAV, STATIC
 	Observation string `cbor:"2,keyasint" json:"observation"` // HEARD, SAW, RECORDED, FOUND
 	CountMin    uint32 `cbor:"3,keyasint" json:"count_min"`
 	CountMax    uint32 `cbor:"4,keyasint" json:"count_max"`
-	// Azimuth towards the event; a 16-point compass word is its middle with sigma 22.5/sqrt(12) degrees.
-	// Of a crater (FOUND) it points back along the way that the round came.
+	// Azimuth is the direction towards the event. A 16-point compass word becomes its sector's middle, with a sigma of
+	// 22.5/sqrt(12) degrees. For a crater (FOUND) it points to where the round came from.
 	Azimuth *Angle `cbor:"5,keyasint,omitempty" json:"azimuth,omitempty"`
-	// DistanceMinMm..DistanceMaxMm, both 0 where none was given.
+	// DistanceMinMm and DistanceMaxMm bound the distance to the event. Both are 0 if none was reported.
 	DistanceMinMm int64  `cbor:"6,keyasint,omitempty" json:"distance_min_mm,omitempty"`
 	DistanceMaxMm int64  `cbor:"7,keyasint,omitempty" json:"distance_max_mm,omitempty"`
 	Weapon        string `cbor:"8,keyasint,omitempty" json:"weapon,omitempty"`
 	Text          string `cbor:"9,keyasint,omitempty" json:"text,omitempty"`
 }
 
-// SensorStatus is signed like a detection, so that silence can be told from "nothing happened" (SAPIENT StatusReport).
+// SensorStatus is a sensor's health report (SAPIENT StatusReport). It is sealed like a detection, so that a failed
+// sensor can be distinguished from one that heard nothing.
 type SensorStatus struct {
 	System string `cbor:"1,keyasint" json:"system"` // OK, WARNING, ERROR, GOODBYE
-	// RangeM is how far the sensor hears a howitzer now, metres; 0 means unknown.
+	// RangeM is the current range in metres at which the sensor detects a howitzer, or 0 if unknown.
 	RangeM   int64 `cbor:"2,keyasint,omitempty" json:"range_m,omitempty"`
 	ClockNs  int64 `cbor:"3,keyasint,omitempty" json:"clock_ns,omitempty"` // estimated clock error, ns
 	WindMmS  int64 `cbor:"4,keyasint,omitempty" json:"wind_mm_s,omitempty"`
 	TempMC   int64 `cbor:"5,keyasint,omitempty" json:"temp_mc,omitempty"` // air temperature, 1/1000 degree Celsius
 	HaveTemp bool  `cbor:"6,keyasint,omitempty" json:"have_temp,omitempty"`
-	// WindFrom is where the wind blows from, where measured. A measured calm is a wind of 0 from AnyDirection.
+	// WindFrom is the direction from which the wind blows, if measured. A calm has speed 0 and AnyDirection.
 	WindFrom *Angle `cbor:"7,keyasint,omitempty" json:"wind_from,omitempty"`
-	// Clock is LOCKED, HOLDOVER (running on by itself since it lost its reference) or UNLOCKED; "" where unknown. With
-	// neither RangeM nor Sectors the status is of the clock alone, and says nothing of whether the sensor hears.
+	// Clock is LOCKED, HOLDOVER (free-running since it lost its reference), UNLOCKED, or empty if unknown. A status
+	// without RangeM and Sectors describes only the clock, and does not show that the sensor can detect anything.
 	Clock string `cbor:"8,keyasint,omitempty" json:"clock,omitempty"`
-	// Sectors are what it covers, where that is not all round: RangeM is then that of none, and 0.
+	// Sectors are the covered directions of a sensor that is not omnidirectional. RangeM must then be 0.
 	Sectors []Sector `cbor:"9,keyasint,omitempty" json:"sectors,omitempty"`
 }
 
-// Gap says that input of this sensor was lost between Begin and End.
+// Gap records that input from the sensor was lost between Begin and End.
 type Gap struct {
 	Begin Time   `cbor:"1,keyasint" json:"begin"`
 	End   Time   `cbor:"2,keyasint" json:"end"`
@@ -178,7 +179,7 @@ type Gap struct {
 	Cause string `cbor:"4,keyasint" json:"cause"`
 }
 
-// Kind names the measurement that is set, "" when none or several are.
+// Kind returns the name of the measurement field that is set, or "" unless exactly one is.
 func (d *Detection) Kind() string {
 	kind, n := "", 0
 	for _, m := range []struct {
@@ -206,17 +207,17 @@ func (d *Detection) Kind() string {
 	return kind
 }
 
-// ID is the content hash of a detection.
+// ID returns the SHA-256 of the detection's canonical encoding.
 func (d *Detection) ID() Hash { return HashOf(Encode(d)) }
 
-// PseudonymPrefix begins the sensor id of a human observer outside the observer's own node.
+// PseudonymPrefix begins the sensor id that replaces a human observer's name outside the observer's own node.
 const PseudonymPrefix = "observer:~"
 
-// HasPseudonym reports whether a detection is a person's report without name and free text.
+// HasPseudonym reports whether a detection is a person's report whose name and free text were removed.
 func (d *Detection) HasPseudonym() bool { return strings.HasPrefix(string(d.Sensor), PseudonymPrefix) }
 
-// SealedFrom reports whether a sealed detection was made from the one that an adapter sent. A pseudonym hides the
-// sensor and its native id, so the raw digest and the time must do.
+// SealedFrom reports whether the sealed detection d was made from the one that an adapter sent. A pseudonym hides the
+// sensor and its native id, so then only the raw digest and the time are compared.
 func (d *Detection) SealedFrom(sent *Detection) bool {
 	return sent.Raw == d.Raw && sent.Time.Value == d.Time.Value &&
 		(d.HasPseudonym() || sent.Sensor == d.Sensor && sent.NativeID == d.NativeID)
@@ -241,7 +242,7 @@ func checkText(name, s string, limit int) error {
 	if len(s) > limit {
 		return fmt.Errorf("%w: %s has %d bytes, at most %d", ErrTooLarge, name, len(s), limit)
 	}
-	if !utf8.ValidString(s) { // CBOR has no such text: no peer would decode the batch it is in
+	if !utf8.ValidString(s) { // CBOR text must be UTF-8, or no peer could decode the batch
 		return fmt.Errorf("%w: %s is not UTF-8: convert it first", ErrMalformed, name)
 	}
 	for _, r := range s {
@@ -253,7 +254,7 @@ func checkText(name, s string, limit int) error {
 }
 
 const (
-	maxSigmaNs   = 86_400_000_000_000 // a day: a report from memory
+	maxSigmaNs   = 86_400_000_000_000 // one day, for a report from memory
 	fullTurnUrad = 6_283_186
 )
 
@@ -262,7 +263,7 @@ func (a Angle) check(name string) error {
 		{".urad", a.Urad, -fullTurnUrad, fullTurnUrad},
 		{".sigma_urad", a.SigmaUrad, 1, fullTurnUrad},
 	} {
-		if b.v < b.low || b.v > b.high { // only what is wrong needs its name put together
+		if b.v < b.low || b.v > b.high { // build the name only on failure, to avoid an allocation
 			b.name = name + b.name
 			return checkBounds(b)
 		}
@@ -270,7 +271,7 @@ func (a Angle) check(name string) error {
 	return nil
 }
 
-// Check reports whether d is a detection that may enter a batch. It checks shape and bounds, not truth.
+// Check returns an error unless d may enter a batch. It validates form and bounds, not whether d is true.
 func (d *Detection) Check() error {
 	if d.Sensor == "" {
 		return fmt.Errorf("%w: sensor is empty", ErrMalformed)
@@ -426,8 +427,14 @@ func (h *HumanReport) check() error {
 			return err
 		}
 	}
-	if h.CountMax < h.CountMin || h.DistanceMaxMm < h.DistanceMinMm || h.DistanceMinMm < 0 {
-		return fmt.Errorf("%w: a maximum of the report is below its minimum", ErrMalformed)
+	switch {
+	case h.CountMax < h.CountMin:
+		return fmt.Errorf("%w: human.count_max %d is below its minimum, %d", ErrMalformed, h.CountMax, h.CountMin)
+	case h.DistanceMaxMm < h.DistanceMinMm:
+		return fmt.Errorf("%w: human.distance_max_mm %d is below its minimum, %d", ErrMalformed, h.DistanceMaxMm,
+			h.DistanceMinMm)
+	case h.DistanceMinMm < 0:
+		return fmt.Errorf("%w: human.distance_min_mm %d is negative", ErrMalformed, h.DistanceMinMm)
 	}
 	if h.Azimuth != nil {
 		return h.Azimuth.check("human.azimuth")

@@ -40,7 +40,7 @@ func TestCheckRefusesWhatPeersCannotDecode(t *testing.T) {
 	}
 }
 
-// Would catch a status or an original that would be read in two ways, or that has no bound.
+// Would catch the acceptance of a status or an original that is ambiguous or unbounded.
 func TestCheckRefusesMeaningless(t *testing.T) {
 	for name, c := range map[string]struct {
 		status    treaty.SensorStatus
@@ -74,8 +74,8 @@ func TestCheckRefusesMeaningless(t *testing.T) {
 	}
 }
 
-// Would catch a source's text that makes the whole detection refused, or is taken for all that the source said; and two
-// detections of one message that write into each other's originals.
+// Would catch an original that invalidates its detection or is truncated without a mark, and two copies of a detection
+// that overwrite each other's originals.
 func TestAddOriginal(t *testing.T) {
 	d := treaty.Detection{
 		Sensor: "p:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeReal, TimeSource: treaty.TimeGNSS,

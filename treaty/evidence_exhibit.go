@@ -6,19 +6,19 @@ import (
 	"slices"
 )
 
-// Exhibit shows one recording behind a finding to whom its nation chooses, and nothing of its other recordings where
-// the accord's seals have roots. It proves that the recording is what the nation sealed then, and that others rested
-// their findings on it; not that the sensor told the truth.
+// Exhibit is a file with which a nation discloses one recording behind a finding. If the accord's seals have roots, it
+// reveals none of the nation's other recordings. It proves that the nation sealed this recording, and that other
+// nations cited it. It does not prove that the sensor was truthful.
 type Exhibit struct {
-	Seal  []byte `cbor:"1,keyasint"` // the record, as it is in the ledger
-	Proof []byte `cbor:"2,keyasint"` // its C2SP tlog-proof: the checkpoint there shows by when the ledger had it
-	// Opening is the detection. Where seals have no roots, it is the one of Index in Batch.
+	Seal  []byte `cbor:"1,keyasint"` // the seal's record, as it is in the ledger
+	Proof []byte `cbor:"2,keyasint"` // the seal's C2SP tlog-proof, whose checkpoint shows by when it was sealed
+	// Opening discloses the detection. If seals have no roots, Batch is set instead, and Index selects the detection.
 	Opening *Opening `cbor:"3,keyasint,omitempty"`
 	Batch   []byte   `cbor:"4,keyasint,omitempty"`
 	Index   uint32   `cbor:"5,keyasint"`
 	// Cited are attestations of other nations that rest on this detection.
 	Cited [][]byte `cbor:"6,keyasint"`
-	// Message is what the sensor sent, with its sound or pictures; absent for the public.
+	// Message is the sensor's raw message, with its audio or images. An exhibit for the public omits it.
 	Message   []byte `cbor:"7,keyasint,omitempty"`
 	MediaType string `cbor:"8,keyasint,omitempty"`
 }
@@ -26,25 +26,25 @@ type Exhibit struct {
 // MaxExhibit bounds an exhibit: a batch, a message and attestations of all nations.
 const MaxExhibit = MaxBatch + 1<<20 + MaxNations*MaxRecord
 
-// Exhibited is what an exhibit proves.
+// Exhibited holds the facts that a verified Exhibit proves.
 type Exhibited struct {
 	Nation Nation `json:"nation"`
 	Window Window `json:"window"`
 	// Exactly one of Detection and Public is set.
 	Detection *Detection  `json:"detection,omitempty"`
 	Public    *PublicPart `json:"public,omitempty"`
-	// Index is the seal's in the ledger, Size the size of the checkpoint that its proof leads to.
+	// Index is the seal's index in the ledger, and Size the size of the checkpoint in its proof.
 	Index uint64 `json:"index"`
 	Size  uint64 `json:"checkpoint_size"`
-	// Incidents are those that others judged by it, and By who did.
+	// Incidents are the incidents whose attestations cite the detection, and By the nations that signed those.
 	Incidents []Hash   `json:"incidents"`
 	By        []Nation `json:"cited_by"`
 	MediaType string   `json:"media_type,omitempty"`
 	Message   []byte   `json:"-"`
 }
 
-// OpenExhibit checks an exhibit, offline. An adapter's message is not the recording itself, but names it: read makes a
-// detection of such a message; without it (nil) only recordings themselves are believed.
+// OpenExhibit verifies an exhibit offline. The exhibit's message may be an adapter's message, which only names the
+// recording; read decodes such a message. If read is nil, the message must be the recording itself.
 func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, error)) (*Exhibited, error) {
 	x := new(Exhibit)
 	if err := Decode(raw, MaxExhibit, x); err != nil {
@@ -61,7 +61,7 @@ func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, 
 	if out.Size, out.Index, err = VerifyEntry(x.Seal, x.Proof, n.ledger.Policy()); err != nil {
 		return nil, err
 	}
-	if err := x.shown(n, r, out, read); err != nil {
+	if err := x.checkDetection(n, r, out, read); err != nil {
 		return nil, err
 	}
 	for _, c := range x.Cited {
@@ -82,8 +82,8 @@ func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, 
 	return out, nil
 }
 
-// shown checks what an exhibit shows of the detection against its seal.
-func (x *Exhibit) shown(n *Network, r *Record, out *Exhibited, read func([]byte) (Detection, error)) error {
+// checkDetection verifies the exhibit's detection and message against the seal r, and copies them to out.
+func (x *Exhibit) checkDetection(n *Network, r *Record, out *Exhibited, read func([]byte) (Detection, error)) error {
 	switch {
 	case x.Opening != nil && x.Batch == nil && x.Opening.Index == x.Index:
 		if err := r.Seal.CheckOpening(x.Opening); err != nil {
@@ -97,26 +97,26 @@ func (x *Exhibit) shown(n *Network, r *Record, out *Exhibited, read func([]byte)
 		}
 		out.Detection = &b.Detections[x.Index]
 	default:
-		return fmt.Errorf("%w: exhibit: it shows two things", ErrMalformed)
+		return fmt.Errorf("%w: exhibit: it has an opening together with a batch or another index", ErrMalformed)
 	}
 	if x.Message == nil {
 		return nil
 	}
-	if out.Detection == nil || !x.sent(out.Detection, read) {
+	if out.Detection == nil || !x.isSourceOf(out.Detection, read) {
 		return fmt.Errorf("%w: exhibit: the message is not the one that the detection was read from", ErrMalformed)
 	}
 	out.Message, out.MediaType = x.Message, x.MediaType
 	return nil
 }
 
-// sent reports whether a detection was read from the message.
-func (x *Exhibit) sent(d *Detection, read func([]byte) (Detection, error)) bool {
+// isSourceOf reports whether d was decoded from the exhibit's message.
+func (x *Exhibit) isSourceOf(d *Detection, read func([]byte) (Detection, error)) bool {
 	if HashOf(x.Message) == d.Raw {
 		return true
 	}
 	if read == nil {
 		return false
 	}
-	told, err := read(x.Message)
-	return err == nil && d.SealedFrom(&told)
+	decoded, err := read(x.Message)
+	return err == nil && d.SealedFrom(&decoded)
 }

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A nation opens one recording. Would catch one that is shown for another, a place that the public sees, and
-// attestations that rest on something else.
+// Would catch an exhibit that substitutes another recording, reveals a sensor's position to the public, or includes
+// attestations that do not cite the recording.
 func TestExhibit(t *testing.T) {
 	for rules := range uint32(treaty.NewestRules + 1) {
 		f := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = rules })

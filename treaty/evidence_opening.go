@@ -7,8 +7,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// PublicPart is what may be shown of a detection to everybody: what was sensed and when, and which recording it came
-// from. Where the sensor stands is not in it.
+// PublicPart is the part of a detection that may be published: its class, its time and the hash of its recording. It
+// omits the sensor's position.
 type PublicPart struct {
 	Modality Modality     `cbor:"1,keyasint" json:"modality"`
 	Mode     Mode         `cbor:"2,keyasint" json:"mode"`
@@ -17,36 +17,34 @@ type PublicPart struct {
 	Raw      Hash         `cbor:"5,keyasint" json:"raw"` // SHA-256 of the recording
 }
 
-// Opening shows one detection of a sealed batch, or its public part alone, and nothing of the others. Exactly one of
-// Public and Detection is set.
+// Opening discloses one detection of a sealed batch, or only its public part, with a Merkle proof. It reveals nothing
+// about the other detections. Exactly one of Public and Detection is set.
 type Opening struct {
-	Index     uint32      `cbor:"1,keyasint" json:"index"` // in the batch
+	Index     uint32      `cbor:"1,keyasint" json:"index"` // the detection's index in the batch
 	Salt      Hash        `cbor:"2,keyasint" json:"salt"`
 	Public    *PublicPart `cbor:"3,keyasint,omitempty" json:"public,omitempty"`
 	Detection *Detection  `cbor:"4,keyasint,omitempty" json:"detection,omitempty"`
-	Path      []Hash      `cbor:"5,keyasint" json:"path"` // from the leaf to Seal.Root
+	Path      []Hash      `cbor:"5,keyasint" json:"path"` // Merkle path from the leaf to Seal.Root
 }
 
-// saltedLeaf is what a leaf of a batch's tree is the hash of. Without the salt, a leaf of few possible values could be
-// guessed.
+// saltedLeaf is the content of a leaf of a batch's tree. The salt prevents guessing the content from the leaf's hash.
 type saltedLeaf struct {
 	_    struct{} `cbor:",toarray"`
 	Salt Hash
 	Part rawMessage
 }
 
-// PublicPart is what may be shown of d to everybody.
+// PublicPart returns the part of d that may be published.
 func (d *Detection) PublicPart() PublicPart {
 	return PublicPart{Modality: d.Modality, Mode: d.Mode, Time: d.Time, Class: d.Class, Raw: d.Raw}
 }
 
-// leafSalt is the salt of one leaf. It follows from the batch's, so nothing more is stored, and tells nothing of
-// another's.
+// leafSalt derives a leaf's salt from the batch's salt, so it needs no storage. It reveals no other leaf's salt.
 func (b *Batch) leafSalt(leaf int64) Hash {
 	return HashOf(binary.BigEndian.AppendUint64(b.Salt[:len(b.Salt):len(b.Salt)], uint64(leaf)))
 }
 
-// tree is the Merkle tree (RFC 6962) over a batch's detections, two leaves each: the public part, then the whole.
+// tree returns the batch's Merkle tree (RFC 6962). Each detection has two leaves: its public part, then all of it.
 func (b *Batch) tree() storedHashes {
 	var t storedHashes
 	for i := range b.Detections {
@@ -54,7 +52,7 @@ func (b *Batch) tree() storedHashes {
 		public := d.PublicPart()
 		for j, part := range [...][]byte{Encode(&public), Encode(d)} {
 			leaf := int64(2*i + j)
-			t = append(t, inMemory(tlog.StoredHashes(leaf, Encode(saltedLeaf{Salt: b.leafSalt(leaf), Part: part}),
+			t = append(t, mustReadTree(tlog.StoredHashes(leaf, Encode(saltedLeaf{Salt: b.leafSalt(leaf), Part: part}),
 				t))...)
 		}
 	}
@@ -73,24 +71,24 @@ func (t storedHashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return out, nil
 }
 
-// inMemory takes what tlog makes of storedHashes, which can always be read.
-func inMemory[T any](v T, err error) T {
+// mustReadTree returns v, and panics on an error, which reading a tree from storedHashes cannot cause.
+func mustReadTree[T any](v T, err error) T {
 	if err != nil {
 		panic(fmt.Sprintf("treaty: tree of a batch: %v", err))
 	}
 	return v
 }
 
-// Root is what a seal commits to beside the batch's digest, so that one detection can be opened without the others;
-// zero for a batch without detections.
+// Root returns the root of the batch's Merkle tree, or zero for an empty batch. A seal commits to it, so that one
+// detection can be disclosed without the others.
 func (b *Batch) Root() Hash {
 	if len(b.Detections) == 0 {
 		return Hash{}
 	}
-	return Hash(inMemory(tlog.TreeHash(int64(2*len(b.Detections)), b.tree())))
+	return Hash(mustReadTree(tlog.TreeHash(int64(2*len(b.Detections)), b.tree())))
 }
 
-// Open shows one detection, or with whole false its public part alone.
+// Open returns the opening of one detection or, if whole is false, of its public part.
 func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 	if index < 0 || index >= len(b.Detections) {
 		return nil, fmt.Errorf("%w: the batch has %d detections, and none of index %d", ErrMalformed, len(b.Detections),
@@ -104,7 +102,7 @@ func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 		o.Public = &public
 	}
 	o.Salt = b.leafSalt(o.leaf())
-	for _, h := range inMemory(tlog.ProveRecord(int64(2*len(b.Detections)), o.leaf(), b.tree())) {
+	for _, h := range mustReadTree(tlog.ProveRecord(int64(2*len(b.Detections)), o.leaf(), b.tree())) {
 		o.Path = append(o.Path, Hash(h))
 	}
 	return o, nil
@@ -113,7 +111,7 @@ func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 // maxOpening bounds an encoded opening: a detection, and a path of at most 13 hashes in a batch's tree.
 const maxOpening = MaxDetection + 1024
 
-// DecodeOpening reads an opening. Whether it belongs to a seal is for Seal.CheckOpening to say.
+// DecodeOpening decodes an opening. Seal.CheckOpening verifies it against a seal.
 func DecodeOpening(b []byte) (*Opening, error) {
 	o := new(Opening)
 	if err := Decode(b, maxOpening, o); err != nil {
@@ -122,7 +120,7 @@ func DecodeOpening(b []byte) (*Opening, error) {
 	return o, nil
 }
 
-// leaf is the opening's place in the tree.
+// leaf returns the index of the opened leaf in the batch's tree.
 func (o *Opening) leaf() int64 {
 	if o.Detection != nil {
 		return 2*int64(o.Index) + 1
@@ -130,13 +128,16 @@ func (o *Opening) leaf() int64 {
 	return 2 * int64(o.Index)
 }
 
-// CheckOpening reports whether what an opening shows is in the batch that s has sealed.
+// CheckOpening returns an error unless the opened detection, or public part, is in the batch that s commits to.
 func (s *Seal) CheckOpening(o *Opening) error {
 	if s.Root.IsZero() {
 		return fmt.Errorf("%w: this seal has no root to open single detections by", ErrMalformed)
 	}
-	if (o.Public == nil) == (o.Detection == nil) || o.Index >= s.Count {
-		return fmt.Errorf("%w: an opening shows one detection of the batch, or its public part", ErrMalformed)
+	if (o.Public == nil) == (o.Detection == nil) {
+		return fmt.Errorf("%w: an opening must have either a detection or its public part", ErrMalformed)
+	}
+	if o.Index >= s.Count {
+		return fmt.Errorf("%w: opening of detection %d, but the seal has only %d", ErrMalformed, o.Index, s.Count)
 	}
 	var part []byte
 	if o.Detection != nil {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an opening that proves nothing, proves something else than was sealed, or shows more than it says.
+// Would catch an opening that fails to verify, differs from the sealed detection, or reveals more than it should.
 func TestOpenings(t *testing.T) {
 	all := detections()
 	for n := 1; n <= len(all); n++ {

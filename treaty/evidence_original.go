@@ -6,18 +6,18 @@ import (
 	"unicode/utf8"
 )
 
-// Original is a value as its source gave it, beside the converted one that the detection holds: who checks a verdict
-// years later sees what was converted, and from what. Fusion reads only those of SetTrack and SetSelfReported.
+// Original is a value as the source reported it, before conversion. It lets an auditor check the conversion years
+// later. Attribution reads only the originals that SetTrack and SetSelfReported add.
 type Original struct {
-	// Field is the converted one by its name in the canonical line (sensorio/ndjson), such as "pose_sigma_m" or, within
-	// a measurement, "location.hae_m"; the first of several that come from one value.
+	// Field is the name of the converted field in the format of sensorio/ndjson, such as "pose_sigma_m" or
+	// "location.hae_m". If one value yields several fields, it names the first.
 	Field string `cbor:"1,keyasint" json:"field"`
-	// Value with its unit, as the source wrote it, such as "37UDQ1234567890" or "25.0 m".
+	// Value is the source's text with its unit, such as "37UDQ1234567890" or "25.0 m".
 	Value string `cbor:"2,keyasint" json:"value"`
-	// Datum is what it counts from, where it is not ours (WGS 84, height above its ellipsoid, true north, UTC):
-	// "EGM96", "magnetic north", "+02:00".
+	// Datum is the value's reference, such as "EGM96", "magnetic north" or "+02:00". It is empty for the default: WGS
+	// 84 and its ellipsoid, true north, UTC.
 	Datum string `cbor:"3,keyasint,omitempty" json:"datum,omitempty"`
-	// Statistic is what the number says of the error, where it is not 1 sigma: "CE 90 %", "2 sigma", "RMS".
+	// Statistic is the measure of an uncertainty, such as "CE 90 %", "2 sigma" or "RMS". It is empty for 1 sigma.
 	Statistic string `cbor:"4,keyasint,omitempty" json:"statistic,omitempty"`
 }
 
@@ -40,7 +40,7 @@ func (d *Detection) Track() string {
 // selfReported marks a location that the target has broadcast itself.
 var selfReported = Original{Field: "location", Value: "stated by the target"}
 
-// SetSelfReported records that nobody has measured the location: the target has broadcast it, and may lie.
+// SetSelfReported records that the location is not a measurement: the target broadcast it, and may have lied.
 func (d *Detection) SetSelfReported() { d.AddOriginal(selfReported) }
 
 // SelfReported reports whether SetSelfReported has marked the detection.
@@ -49,9 +49,9 @@ func (d *Detection) SelfReported() bool { return slices.Contains(d.Originals, se
 // MaxOriginals bounds the originals of one detection.
 const MaxOriginals = 8
 
-// AddOriginal adds what the source said. It never makes a detection that Check refuses: text that is too long is cut
-// and ends in "…", and what is not text (not UTF-8, control characters) or one too many is left out. The raw bytes have
-// it all.
+// AddOriginal adds an original, and never makes the detection invalid. It truncates a long value with "…". It drops an
+// original that has invalid UTF-8 or control characters, or that exceeds MaxOriginals. The raw message keeps
+// everything.
 func (d *Detection) AddOriginal(o Original) {
 	const more = "…"
 	if at := MaxName - len(more); len(o.Value) > MaxName && utf8.ValidString(o.Value) {
@@ -61,7 +61,7 @@ func (d *Detection) AddOriginal(o Original) {
 		o.Value = o.Value[:at] + more
 	}
 	if len(d.Originals) < MaxOriginals && checkOriginals([]Original{o}) == nil {
-		d.Originals = append(slices.Clip(d.Originals), o) // detections are copied, and must not write into each other's
+		d.Originals = append(slices.Clip(d.Originals), o) // Clip, because copies of a detection share the slice
 	}
 }
 
@@ -82,7 +82,7 @@ func checkOriginals(os []Original) error {
 	return nil
 }
 
-// Sector is a part of the horizon that a sensor covers, clockwise from Begin.
+// Sector is a range of azimuths that a sensor covers, clockwise from BeginUrad.
 type Sector struct {
 	BeginUrad int64 `cbor:"1,keyasint" json:"begin_urad"` // microradians clockwise from true north, below a full turn
 	WidthUrad int64 `cbor:"2,keyasint" json:"width_urad"` // more than 0, at most a full turn

@@ -21,7 +21,7 @@ func ExampleQuorum() {
 	// 35 11 24
 }
 
-// An accord is what people agree on, read aloud and sign; nothing runs until all have.
+// A network starts only after every member has signed the accord.
 func ExampleVerifyFounding() {
 	f := treatytest.New(4)
 	doc, _ := treaty.NewFounding(f.Net.Accord)
@@ -40,7 +40,7 @@ func ExampleVerifyFounding() {
 	// [AUT BEL CZE DNK] 3 <nil>
 }
 
-// A batch is committed to by its seal before anybody may see it.
+// A node commits to a batch with a seal before it reveals the batch.
 func ExampleBatch() {
 	f := treatytest.New(4)
 	b := treaty.Batch{Accord: f.Net.Digest, Nation: "BEL", Window: 7, Salt: treaty.HashOf([]byte("random")), Detections: detections()[:1]}
@@ -59,7 +59,7 @@ func ExampleSigner_SignRecord() {
 	// Output: BEL 1 1999-12-31T00:00:00Z Our station 7 is down for repair. <nil>
 }
 
-// Likelihood is a number and a word; how good the grounds are is said apart from it.
+// A likelihood has a standard phrase. The confidence in the evidence is stated separately.
 func ExampleLikelihood() {
 	fmt.Println(treaty.Likelihood(970_000), "-", treaty.ConfidenceModerate)
 	// Output: almost certain - moderate

@@ -12,18 +12,18 @@ import (
 	"truceline/internal/yamltext"
 )
 
-// The accord as people write it: YAML, with times as RFC 3339 dates, durations as "2s", lengths as "20km",
-// probabilities as "95%", and the line and zones as GeoJSON, inline or in a file beside it. Lists may be in any order;
-// they are put into the signed order. What is signed is the canonical CBOR of the result, never the YAML.
+// People write an accord as YAML, with times in RFC 3339, durations as "2s", lengths as "20km" and probabilities as
+// "95%". The line and zones are GeoJSON, inline or in separate files. Lists may be in any order, and the parser sorts
+// them. Nations sign the canonical CBOR of the result, never the YAML.
 
-// ParseAccordYAML reads an accord file. file resolves the `file:` of a line or zone, by the name written there; it may
-// be nil where there are none. The error lists every problem found, with the line of the file where it is known.
+// ParseAccordYAML parses an accord file. The function file returns the content of a line's or zone's `file:`, and may
+// be nil if there are none. The error lists every problem found, with its line number if known.
 func ParseAccordYAML(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
 	return parseAccord(b, file, (*Accord).Check)
 }
 
-// ParseAccordTerms is ParseAccordYAML for a template that has no members yet: everything else is checked. What comes
-// back without members has no meaning as an accord, only as a rule pack.
+// ParseAccordTerms is like ParseAccordYAML, but also accepts a template without members. Such a result is only a set of
+// terms, not a valid accord.
 func ParseAccordTerms(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
 	return parseAccord(b, file, func(a *Accord) error {
 		var p problems
@@ -56,7 +56,7 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 	}
 	a.sort()
 	if len(found) == 0 {
-		// With a part unread, check would complain of what is merely missing.
+		// Validate only if everything parsed, or check would report the unparsed parts as missing.
 		if err := check(a); err != nil {
 			return nil, fmt.Errorf("accord file: %w", err)
 		}
@@ -67,11 +67,11 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 		return a, nil
 	}
 	err = fmt.Errorf("%w: accord file has %d problems:\n  %s", ErrMalformed, len(found), strings.Join(found, "\n  "))
-	return nil, whyUnreadable(doc.Policy.Rules, err)
+	return nil, withUnknownRules(doc.Policy.Rules, err)
 }
 
-// decodeYAML reads exactly one YAML document with known fields only. Problems at single places come back in found,
-// what makes the whole unreadable as an error.
+// decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. It returns problems with single
+// values in found, and an error if the whole document is unreadable.
 func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 	if len(b) > limit {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), limit)
@@ -79,7 +79,7 @@ func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 	if err := yamltext.Check(b); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	// An alias lets a short file stand for a huge one; nobody needs them here.
+	// Refuse aliases, with which a short file can expand to a huge document.
 	var whole yaml.Node
 	if err := yaml.Unmarshal(b, &whole); err != nil {
 		return nil, fmt.Errorf("%w: %s", ErrMalformed, strings.TrimPrefix(err.Error(), "yaml: "))
@@ -107,7 +107,7 @@ func aliasIn(n *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// problemsOf lists what a yaml error holds; prefix says where, for errors that come from another file.
+// problemsOf returns the messages in a YAML error, each with a prefix that names their source.
 func problemsOf(prefix string, err error) []string {
 	if err == nil {
 		return nil
@@ -123,7 +123,7 @@ func problemsOf(prefix string, err error) []string {
 	return out
 }
 
-// resolve reads the shape, from the file it names or from the document.
+// resolve returns the shape's vertices, from its inline geometry or from the file that it names.
 func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Position, error) {
 	inline := !s.Geometry.IsZero()
 	switch {
@@ -142,10 +142,10 @@ func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Po
 	if err != nil {
 		return nil, fmt.Errorf("file %q: %s", s.File, strings.Join(problemsOf("", err), "; "))
 	}
-	return withoutRepeats(ps), nil // inline geometry may have been signed, and keeps its vertices
+	return withoutRepeats(ps), nil // only for files: inline geometry may have been signed already
 }
 
-// ring is the zone's shape, nil for a band.
+// ring returns the zone's vertices, or nil for a band.
 func (z *docZone) ring(file func(string) ([]byte, error)) ([]Position, error) {
 	if z.Band == nil {
 		return z.resolve("Polygon", file)
@@ -156,7 +156,7 @@ func (z *docZone) ring(file func(string) ([]byte, error)) ([]Position, error) {
 	return nil, nil
 }
 
-// sort puts every list into its signed order.
+// sort puts every list of the accord into its canonical order.
 func (a *Accord) sort() {
 	slices.SortStableFunc(a.Members, func(x, y Member) int {
 		return strings.Compare(string(x.Nation), string(y.Nation))

@@ -103,8 +103,7 @@ func ruledAccord(n int) *treaty.Accord {
 	})
 }
 
-// Would catch any field that the file loses, rounds or reorders: the accord's identity would change on its way
-// through the file that people read, and not in the language of programs.
+// Would catch a field that the YAML file loses, rounds or reorders, which would change the accord's digest.
 func TestAccordYAMLRoundTrip(t *testing.T) {
 	for _, a := range []*treaty.Accord{
 		treatytest.Accord(4, nil), richAccord(7), ruledAccord(5),
@@ -135,8 +134,7 @@ func readExample(t testing.TB) string {
 
 func exampleFile(name string) ([]byte, error) { return os.ReadFile("testdata/" + name) }
 
-// Would catch a file, as a person writes it (any order, human units, GeoJSON beside it), that is read as other numbers
-// than it says.
+// Would catch wrong values parsed from a hand-written file, with unsorted lists, units and separate GeoJSON files.
 func TestAccordYAMLByHand(t *testing.T) {
 	a, err := treaty.ParseAccordYAML([]byte(readExample(t)), exampleFile)
 	if err != nil {
@@ -162,7 +160,7 @@ func TestAccordYAMLByHand(t *testing.T) {
 	}
 }
 
-// Would catch an error that hides the others, or does not say where: a drafter repairs a file once, not ten times.
+// Would catch an error that hides other errors or omits its line. A drafter should be able to correct all at once.
 func TestAccordYAMLRefusals(t *testing.T) {
 	good := readExample(t)
 	for _, c := range []struct {
@@ -228,7 +226,7 @@ func TestAccordYAMLRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a view that is not GeoJSON (RFC 7946) or shows other digits than the accord holds.
+// Would catch output that is not GeoJSON (RFC 7946), or whose coordinates differ from the accord's.
 func TestGeoJSONViews(t *testing.T) {
 	a := richAccord(4)
 	for _, c := range []struct {

@@ -12,8 +12,8 @@ import (
 	"truceline/internal/geojson"
 )
 
-// GeoJSON (RFC 7946) is written here by hand: two geometries in, two views out. github.com/paulmach/orb brings a
-// MongoDB driver along and reads coordinates as floats; signed places must come from decimal digits.
+// This file reads and writes GeoJSON (RFC 7946) without a library. github.com/paulmach/orb depends on a MongoDB driver
+// and parses coordinates as floats, but signed positions must be converted from decimal digits.
 
 // geometryOf returns the LineString or the Polygon's only ring in a geometry, a Feature or a FeatureCollection. A line
 // may come in pieces. Everything else in the file (properties, bbox) is ignored.
@@ -80,7 +80,7 @@ func piecesOf(n *yaml.Node, want string) (pieces [][]Position, err error) {
 		}
 		return partsOf(c.Content, want)
 	case "Polygon", "MultiPolygon":
-		return nil, lineError(kind, "GeoJSON %q, want %s: %s", kind.Value, want, heldLand)
+		return nil, lineError(kind, "GeoJSON %q, want %s: %s", kind.Value, want, polygonAdvice)
 	}
 	return nil, lineError(kind, "GeoJSON %q, want %s", kind.Value, want)
 }
@@ -130,15 +130,15 @@ func positions(list *yaml.Node) ([]Position, error) {
 			*target = v
 		}
 		if err := p.Check(); err != nil {
-			return nil, lineError(n, "%s (GeoJSON has longitude first)", plain(err))
+			return nil, lineError(n, "%s (GeoJSON has longitude first)", bareMessage(err))
 		}
 		ps = append(ps, p)
 	}
 	return ps, nil
 }
 
-// withoutExponent writes a number such as 1.2e-05, which programs print near the equator and Greenwich, in plain
-// digits.
+// withoutExponent rewrites a number such as 1.2e-05 in plain digits. GIS programs write such coordinates near the
+// equator and the prime meridian.
 func withoutExponent(s string) string {
 	mantissa, exponent, ok := strings.Cut(strings.ToLower(s), "e")
 	e, err := strconv.Atoi(exponent)
@@ -164,7 +164,7 @@ func withoutExponent(s string) string {
 	return strings.TrimSuffix(digits, ".")
 }
 
-// checkCRS refuses coordinates of another system.
+// checkCRS returns an error unless a crs member names WGS 84.
 func checkCRS(n *yaml.Node) error {
 	var crs geojson.CRS
 	if err := n.Decode(&crs); err != nil {
@@ -176,7 +176,7 @@ func checkCRS(n *yaml.Node) error {
 	return nil
 }
 
-// coordinates are the position's GeoJSON numbers, as text.
+// coordinates returns the position's GeoJSON numbers as text.
 func (p Position) coordinates() []string {
 	c := []string{decimal.Format(p.LonE7, 7), decimal.Format(p.LatE7, 7)}
 	if p.HAEmm != 0 {
@@ -185,7 +185,7 @@ func (p Position) coordinates() []string {
 	return c
 }
 
-// Feature is a GeoJSON Feature, for views: encoding/json writes it, coordinates as exact decimals.
+// Feature is a GeoJSON Feature for output with encoding/json. Its coordinates are exact decimals.
 type Feature struct {
 	Type       string         `json:"type"`
 	ID         string         `json:"id,omitempty"`
@@ -225,7 +225,7 @@ func spanProperties(from, until Time) map[string]any {
 	return m
 }
 
-// LineFeature is the GeoJSON view of a contact line, with its span and uncertainty as properties.
+// LineFeature returns a contact line as GeoJSON, with its period and uncertainty as properties.
 func (l *Line) LineFeature() Feature {
 	m := spanProperties(l.From, l.Until)
 	m["sigma_mm"] = l.SigmaMm
@@ -235,7 +235,7 @@ func (l *Line) LineFeature() Feature {
 	}
 }
 
-// LinesFeatureCollection is the GeoJSON view of all the accord's contact lines.
+// LinesFeatureCollection returns all the accord's contact lines as GeoJSON.
 func (a *Accord) LinesFeatureCollection() FeatureCollection {
 	c := FeatureCollection{Type: "FeatureCollection", Features: []Feature{}}
 	for i := range a.Lines {
@@ -244,8 +244,7 @@ func (a *Accord) LinesFeatureCollection() FeatureCollection {
 	return c
 }
 
-// ZonesFeatureCollection is the GeoJSON view of the accord's zones. A band has no shape of its own: it goes with the
-// line.
+// ZonesFeatureCollection returns the accord's zones as GeoJSON. It omits bands, whose shape depends on the line.
 func (a *Accord) ZonesFeatureCollection() FeatureCollection {
 	c := FeatureCollection{Type: "FeatureCollection", Features: []Feature{}}
 	for _, z := range a.Zones {
@@ -265,7 +264,7 @@ func (a *Accord) ZonesFeatureCollection() FeatureCollection {
 	return c
 }
 
-// lineError is a problem at a place of a YAML file; yaml collects such errors and goes on reading.
+// lineError returns an error at the line of a YAML node. The YAML decoder collects errors of this type and continues.
 func lineError(n *yaml.Node, format string, args ...any) error {
 	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: ", n.Line) + fmt.Sprintf(format, args...)}}
 }

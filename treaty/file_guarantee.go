@@ -8,7 +8,7 @@ import (
 	"truceline/internal/decimal"
 )
 
-// GuaranteeTerms is what an accord file says of consultations and inquiries. A scenario's land has it too.
+// GuaranteeTerms is the part of an accord file about consultations and inquiries. Scenario files embed it too.
 type GuaranteeTerms struct {
 	// What the governments commit to, in the treaty's words: up to 4,096 bytes. A consultation's pages quote it.
 	// From rules 4.
@@ -36,7 +36,7 @@ type docStretch struct {
 	docWatch `yaml:",inline"`
 }
 
-// docWatch is who watches a stretch or a zone.
+// docWatch holds the keys that name the watchers of a stretch or a zone.
 type docWatch struct {
 	// The members whose sensors and weather count here. All members still judge and vote. From rules 2.
 	Watchers []Nation `yaml:"watchers,flow,omitempty"`
@@ -99,7 +99,7 @@ func (k docKm) MarshalYAML() (any, error) {
 	return &yaml.Node{Kind: yaml.ScalarNode, Value: decimal.Format(int64(k), 6)}, nil
 }
 
-// Fill puts the terms into an accord.
+// Fill copies the terms into an accord.
 func (d *GuaranteeTerms) Fill(a *Accord) {
 	fill(a, d)
 	a.QuietNs = int64(d.Quiet)

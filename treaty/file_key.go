@@ -13,19 +13,19 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// KeyFile is one private key of a nation as it lies on disk: a few words for people, then PEM PKCS#8 as openssl and
-// crypto/x509 read it. One file, one role. These are bytes only; internal/durable writes and reads them.
+// KeyFile is one private key of a nation, for one role. On disk it is a short header for people, followed by a PEM
+// PKCS#8 block that openssl and crypto/x509 can read. This package only encodes and parses the bytes.
 type KeyFile struct {
 	Nation  Nation
 	Role    KeyRole
 	Private ed25519.PrivateKey
 }
 
-// MaxKeyFile bounds a private key file: three lines of words and a 48-byte PEM block.
+// MaxKeyFile bounds a private key file: three header lines and a PEM block of 48 bytes.
 const MaxKeyFile = 1024
 
-// pkcs8Ed25519 is the DER that comes before the 32-byte seed (RFC 8410 section 7, example). It never varies, so there
-// is not an ASN.1 to parse.
+// pkcs8Ed25519 is the DER prefix of the 32-byte seed (RFC 8410 section 7). It is constant, so no ASN.1 parser is
+// needed.
 var pkcs8Ed25519 = []byte{
 	0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04,
 	0x20,
@@ -33,7 +33,7 @@ var pkcs8Ed25519 = []byte{
 
 const keyFileTitle = "Truceline private key. Secret: it never leaves this machine; a copy of it is a second node.\n"
 
-// Encode is the file.
+// Encode returns the content of the key file.
 func (k *KeyFile) Encode() []byte {
 	var b bytes.Buffer
 	b.WriteString(keyFileTitle)
@@ -44,8 +44,8 @@ func (k *KeyFile) Encode() []byte {
 	return b.Bytes()
 }
 
-// ParseKeyFile reads a key file strictly: exactly what Encode writes, for the nation and role that the reader wants.
-// The error never quotes the file.
+// ParseKeyFile parses a key file. It accepts only the exact output of Encode, for the given nation and role. The error
+// never quotes the secret key.
 func ParseKeyFile(b []byte, nation Nation, role KeyRole) (*KeyFile, error) {
 	if len(b) > MaxKeyFile {
 		return nil, fmt.Errorf("%w: key file of %d bytes, at most %d", ErrTooLarge, len(b), MaxKeyFile)
@@ -79,38 +79,37 @@ func ParseKeyFile(b []byte, nation Nation, role KeyRole) (*KeyFile, error) {
 	return k, nil
 }
 
-// TypeCard marks the signature of a card. A card comes before there is an accord: its header names none (a zero
-// digest, epoch 0), so it can never be taken for anything signed under one.
+// TypeCard marks the signature of a card. A card precedes the accord, so its header has a zero digest and epoch 0, and
+// it cannot be mistaken for a message signed under an accord.
 const TypeCard ContentType = "application/vnd.truceline.card-v1+cbor"
 
-// TypeLocatedCard marks that of a card with an address.
+// TypeLocatedCard marks the signature of a card that has an address.
 const TypeLocatedCard ContentType = "application/vnd.truceline.card-v2+cbor"
 
-// Card is what a nation sends to whoever drafts the accord: its public keys, signed with its treaty key. The signature
-// shows that the card arrived whole and that its sender holds the treaty key; who that is, people establish, by
-// reading the card's Fingerprint to each other.
+// Card holds a nation's public keys, which it sends to the drafter of the accord. Its signature shows that the card is
+// intact and that the sender holds the treaty key. People confirm the sender's identity by comparing the Fingerprint.
 type Card struct {
 	Member Member
-	// Address is where the others reach the nation's node, HOST:PORT; empty: the card does not say. No accord has it.
+	// Address is the optional HOST:PORT of the nation's node. It does not become part of the accord.
 	Address   string
 	Signature []byte
 }
 
-// located is what is signed of a card with an address.
-type located struct {
+// locatedCard is the signed payload of a card that has an address.
+type locatedCard struct {
 	Member  Member `cbor:"1,keyasint"`
 	Address string `cbor:"2,keyasint"`
 }
 
-// signed is what the signature of a card is over.
+// signed returns the content type and the payload that the card's signature covers.
 func (c *Card) signed() (ContentType, []byte) {
 	if c.Address == "" {
 		return TypeCard, Encode(c.Member)
 	}
-	return TypeLocatedCard, Encode(located{c.Member, c.Address})
+	return TypeLocatedCard, Encode(locatedCard{c.Member, c.Address})
 }
 
-// Locate puts an address into a card, and signs it again.
+// Locate sets the card's address, and signs the card again.
 func (c *Card) Locate(address string, treaty crypto.Signer) (err error) {
 	c.Address = address
 	if err := c.check(); err != nil {
@@ -122,7 +121,7 @@ func (c *Card) Locate(address string, treaty crypto.Signer) (err error) {
 	return err
 }
 
-// cardDoc is the file, YAML.
+// cardDoc is the YAML form of a card.
 type cardDoc struct {
 	docMember `yaml:",inline"`
 	Address   string   `yaml:"address,omitempty"`
@@ -132,12 +131,12 @@ type cardDoc struct {
 // MaxCard bounds a card: ten keys, of which five have 1,752 base64 characters.
 const MaxCard = 12 << 10
 
-// MakeCard makes a nation's card from its three keys.
+// MakeCard returns a nation's signed card for its three keys.
 func MakeCard(nation Nation, name string, treaty, cosign, node crypto.Signer) (*Card, error) {
 	return MakeGovernmentCard(nation, name, treaty, cosign, node, nil)
 }
 
-// MakeGovernmentCard is MakeCard with the public keys that the nation's government answers with.
+// MakeGovernmentCard is like MakeCard, but adds the public keys with which the nation's government signs answers.
 func MakeGovernmentCard(
 	nation Nation, name string, treaty, cosign, node crypto.Signer, government []Key,
 ) (*Card, error) {
@@ -159,28 +158,28 @@ func MakeGovernmentCard(
 	return c, nil
 }
 
-// address is a host's name or IP address and a port.
+// address matches HOST:PORT, where HOST is a name or an IP address.
 var address = regexp.MustCompile(`^([0-9A-Za-z.-]{1,253}|\[[0-9A-Fa-f:.]{2,45}\]):[1-9][0-9]{0,4}$`)
 
-// check holds one member to the accord's rules, before there is an accord.
+// check validates the card's address, and its member as Accord.Check would.
 func (c *Card) check() error {
 	var p problems
 	m := c.Member
-	p.bad(!m.Nation.Valid(), "nation %q is not an ISO 3166-1 alpha-3 code", m.Nation)
-	p.text("name", m.Name, 1, MaxName)
-	p.keys(m, map[string]string{})
-	p.bad(c.Address != "" && !address.MatchString(c.Address), "address %q is not HOST:PORT", c.Address)
+	p.addIf(!m.Nation.Valid(), "nation %q is not an ISO 3166-1 alpha-3 code", m.Nation)
+	p.checkText("name", m.Name, 1, MaxName)
+	p.checkKeys(m, map[string]string{})
+	p.addIf(c.Address != "" && !address.MatchString(c.Address), "address %q is not HOST:PORT", c.Address)
 	return p.err("card")
 }
 
-// Encode is the card's file.
+// Encode returns the card as YAML.
 func (c *Card) Encode() []byte {
 	doc := cardDoc{Address: c.Address, Signature: c.Signature}
 	fill(&doc.docMember, &c.Member)
 	return marshalYAML(doc)
 }
 
-// Fingerprint is for comparing a card over the phone.
+// Fingerprint returns the digest of the card's member, formatted for comparison by telephone.
 func (c *Card) Fingerprint() string { return HashOf(Encode(c.Member)).Fingerprint() }
 
 // ParseCard reads a card and checks its signature. Errors: ErrMalformed, ErrTooLarge, ErrBadSignature.
@@ -209,20 +208,20 @@ func ParseCard(b []byte) (*Card, error) {
 	return c, nil
 }
 
-// docGovernment is the file with a government's public keys: what leaves its machine.
+// docGovernment is the YAML file in which a government exports its public keys.
 type docGovernment struct {
 	Nation Nation   `yaml:"nation"`
 	Keys   []docKey `yaml:"keys"`
 }
 
-// FormatGovernmentKeys writes a government's public keys for its nation's card.
+// FormatGovernmentKeys returns a government's public keys as YAML, for inclusion in its nation's card.
 func FormatGovernmentKeys(nation Nation, keys []Key) []byte {
 	var doc docGovernment
 	fill(&doc, &Member{Nation: nation, Keys: keys})
 	return marshalYAML(doc)
 }
 
-// ParseGovernmentKeys reads what FormatGovernmentKeys wrote.
+// ParseGovernmentKeys parses the output of FormatGovernmentKeys.
 func ParseGovernmentKeys(b []byte) (Nation, []Key, error) {
 	var doc docGovernment
 	found, err := decodeYAML(b, MaxCard, &doc)

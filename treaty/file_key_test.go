@@ -116,7 +116,7 @@ func TestCard(t *testing.T) {
 	}
 }
 
-// Would catch a parser of files from outside that crashes, or a card that means two things.
+// Would catch a panic on a key file or a card, and a card that can be read in two ways.
 func FuzzKeyFiles(f *testing.F) {
 	f.Add(card(f, "AUT").Encode())
 	f.Add((&treaty.KeyFile{Nation: "BEL", Role: treaty.RoleNode, Private: treatytest.New(4).Keys["BEL"].Node}).Encode())

@@ -8,13 +8,13 @@ import (
 	"truceline/internal/decimal"
 )
 
-// meetE7 is how far apart the ends of two pieces may be and still meet: about a metre.
-const meetE7 = 100
+// joinToleranceE7 is the largest gap between two pieces of a line that are joined: about a metre.
+const joinToleranceE7 = 100
 
 // maxLinePieces bounds the pieces of one line, each of which is compared with all others.
 const maxLinePieces = 2000
 
-// joinPieces joins pieces that meet end to end, in any order. The line runs the way of the first piece.
+// joinPieces joins pieces, given in any order, end to end into one line. The line has the direction of the first piece.
 func joinPieces(pieces [][]Position) ([]Position, error) {
 	pieces = slices.DeleteFunc(pieces, func(p []Position) bool { return len(p) == 0 })
 	if len(pieces) == 0 {
@@ -24,7 +24,7 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 		return nil, fmt.Errorf("the line has %d pieces, at most %d: merge them", len(pieces), maxLinePieces)
 	}
 	line, rest := pieces[0], pieces[1:]
-	for range 2 { // extend its end, turn it around, and do so again
+	for range 2 { // extend the line's end and reverse the line, twice, to extend both ends
 		for i := 0; i < len(rest); i++ {
 			end, next := line[len(line)-1], rest[i]
 			if !meet(end, next[0]) {
@@ -48,13 +48,13 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 }
 
 func meet(a, b Position) bool {
-	return max(a.LatE7-b.LatE7, b.LatE7-a.LatE7, a.LonE7-b.LonE7, b.LonE7-a.LonE7) <= meetE7
+	return max(a.LatE7-b.LatE7, b.LatE7-a.LatE7, a.LonE7-b.LonE7, b.LonE7-a.LonE7) <= joinToleranceE7
 }
 
-// withoutRepeats drops each vertex that is at the place of the one before it.
+// withoutRepeats drops each vertex that has the same latitude and longitude as the previous one.
 func withoutRepeats(ps []Position) []Position {
 	return slices.CompactFunc(ps, func(a, b Position) bool { return a.LatE7 == b.LatE7 && a.LonE7 == b.LonE7 })
 }
 
-// heldLand is the advice for a polygon where a line is wanted.
-const heldLand = "truceline accord line makes a line of the edge of held land, without its pockets"
+// polygonAdvice is the remedy for a file that has a polygon instead of a line.
+const polygonAdvice = "truceline accord line makes a line of the edge of held land, without its pockets"

@@ -18,23 +18,23 @@ import (
 	"truceline/internal/yamltext"
 )
 
-// The scalars of the accord file. Each reads from its text, exactly, and says on which line it could not.
+// This file defines the scalar types of the accord file. Each is parsed exactly, and its errors name the line.
 
-// scalar gets the text of a YAML scalar; parse errors become problems of that line.
+// scalar calls parse with the text of a YAML scalar, and adds the line number to any error.
 func scalar(n *yaml.Node, parse func(s string) error) error {
 	if n.Kind != yaml.ScalarNode {
 		return lineError(n, "want a single value here")
 	}
 	if err := parse(n.Value); err != nil {
-		return lineError(n, "%s", plain(err))
+		return lineError(n, "%s", bareMessage(err))
 	}
 	return nil
 }
 
-// plain is an error's text for the author of a file, without the sentinel.
-func plain(err error) string { return strings.TrimPrefix(err.Error(), ErrMalformed.Error()+": ") }
+// bareMessage returns an error's text without the prefix of ErrMalformed.
+func bareMessage(err error) string { return strings.TrimPrefix(err.Error(), ErrMalformed.Error()+": ") }
 
-// docEnum is one of a fixed list of words.
+// docEnum adapts an enumeration to YAML, where it is written by name.
 type docEnum[T any, P interface {
 	*T
 	encoding.TextUnmarshaler
@@ -76,7 +76,7 @@ func (h *docHash) UnmarshalYAML(n *yaml.Node) error {
 }
 func (h docHash) MarshalYAML() (any, error) { return Hash(h).String(), nil }
 
-// IsZero leaves a digest out that names nothing.
+// IsZero reports whether the digest is zero, so that omitempty leaves it out.
 func (h docHash) IsZero() bool { return Hash(h).IsZero() }
 
 // docDuration is a duration with units, such as "2s" or "1m30s".
@@ -110,7 +110,7 @@ func (l *docLength) UnmarshalYAML(n *yaml.Node) error {
 	})
 }
 
-// ParseLength reads a length with its unit, in millimetres.
+// ParseLength parses a length with its unit, such as "7.5km", and returns millimetres.
 func ParseLength(s string) (mm int64, err error) {
 	for _, u := range lengthUnits {
 		number, ok := strings.CutSuffix(s, u.name)
@@ -128,11 +128,11 @@ func ParseLength(s string) (mm int64, err error) {
 	return 0, fmt.Errorf("%q is not a length: write 15mm, 20m or 7.5km", s)
 }
 
-// thousands matches a number that much of Europe reads as a thousand times larger. The program never writes one, since
+// thousands matches a number such as 2.500, which much of Europe reads as 2500. This program never writes one, because
 // it drops trailing zeros.
 var thousands = regexp.MustCompile(`^[1-9]\d{0,2}\.\d\d0 *$`)
 
-// lengthUnits are tried in order: "m" also ends "mm" and "km".
+// lengthUnits are tried in this order, because "m" is a suffix of "mm" and "km".
 var lengthUnits = []struct {
 	name   string
 	places int
@@ -202,8 +202,8 @@ func (b *docBytes) UnmarshalYAML(n *yaml.Node) error {
 }
 func (b docBytes) MarshalYAML() (any, error) { return base64.StdEncoding.EncodeToString(b), nil }
 
-// fill copies the fields of one struct to those of the same name in another, at any depth: a number into another type
-// of number, and a docEnum from or into what it holds. Fields that only one of them has are left alone.
+// fill copies the fields of the struct from to the fields of the same name in to, recursively. It converts between
+// numeric types, and wraps or unwraps a docEnum. It ignores fields that only one of the structs has.
 func fill(to, from any) { fillValue(reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()) }
 
 func fillValue(to, from reflect.Value) {
@@ -242,7 +242,7 @@ func fillValue(to, from reflect.Value) {
 	}
 }
 
-// shapeOf is an inline GeoJSON geometry, one position a line.
+// shapeOf returns positions as an inline GeoJSON geometry, with one position per line.
 func shapeOf(kind string, ps []Position) docShape {
 	list := &yaml.Node{Kind: yaml.SequenceNode}
 	for _, p := range ps {
@@ -261,8 +261,8 @@ func shapeOf(kind string, ps []Position) docShape {
 	}}
 }
 
-// FormatAccordYAML writes an accord as ParseAccordYAML reads it: the same accord comes back, digest and all. It panics
-// when a does not pass Check.
+// FormatAccordYAML returns an accord as YAML, from which ParseAccordYAML recovers the same digest. It panics if the
+// accord does not pass Check.
 func FormatAccordYAML(a *Accord) []byte {
 	if err := a.Check(); err != nil {
 		panic(fmt.Sprintf("treaty: format accord: %v", err))
@@ -270,8 +270,8 @@ func FormatAccordYAML(a *Accord) []byte {
 	return marshalYAML(docOf(a))
 }
 
-// FormatAccordTerms writes an accord without its members, as ParseAccordTerms reads it. Its lines are in GeoJSON files
-// beside it, of which these are the names, one for each.
+// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. lines holds the name of the
+// GeoJSON file of each contact line.
 func FormatAccordTerms(a *Accord, lines []string) []byte {
 	doc := docOf(a)
 	doc.Members = nil
@@ -300,7 +300,7 @@ func marshalYAML(v any) []byte {
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
 	if err := e.Encode(v); err != nil {
-		panic(fmt.Sprintf("treaty: encode %T as YAML: %v", v, err)) // plain data; a bug of ours
+		panic(fmt.Sprintf("treaty: encode %T as YAML: %v", v, err)) // a bug: v is plain data
 	}
 	return b.Bytes()
 }

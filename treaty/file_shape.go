@@ -14,9 +14,9 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// Files with the shape of a line or zone, as programs save them: GeoJSON, the same as YAML, and KML.
+// This file reads the shape of a line or zone from GeoJSON, from GeoJSON written as YAML, or from KML.
 
-// shapeIn reads the only LineString or Polygon of a file, by what the file holds and not by its name.
+// shapeIn returns the vertices of the only LineString or Polygon in a file. It detects the format from the content.
 func shapeIn(b []byte, want string) ([]Position, error) {
 	if len(b) > MaxAccordFile {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), MaxAccordFile)
@@ -41,11 +41,11 @@ func shapeIn(b []byte, want string) ([]Position, error) {
 	return geometryOf(&n, want)
 }
 
-// maxDepth is more than a geometry in a Feature in a FeatureCollection needs, with properties beside it.
+// maxDepth bounds the nesting of JSON and KML. A FeatureCollection with properties needs much less.
 const maxDepth = 64
 
-// jsonNode is a JSON text as YAML nodes, with the digits and lines of the file. YAML's own reader stumbles over JSON
-// that is right, such as "\/" and pairs of \u escapes.
+// jsonNode parses JSON into YAML nodes, and keeps the original digits and line numbers. The YAML parser cannot be used,
+// because it rejects some valid JSON, such as "\/" and surrogate pairs of \u escapes.
 func jsonNode(b []byte) (*yaml.Node, error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
@@ -75,7 +75,7 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 				}
 				n.Content = append(n.Content, v)
 			}
-			_, err = d.Token() // its end
+			_, err = d.Token() // the closing bracket
 			return n, err
 		case string:
 			n.Tag, n.Value = "!!str", t
@@ -91,11 +91,11 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 	return value(0)
 }
 
-// kmlShape reads the only LineString or Polygon of a KML file (OGC 12-007). Heights are left out: KML counts them from
-// the ground or the sea, and never from the ellipsoid.
+// kmlShape returns the vertices of the only LineString or Polygon of a KML file (OGC 12-007). It drops heights, which
+// KML measures from the ground or sea level, never from the ellipsoid.
 func kmlShape(b []byte, want string) ([]Position, error) {
 	d := xml.NewDecoder(bytes.NewReader(b))
-	// coordinates are ASCII in all of them
+	// Accept any declared charset, because coordinates are ASCII in all of them.
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return asciiOnly{r}, nil }
 	var open []string
 	var found [][]Position
@@ -139,7 +139,7 @@ func kmlShape(b []byte, want string) ([]Position, error) {
 					return nil, err
 				}
 				found = append(found, piece)
-				continue // DecodeElement has read its end
+				continue // DecodeElement has consumed the end tag
 			}
 			open = append(open, name)
 		case xml.EndElement:
@@ -148,7 +148,7 @@ func kmlShape(b []byte, want string) ([]Position, error) {
 	}
 	if found == nil {
 		if others["Polygon"] {
-			return nil, fmt.Errorf("this KML has a Polygon, want a %s with coordinates: %s", want, heldLand)
+			return nil, fmt.Errorf("this KML has a Polygon, want a %s with coordinates: %s", want, polygonAdvice)
 		}
 		for _, o := range []string{"LineString", "Point"} {
 			if others[o] {
@@ -179,7 +179,7 @@ func kmlPositions(text string, at *yaml.Node) ([]Position, error) {
 	return positions(list)
 }
 
-// asciiOnly passes text of any encoding that has ASCII in it, with "?" for all else.
+// asciiOnly is a reader that replaces every non-ASCII byte with "?".
 type asciiOnly struct{ io.Reader }
 
 func (r asciiOnly) Read(p []byte) (int, error) {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// lineFrom reads an accord whose line is in a file of this text.
+// lineFrom parses an accord whose line is in a file with the given text, and returns the line's vertices.
 func lineFrom(t testing.TB, text string) ([]treaty.Position, error) {
 	a, err := treaty.ParseAccordYAML([]byte(readExample(t)), func(string) ([]byte, error) { return []byte(text), nil })
 	if err != nil {
@@ -29,7 +29,7 @@ func withCRS(name string) string {
 	return `{"type":"FeatureCollection","crs":{"type":"name","properties":{"name":"` + name + `"}},"features":[{"type":"Feature","properties":null,"geometry":` + plainLine + `}]}`
 }
 
-// Would catch a line that a GIS program, a web server or Google Earth has saved, and that drafters are sent to convert.
+// Would catch the refusal of a line as a GIS program, a web server or Google Earth saves it.
 func TestLineAsProgramsSaveIt(t *testing.T) {
 	want := []treaty.Position{{LatE7: 500000000, LonE7: 105000000}, {LatE7: 502500000, LonE7: 107500000}}
 	for name, text := range map[string]string{
@@ -81,8 +81,7 @@ func TestLengthWithThousands(t *testing.T) {
 	}
 }
 
-// Would catch a line in other coordinates, or one of several, that is taken for the line; and a refusal that does not
-// say why.
+// Would catch the acceptance of a file with another coordinate system or several lines, and an error without a reason.
 func TestLinesThatAreRefused(t *testing.T) {
 	for _, c := range [][2]string{
 		{withCRS("urn:ogc:def:crs:EPSG::3857"), `in "urn:ogc:def:crs:EPSG::3857": export the file in WGS 84`},
@@ -106,7 +105,7 @@ func TestLinesThatAreRefused(t *testing.T) {
 	}
 }
 
-// Would catch a zone's ring that is read otherwise from KML than from GeoJSON.
+// Would catch a zone whose ring differs between KML and GeoJSON.
 func TestZoneFromKML(t *testing.T) {
 	const ring = "geometry: {type: Polygon, coordinates: [[[37.2, 48.5], [37.3, 48.5], [37.3, 48.6], [37.2, 48.5]]]}"
 	text := strings.Replace(readExample(t), ring, "file: zone.kml", 1)
@@ -131,7 +130,7 @@ func TestZoneFromKML(t *testing.T) {
 	}
 }
 
-// Would catch a file beside the accord that crashes its reader.
+// Would catch a panic on a shape file.
 func FuzzShapeFile(f *testing.F) {
 	for _, s := range []string{plainLine, multiLine, withCRS("EPSG:4326"), fmt.Sprintf(kml, kmlLine)} {
 		f.Add(s)

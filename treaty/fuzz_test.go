@@ -8,7 +8,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// seedWith adds every golden vector: what is legal for one decoder is a good start for breaking another.
+// seedWith adds every golden vector to the corpus, because valid input for one decoder is a good seed for another.
 func seedWith(f *testing.F) {
 	for _, v := range vectors(f) {
 		if v.rule != "" {

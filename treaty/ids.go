@@ -13,19 +13,19 @@ import (
 // Hash is a SHA-256 digest. Its zero value means "none".
 type Hash [32]byte
 
-// HashOf is SHA-256 of b.
+// HashOf returns the SHA-256 of b.
 func HashOf(b []byte) Hash { return sha256.Sum256(b) }
 
-// IsZero reports whether h names nothing.
+// IsZero reports whether h is the zero value.
 func (h Hash) IsZero() bool { return h == Hash{} }
 
-// String is lower-case hexadecimal, 64 characters.
+// String returns the digest as 64 lower-case hexadecimal characters.
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
-// Short is the first 12 hexadecimal characters: for people, never for comparison.
+// Short returns the first 12 hexadecimal characters. Use it for display, never for comparison.
 func (h Hash) Short() string { return hex.EncodeToString(h[:6]) }
 
-// MarshalText writes the JSON view of a digest.
+// MarshalText returns the digest in hexadecimal.
 func (h Hash) MarshalText() ([]byte, error) { return []byte(h.String()), nil }
 
 // UnmarshalText reads 64 hexadecimal characters.
@@ -45,7 +45,7 @@ func ParseHash(s string) (h Hash, err error) {
 	return h, err
 }
 
-// Nation is a guarantor: an ISO 3166-1 alpha-3 code such as "POL". One node, one vote.
+// Nation is the ISO 3166-1 alpha-3 code of a member, such as "POL". Each nation has one node and one vote.
 type Nation string
 
 // Valid reports whether n is three capital letters.
@@ -68,22 +68,22 @@ type Party string
 // Time is a point in UTC, nanoseconds since 1970-01-01. Signed bytes carry no other kind of time.
 type Time int64
 
-// TimeOf converts a clock reading.
+// TimeOf converts a time.Time.
 func TimeOf(t time.Time) Time { return Time(t.UnixNano()) }
 
 // Std converts to the standard library's time, in UTC.
 func (t Time) Std() time.Time { return time.Unix(0, int64(t)).UTC() }
 
-// Add moves t by d.
+// Add returns t+d.
 func (t Time) Add(d time.Duration) Time { return t + Time(d) }
 
-// Sub is the time from u to t.
+// Sub returns t-u.
 func (t Time) Sub(u Time) time.Duration { return time.Duration(t - u) }
 
-// String is RFC 3339 with nanoseconds.
+// String returns the time in RFC 3339, with nanoseconds.
 func (t Time) String() string { return t.Std().Format(time.RFC3339Nano) }
 
-// MarshalText writes the JSON view of a time.
+// MarshalText returns the time in RFC 3339.
 func (t Time) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
 // UnmarshalText reads RFC 3339, also with a space between date and time.
@@ -99,8 +99,8 @@ func (t *Time) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// UnmarshalJSON is like UnmarshalText, but also reads the years outside 1971 to 2200 as MarshalText writes them. A
-// nation can sign any time, and one such record must not make a whole answer unreadable.
+// UnmarshalJSON is like UnmarshalText, but also accepts years outside 1971 to 2200 in the form of MarshalText. A nation
+// can sign any time, and one such record must not make a whole JSON response unreadable.
 func (t *Time) UnmarshalJSON(b []byte) error {
 	var text *string
 	err := json.Unmarshal(b, &text)
@@ -121,7 +121,7 @@ type PPM uint32
 // Certain is the PPM of probability one.
 const Certain PPM = 1_000_000
 
-// Float is the probability as a number from 0 to 1, for display and for computing outside of signed bytes.
+// Float returns the probability from 0 to 1, for display and for computations that are not signed.
 func (p PPM) Float() float64 { return float64(p) / float64(Certain) }
 
 // PPMOf rounds a probability to millionths, clamping it to [0, 1]. NaN is 0.
@@ -132,5 +132,5 @@ func PPMOf(p float64) PPM {
 	if p >= 1 {
 		return Certain
 	}
-	return PPM(float64(p*float64(Certain)) + 0.5) // the conversion keeps every CPU from fusing the two
+	return PPM(float64(p*float64(Certain)) + 0.5) // float64() prevents a fused multiply-add
 }

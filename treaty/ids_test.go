@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// It would catch a time that people write and no program reads, one that is taken for UTC without saying so, and an
-// error in the words of Go.
+// Would catch the refusal of a common way to write a time, a time without an offset that is assumed to be UTC, and an
+// error message in Go's layout syntax.
 func TestTimeAsPeopleWriteIt(t *testing.T) {
 	want := treaty.TimeOf(time.Date(2026, 11, 22, 22, 10, 0, 0, time.UTC))
 	for _, s := range []string{"2026-11-22T22:10:00Z", "2026-11-22 22:10:00Z", "2026-11-23 00:10:00.0+02:00"} {
@@ -28,8 +28,7 @@ func TestTimeAsPeopleWriteIt(t *testing.T) {
 	}
 }
 
-// Catches a signed time that makes a JSON answer unreadable, and a year beyond the range of Time that is read as
-// another.
+// Would catch a signed time that makes a JSON response unreadable, and a year that overflows Time.
 func TestTimeInJSON(t *testing.T) {
 	for _, want := range []treaty.Time{math.MinInt64, 0, 1, 1 << 60, math.MaxInt64} {
 		var got treaty.Time

@@ -13,7 +13,7 @@ type InquiryTerms struct {
 	Sources uint32 `cbor:"3,keyasint" json:"sources"`
 }
 
-// Hearing returns the time in which the accused can reply, and no BREACH is derived.
+// Hearing returns the period in which the accused can reply. The tally derives no BREACH before it ends.
 func (t *InquiryTerms) Hearing() time.Duration { return time.Duration(t.HearingNs) }
 
 // Within returns the time after the opening at which an undecided inquiry lapses.
@@ -24,10 +24,10 @@ func (a *Accord) checkInquiries(p *problems) {
 	if t == nil {
 		return
 	}
-	p.bad(!a.Policy.AllowsInquiries(), "`inquiries` needs `rules: 3` in the policy")
-	p.bad(t.HearingNs <= 0 || t.HearingNs >= t.WithinNs, "inquiries: hearing must be set, and be shorter than within")
-	p.bad(t.Within() > LongestInquiry, "inquiries: within must be at most 30d")
-	p.bad(t.Sources < 2 || t.Sources > MaxNations,
+	p.addIf(!a.Policy.AllowsInquiries(), "`inquiries` needs `rules: 3` in the policy")
+	p.addIf(t.HearingNs <= 0 || t.HearingNs >= t.WithinNs, "inquiries: hearing must be set, and be shorter than within")
+	p.addIf(t.Within() > LongestInquiry, "inquiries: within must be at most 30d")
+	p.addIf(t.Sources < 2 || t.Sources > MaxNations,
 		"inquiries: sources is %d, must be 2 to %d: one nation's files alone must accuse nobody", t.Sources, MaxNations)
 }
 
@@ -47,7 +47,8 @@ func (a *Accord) DescribeInquiries() []string {
 // InquiryRequest asks for an inquiry, which opens when f+1 nations have filed the same request. Its subject is either a
 // verdict, or an area and a period.
 type InquiryRequest struct {
-	// Verdict is the ledger entry of a verdict of this accord or an earlier one. The tally may have pruned its case.
+	// Verdict is the ledger entry of the verdict in question, of this accord or an earlier one. The request carries the
+	// whole entry because the tally may have pruned the verdict's case.
 	Verdict  []byte `cbor:"1,keyasint,omitempty" json:"verdict,omitempty"`
 	Area     Circle `cbor:"2,keyasint,omitzero" json:"area,omitzero"`
 	From     Time   `cbor:"3,keyasint,omitempty" json:"from,omitempty"`
@@ -101,7 +102,8 @@ func (q *InquiryRequest) checkVerdict() error {
 	return v.Position.Check()
 }
 
-// admitInquiry returns an error if a record belongs to an inquiry that the accord cannot hold.
+// admitInquiry returns an error for a record of an inquiry if the accord allows no inquiries, or if the verdict in
+// question belongs neither to this accord nor to a predecessor.
 func (n *Network) admitInquiry(r *Record) error {
 	if !r.InquiryID().IsZero() && n.Accord.Inquiries == nil {
 		return fmt.Errorf("%w: this accord has no inquiries", ErrMalformed)
@@ -135,8 +137,8 @@ type InquiryState uint8
 // The states.
 const (
 	InquiryRequested   InquiryState = iota + 1 // at most f nations have joined; no entry has this state
-	InquiryOpen                                // determinations count
-	InquiryDecided                             // it has a verdict
+	InquiryOpen                                // the officers' determinations are being counted
+	InquiryDecided                             // the inquiry has produced a verdict
 	InquiryLapsed                              // the deadline passed without a verdict
 	InquiryTransferred                         // the next accord took over before a verdict
 )
@@ -157,7 +159,7 @@ func (s *InquiryState) UnmarshalText(b []byte) error {
 type Inquiry struct {
 	Request InquiryRequest `cbor:"1,keyasint" json:"request"`
 	State   InquiryState   `cbor:"2,keyasint" json:"state"`
-	Joined  []Nation       `cbor:"3,keyasint" json:"joined"` // ascending
+	Joined  []Nation       `cbor:"3,keyasint" json:"joined"` // the requesting nations, sorted
 	// Opened, HearingEnds and Deadline are ledger times.
 	Opened      Time `cbor:"4,keyasint" json:"opened,omitempty"`
 	HearingEnds Time `cbor:"5,keyasint" json:"hearing_ends,omitempty"`
@@ -169,7 +171,7 @@ type Inquiry struct {
 	LedgerTime Time   `cbor:"9,keyasint" json:"ledger_time,omitempty"`
 	Exercise   bool   `cbor:"10,keyasint,omitempty" json:"exercise,omitempty"`
 	Summary    string `cbor:"11,keyasint" json:"summary,omitempty"`
-	// Successor, under rules 4, is the verdict that stands in place of the requested one.
+	// Successor, under rules 4, is the verdict that has superseded the inquiry's subject.
 	Successor Hash `cbor:"12,keyasint,omitzero" json:"successor,omitzero"`
 	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While it is empty no hearing has started,
 	// and HearingEnds is only a lower bound.

@@ -18,16 +18,16 @@ type Determination struct {
 	Time       Time           `cbor:"6,keyasint" json:"time"`
 	Position   Position       `cbor:"7,keyasint" json:"position"`
 	Confidence Confidence     `cbor:"8,keyasint" json:"confidence"`
-	Exhibits   []CitedExhibit `cbor:"9,keyasint" json:"exhibits"` // relied on; by id, ascending
+	Exhibits   []CitedExhibit `cbor:"9,keyasint" json:"exhibits"` // those relied on, sorted by id
 	Reasons    string         `cbor:"10,keyasint" json:"reasons"`
-	// Successor, under rules 4, is the verdict that the officer saw in place of the requested one.
+	// Successor, under rules 4, is the verdict that the officer examined, if it had superseded the inquiry's subject.
 	Successor Hash `cbor:"11,keyasint,omitzero" json:"successor,omitzero"`
 }
 
 const placeholderPrefix = "LAPSED. This is not an officer's conclusion."
 
-// PlaceholderReasons returns the reasons of a placeholder. Rules 3 have no abstention, so a node replaces its nation's
-// determination with a placeholder when a successor supersedes the verdict that the officer saw.
+// PlaceholderReasons returns the Reasons text of a placeholder determination. When the verdict that an officer examined
+// is superseded, the node cancels the officer's determination with a placeholder, because rules 3 have no abstention.
 func PlaceholderReasons(successor Hash) string {
 	return fmt.Sprintf("%s The node has replaced a determination that was signed before verdict %s.",
 		placeholderPrefix, successor.Short())
@@ -39,8 +39,14 @@ func (d *Determination) IsPlaceholder() bool { return strings.HasPrefix(d.Reason
 // Check validates a determination.
 func (d *Determination) Check() error {
 	switch {
-	case d.Inquiry.IsZero() || !d.Finding.Valid() || !d.Confidence.Valid() || d.Reasons == "":
-		return fmt.Errorf("%w: a determination needs an inquiry, a finding, a confidence and reasons", ErrMalformed)
+	case d.Inquiry.IsZero():
+		return fmt.Errorf("%w: a determination needs an inquiry", ErrMalformed)
+	case !d.Finding.Valid():
+		return fmt.Errorf("%w: a determination needs a finding", ErrMalformed)
+	case !d.Confidence.Valid():
+		return fmt.Errorf("%w: a determination needs a confidence", ErrMalformed)
+	case d.Reasons == "":
+		return fmt.Errorf("%w: a determination needs reasons", ErrMalformed)
 	case (d.Finding == Breach) != (d.Party != ""), (d.Finding == Breach) != (d.Clause != ""):
 		return fmt.Errorf("%w: a BREACH names a party and a clause, and no other finding does", ErrMalformed)
 	case !d.Class.Valid() || d.Time <= 0:
@@ -49,8 +55,11 @@ func (d *Determination) Check() error {
 		return fmt.Errorf("%w: a determination relies on at most %d exhibits", ErrTooLarge, MaxCitedExhibits)
 	}
 	for i, x := range d.Exhibits {
-		if !x.Kind.Valid() || i > 0 && CompareHash(d.Exhibits[i-1].ID, x.ID) >= 0 {
-			return fmt.Errorf("%w: a determination lists its exhibits in ascending order, with kinds", ErrMalformed)
+		if !x.Kind.Valid() {
+			return fmt.Errorf("%w: determination: exhibit %s has no valid kind", ErrMalformed, x.ID.Short())
+		}
+		if i > 0 && CompareHash(d.Exhibits[i-1].ID, x.ID) >= 0 {
+			return fmt.Errorf("%w: determination: exhibits are not in ascending order at %s", ErrMalformed, x.ID.Short())
 		}
 	}
 	return cmp.Or(d.Position.Check(), checkText("party", string(d.Party), MaxName),

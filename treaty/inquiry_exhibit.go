@@ -18,7 +18,7 @@ const (
 	ExhibitCrater
 	ExhibitRecording
 	ExhibitDocument
-	ExhibitSubmission // by a party; a nation files it
+	ExhibitSubmission // a party's submission, which a nation files for it
 )
 
 var exhibitKindNames = names{
@@ -40,20 +40,20 @@ type InquiryExhibit struct {
 	File      Hash        `cbor:"2,keyasint" json:"file"` // SHA-256 of the content
 	Size      int64       `cbor:"3,keyasint" json:"size"`
 	MediaType string      `cbor:"4,keyasint" json:"media_type"`
-	Name      string      `cbor:"5,keyasint" json:"name"` // without a folder
+	Name      string      `cbor:"5,keyasint" json:"name"` // the file's name, without a folder
 	Kind      ExhibitKind `cbor:"6,keyasint" json:"kind"`
 	Producer  string      `cbor:"7,keyasint" json:"producer"`
-	// From is the time that the file shows, if known. Until is set for a period.
+	// From is the time that the file depicts, if known. Until is set if the file covers a period.
 	From      Time       `cbor:"8,keyasint,omitempty" json:"from,omitempty"`
 	Until     Time       `cbor:"9,keyasint,omitempty" json:"until,omitempty"`
 	Position  *Position  `cbor:"10,keyasint,omitempty" json:"position,omitempty"`
-	Footprint []Position `cbor:"11,keyasint,omitempty" json:"footprint,omitempty"` // a ring
+	Footprint []Position `cbor:"11,keyasint,omitempty" json:"footprint,omitempty"` // outline of the area shown
 	// DerivedFrom holds the File of each exhibit from which this one was made. The zero hash stands for an original
 	// that the filer has not named.
 	DerivedFrom []Hash `cbor:"12,keyasint,omitempty" json:"derived_from,omitempty"`
 }
 
-// Cite returns the reference to the exhibit as a nation filed it. Like the inquiry's id it survives a change of accord.
+// Cite returns the reference to this exhibit as filed by the given nation. It stays valid across a change of accord.
 func (x *InquiryExhibit) Cite(filedBy Nation) CitedExhibit {
 	id := HashOf(append([]byte(string(TypeInquiryExhibit)+string(filedBy)), Encode(x)...))
 	return CitedExhibit{ID: id, File: x.File, Kind: x.Kind}
@@ -62,8 +62,14 @@ func (x *InquiryExhibit) Cite(filedBy Nation) CitedExhibit {
 // Check validates an exhibit.
 func (x *InquiryExhibit) Check() error {
 	switch {
-	case x.Inquiry.IsZero() || x.File.IsZero() || x.Size <= 0 || x.MediaType == "":
-		return fmt.Errorf("%w: an exhibit needs an inquiry, and the hash, size and media type of a file", ErrMalformed)
+	case x.Inquiry.IsZero():
+		return fmt.Errorf("%w: an exhibit needs an inquiry", ErrMalformed)
+	case x.File.IsZero():
+		return fmt.Errorf("%w: an exhibit needs the hash of a file", ErrMalformed)
+	case x.Size <= 0:
+		return fmt.Errorf("%w: an exhibit of %d bytes: its file must not be empty", ErrMalformed, x.Size)
+	case x.MediaType == "":
+		return fmt.Errorf("%w: an exhibit needs a media type", ErrMalformed)
 	case x.Size > MaxExhibitFile:
 		return fmt.Errorf("%w: an exhibit of %d bytes, at most 512 MB: file a larger scene as its STAC Item",
 			ErrTooLarge, x.Size)

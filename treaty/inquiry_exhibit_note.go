@@ -2,8 +2,8 @@ package treaty
 
 import "strings"
 
-// ExhibitNote is a nation's statement on one of its own exhibits. It is signed as a remark, so that every set of rules
-// with inquiries accepts it.
+// ExhibitNote is a nation's retraction of one of its exhibits, or the exhibit's chain of custody. It is signed as a
+// remark, so that all rules with inquiries accept it.
 type ExhibitNote struct {
 	Exhibit Hash `json:"exhibit"`
 	// Retracts is true if the nation retracts the exhibit, and Text is then the reason. Otherwise Text lists the
@@ -12,7 +12,7 @@ type ExhibitNote struct {
 	Text     string `json:"text"`
 }
 
-// The prefixes are part of the rules: under rules 4 the tally reads retractions.
+// These prefixes of a note's text are signed and must not change: under rules 4 the tally parses retractions.
 const (
 	custodyPrefix    = "EXHIBIT HELD BY "
 	retractionPrefix = "EXHIBIT RETRACTED "

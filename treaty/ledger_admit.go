@@ -2,14 +2,17 @@ package treaty
 
 import "fmt"
 
-// Admit returns an error unless a record is valid under the accord; it does not verify the signature. The author, the
-// pool and the tally all call it: a record that the pool kept and the tally refused would be awaited for ever, and no
-// checkpoint without it could become final.
+// Admit returns an error unless a record is valid under the accord. It does not verify the signature. The author, the
+// pool and the tally all call it, because they must agree: nodes would wait for ever for a record that the pool
+// accepted and the tally refused, and no checkpoint could become final.
 //
 // Errors: ErrWrongAccord and ErrUnknownNation for a record of another network, otherwise ErrMalformed or ErrTooLarge.
 func (n *Network) Admit(r *Record) error {
-	if r == nil || r.Signed == nil || r.ID.IsZero() || r.Seq == 0 || r.Seq > 1<<62 || r.Time <= 0 {
-		return fmt.Errorf("%w: record without signature, id, number or time", ErrMalformed)
+	if r == nil || r.Signed == nil || r.ID.IsZero() {
+		return fmt.Errorf("%w: record without signature or id", ErrMalformed)
+	}
+	if err := checkSeqAndTime(r.Seq, r.Time); err != nil {
+		return err
 	}
 	body := r.Body()
 	if body == nil {

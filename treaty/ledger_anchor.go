@@ -6,21 +6,24 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Anchor is a nation's word on the log of an earlier accord that has ended: its size and root up to its last verdict or
-// consultation. Nodes stop at different checkpoints, but agree on that one.
+// Anchor is a nation's statement of the final size and root of an earlier accord's log, up to its last verdict or
+// consultation. Nodes stop at different checkpoints, but agree on that prefix.
 //
-// Once a quorum has filed the same anchor, the old log's entries can be proven with this accord's keys. That still holds
-// when the old keys have been stolen, or their algorithm broken.
+// Once a quorum has filed the same anchor, the old log's entries can be proven with this accord's keys, even if the old
+// keys have been stolen or their algorithm broken.
 type Anchor struct {
 	Earlier EarlierAccord `cbor:"1,keyasint" json:"earlier"`
 	Size    uint64        `cbor:"2,keyasint" json:"size"`
 	Root    Hash          `cbor:"3,keyasint" json:"root"`
 }
 
-// Check bounds an anchor; Network.Admit checks that the accord is an earlier one.
+// Check validates an anchor's size and root. Network.Admit checks that it names an earlier accord.
 func (a *Anchor) Check() error {
-	if a.Size == 0 || a.Size > 1<<62 || a.Root.IsZero() {
-		return fmt.Errorf("%w: an anchor names a size and a root", ErrMalformed)
+	switch {
+	case a.Size == 0 || a.Size > maxIndex:
+		return fmt.Errorf("%w: anchor: size is %d, must be 1 to 2^62", ErrMalformed, a.Size)
+	case a.Root.IsZero():
+		return fmt.Errorf("%w: anchor without a root", ErrMalformed)
 	}
 	return nil
 }
@@ -28,7 +31,7 @@ func (a *Anchor) Check() error {
 // Anchored is the entry that the tally derives when a quorum has filed the same anchor.
 type Anchored struct {
 	Anchor     Anchor   `cbor:"1,keyasint" json:"anchor"`
-	Nations    []Nation `cbor:"2,keyasint" json:"nations"` // ascending
+	Nations    []Nation `cbor:"2,keyasint" json:"nations"` // in ascending order
 	LedgerTime Time     `cbor:"3,keyasint" json:"ledger_time"`
 }
 
@@ -41,7 +44,7 @@ func IsAnchored(entry []byte) bool { return isDerivedAs(entry, TypeAnchored) }
 // AnchoredEntry returns the entry of an Anchored.
 func (n *Network) AnchoredEntry(a *Anchored) []byte { return n.derivedEntry(TypeAnchored, a) }
 
-// PeekAnchored reads the entry of an Anchored without knowing the network, and returns the accord that anchors.
+// PeekAnchored decodes the entry of an Anchored of any network, and returns the accord and epoch that derived it.
 func PeekAnchored(entry []byte) (a *Anchored, accord Hash, epoch uint32, err error) {
 	a = new(Anchored)
 	if accord, epoch, err = peekDerived(entry, TypeAnchored, a); err == nil {
@@ -55,7 +58,7 @@ func PeekAnchored(entry []byte) (a *Anchored, accord Hash, epoch uint32, err err
 
 // AnchorProof is the file that proves an entry of an earlier accord under a later one.
 type AnchorProof struct {
-	// Entry is the later accord's Anchored, and Proof its C2SP tlog-proof.
+	// Entry is the later accord's Anchored entry, and Proof the C2SP tlog-proof of that entry.
 	Entry []byte `cbor:"1,keyasint"`
 	Proof []byte `cbor:"2,keyasint"`
 	// Index and Path are the RFC 6962 inclusion proof of the old entry in the anchored tree.
@@ -66,19 +69,19 @@ type AnchorProof struct {
 // MaxAnchorProof bounds an encoded AnchorProof.
 const MaxAnchorProof = MaxRecord + MaxProof + maxProofHashes*36 + 64
 
-// DecodeAnchorProof reads the file strictly. It does not verify it.
+// DecodeAnchorProof decodes an AnchorProof. It does not verify the proof.
 func DecodeAnchorProof(b []byte) (*AnchorProof, error) {
 	p := new(AnchorProof)
 	if err := Decode(b, MaxAnchorProof, p); err != nil {
 		return nil, fmt.Errorf("anchor proof: %w", err)
 	}
-	if !IsAnchored(p.Entry) || len(p.Path) > maxProofHashes || p.Index >= 1<<62 {
+	if !IsAnchored(p.Entry) || len(p.Path) > maxProofHashes || p.Index >= maxIndex {
 		return nil, fmt.Errorf("%w: this is not an anchor proof", ErrMalformed)
 	}
 	return p, nil
 }
 
-// Includes checks that an entry is in the anchored tree.
+// Includes returns an error unless path proves that entry is at index in the anchored tree.
 func (a *Anchor) Includes(entry []byte, index uint64, path []Hash) error {
 	if index >= a.Size {
 		return fmt.Errorf("%w: the anchor covers %d entries, and this is entry %d", ErrNotFinal, a.Size, index)

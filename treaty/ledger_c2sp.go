@@ -21,15 +21,14 @@ import (
 	"truceline/internal/sigcache"
 )
 
-// What observers see is C2SP, byte for byte: tlog-checkpoint, tlog-cosignature, tlog-policy, tlog-proof.
+// This file implements the C2SP formats that observers verify: tlog-checkpoint, -cosignature, -policy and -proof.
 
-// LogKey is the network's log key. Every C2SP tool wants one log signature per checkpoint, so there is one key, made
-// from the accord's digest: everybody can compute it and it carries no trust. The nations' cosignatures do.
+// LogKey returns the key of the log signature, which C2SP tools require on every checkpoint. Anybody can derive it from
+// the accord's digest, so it proves nothing. Trust rests on the nations' cosignatures.
 func (n *Network) LogKey() ed25519.PrivateKey { return n.logKey }
 
-// prepareObserver makes what cosigned checkpoints need of the accord, once: keys and key ids cost more than a
-// checkpoint.
-func (n *Network) prepareObserver(origin string) error {
+// prepareC2SP sets the log's origin, and derives its keys and key ids once, because that costs more than a checkpoint.
+func (n *Network) prepareC2SP(origin string) error {
 	n.origin, n.logKey = origin, logKey(n.Digest)
 	log, err := note.NewVerifier(n.LogVerifierKey())
 	if err != nil {
@@ -46,7 +45,7 @@ func (n *Network) prepareObserver(origin string) error {
 	return nil
 }
 
-// CosignerName is the C2SP name of a nation's cosign key: the lower-case nation, then the accord's origin.
+// CosignerName returns the C2SP name of a nation's cosign key: the lower-case nation, a dot and the accord's origin.
 func (n *Network) CosignerName(k Nation) string {
 	return strings.ToLower(string(k)) + "." + n.Accord.Origin
 }
@@ -56,7 +55,7 @@ func logKey(accord Hash) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed[:])
 }
 
-// LogVerifierKey is the log's vkey (C2SP signed-note).
+// LogVerifierKey returns the log's verifier key (vkey) in the format of C2SP signed-note.
 func (n *Network) LogVerifierKey() string {
 	k, err := LogVerifierKeyOf(n.origin, n.Digest)
 	if err != nil {
@@ -65,8 +64,8 @@ func (n *Network) LogVerifierKey() string {
 	return k
 }
 
-// LogVerifierKeyOf is the log's vkey of the network with this origin and accord: what an observer who has no accord can
-// hold a policy to.
+// LogVerifierKeyOf returns the log's verifier key for an origin and an accord's digest. With it an observer can check
+// that a policy belongs to an accord, without having the accord.
 func LogVerifierKeyOf(origin string, accord Hash) (string, error) {
 	k, err := note.NewEd25519VerifierKey(origin, logKey(accord).Public().(ed25519.PublicKey))
 	if err != nil {
@@ -75,7 +74,7 @@ func LogVerifierKeyOf(origin string, accord Hash) (string, error) {
 	return k, nil
 }
 
-// CosignerKey is a nation's cosignature vkey (C2SP tlog-cosignature, type 0x04).
+// CosignerKey returns the verifier key of a nation's cosignatures (C2SP tlog-cosignature, type 0x04).
 func (n *Network) CosignerKey(g *Guarantor) string {
 	v, err := torchwood.NewCosignatureVerifierFromKey(n.CosignerName(g.Nation), g.Cosign)
 	if err != nil {
@@ -84,7 +83,7 @@ func (n *Network) CosignerKey(g *Guarantor) string {
 	return v.String()
 }
 
-// Policy is the tlog-policy file: what an observer must hold to check verdicts, and nothing else.
+// Policy returns the C2SP tlog-policy file, which is all that an observer must trust to verify verdicts.
 func (n *Network) Policy() []byte {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Truceline policy (C2SP tlog-policy): %s\n", n.Accord.Name)
@@ -104,7 +103,7 @@ func (n *Network) Policy() []byte {
 	return []byte(b.String())
 }
 
-// CheckpointText is the tlog-checkpoint that observers verify.
+// CheckpointText returns a checkpoint in the C2SP tlog-checkpoint format, without signatures.
 func (n *Network) CheckpointText(c Checkpoint) string {
 	return fmt.Sprintf("%s\n%d\n%s\n", n.origin, c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
 }
@@ -114,20 +113,20 @@ type Cosignature struct {
 	Nation Nation `cbor:"1,keyasint"`
 	Size   uint64 `cbor:"2,keyasint"`
 	Root   Hash   `cbor:"3,keyasint"`
-	// Unix is the cosigner's time, seconds.
+	// Unix is the time of signing, in seconds since 1970.
 	Unix uint64 `cbor:"4,keyasint"`
 	Sig  []byte `cbor:"5,keyasint"`
 }
 
-// cosignMessage is the text of C2SP tlog-cosignature, cosignature/v1.
+// cosignMessage returns the message that a cosignature signs (C2SP tlog-cosignature, cosignature/v1).
 func (n *Network) cosignMessage(size uint64, root Hash, unix uint64) []byte {
 	return []byte("cosignature/v1\ntime " + strconv.FormatUint(unix, 10) + "\n" +
 		n.CheckpointText(Checkpoint{Size: size, Root: root}))
 }
 
-// Cosign signs a certified checkpoint with a nation's cosign key. Call it only for a checkpoint under a verified commit
-// certificate, and send the result only after it was written down, synced: a node that forgot in a crash what it
-// cosigned could be led to cosign another root, and would be convicted.
+// Cosign signs a checkpoint with a nation's cosign key. Call it only after verifying the checkpoint's commit
+// certificate, and sync the result to disk before sending it. A node that lost a cosignature in a crash could be led to
+// cosign another root, and would be convicted.
 func (n *Network) Cosign(k Nation, key crypto.Signer, c Checkpoint, unix uint64) (*Cosignature, error) {
 	sig, err := key.Sign(nil, n.cosignMessage(c.Size, c.Root, unix), crypto.Hash(0))
 	if err != nil {
@@ -136,35 +135,45 @@ func (n *Network) Cosign(k Nation, key crypto.Signer, c Checkpoint, unix uint64)
 	return &Cosignature{Nation: k, Size: c.Size, Root: c.Root, Unix: unix, Sig: sig}, nil
 }
 
-// stdlib is Go's crypto/ed25519: no cofactor, canonical encodings. Keys are expanded once, so it is faster.
-var stdlib = &voi.Options{Verify: voi.VerifyOptionsStdLib}
+// stdlibRules verifies as crypto/ed25519 does (no cofactor, canonical encodings), but allows faster pre-expanded keys.
+var stdlibRules = &voi.Options{Verify: voi.VerifyOptionsStdLib}
 
-// VerifyCosignature checks one cosignature line before it is joined with others: one corrupt line of a known key
-// makes a whole note unverifiable. By the rules of Go's standard library, which the tools that will read it use.
+// VerifyCosignature verifies one cosignature by the rules of crypto/ed25519, as observers' tools do. Call it before
+// CheckpointNote, because one invalid signature of a known key makes the whole note unverifiable.
 func (n *Network) VerifyCosignature(c *Cosignature) error {
 	g, ok := n.Member(c.Nation)
 	if !ok {
 		return fmt.Errorf("%w: cosignature of %s", ErrUnknownNation, c.Nation)
 	}
-	if len(c.Sig) != ed25519.SignatureSize || c.Unix == 0 || c.Unix > 1<<40 || c.Size == 0 || c.Size > 1<<62 {
-		return fmt.Errorf("%w: cosignature of %s", ErrMalformed, c.Nation)
+	switch {
+	case len(c.Sig) != ed25519.SignatureSize:
+		return fmt.Errorf("%w: cosignature of %s has %d bytes, must be 64", ErrMalformed, c.Nation, len(c.Sig))
+	case c.Unix == 0 || c.Unix > 1<<40:
+		return fmt.Errorf("%w: cosignature of %s: time is %d, must be 1 to 2^40", ErrMalformed, c.Nation, c.Unix)
+	case c.Size == 0 || c.Size > maxIndex:
+		return fmt.Errorf("%w: cosignature of %s: size is %d, must be 1 to 2^62", ErrMalformed, c.Nation, c.Size)
 	}
 	message := n.cosignMessage(c.Size, c.Root, c.Unix)
-	verify := func() bool { return voi.VerifyExpandedWithOptions(g.cosign, message, c.Sig, stdlib) }
+	verify := func() bool { return voi.VerifyExpandedWithOptions(g.cosign, message, c.Sig, stdlibRules) }
 	if !n.verified.Verify(sigcache.IDOf("crypto/ed25519", g.Cosign, message, c.Sig), verify) {
 		return fmt.Errorf("%w: cosignature of %s", ErrBadSignature, c.Nation)
 	}
 	return nil
 }
 
-// VerifyCosigned checks cosignatures of one checkpoint, at least q.
+// VerifyCosigned returns an error unless cs holds at least q valid cosignatures of one checkpoint, sorted by nation.
 func (n *Network) VerifyCosigned(cs []*Cosignature) error {
 	if len(cs) < n.Q || len(cs) > n.N {
 		return fmt.Errorf("%w: %d cosignatures, need %d of %d", ErrNoQuorum, len(cs), n.Q, n.N)
 	}
 	for i, c := range cs {
-		if c == nil || c.Size != cs[0].Size || c.Root != cs[0].Root || i > 0 && cs[i-1].Nation >= c.Nation {
-			return fmt.Errorf("%w: cosignatures of different checkpoints, or not in ascending order of nation", ErrMalformed)
+		switch {
+		case c == nil:
+			return fmt.Errorf("%w: cosignature %d is missing", ErrMalformed, i)
+		case c.Size != cs[0].Size || c.Root != cs[0].Root:
+			return fmt.Errorf("%w: cosignatures of different checkpoints", ErrMalformed)
+		case i > 0 && cs[i-1].Nation >= c.Nation:
+			return fmt.Errorf("%w: cosignatures are not in ascending order of nation", ErrMalformed)
 		}
 	}
 	for _, c := range cs {
@@ -209,7 +218,8 @@ func (n *Network) CheckpointNote(cosigs []*Cosignature) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// VerifyNote checks a cosigned checkpoint as an observer does: the text of this network's log, and q cosignatures.
+// VerifyNote verifies a cosigned checkpoint as an observer does. It must have this log's origin, the given size and
+// root, and q cosignatures.
 func (n *Network) VerifyNote(size uint64, root Hash, note []byte) error {
 	text := n.CheckpointText(Checkpoint{Size: size, Root: root})
 	if len(note) > MaxCheckpointNote || !strings.HasPrefix(string(note), text+"\n") {
@@ -235,8 +245,8 @@ func FormatProof(index uint64, p tlog.RecordProof, checkpoint []byte) []byte {
 	return torchwood.FormatProof(int64(index), p, checkpoint)
 }
 
-// VerifyEntry checks offline that an entry is final: its proof leads to a checkpoint that satisfies the policy. It
-// needs these three files and nothing else. It returns the checkpoint's size and the entry's index.
+// VerifyEntry verifies offline that an entry is final: its proof must lead to a checkpoint that satisfies the policy.
+// It returns the checkpoint's size and the entry's index.
 func VerifyEntry(entry, proof, policy []byte) (size, index uint64, err error) {
 	if len(entry) > MaxRecord || len(proof) > MaxProof || len(policy) > MaxPolicy {
 		return 0, 0, fmt.Errorf("%w: entry, proof or policy file", ErrTooLarge)
@@ -254,9 +264,9 @@ func VerifyEntry(entry, proof, policy []byte) (size, index uint64, err error) {
 	return proofIndex(proof)
 }
 
-// checkPolicy refuses what torchwood lets pass and the specification forbids: one public key under two names, or one
-// name twice in groups, with either of which one nation could meet a quorum of two. It also refuses a policy without a
-// quorum, because the log key carries no trust here, and white space on which torchwood's parser panics.
+// checkPolicy refuses policies that torchwood accepts and the specification forbids: one public key under two names, or
+// one name twice in groups. Either would count a nation twice. It also refuses a policy without a quorum, because
+// anybody can compute the log key, and white space on which torchwood's parser panics.
 func checkPolicy(policy []byte) error {
 	if !utf8.Valid(policy) || bytes.ContainsFunc(policy, func(r rune) bool {
 		return r != ' ' && r != '\t' && r != '\n' && (unicode.IsSpace(r) || unicode.IsControl(r))
@@ -305,5 +315,5 @@ func proofIndex(proof []byte) (size, index uint64, err error) {
 			return size, index, err
 		}
 	}
-	return 0, 0, fmt.Errorf("%w: proof", ErrMalformed)
+	return 0, 0, fmt.Errorf("%w: proof without a valid index and checkpoint", ErrMalformed)
 }

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// readC2SP verifies an entry as the C2SP documents say (tlog-proof, tlog-policy, tlog-checkpoint, tlog-cosignature,
-// signed-note, RFC 6962), with the standard library alone: an observer's own reading, sharing no line with treaty or
+// readC2SP verifies an entry according to the specifications (tlog-proof, tlog-policy, tlog-checkpoint,
+// tlog-cosignature, signed-note, RFC 6962). It uses only the standard library, and shares no code with treaty or
 // torchwood.
 func readC2SP(entry, proof, policy []byte) error {
 	type vkey struct {
@@ -83,7 +83,7 @@ func readC2SP(entry, proof, policy []byte) error {
 	if err != nil {
 		return err
 	}
-	// The checkpoint's text goes up to and with the newline before the last empty line.
+	// The checkpoint's text ends with the newline before the last empty line.
 	cut := strings.LastIndex(note, "\n\n") + 1
 	text, sigs := note[:cut], note[cut+1:]
 	t := strings.Split(text, "\n")
@@ -219,8 +219,8 @@ func TestObserverFilesInterop(t *testing.T) {
 	}
 }
 
-// Would catch a policy file with which fewer nations than it says satisfy it, or that stops the verifier; torchwood
-// alone accepts, or panics on, every one of these.
+// Would catch a policy that counts a nation twice or crashes the verifier. torchwood alone accepts, or panics on, each
+// of these policies.
 func TestPolicyRefusals(t *testing.T) {
 	f := treatytest.New(4)
 	read := func(name string) []byte { return readVector(t, "testdata/vectors/"+name+".txt").data }

@@ -12,29 +12,30 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Fork is what two cosigned checkpoints of one ledger are to each other.
+// Fork is the result of comparing two cosigned checkpoints of one ledger.
 type Fork struct {
 	Origin string
 	// Sizes and Roots are those of the smaller checkpoint, then of the larger.
 	Sizes [2]uint64
 	Roots [2]Hash
-	// Conflict says that no ledger has both as prefixes; Consistent, that one does. Neither: that cannot be told from
-	// two sizes alone.
+	// Conflict is true if no ledger has both checkpoints as prefixes, and Consistent if one does. Both are false if the
+	// sizes differ and no consistency proof was given.
 	Conflict, Consistent bool
-	// Both are the nations whose cosignatures on both hold, by their names in the policy, rising. In a conflict each of
-	// them has signed the proof against itself, and they are at least Least = f+1: safety was lost, blame is not.
+	// Both lists the nations that validly cosigned both checkpoints, sorted by their names in the policy. In a conflict
+	// each of them is provably at fault, and there are at least Least = f+1 of them.
 	Both  []string
 	Least int
 }
 
-// Names of what is wrong with a checkpoint start with this sentence, so that a person knows which file it was.
+// forkFiles names the two inputs of CheckFork in error messages.
 var forkFiles = [2]string{"the first checkpoint", "the second checkpoint"}
 
-// CheckFork holds two cosigned checkpoints against each other, offline. Both must satisfy the policy. Of one size they
-// conflict when their roots differ. Of two sizes it takes the larger ledger's own word: a consistency proof, its lines
-// base64, that begins with the root which the larger tree has at the smaller size (RFC 9162 section 2.1.4). nil: none.
-// Errors: ErrMalformed, ErrTooLarge, ErrNotFinal; ErrNoQuorum when a conflict is there and the policy is so weak that
-// it names fewer than f+1 nations.
+// CheckFork compares two cosigned checkpoints offline. Both must satisfy the policy. Checkpoints of equal size conflict
+// if their roots differ. Different sizes need a consistency proof (RFC 9162 section 2.1.4) from the larger ledger, as
+// FormatConsistency writes it; proof may be nil.
+//
+// Errors: ErrMalformed, ErrTooLarge, ErrNotFinal; ErrNoQuorum if the checkpoints conflict, but the policy is so weak
+// that fewer than f+1 nations signed both.
 func CheckFork(a, b, policy, proof []byte) (*Fork, error) {
 	if len(a) > MaxCheckpointNote || len(b) > MaxCheckpointNote || len(policy) > MaxPolicy || len(proof) > MaxProof {
 		return nil, fmt.Errorf("%w: checkpoint, policy or proof file", ErrTooLarge)
@@ -58,7 +59,8 @@ func CheckFork(a, b, policy, proof []byte) (*Fork, error) {
 			return nil, fmt.Errorf("%w: %s: %v", ErrNotFinal, forkFiles[i], err)
 		}
 		if c.Extension != "" || c.N < 1 {
-			return nil, fmt.Errorf("%w: %s: no node signs it so", ErrMalformed, forkFiles[i])
+			return nil, fmt.Errorf("%w: %s: it is empty or has extension lines, which no node signs", ErrMalformed,
+				forkFiles[i])
 		}
 		cs[i], signed[i] = c, cosigners(n, witnesses)
 	}
@@ -96,7 +98,7 @@ func CheckFork(a, b, policy, proof []byte) (*Fork, error) {
 	return f, nil
 }
 
-// policyWitnesses are the verifiers of a policy that was parsed, by the names it gives them.
+// policyWitnesses returns the verifiers of a valid policy's witnesses, by name.
 func policyWitnesses(policy []byte) (map[string]*torchwood.CosignatureVerifier, error) {
 	out := map[string]*torchwood.CosignatureVerifier{}
 	for line := range strings.SplitSeq(string(policy), "\n") {
@@ -114,7 +116,7 @@ func policyWitnesses(policy []byte) (map[string]*torchwood.CosignatureVerifier, 
 	return out, nil
 }
 
-// cosigners are the witnesses whose signatures on an opened note hold: note.Open has verified all of Sigs.
+// cosigners returns the names of the witnesses that signed n. note.Open has already verified n.Sigs.
 func cosigners(n *note.Note, witnesses map[string]*torchwood.CosignatureVerifier) map[string]bool {
 	out := map[string]bool{}
 	for _, s := range n.Sigs {
@@ -127,8 +129,8 @@ func cosigners(n *note.Note, witnesses map[string]*torchwood.CosignatureVerifier
 	return out
 }
 
-// FormatConsistency writes the consistency proof that CheckFork takes: the root that the larger tree has at the smaller
-// size, then the proof.
+// FormatConsistency returns the proof file for CheckFork: the larger tree's root at the smaller size, then the hashes
+// of the consistency proof, in base64, one per line.
 func FormatConsistency(root Hash, p tlog.TreeProof) []byte {
 	out := append(base64.StdEncoding.AppendEncode(nil, root[:]), '\n')
 	for _, h := range p {
@@ -137,7 +139,7 @@ func FormatConsistency(root Hash, p tlog.TreeProof) []byte {
 	return out
 }
 
-// prefixRoot reads a consistency proof and is the root that the larger tree has at the smaller size.
+// prefixRoot verifies a consistency proof, and returns the larger tree's root at the smaller size.
 func prefixRoot(proof []byte, cs [2]torchwood.Checkpoint) (Hash, error) {
 	var hashes []tlog.Hash
 	for line := range strings.SplitSeq(strings.TrimSuffix(string(proof), "\n"), "\n") {

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// forest is two ledgers that part after a number of leaves, cosigned by whoever is asked.
+// forest is a pair of ledgers that diverge after a common prefix. Any nations can cosign either.
 type forest struct {
 	f      *treatytest.Fixture
 	hashes [2][]tlog.Hash
@@ -52,7 +52,7 @@ func (x *forest) note(side, size int, by []treaty.Nation) []byte {
 	return must(x.f.Net.CheckpointNote(cs))
 }
 
-// proof is how the larger tree of a side holds its own smaller one.
+// proof returns the consistency proof between two sizes of one of the two ledgers.
 func (x *forest) proof(side, small, large int) []byte {
 	lines := []tlog.Hash{must(tlog.TreeHash(int64(small), x.reader(side)))}
 	lines = append(lines, must(tlog.ProveTree(int64(large), int64(small), x.reader(side)))...)
@@ -63,13 +63,13 @@ func (x *forest) proof(side, small, large int) []byte {
 	return []byte(b.String())
 }
 
-// Would catch a fork that names fewer than f+1 signers, names somebody who signed one side only, or is seen where there
-// is none; for every n where another quorum rule would fail too.
+// Would catch a fork that names fewer than f+1 signers or a nation that signed only one side, and a false fork. It
+// tries every n at which a wrong quorum rule would fail.
 func TestCheckFork(t *testing.T) {
 	for n := 4; n <= 13; n++ {
 		x := newForest(n, 9, 5)
 		ns, q, f := x.f.Net.Nations(), x.f.Net.Q, x.f.Net.F
-		first, last := ns[:q], ns[n-q:] // they share as few as two quorums can
+		first, last := ns[:q], ns[n-q:] // two quorums with the smallest possible overlap
 		var both []string
 		for _, k := range ns[n-q : q] {
 			both = append(both, strings.ToLower(string(k)))
@@ -123,7 +123,7 @@ func withoutLine(note []byte, k treaty.Nation) string {
 	}), "")
 }
 
-// Would catch a panic, or a nation named by a changed file that did not sign both.
+// Would catch a panic, or a corrupted file that accuses a nation which did not sign both checkpoints.
 func FuzzCheckFork(f *testing.F) {
 	x := newForest(4, 9, 5)
 	ns, pol := x.f.Net.Nations(), x.f.Net.Policy()

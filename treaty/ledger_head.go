@@ -2,30 +2,36 @@ package treaty
 
 import "fmt"
 
-// Head is how far a leader's order goes, signed by the leader with the entries it sends: who shows two followers two
-// orders has signed the proof of it. (In Raft nothing tells the followers of such a leader apart.)
+// Head is a Raft leader's signed commitment to its log, sent with its entries. A leader that sends two followers
+// different logs thereby signs the proof of its equivocation, which Raft alone would not detect.
 type Head struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
-	// Start is a random name of the run of the leader's process, so that two runs are told apart. A node that
-	// was restored from a backup may stand in a term again and order something else: that is not a lie, and does not
-	// convict.
+	// Start is a random id of the current run of the leader's process. A node restored from a backup may honestly lead
+	// the same term again with another log, so heads of different runs do not contradict each other.
 	Start Hash `cbor:"2,keyasint"`
-	// Index is the Raft entry that Chain ends with.
+	// Index is the Raft index of the last entry that Chain covers.
 	Index uint64 `cbor:"3,keyasint"`
 	// Chain is the hash over every entry that the leader has ordered in this term, up to Index.
 	Chain Hash `cbor:"4,keyasint"`
 }
 
-// Check bounds a head.
+// Check validates a head.
 func (h *Head) Check() error {
-	if h.Term == 0 || h.Term > maxRound || h.Index == 0 || h.Index > 1<<62 || h.Start.IsZero() || h.Chain.IsZero() {
-		return fmt.Errorf("%w: head of index %d in term %d", ErrMalformed, h.Index, h.Term)
+	switch {
+	case h.Term == 0 || h.Term > maxRound:
+		return fmt.Errorf("%w: head: term is %d, must be 1 to 2^40", ErrMalformed, h.Term)
+	case h.Index == 0 || h.Index > maxIndex:
+		return fmt.Errorf("%w: head: index is %d, must be 1 to 2^62", ErrMalformed, h.Index)
+	case h.Start.IsZero():
+		return fmt.Errorf("%w: head without the id of the leader's run", ErrMalformed)
+	case h.Chain.IsZero():
+		return fmt.Errorf("%w: head without a chain hash", ErrMalformed)
 	}
 	return nil
 }
 
-// Contradicts reports whether no honest leader can have said both: it orders one thing at one place, once.
+// Contradicts reports whether two heads commit to different logs at the same index, term and run.
 func (h *Head) Contradicts(o Head) bool {
 	return h.Term == o.Term && h.Start == o.Start && h.Index == o.Index && h.Chain != o.Chain
 }
@@ -33,7 +39,7 @@ func (h *Head) Contradicts(o Head) bool {
 // SignHead signs a head. An honest leader never signs two that contradict each other.
 func (s *Signer) SignHead(h Head) ([]byte, error) { return s.Sign(TypeHead, Encode(h)) }
 
-// ParseHead reads a signed head strictly; Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
+// ParseHead parses a signed head. Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
 func ParseHead(raw []byte) (s *Signed, h Head, err error) {
 	if s, err = ParseSigned(raw, MaxHead); err != nil {
 		return nil, h, err
@@ -50,9 +56,9 @@ func ParseHead(raw []byte) (s *Signed, h Head, err error) {
 	return s, h, nil
 }
 
-// CheckHeads says whom two signed heads convict of having led two ways: both are its own, of one term and run, and put
-// different orders at one index. It needs the accord only, so anybody can repeat it. An error means that they convict
-// nobody: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature, ErrNoConflict.
+// CheckHeads returns the leader that signed two contradictory heads. It needs only the accord, so anybody can repeat
+// it. An error means that the heads prove nothing: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation,
+// ErrBadSignature, ErrNoConflict.
 func (n *Network) CheckHeads(a, b []byte) (Nation, error) {
 	sa, ha, err := ParseHead(a)
 	if err != nil {

@@ -9,8 +9,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a leader convicted by anything but two of its own heads that no honest leader signs, and one that goes
-// free though it signed them.
+// Would catch a leader that is convicted without two contradictory heads of its own, or acquitted despite them.
 func TestCheckHeads(t *testing.T) {
 	f, other := treatytest.New(4), treatytest.New(5)
 	sign := func(n treaty.Nation, change func(*treaty.Head)) []byte {

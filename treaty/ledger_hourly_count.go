@@ -2,12 +2,11 @@ package treaty
 
 import "fmt"
 
-// HourlyCount is what the ledger says once in each hour of its time of how much the tally has derived so far. Two of
-// them, and the entries between them, show to anybody that a list of verdicts is whole. Like a verdict it is derived by
-// every node's tally and signed by none.
+// HourlyCount is the entry that the tally derives once per hour of ledger time, to count its derived entries so far.
+// With two hourly counts, anybody can check that a list of the verdicts between them is complete.
 //
-// Verdicts are counted apart from all else that is derived (consultations, the accord's successor), so that a verdict
-// cannot be left out as something that a reader need not fetch. Hourly counts count in neither.
+// Verdicts are counted separately from the other derived entries, such as consultations, so that a server cannot hide a
+// verdict as an entry that the reader need not fetch. Hourly counts themselves are not counted.
 type HourlyCount struct {
 	Verdicts   RunningCount `cbor:"1,keyasint" json:"verdicts"`
 	Others     RunningCount `cbor:"2,keyasint" json:"others"`
@@ -15,19 +14,18 @@ type HourlyCount struct {
 	Exercise   bool         `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
 }
 
-// RunningCount is how many entries there are so far, with a hash over their ids in the ledger's order. The zero value
-// is that of none.
+// RunningCount is a number of entries, with a hash chain over their ids in ledger order. The zero value counts none.
 type RunningCount struct {
 	Count uint64 `cbor:"1,keyasint" json:"count"`
 	Hash  Hash   `cbor:"2,keyasint" json:"hash"`
 }
 
-// Add counts the next entry.
+// Add returns the count extended by one entry.
 func (c RunningCount) Add(id Hash) RunningCount {
 	return RunningCount{Count: c.Count + 1, Hash: HashOf(append(c.Hash[:len(c.Hash):len(c.Hash)], id[:]...))}
 }
 
-// Check reports whether the two parts fit: a count of none has no hash.
+// Check returns an error unless Hash is zero exactly when Count is.
 func (c RunningCount) Check() error {
 	if (c.Count == 0) != c.Hash.IsZero() {
 		return fmt.Errorf("%w: a running count has a hash exactly when it counts something", ErrMalformed)
@@ -35,8 +33,8 @@ func (c RunningCount) Check() error {
 	return nil
 }
 
-// Whole reports whether these are all verdicts, by their ids, and all other entries that the tally has derived since an
-// earlier count; nil: since the ledger began. Both in the ledger's order.
+// Whole returns an error unless verdicts and others are exactly the verdict ids and the other derived entries between
+// the counts since and c, in ledger order. A nil since means the start of the ledger.
 func (c *HourlyCount) Whole(since *HourlyCount, verdicts []Hash, others [][]byte) error {
 	if since == nil {
 		since = new(HourlyCount)
@@ -58,7 +56,7 @@ func (c *HourlyCount) Whole(since *HourlyCount, verdicts []Hash, others [][]byte
 // TypeHourlyCount marks an hourly count's ledger entry.
 const TypeHourlyCount ContentType = "application/vnd.truceline.hourly-count-v1+cbor"
 
-// HourlyCountEntry is an hourly count's ledger entry.
+// HourlyCountEntry returns an hourly count's ledger entry.
 func (n *Network) HourlyCountEntry(c *HourlyCount) []byte { return n.derivedEntry(TypeHourlyCount, c) }
 
 // ParseHourlyCount reads an hourly count's ledger entry of this network.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 )
 
-// MisbehaviourKind is how a nation contradicted itself. Each kind is a pair of signed statements that no node which
-// keeps the rules ever makes, whatever its peers do and wherever it crashes (docs/governments/trust.md).
+// MisbehaviourKind is a way in which a nation can contradict itself. Each kind is a pair of signed statements that an
+// honest node never makes, whatever its peers do and whenever it crashes (docs/governments/trust.md).
 type MisbehaviourKind uint8
 
-// The kinds. Numbers are in signed bytes: add at the end only.
+// The kinds of misbehaviour. Their numbers are signed, so add new ones only at the end.
 const (
 	// TwoVotes are two finality votes of one height, round and step for different checkpoints.
 	TwoVotes MisbehaviourKind = iota + 1
@@ -17,12 +17,12 @@ const (
 	TwoAttestations
 	// TwoSeals are seals of one window that commit to different batches.
 	TwoSeals
-	// TwoHeads are two orders that a leader signed for one index of one term and run.
+	// TwoHeads are two different Raft logs that a leader signed for the same index, term and run.
 	TwoHeads
-	// TwoRecords are different records of one number.
+	// TwoRecords are different records with the same sequence number.
 	TwoRecords
-	// Censorship is a receipt for a record, and an own vote (Vote.Own) for a ledger that leaves the record out where
-	// the receipt's time was over. Its third statement is not signed by the accused: it proves the omission (Omission).
+	// Censorship is a leader's receipt for a record, and its own vote (Vote.Own) for a ledger that omits the record
+	// after the promised index. A third statement, which the accused did not sign, is the proof of the Omission.
 	Censorship
 )
 
@@ -30,7 +30,7 @@ var misbehaviourNames = names{"", "votes", "attestations", "seals", "heads", "re
 
 func (k MisbehaviourKind) String() string { return misbehaviourNames.text(uint8(k)) }
 
-// Valid reports whether this is a kind.
+// Valid reports whether k is a known kind.
 func (k MisbehaviourKind) Valid() bool                  { return k >= TwoVotes && k <= Censorship }
 func (k MisbehaviourKind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 func (k *MisbehaviourKind) UnmarshalText(b []byte) error {
@@ -39,17 +39,18 @@ func (k *MisbehaviourKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Misbehaviour is a record that convicts a nation by its own signatures. Whoever reports it says nothing of its own:
-// Network.CheckMisbehaviour needs the statements and the accord alone.
+// Misbehaviour is a record that convicts a nation by its own signatures. The reporter need not be trusted, because
+// Network.CheckMisbehaviour needs only the statements and the accord.
 type Misbehaviour struct {
 	Accused Nation           `cbor:"1,keyasint" json:"accused"`
 	Kind    MisbehaviourKind `cbor:"2,keyasint" json:"kind"`
-	// Statements are the two signed messages as their author made them, in ascending order of their bytes; of Censorship
-	// the receipt, the vote and the Omission.
+	// Statements are the two signed messages, in ascending order of their bytes. For Censorship they are the receipt,
+	// the vote and the Omission.
 	Statements [][]byte `cbor:"3,keyasint" json:"statements"`
 }
 
-// NewMisbehaviour puts two statements into their one order. A pair that does not fit a record is ErrTooLarge.
+// NewMisbehaviour returns a Misbehaviour with two statements in canonical order, or ErrTooLarge if they exceed a
+// record.
 func NewMisbehaviour(accused Nation, kind MisbehaviourKind, a, b []byte) (*Misbehaviour, error) {
 	if bytes.Compare(a, b) > 0 {
 		a, b = b, a
@@ -58,19 +59,19 @@ func NewMisbehaviour(accused Nation, kind MisbehaviourKind, a, b []byte) (*Misbe
 	return m, m.Check()
 }
 
-// NewCensorship puts together what convicts of censorship.
+// NewCensorship returns a Misbehaviour of kind Censorship.
 func NewCensorship(accused Nation, receipt, vote []byte, o *Omission) (*Misbehaviour, error) {
 	m := &Misbehaviour{Accused: accused, Kind: Censorship, Statements: [][]byte{receipt, vote, Encode(o)}}
 	return m, m.Check()
 }
 
-// Check bounds a misbehaviour; whether it is one is for Network.CheckMisbehaviour to say.
+// Check validates the form of a Misbehaviour. Network.CheckMisbehaviour decides whether it convicts the accused.
 func (m *Misbehaviour) Check() error {
 	if !m.Accused.Valid() {
-		return fmt.Errorf("%w: misbehaviour of nation %q", ErrMalformed, m.Accused)
+		return fmt.Errorf("%w: misbehaviour: the accused %q is not a valid nation code", ErrMalformed, m.Accused)
 	}
 	if !m.Kind.Valid() {
-		return fmt.Errorf("%w: misbehaviour of kind %s", ErrMalformed, m.Kind)
+		return fmt.Errorf("%w: misbehaviour of unknown kind %s", ErrMalformed, m.Kind)
 	}
 	want, size := 2, 0
 	if m.Kind == Censorship {
@@ -86,7 +87,10 @@ func (m *Misbehaviour) Check() error {
 	if size > MaxStatements {
 		return fmt.Errorf("%w: statements of %d bytes, at most %d", ErrTooLarge, size, MaxStatements)
 	}
-	if a, b := m.Statements[0], m.Statements[1]; len(a) == 0 || m.Kind != Censorship && bytes.Compare(a, b) >= 0 {
+	switch a, b := m.Statements[0], m.Statements[1]; {
+	case len(a) == 0:
+		return fmt.Errorf("%w: misbehaviour with an empty statement", ErrMalformed)
+	case m.Kind != Censorship && bytes.Compare(a, b) >= 0:
 		return fmt.Errorf("%w: statements are not in ascending order", ErrMalformed)
 	}
 	return nil

@@ -5,18 +5,18 @@ import (
 	"fmt"
 )
 
-// Proven is what two statements prove.
+// Proven describes a verified misbehaviour.
 type Proven struct {
-	// About names the place at which the nation contradicted itself: of one kind and nation there is one About a place,
-	// however many pairs of statements there are.
+	// About identifies the occasion of the contradiction, such as a window or a round of voting. All pairs of
+	// statements of one kind on one occasion have the same About, so that a nation is convicted of it only once.
 	About Hash
-	// Text says it in neutral words, for people.
+	// Text describes the misbehaviour in neutral words.
 	Text string
 }
 
-// CheckMisbehaviour reports whether the statements convict the accused: both are signed by it under this accord, and no
-// node that keeps the rules makes both. It is a pure function of the record and the accord. Identical repeats, and
-// other signatures over the same words, contradict nothing.
+// CheckMisbehaviour returns an error unless the statements convict the accused: it signed both under this accord, and
+// an honest node never signs both. The result depends only on the record and the accord. A repeated statement, or a
+// second signature on the same content, is not a contradiction.
 // Errors: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature, ErrNoConflict.
 func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	if err := m.Check(); err != nil {
@@ -27,13 +27,13 @@ func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	var err error
 	switch m.Kind {
 	case TwoVotes:
-		signed, p, err = m.votes()
+		signed, p, err = m.proveTwoVotes()
 	case TwoHeads:
-		signed, p, err = m.heads()
+		signed, p, err = m.proveTwoHeads()
 	case Censorship:
-		signed, p, err = n.censorship(m)
+		signed, p, err = n.proveCensorship(m)
 	default:
-		signed, p, err = m.records(n.Accord.Policy)
+		signed, p, err = m.proveTwoRecords(n.Accord.Policy)
 	}
 	if err != nil {
 		return Proven{}, err
@@ -49,7 +49,7 @@ func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	return p, nil
 }
 
-// conviction names a place by its kind and what tells it from others of that kind.
+// conviction returns a Proven whose About is the hash of m.Kind and place, the occasion of the contradiction.
 func (m *Misbehaviour) conviction(place any, format string, args ...any) Proven {
 	about := HashOf(Encode(struct {
 		_     struct{} `cbor:",toarray"`
@@ -64,7 +64,7 @@ func (m *Misbehaviour) noConflict() error {
 	return fmt.Errorf("%w: both %s may be honest", ErrNoConflict, m.Kind)
 }
 
-// parseVote reads a signed vote strictly.
+// parseVote parses and validates a signed vote, without verifying its signature.
 func parseVote(raw []byte) (*Signed, Vote, error) {
 	var v Vote
 	s, err := ParseSigned(raw, MaxStatements)
@@ -80,9 +80,10 @@ func parseVote(raw []byte) (*Signed, Vote, error) {
 	return s, v, v.Check()
 }
 
-// votes: an honest nation writes each vote down before it says it, and gives one a height, round and step. The prepare
-// certificate that a commit names is left out of account: it says which signatures arrived first, not what was decided.
-func (m *Misbehaviour) votes() (signed [2]*Signed, p Proven, err error) {
+// proveTwoVotes checks that two votes of one height, round and step name different checkpoints. An honest nation stores
+// each vote before sending it, and never votes twice. A commit's prepare certificate is ignored, because it depends
+// only on which signatures arrived first.
+func (m *Misbehaviour) proveTwoVotes() (signed [2]*Signed, p Proven, err error) {
 	var v [2]Vote
 	for i, raw := range m.Statements {
 		if signed[i], v[i], err = parseVote(raw); err != nil {
@@ -98,8 +99,8 @@ func (m *Misbehaviour) votes() (signed [2]*Signed, p Proven, err error) {
 		v[0].Step, v[0].Height, v[0].Round), nil
 }
 
-// heads: one conviction a term and run is enough, at whatever index the orders part.
-func (m *Misbehaviour) heads() (signed [2]*Signed, p Proven, err error) {
+// proveTwoHeads checks that two heads contradict each other. It yields one conviction per term and run, at any index.
+func (m *Misbehaviour) proveTwoHeads() (signed [2]*Signed, p Proven, err error) {
 	var h [2]Head
 	for i, raw := range m.Statements {
 		if signed[i], h[i], err = ParseHead(raw); err != nil {
@@ -117,9 +118,9 @@ func (m *Misbehaviour) heads() (signed [2]*Signed, p Proven, err error) {
 	return signed, m.conviction(place, "orders as leader of term %d", h[0].Term), nil
 }
 
-// censorship: an honest leader writes a receipt down before it gives it, and prepares no checkpoint in round 0 that the
-// receipt binds it in without having the record in its ledger.
-func (n *Network) censorship(m *Misbehaviour) (signed [2]*Signed, p Proven, err error) {
+// proveCensorship checks that a leader voted for a ledger without a record for which it gave a receipt. An honest
+// leader stores a receipt before sending it, and in round 0 never prepares a checkpoint that breaks it.
+func (n *Network) proveCensorship(m *Misbehaviour) (signed [2]*Signed, p Proven, err error) {
 	var r Receipt
 	var v Vote
 	if signed[0], r, err = ParseReceipt(m.Statements[0]); err != nil {
@@ -144,9 +145,9 @@ func (n *Network) censorship(m *Misbehaviour) (signed [2]*Signed, p Proven, err 
 	return signed, p, nil
 }
 
-// records: an honest nation writes each record's number down before the record leaves, attests to an incident once, and
-// seals a window once (node/evidence).
-func (m *Misbehaviour) records(policy Policy) (signed [2]*Signed, p Proven, err error) {
+// proveTwoRecords checks that two records conflict in the way that m.Kind names. An honest nation stores a record's
+// number before sending it, attests to each incident once, and seals each window once (node/evidence).
+func (m *Misbehaviour) proveTwoRecords(policy Policy) (signed [2]*Signed, p Proven, err error) {
 	var r [2]*Record
 	for i, raw := range m.Statements {
 		if r[i], err = ParseRecord(raw); err != nil {
@@ -177,8 +178,8 @@ func (m *Misbehaviour) records(policy Policy) (signed [2]*Signed, p Proven, err 
 	return signed, p, m.noConflict()
 }
 
-// VoteMessage makes the signed bytes of a vote again out of what a certificate keeps of it, so that it can be shown as
-// a statement. Whether they verify is for Verify to say. Nil for a stranger.
+// VoteMessage rebuilds a signed vote from its signature in a certificate, for use in a Misbehaviour. It does not verify
+// the signature. It returns nil if the signer is not a member.
 func (n *Network) VoteMessage(v Vote, sig VoteSig) []byte {
 	protected := n.headers[sig.Nation][TypeVote]
 	if protected == nil {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// said makes the statements of one nation that the tests below pair up.
+// said signs statements as one nation, which the tests combine into pairs.
 type said struct {
 	f *treatytest.Fixture
 	k treaty.Nation
@@ -45,8 +45,8 @@ func (s said) seal(seq uint64, w treaty.Window, digest, prev string) []byte {
 	return s.record(seq, &treaty.Seal{Window: w, Digest: h(digest), Count: 3, Prev: h(prev)})
 }
 
-// Would catch a contradiction that goes unproven, a pair that an honest nation may sign taken for one, and a nation
-// convicted by what another signed.
+// Would catch a missed contradiction, a conviction for an honest pair of statements, and a nation convicted by
+// another's signature.
 func TestCheckMisbehaviour(t *testing.T) {
 	f := treatytest.New(4)
 	bel, cze := said{f, "BEL"}, said{f, "CZE"}
@@ -153,7 +153,7 @@ func TestCheckMisbehaviour(t *testing.T) {
 	}
 }
 
-// Would catch one place with two names, by which one contradiction could be recorded again and again.
+// Would catch two values of Proven.About for one occasion, with which a contradiction could be recorded repeatedly.
 func TestMisbehaviourPlace(t *testing.T) {
 	f := treatytest.New(4)
 	bel := said{f, "BEL"}
@@ -174,7 +174,7 @@ func TestMisbehaviourPlace(t *testing.T) {
 	}
 }
 
-// Would catch a body that is out of bounds or out of its one form.
+// Would catch the acceptance of a Misbehaviour that is out of bounds or not canonical.
 func TestRefusalsMisbehaviour(t *testing.T) {
 	f := treatytest.New(4)
 	bel := said{f, "BEL"}
@@ -234,9 +234,8 @@ func TestVoteMessage(t *testing.T) {
 	}
 }
 
-// Would catch a panic on a record of misbehaviour, a second form of one, or a conviction of somebody whose signatures
-// were not there to begin with: BEL's key signs everything that the fuzzer starts from, and it never contradicts
-// itself.
+// Would catch a panic on a record of misbehaviour, a second encoding of one, or a false conviction. BEL signs all seeds
+// and never contradicts itself, so any conviction is false.
 func FuzzCheckMisbehaviour(f *testing.F) {
 	seedWith(f)
 	net := treatytest.New(4)

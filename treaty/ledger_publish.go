@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// Publish says what an accord shows to the public.
+// Publish selects the part of the ledger that the public can read.
 //
-// With PublishEverything the ledger itself is public, and its seals tell when each nation heard something. With
-// PublishFindings the ledger is for the members, and the public gets a second log: the ledger's derived entries, in
-// the same order and with the same ids. That log grows only at whole minutes of ledger time.
+// With PublishEverything the ledger itself is public, and its seals reveal when each nation detected something. With
+// PublishFindings only members read the ledger, and the public gets a second log: the ledger's derived entries, in the
+// same order and with the same ids. That log grows only at whole minutes of ledger time.
 type Publish uint8
 
 // The settings. PublishFindings needs rules 2.
@@ -54,8 +54,8 @@ func (p Policy) PublicTime(t Time) Time {
 	return t - t%Time(PublishEvery)
 }
 
-// EntryTime returns the ledger time to write into an entry that is derived at t: with a public log, the whole minute at
-// which the entry is published. The exact time of a verdict tells how far its nearest sensors are from the gun.
+// EntryTime returns the ledger time to write into an entry derived at t. With a public log it is the next whole minute,
+// when the entry is published, because a verdict's exact time would reveal how far the sensors are from the gun.
 func (p Policy) EntryTime(t Time) Time {
 	if !p.HasPublicLog() {
 		return t
@@ -63,11 +63,11 @@ func (p Policy) EntryTime(t Time) Time {
 	return p.PublicTime(t).Add(PublishEvery)
 }
 
-// ledgerSuffix ends the origin of the members' ledger where the public log has the accord's origin.
+// ledgerSuffix is appended to the origin of the members' ledger, to distinguish it from the public log.
 const ledgerSuffix = "/ledger"
 
-// Origin is the C2SP name of the log that the checkpoints, cosignatures and policy of n are about: the log that the
-// public reads, unless n is the result of Ledger.
+// Origin returns the C2SP name of the log that n's checkpoints, cosignatures and policy describe. That is the log that
+// the public reads, unless n is the result of Ledger.
 func (n *Network) Origin() string { return n.origin }
 
 // Ledger returns the network with the checkpoints, cosignatures and policy of the members' ledger. Without a public log

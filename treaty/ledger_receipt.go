@@ -6,42 +6,46 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Receipt is a leader's word that a record will be in the order soon: among the entries of its term up to By. A leader
-// that leaves the record out all the same, and then says that it has applied the ledger without it (Vote.Own), has
-// convicted itself (Censorship). Leaders give none any more, since views end those that leave records out; an old one
-// still convicts.
+// Receipt is a Raft leader's promise to order a record in its term, no later than index By. A leader that omits the
+// record, and then votes for that ledger (Vote.Own), is guilty of Censorship. Leaders no longer issue receipts, because
+// a view change replaces a leader that censors, but an old receipt is still valid proof.
 type Receipt struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
-	// Leaf is the record's hash as a leaf of the ledger (RFC 6962 2.1), so that proofs of the ledger speak of it.
+	// Leaf is the record's leaf hash (RFC 6962 section 2.1), which the ledger's inclusion proofs use.
 	Leaf Hash `cbor:"2,keyasint"`
-	// By is the last entry of the order that may come without the record.
+	// By is the Raft index by which the record must be ordered.
 	By uint64 `cbor:"3,keyasint"`
 }
 
-// LeafHash is the hash of an entry as a leaf of the ledger.
+// LeafHash returns the RFC 6962 leaf hash of a ledger entry.
 func LeafHash(entry []byte) Hash { return Hash(tlog.RecordHash(entry)) }
 
-// Check bounds a receipt.
+// Check validates a receipt.
 func (r *Receipt) Check() error {
-	if r.Term == 0 || r.Term > maxRound || r.By == 0 || r.By > 1<<62 || r.Leaf.IsZero() {
-		return fmt.Errorf("%w: receipt of term %d for entry %d", ErrMalformed, r.Term, r.By)
+	switch {
+	case r.Term == 0 || r.Term > maxRound:
+		return fmt.Errorf("%w: receipt: term is %d, must be 1 to 2^40", ErrMalformed, r.Term)
+	case r.By == 0 || r.By > maxIndex:
+		return fmt.Errorf("%w: receipt: index is %d, must be 1 to 2^62", ErrMalformed, r.By)
+	case r.Leaf.IsZero():
+		return fmt.Errorf("%w: receipt without a leaf hash", ErrMalformed)
 	}
 	return nil
 }
 
-// Bound reports whether a nation that gave the receipt must not vote for a checkpoint that leaves the record out: it ends
-// with an entry of the receipt's term, no earlier than By.
+// Bound reports whether the receipt requires checkpoint c to include the record: c ends in the receipt's term, at or
+// after index By.
 func (r *Receipt) Bound(c Checkpoint) bool { return c.Term == r.Term && c.Index >= r.By }
 
-// Own reports whether a vote says that its nation has applied the checkpoint itself: a prepare in round 0. In later
-// rounds, and with a commit, an honest nation may follow q others to an order that it never had.
+// Own reports whether the vote claims that its signer applied the checkpoint itself, as only a prepare in round 0 does.
+// In later rounds and in commits, an honest nation may follow a quorum to a log that it never had.
 func (v *Vote) Own() bool { return v.Step == StepPrepare && v.Round == 0 }
 
-// SignReceipt signs a receipt. Whoever does must have written it down, and keep it.
+// SignReceipt signs a receipt. The caller must store the receipt first, and honour it.
 func (s *Signer) SignReceipt(r Receipt) ([]byte, error) { return s.Sign(TypeReceipt, Encode(r)) }
 
-// ParseReceipt reads a signed receipt strictly; Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
+// ParseReceipt parses a signed receipt. Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
 func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 	if s, err = ParseSigned(raw, MaxReceipt); err != nil {
 		return nil, r, err
@@ -58,13 +62,13 @@ func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 	return s, r, nil
 }
 
-// Omission proves that a ledger of one size leaves a record out: a certified larger ledger begins with it, and has the
-// record further on. Each record is in a ledger once.
+// Omission proves that a ledger of some size lacks a record: a certified larger ledger extends it, and has the record
+// in the extension. This suffices because a ledger holds each record only once.
 type Omission struct {
-	// Certificate is of the larger ledger, At where the record stands in it, counted from 0.
+	// Certificate certifies the larger ledger. At is the record's index in that ledger, from 0.
 	Certificate Certificate `cbor:"1,keyasint"`
 	At          uint64      `cbor:"2,keyasint"`
-	// Record and Tree are the proofs of RFC 6962: that the record is at At, that the smaller ledger is a prefix.
+	// Record is the RFC 6962 inclusion proof of the record, and Tree the consistency proof of the two ledgers.
 	Record []Hash `cbor:"3,keyasint"`
 	Tree   []Hash `cbor:"4,keyasint"`
 }
@@ -72,24 +76,24 @@ type Omission struct {
 // maxProofHashes bounds a Merkle proof: the height of a tree of 2^62 leaves, and one more.
 const maxProofHashes = 64
 
-// ParseOmission reads one strictly.
+// ParseOmission decodes an Omission and checks its bounds. It does not verify the proofs.
 func ParseOmission(raw []byte) (*Omission, error) {
 	o := new(Omission)
 	if err := Decode(raw, MaxOmission, o); err != nil {
 		return nil, fmt.Errorf("omission: %w", err)
 	}
-	if len(o.Record) > maxProofHashes || len(o.Tree) > maxProofHashes || o.At >= 1<<62 {
+	if len(o.Record) > maxProofHashes || len(o.Tree) > maxProofHashes || o.At >= maxIndex {
 		return nil, fmt.Errorf("%w: omission of entry %d, with %d and %d hashes", ErrMalformed, o.At, len(o.Record),
 			len(o.Tree))
 	}
 	return o, nil
 }
 
-// checkOmission reports whether a ledger provably leaves a leaf out.
+// checkOmission returns an error unless o proves that the ledger with checkpoint small lacks the leaf.
 func (n *Network) checkOmission(o *Omission, small Checkpoint, leaf Hash) error {
 	c := &o.Certificate
 	if err := checkVoteTarget(c.Height, c.Round, c.Checkpoint); err != nil {
-		return err // tlog never comes back from a ledger of more than 2^62 entries
+		return err // tlog would loop for ever on a ledger of more than 2^62 entries
 	}
 	if o.At < small.Size || o.At >= c.Checkpoint.Size {
 		return fmt.Errorf("%w: entry %d is not between sizes %d and %d", ErrNoConflict, o.At, small.Size,

@@ -14,12 +14,12 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// court is a ledger in which a record comes late, and what its leader said of it.
+// court is a ledger in which a record is ordered late, with its leader's statements about that record.
 type court struct {
 	f      *treatytest.Fixture
 	leader treaty.Nation
 	hashes []tlog.Hash
-	late   int // where the record is
+	late   int // the record's index in the ledger
 	leaf   treaty.Hash
 }
 
@@ -82,8 +82,8 @@ func (c *court) omission(small, large int) *treaty.Omission {
 	return o
 }
 
-// Would catch censorship that goes unproven, and a leader convicted that has kept its word: the record was there, the
-// receipt's time was not over, the vote was in another term, another ledger, or somebody else's.
+// Would catch missed censorship, and the conviction of an honest leader: the record was included, the receipt was not
+// yet due, or the vote was of another term, ledger or nation.
 func TestCensorship(t *testing.T) {
 	c := newCourt(40, 30)
 	cp := c.checkpoint(20, 7, 100)
@@ -188,8 +188,8 @@ func TestCensorship(t *testing.T) {
 	}
 }
 
-// Would catch a proof that no node comes back from: tlog counts for ever in a ledger of more than 2^62 entries. Nobody
-// needs to have signed it, and the order keeps it, so all would hang, again after each start.
+// Would catch an endless loop in tlog on a proof for more than 2^62 entries. Such a proof needs no valid signature and
+// stays in the Raft log, so every node would hang, even after a restart.
 func TestCensorshipInALedgerWithoutEnd(t *testing.T) {
 	c := newCourt(40, 30)
 	for _, size := range []uint64{1 << 62, 1<<62 + 1, 1<<63 - 1, 1 << 63, 1<<64 - 1} {

@@ -5,17 +5,16 @@ import (
 	"fmt"
 )
 
-// Record is anything signed that enters the ledger. Exactly one of the bodies is set.
+// Record is a signed statement that enters the ledger. Exactly one of the bodies is set.
 //
-// Each nation numbers its records 1, 2, 3, ...; the tally takes number k+1 only after k. So a record can enter once
-// and only once whatever the order does, a leader cannot drop one from the middle, and replaying the order over any
-// state changes nothing.
+// Each nation numbers its records 1, 2, 3, ..., and the tally accepts number k+1 only after k. So a record enters at
+// most once, a leader cannot drop one from the middle, and replaying the Raft log is harmless.
 type Record struct {
 	Signed *Signed
 	ID     Hash
 	Nation Nation
 	Seq    uint64
-	// Time is the author's clock when it signed; ledger time is the median of the nations' latest.
+	// Time is the author's clock at signing. Ledger time is the median of the nations' latest such times.
 	Time Time
 
 	Seal         *Seal
@@ -24,26 +23,26 @@ type Record struct {
 	Remark       *Remark
 	Misbehaviour *Misbehaviour
 	Notice       *Notice
-	// These are records only under an accord with Answers.
+	// Request, Delivery and Reply are valid only under an accord with Answers.
 	Request  *Request
 	Delivery *Delivery
 	Reply    *Reply
 
 	Support *Support
 	Anchor  *Anchor
-	// These are records only under an accord with Inquiries.
+	// InquiryRequest, InquiryExhibit and Determination are valid only under an accord with Inquiries.
 	InquiryRequest *InquiryRequest
 	InquiryExhibit *InquiryExhibit
 	Determination  *Determination
 }
 
-// Type is what kind of record r is.
+// Type returns the record's content type.
 func (r *Record) Type() ContentType { return r.Signed.Header.Type }
 
-// Raw is the record's bytes: the ledger's entry.
+// Raw returns the record's signed bytes, which are its ledger entry.
 func (r *Record) Raw() []byte { return r.Signed.Raw }
 
-// Body is what a record says: one of its pointers.
+// Body is the content of a record, such as a *Seal or an *Attestation.
 type Body interface {
 	Check() error
 	recordType() ContentType
@@ -65,37 +64,38 @@ func (*InquiryRequest) recordType() ContentType { return TypeInquiryRequest }
 func (*InquiryExhibit) recordType() ContentType { return TypeInquiryExhibit }
 func (*Determination) recordType() ContentType  { return TypeDetermination }
 
-// places are where a record keeps the bodies of each type. A new kind of record is a field, a method above and a line
-// here.
-var places = map[ContentType]place{
-	TypeSeal:         placeOf(func(r *Record) **Seal { return &r.Seal }),
-	TypeIncident:     placeOf(func(r *Record) **Incident { return &r.Incident }),
-	TypeAttestation:  placeOf(func(r *Record) **Attestation { return &r.Attestation }),
-	TypeRemark:       placeOf(func(r *Record) **Remark { return &r.Remark }),
-	TypeMisbehaviour: placeOf(func(r *Record) **Misbehaviour { return &r.Misbehaviour }),
-	TypeNotice:       placeOf(func(r *Record) **Notice { return &r.Notice }),
-	TypeRequest:      placeOf(func(r *Record) **Request { return &r.Request }),
-	TypeDelivery:     placeOf(func(r *Record) **Delivery { return &r.Delivery }),
-	TypeReply:        placeOf(func(r *Record) **Reply { return &r.Reply }),
-	TypeSupport:      placeOf(func(r *Record) **Support { return &r.Support }),
-	TypeAnchor:       placeOf(func(r *Record) **Anchor { return &r.Anchor }),
+// bodyFields maps each content type to the field of Record that holds its body. A new kind of record needs a field, a
+// recordType method and an entry here.
+var bodyFields = map[ContentType]bodyField{
+	TypeSeal:         fieldOf(func(r *Record) **Seal { return &r.Seal }),
+	TypeIncident:     fieldOf(func(r *Record) **Incident { return &r.Incident }),
+	TypeAttestation:  fieldOf(func(r *Record) **Attestation { return &r.Attestation }),
+	TypeRemark:       fieldOf(func(r *Record) **Remark { return &r.Remark }),
+	TypeMisbehaviour: fieldOf(func(r *Record) **Misbehaviour { return &r.Misbehaviour }),
+	TypeNotice:       fieldOf(func(r *Record) **Notice { return &r.Notice }),
+	TypeRequest:      fieldOf(func(r *Record) **Request { return &r.Request }),
+	TypeDelivery:     fieldOf(func(r *Record) **Delivery { return &r.Delivery }),
+	TypeReply:        fieldOf(func(r *Record) **Reply { return &r.Reply }),
+	TypeSupport:      fieldOf(func(r *Record) **Support { return &r.Support }),
+	TypeAnchor:       fieldOf(func(r *Record) **Anchor { return &r.Anchor }),
 
-	TypeInquiryRequest: placeOf(func(r *Record) **InquiryRequest { return &r.InquiryRequest }),
-	TypeInquiryExhibit: placeOf(func(r *Record) **InquiryExhibit { return &r.InquiryExhibit }),
-	TypeDetermination:  placeOf(func(r *Record) **Determination { return &r.Determination }),
+	TypeInquiryRequest: fieldOf(func(r *Record) **InquiryRequest { return &r.InquiryRequest }),
+	TypeInquiryExhibit: fieldOf(func(r *Record) **InquiryExhibit { return &r.InquiryExhibit }),
+	TypeDetermination:  fieldOf(func(r *Record) **Determination { return &r.Determination }),
 }
 
-type place struct {
-	make func(*Record) Body // an empty body, which is there now
+// bodyField accesses one of the body fields of a Record.
+type bodyField struct {
+	make func(*Record) Body // sets the field to a new empty body, and returns that
 	put  func(*Record, Body)
-	get  func(*Record) Body // nil: none is there
+	get  func(*Record) Body // returns nil if the field is not set
 }
 
-func placeOf[T any, B interface {
+func fieldOf[T any, B interface {
 	*T
 	Body
-}](at func(*Record) *B) place {
-	return place{
+}](at func(*Record) *B) bodyField {
+	return bodyField{
 		make: func(r *Record) Body { *at(r) = new(T); return *at(r) },
 		put:  func(r *Record, b Body) { *at(r) = b.(B) },
 		get: func(r *Record) Body {
@@ -107,9 +107,9 @@ func placeOf[T any, B interface {
 	}
 }
 
-// Body is the record's body; nil where it does not have exactly one, as no record that was parsed or signed.
+// Body returns the record's body, or nil unless exactly one is set. A parsed or signed record always has one.
 func (r *Record) Body() (body Body) {
-	for _, p := range places {
+	for _, p := range bodyFields {
 		b := p.get(r)
 		if b != nil && body != nil {
 			return nil
@@ -121,7 +121,7 @@ func (r *Record) Body() (body Body) {
 	return body
 }
 
-// recordPayload is what a record's signature covers, beside its header.
+// recordPayload is the COSE payload of a record.
 type recordPayload struct {
 	_    struct{} `cbor:",toarray"`
 	Seq  uint64
@@ -129,14 +129,24 @@ type recordPayload struct {
 	Body rawMessage
 }
 
-// SignRecord makes a record. seq must be one more than the author's last record: write it down, synced, before the
-// record leaves.
+func checkSeqAndTime(seq uint64, at Time) error {
+	switch {
+	case seq == 0 || seq > maxIndex:
+		return fmt.Errorf("%w: record number %d, must be 1 to 2^62", ErrMalformed, seq)
+	case at <= 0:
+		return fmt.Errorf("%w: record number %d at time %d, which is not after 1970", ErrMalformed, seq, int64(at))
+	}
+	return nil
+}
+
+// SignRecord signs a record. seq must be one more than that of the author's last record. Sync the record to disk before
+// sending it.
 func (s *Signer) SignRecord(seq uint64, at Time, body Body) (*Record, error) {
 	if err := body.Check(); err != nil {
 		return nil, err
 	}
-	if seq == 0 || seq > 1<<62 || at <= 0 {
-		return nil, fmt.Errorf("%w: record number %d at time %d", ErrMalformed, seq, int64(at))
+	if err := checkSeqAndTime(seq, at); err != nil {
+		return nil, err
 	}
 	payload := Encode(recordPayload{Seq: seq, Time: at, Body: Encode(body)})
 	if len(payload) > MaxPayload {
@@ -157,16 +167,16 @@ func (s *Signer) SignRecord(seq uint64, at Time, body Body) (*Record, error) {
 		},
 		ID: HashOf(raw), Nation: s.Nation, Seq: seq, Time: at,
 	}
-	places[body.recordType()].put(r, body)
+	bodyFields[body.recordType()].put(r, body)
 	return r, nil
 }
 
-// ParseRecord reads a record strictly and checks its shape and bounds; its signature is checked by
-// Network.VerifyRecords. It never panics, whatever the bytes.
+// ParseRecord parses a record and validates its form and bounds. Network.Verify checks its signature. It never panics
+// on any input.
 func ParseRecord(raw []byte) (*Record, error) { return parseRecord(raw, nil) }
 
-// ParseRecord is ParseRecord, quicker for what members of this network sign, and refuses what the accord's rules do not
-// have: no ledger takes it, and whoever waited for it would take the leader for a censor.
+// ParseRecord is like the function ParseRecord, but faster for members' records. It also refuses a record that the
+// accord's rules do not allow: the tally would never accept it, and a node waiting for it would blame the leader.
 func (n *Network) ParseRecord(raw []byte) (*Record, error) {
 	r, err := parseRecord(raw, n.knownHeaders)
 	if err == nil {
@@ -187,15 +197,15 @@ func parseRecord(raw []byte, known map[string]Header) (*Record, error) {
 	if err := Decode(s.Payload, MaxPayload, &p); err != nil {
 		return nil, fmt.Errorf("record: %w", err)
 	}
-	if p.Seq == 0 || p.Seq > 1<<62 || p.Time <= 0 {
-		return nil, fmt.Errorf("%w: record number %d at time %d", ErrMalformed, p.Seq, int64(p.Time))
+	if err := checkSeqAndTime(p.Seq, p.Time); err != nil {
+		return nil, err
 	}
 	r := &Record{Signed: s, ID: HashOf(raw), Nation: s.Header.Claims.Issuer, Seq: p.Seq, Time: p.Time}
-	place, ok := places[s.Header.Type]
+	field, ok := bodyFields[s.Header.Type]
 	if !ok {
 		return nil, fmt.Errorf("%w: %q is not a record type", ErrMalformed, s.Header.Type)
 	}
-	body := place.make(r)
+	body := field.make(r)
 	if err := Decode(p.Body, MaxPayload, body); err != nil {
 		return nil, fmt.Errorf("record body: %w", err)
 	}
@@ -205,11 +215,11 @@ func parseRecord(raw []byte, known map[string]Header) (*Record, error) {
 	return r, nil
 }
 
-// PeekType reads the content type of a record that was parsed before, such as a ledger entry, without parsing it again:
-// in the one encoding it always stands at the same place. Empty for anything else.
+// PeekType returns the content type of a record that was validated earlier, such as a ledger entry, without parsing it.
+// The canonical encoding has the type at a fixed offset. It returns "" for anything that is not a record.
 func PeekType(entry []byte) ContentType {
-	// d2 84, a byte string of under 256 bytes (58 n), a map of six (a6), 01 27 (alg EdDSA), 03, text of under 256 (78
-	// n).
+	// The prefix is d2 84 (COSE_Sign1), 58 n (protected header), a6 (map of six), 01 27 (alg EdDSA), 03 (content type).
+	// Then follow 78 n and the type's n bytes.
 	const at = 2 + 2 + 1 + 2 + 1
 	if len(entry) < at+2 || entry[0] != tagSign1 || entry[2] != 0x58 || entry[at-1] != 0x03 || entry[at] != 0x78 {
 		return ""

@@ -5,16 +5,16 @@ import (
 )
 
 // Statement is the public form of a record that people wrote, under an accord with a public log. The tally derives it.
-// It has neither the record's sequence number, which counts the nation's seals, nor its exact time. The nation's
-// signature covers both, so it is missing too: the cosignatures of the log vouch for a statement.
+// It omits the record's exact time, and its sequence number, which would reveal how many seals the nation made. The
+// nation's signature covers both, so it is omitted too, and the log's cosignatures vouch for the statement.
 //
 // Exactly one of the bodies is set.
 type Statement struct {
-	Record Hash   `cbor:"1,keyasint"` // its id in the ledger
+	Record Hash   `cbor:"1,keyasint"` // the record's id in the ledger
 	Nation Nation `cbor:"2,keyasint"`
 	Time   Time   `cbor:"3,keyasint"` // the minute in which the nation signed the record
 
-	Remark   *Remark   `cbor:"4,keyasint,omitempty"` // on harm or coverage, or a withdrawal
+	Remark   *Remark   `cbor:"4,keyasint,omitempty"` // a report of harm or coverage, or a withdrawal
 	Notice   *Notice   `cbor:"5,keyasint,omitempty"`
 	Request  *Request  `cbor:"6,keyasint,omitempty"`
 	Delivery *Delivery `cbor:"7,keyasint,omitempty"`
@@ -24,13 +24,13 @@ type Statement struct {
 	Determination *Determination `cbor:"10,keyasint,omitempty"`
 }
 
-// Convicts is a proven misbehaviour without its proof, which may consist of seals.
+// Convicts is the public form of a proven misbehaviour. It omits the proof, which may contain seals.
 type Convicts struct {
 	Accused Nation           `cbor:"1,keyasint"`
 	Kind    MisbehaviourKind `cbor:"2,keyasint"`
 }
 
-// Text says it in neutral words.
+// Text describes the misbehaviour in neutral words.
 func (c *Convicts) Text() string {
 	return fmt.Sprintf("%s is recorded as having contradicted itself (%s); the proof is in the members' ledger",
 		c.Accused, c.Kind)
@@ -46,8 +46,8 @@ const maxStatement = 16 << 10
 // IsStatement reports whether an entry is a statement, by its first bytes.
 func IsStatement(entry []byte) bool { return isDerivedAs(entry, TypeStatement) }
 
-// StatementEntry returns the public form of a record, or nil for a record that has none. Other remarks than those on
-// harm, coverage and withdrawals have none: duty officers write in them what their sensors heard.
+// StatementEntry returns the public form of a record, or nil if it has none. Of remarks, only reports of harm or
+// coverage and withdrawals are public, because the others may reveal details of the sensors.
 func (n *Network) StatementEntry(r *Record) []byte {
 	s := &Statement{
 		Record: r.ID, Nation: r.Nation, Time: n.Accord.Policy.PublicTime(r.Time),

@@ -2,8 +2,8 @@ package treaty
 
 import "fmt"
 
-// ViewChange is a nation's word that the order should go on under the leader of a view, or of a later one. One moves
-// nobody: q nations' together are the proof of the view (consensus/view).
+// ViewChange is a nation's vote to move to a view (a leader's term of office), or to a later one. The votes of q
+// nations start the view (consensus/view).
 type ViewChange struct {
 	View uint64 `cbor:"1,keyasint"`
 }
@@ -11,21 +11,20 @@ type ViewChange struct {
 // MaxView bounds the number of a view: one each second for 500 years.
 const MaxView = 1 << 34
 
-// Check bounds a view change.
+// Check validates the number of the view.
 func (c *ViewChange) Check() error {
 	if c.View == 0 || c.View > MaxView {
-		return fmt.Errorf("%w: a change to view %d", ErrMalformed, c.View)
+		return fmt.Errorf("%w: a change to view %d, must be 1 to 2^34", ErrMalformed, c.View)
 	}
 	return nil
 }
 
-// SignViewChange signs the wish for a view.
+// SignViewChange signs a ViewChange for the given view.
 func (s *Signer) SignViewChange(view uint64) ([]byte, error) {
 	return s.Sign(TypeViewChange, Encode(&ViewChange{view}))
 }
 
-// ParseViewChange reads a signed view change strictly; Network.Verify checks its signature. Errors: ErrMalformed,
-// ErrTooLarge.
+// ParseViewChange parses a signed view change. Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
 func ParseViewChange(raw []byte) (s *Signed, c ViewChange, err error) {
 	if s, err = ParseSigned(raw, MaxViewChange); err != nil {
 		return nil, c, err
@@ -42,7 +41,7 @@ func ParseViewChange(raw []byte) (s *Signed, c ViewChange, err error) {
 	return s, c, nil
 }
 
-// ViewProof is signed view changes of several nations: of q nations they prove a view.
+// ViewProof holds signed view changes. Those of q nations prove that a view has started.
 type ViewProof struct {
 	Changes [][]byte `cbor:"1,keyasint"`
 }
@@ -50,7 +49,7 @@ type ViewProof struct {
 // MaxViewProof bounds an encoded proof: 40 view changes.
 const MaxViewProof = MaxNations*(MaxViewChange+3) + 16
 
-// DecodeViewProof reads a proof strictly; its view changes are parsed and verified one by one.
+// DecodeViewProof decodes a ViewProof. The caller must parse and verify each view change.
 func DecodeViewProof(b []byte) (*ViewProof, error) {
 	p := new(ViewProof)
 	if err := Decode(b, MaxViewProof, p); err != nil {

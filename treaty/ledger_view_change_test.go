@@ -8,8 +8,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a view change to no view, one that is some other signed thing, one of another accord, and one too large
-// for its limit.
+// Would catch the acceptance of a view change with view 0, another content type, another accord, or too many bytes.
 func TestViewChange(t *testing.T) {
 	f, other := treatytest.New(4), treatytest.New(5)
 	s := f.Signers["BEL"]

@@ -6,18 +6,18 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// Checkpoint is a size and root of the ledger, and the place in the order at which the ledger has that size.
-// Observers see size and root (C2SP tlog-checkpoint); nations also agree on the place, so that every node can go on
-// from a certificate alone.
+// Checkpoint is a size and Merkle root of the ledger, with the position in the Raft log at which the ledger had that
+// size. Observers see only size and root (C2SP tlog-checkpoint). Nations also agree on the position, so that a node can
+// resume from a certificate alone.
 type Checkpoint struct {
 	Size uint64 `cbor:"1,keyasint" json:"size"`
 	Root Hash   `cbor:"2,keyasint" json:"root"`
-	// Index and Term are the Raft entry that made the ledger this size.
+	// Index and Term identify the Raft entry that brought the ledger to this size.
 	Index uint64 `cbor:"3,keyasint" json:"index"`
 	Term  uint64 `cbor:"4,keyasint" json:"term"`
 }
 
-// Step is the round of voting.
+// Step is one of the two phases of a round of voting.
 type Step uint8
 
 // The steps.
@@ -34,8 +34,8 @@ type Vote struct {
 	Round      uint64     `cbor:"2,keyasint"`
 	Step       Step       `cbor:"3,keyasint"`
 	Checkpoint Checkpoint `cbor:"4,keyasint"`
-	// Prepared is the digest of the prepare certificate that a commit rests on; zero in a prepare. It makes blame
-	// possible: a nation that votes against what it had seen certified has signed the proof (BFT Protocol Forensics).
+	// Prepared is the digest of the prepare certificate on which a commit rests, and zero in a prepare. It provides
+	// accountability: a nation that later votes against that certificate has signed the proof (BFT Protocol Forensics).
 	Prepared Hash `cbor:"5,keyasint,omitzero"`
 }
 
@@ -46,49 +46,60 @@ type VoteSig struct {
 	Sig      []byte `cbor:"3,keyasint"`
 }
 
-// Certificate is q votes of one round and step for one checkpoint. With StepPrepare it is a prepare certificate: what
-// a nation locks on. With StepCommit it is the nations' agreement.
+// Certificate is q votes of one round and step for one checkpoint. A prepare certificate locks the nations that see it
+// on the checkpoint. A commit certificate decides the checkpoint.
 type Certificate struct {
 	Height     uint64     `cbor:"1,keyasint"`
 	Round      uint64     `cbor:"2,keyasint"`
 	Step       Step       `cbor:"3,keyasint"`
 	Checkpoint Checkpoint `cbor:"4,keyasint"`
-	Sigs       []VoteSig  `cbor:"5,keyasint"` // by nation, ascending
+	Sigs       []VoteSig  `cbor:"5,keyasint"` // sorted by nation
 }
 
-// Digest names a certificate.
+// Digest returns the SHA-256 of the certificate's canonical encoding.
 func (c *Certificate) Digest() Hash { return HashOf(Encode(c)) }
 
 // maxRound bounds heights and rounds: far beyond 15 years of several certificates a second.
 const maxRound = 1 << 40
 
 func checkVoteTarget(height, round uint64, c Checkpoint) error {
-	if height == 0 || height > maxRound || round > maxRound {
-		return fmt.Errorf("%w: height %d, round %d", ErrMalformed, height, round)
-	}
-	if c.Size == 0 || c.Size > 1<<62 || c.Index > 1<<62 || c.Term > maxRound {
-		return fmt.Errorf("%w: checkpoint of size %d at index %d, term %d", ErrMalformed, c.Size, c.Index, c.Term)
+	switch {
+	case height == 0 || height > maxRound:
+		return fmt.Errorf("%w: height %d, must be 1 to 2^40", ErrMalformed, height)
+	case round > maxRound:
+		return fmt.Errorf("%w: round %d, at most 2^40", ErrMalformed, round)
+	case c.Size == 0 || c.Size > maxIndex:
+		return fmt.Errorf("%w: checkpoint of size %d, must be 1 to 2^62", ErrMalformed, c.Size)
+	case c.Index > maxIndex:
+		return fmt.Errorf("%w: checkpoint at index %d, at most 2^62", ErrMalformed, c.Index)
+	case c.Term > maxRound:
+		return fmt.Errorf("%w: checkpoint of term %d, at most 2^40", ErrMalformed, c.Term)
 	}
 	return nil
 }
 
-// Check bounds a vote.
+// Check validates a vote.
 func (v *Vote) Check() error {
-	if v.Step != StepPrepare && v.Step != StepCommit || (v.Step == StepCommit) == v.Prepared.IsZero() {
-		return fmt.Errorf("%w: vote of step %d", ErrMalformed, v.Step)
+	switch {
+	case v.Step != StepPrepare && v.Step != StepCommit:
+		return fmt.Errorf("%w: vote of step %d, must be prepare or commit", ErrMalformed, v.Step)
+	case v.Step == StepCommit && v.Prepared.IsZero():
+		return fmt.Errorf("%w: a commit must name its prepare certificate", ErrMalformed)
+	case v.Step == StepPrepare && !v.Prepared.IsZero():
+		return fmt.Errorf("%w: a prepare must not name a prepare certificate", ErrMalformed)
 	}
 	return checkVoteTarget(v.Height, v.Round, v.Checkpoint)
 }
 
-// SignVote signs a vote. Write it down, synced, before the result leaves.
+// SignVote signs a vote. Sync the vote to disk before sending the result.
 func (s *Signer) SignVote(v Vote) ([]byte, error) { return s.Sign(TypeVote, Encode(v)) }
 
-// VoteSigOf takes the signature out of a verified vote message.
+// VoteSigOf returns the signature of a verified vote message, for use in a certificate.
 func VoteSigOf(s *Signed, v Vote) VoteSig {
 	return VoteSig{Nation: s.Header.Claims.Issuer, Prepared: v.Prepared, Sig: s.sig}
 }
 
-// DecodeCertificate reads a certificate; VerifyCertificate says whether it holds.
+// DecodeCertificate decodes a certificate. Network.VerifyCertificate verifies it.
 func DecodeCertificate(b []byte) (*Certificate, error) {
 	c := new(Certificate)
 	if err := Decode(b, MaxCertificate, c); err != nil {
@@ -97,7 +108,7 @@ func DecodeCertificate(b []byte) (*Certificate, error) {
 	return c, nil
 }
 
-// VerifyCertificate checks that at least q distinct roster nations signed exactly this.
+// VerifyCertificate returns an error unless c has valid votes of at least q distinct members, and no invalid ones.
 // Errors: ErrMalformed, ErrNoQuorum, ErrUnknownNation, ErrBadSignature.
 func (n *Network) VerifyCertificate(c *Certificate) error {
 	if c == nil {
@@ -138,23 +149,23 @@ func (n *Network) VerifyCertificate(c *Certificate) error {
 	return nil
 }
 
-// Status says how far a nation is: what it has applied and what it holds a certificate for.
+// Status reports a nation's progress in the finality protocol.
 type Status struct {
-	Height    uint64     `cbor:"1,keyasint"` // the height it works on: last certificate's height + 1
-	Frontier  Checkpoint `cbor:"2,keyasint"` // everything it has applied
+	Height    uint64     `cbor:"1,keyasint"` // the height being decided: that of the last certificate plus 1
+	Frontier  Checkpoint `cbor:"2,keyasint"` // the checkpoint of all records that the nation has applied
 	Certified Checkpoint `cbor:"3,keyasint"` // the last certificate's checkpoint; zero size at the start
 }
 
-// Wish asks for a round, as a view change of PBFT does. It carries the highest prepare certificate its signer has seen
-// at this height.
+// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the highest prepare
+// certificate that its signer has seen at this height.
 type Wish struct {
 	Height   uint64       `cbor:"1,keyasint"`
 	Round    uint64       `cbor:"2,keyasint"`
 	Prepared *Certificate `cbor:"3,keyasint,omitempty"`
 }
 
-// Proposal names the checkpoint to agree on. In round 0 it stands alone; in later rounds it carries the q signed wishes
-// that opened the round, and proposes what the highest prepare certificate among them names, if there is one.
+// Proposal names the checkpoint to vote on. After round 0 it carries the q signed wishes that opened the round, and
+// must name the checkpoint of the highest prepare certificate among them, if there is one.
 type Proposal struct {
 	Height     uint64     `cbor:"1,keyasint"`
 	Round      uint64     `cbor:"2,keyasint"`

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a certificate that stands on fewer nations than it says: every one of these must be refused.
+// Would catch the acceptance of a certificate with fewer valid signers than it claims.
 func TestCertificateRefusals(t *testing.T) {
 	for n := 4; n <= 7; n++ {
 		f := treatytest.New(n)
@@ -102,7 +102,7 @@ func TestCertificateRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a batch verification that answers otherwise than one by one, or puts the blame on the wrong message.
+// Would catch batch verification that disagrees with single verification, or that blames the wrong message.
 func TestVerifyAllIsVerify(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -125,7 +125,7 @@ func TestVerifyAllIsVerify(t *testing.T) {
 	}
 	for range 60 {
 		msgs := make([]*treaty.Signed, r.IntN(24))
-		bad := r.IntN(3) // none, few, many
+		bad := r.IntN(3) // selects how many messages are damaged: none, few or many
 		for i := range msgs {
 			k := ns[r.IntN(len(ns))]
 			good := signed(f.Signers[k])
@@ -137,11 +137,11 @@ func TestVerifyAllIsVerify(t *testing.T) {
 			case 0:
 				msgs[i] = signed(other.Signers[k])
 			case 1:
-				msgs[i] = damage(good, 1+r.IntN(32)) // S
+				msgs[i] = damage(good, 1+r.IntN(32)) // damage the signature's S
 			case 2:
-				msgs[i] = damage(good, 33+r.IntN(32)) // R
+				msgs[i] = damage(good, 33+r.IntN(32)) // damage the signature's R
 			case 3:
-				msgs[i] = damage(good, 68) // the text
+				msgs[i] = damage(good, 68) // damage the payload
 			case 4:
 				msgs[i] = signed(&treaty.Signer{Nation: "HUN", Accord: f.Net.Digest, Epoch: 1, Key: stranger})
 			case 5:
@@ -160,7 +160,7 @@ func TestVerifyAllIsVerify(t *testing.T) {
 	}
 }
 
-// Would catch cites that depend on the order in which detections were found, or that a decoder takes in another form.
+// Would catch Cites that depend on the order of their input, or a decoder that accepts a non-canonical form.
 func TestCites(t *testing.T) {
 	refs := slices.Collect(fullCites().All())
 	for range 20 {

@@ -2,10 +2,10 @@ package treaty
 
 import "time"
 
-// Every maximum, with the sum that gives it. A limit is checked before the bytes behind it are parsed.
+// The size limits, each with the estimate behind it. Check a limit before parsing the bytes that it bounds.
 const (
-	// MaxNations bounds the roster: about 35 guarantors are planned; a full mesh and n signatures per checkpoint
-	// stay small up to here.
+	// MaxNations bounds the members. About 35 are planned, and a full mesh with n signatures per checkpoint is still
+	// cheap at 40.
 	MaxNations = 40
 	// MinNations is the smallest network with f >= 1: n >= 3f+1.
 	MinNations = 4
@@ -15,24 +15,25 @@ const (
 	MaxRecord = 65_535
 	// MaxPayload leaves room in MaxRecord for headers (under 256 bytes) and one signature (64; 2,420 for ML-DSA-44).
 	MaxPayload = MaxRecord - 4_096
-	// MaxStatements bounds the statements of one misbehaviour: what MaxPayload leaves beside number, time and frame.
+	// MaxStatements bounds the statements of one Misbehaviour: MaxPayload less the record's number, time and framing.
 	// Two attestations fit unless each cites more than about 700 seals.
 	MaxStatements = MaxPayload - 256
 
-	// MaxDetections is what one node may take in during one window: 200 sensors x 20 picks.
+	// MaxDetections bounds one node's detections in one window: 200 sensors x 20 arrivals.
 	MaxDetections = 4_096
 	// MaxDetection bounds one encoded detection: a human report with 2,048 bytes of text and its numbers.
 	MaxDetection = 4_096
 	// MaxBatch bounds one revealed batch. 4,096 arrivals of about 160 bytes are 640 KiB; long reports share the rest.
 	MaxBatch = 2 << 20
 
-	// MaxBehind is how long after its measurement a detection may be sealed and still count like any other.
+	// MaxBehind is the longest delay between a measurement and its seal at which a detection still counts as timely.
 	MaxBehind = 200 * time.Second
 
 	// MaxCites bounds the detections one incident or attestation names: 40 nations x 25.
 	// 40 seals x 34 bytes + 1,000 indexes x 3 bytes is about 5 KiB.
 	MaxCites = 1_024
-	// MaxCitedSeals bounds the seals they lie in: 40 nations x 24 windows of 2 s is the travel time over 15 km.
+	// MaxCitedSeals bounds the seals that one record cites: 40 nations x 24 windows of 2 s, in which sound travels 15
+	// km.
 	MaxCitedSeals = 960
 
 	// MaxReasons bounds the reason codes of one assessment.
@@ -48,7 +49,8 @@ const (
 
 	// MaxNotice bounds an encoded notice: two names and eight numbers.
 	MaxNotice = 256
-	// MaxFilings bounds the notices of one nation that are kept at once: three ranges, a day each for two weeks.
+	// MaxFilings bounds the notices of one nation that are kept at once: daily notices for three firing ranges for two
+	// weeks.
 	MaxFilings = 50
 
 	// LongestInquiry bounds InquiryTerms.Within.
@@ -80,9 +82,9 @@ const (
 	MaxFounding = MaxAccord + MaxNations*512 + 64
 	// MaxVertices bounds one line or ring: the published line of contact has about 2,900.
 	MaxVertices = 20_000
-	// MaxClauses bounds the nodes of the clause tree.
+	// MaxClauses bounds the clauses of an accord, including subclauses.
 	MaxClauses = 256
-	// MaxZones bounds the zones.
+	// MaxZones bounds the zones of an accord, and also its lines.
 	MaxZones = 256
 	// MaxWeapons bounds the kinds of weapon: every class at three calibres.
 	MaxWeapons = 64
@@ -98,7 +100,7 @@ const (
 	MaxHead = 512
 	// MaxReceipt bounds a signed receipt: header (256), payload (60), signature (64), framing.
 	MaxReceipt = 512
-	// MaxOmission bounds the proof that a ledger leaves a record out: a certificate and two paths of 64 hashes.
+	// MaxOmission bounds the proof that a ledger omits a record: a certificate and two Merkle paths of 64 hashes.
 	MaxOmission = MaxCertificate + 2*64*36 + 64
 	// MaxCheckpointNote bounds a cosigned checkpoint: 41 signature lines of about 200 bytes.
 	MaxCheckpointNote = 32 << 10
@@ -106,4 +108,7 @@ const (
 	MaxProof = 48 << 10
 	// MaxPolicy bounds a policy file: 40 witness lines and a group line of 40 names.
 	MaxPolicy = 64 << 10
+
+	// maxIndex bounds sequence numbers, log indexes and log sizes. Package tlog loops for ever on a larger tree.
+	maxIndex = 1 << 62
 )

@@ -10,37 +10,38 @@ import (
 	"truceline/internal/sigcache"
 )
 
-// Network is an accord made ready for checking: roster, quorum, keys. It is immutable and safe for concurrent use.
+// Network is a validated accord with its quorum and parsed keys. It is immutable and safe for concurrent use.
 //
-// Signatures are verified under ZIP-215 rules, one by one and in batches, so that every node gets the same answer
-// whichever way it asked.
+// It verifies signatures under ZIP-215, so that single and batch verification give every node the same result.
 type Network struct {
 	Accord *Accord
 	Digest Hash
-	N      int // nations
-	F      int // that may lie
-	Q      int // quorum
-	// Watches says whose evidence counts where.
+	N      int // number of nations
+	F      int // number of Byzantine nations tolerated
+	Q      int // size of a quorum
+	// Watches maps each place to the nations whose evidence counts there.
 	Watches *WatchMap
 
 	members []*Guarantor
 	index   map[Nation]int
 	headers map[Nation]map[ContentType][]byte
-	// knownHeaders are the protected headers of everything members sign often, as decoded: nearly every message has one
-	// of them. Their key ids are shared and must not be written to.
+	// knownHeaders caches the decoded protected headers of the members' frequent message types. Their KeyID slices are
+	// shared, and must not be modified.
 	knownHeaders map[string]Header
-	// origin names the log that checkpoints are about. ledger is this network under the origin of the members' ledger.
+	// origin is the C2SP name of the log that checkpoints describe. ledger is the result of Ledger: this network, with
+	// the origin of the members' ledger.
 	origin string
 	ledger *Network
-	// What every cosigned checkpoint needs, made once.
+	// logKey and logKeyID are derived once, because every cosigned checkpoint needs them.
 	logKey   ed25519.PrivateKey
 	logKeyID uint32
 
-	verified *sigcache.Cache // saves time, and changes no answer
+	verified *sigcache.Cache // signatures known to be valid; affects only speed
 }
 
 // Guarantor is a member with its keys ready for use.
 type Guarantor struct {
+	// Node is the public key of the nation's libp2p identity, and Cosign the key of its checkpoint cosignatures.
 	Nation Nation
 	Name   string
 	// Node is the Ed25519 public key of the nation's libp2p identity, Cosign that of its checkpoint cosignatures.
@@ -48,7 +49,7 @@ type Guarantor struct {
 	Cosign ed25519.PublicKey
 
 	treaty     ed25519.PublicKey
-	government []ed25519.PublicKey // that its government answers with
+	government []ed25519.PublicKey // the keys that sign the government's answers
 	expanded   *voi.ExpandedPublicKey
 	cosign     *voi.ExpandedPublicKey
 	// cosigner and cosignerID are the C2SP name and key id of its cosignatures.
@@ -56,7 +57,7 @@ type Guarantor struct {
 	cosignerID uint32
 }
 
-// NewNetwork checks an accord and prepares it.
+// NewNetwork validates an accord and returns its Network.
 func NewNetwork(a *Accord) (*Network, error) {
 	if err := a.Check(); err != nil {
 		return nil, err
@@ -106,7 +107,7 @@ func NewNetwork(a *Accord) (*Network, error) {
 	if a.Policy.KeepsKeys() {
 		origin += "/" + net.Digest.String()
 	}
-	if err := net.prepareObserver(origin); err != nil {
+	if err := net.prepareC2SP(origin); err != nil {
 		return nil, err
 	}
 	net.ledger = net
@@ -118,16 +119,16 @@ func NewNetwork(a *Accord) (*Network, error) {
 	for _, g := range net.members {
 		ledger.members = append(ledger.members, new(*g))
 	}
-	if err := ledger.prepareObserver(net.origin + ledgerSuffix); err != nil {
+	if err := ledger.prepareC2SP(net.origin + ledgerSuffix); err != nil {
 		return nil, err
 	}
 	return net, nil
 }
 
-// Members are the guarantors in roster order.
+// Members returns the members, sorted by nation.
 func (n *Network) Members() []*Guarantor { return n.members }
 
-// Member finds a guarantor.
+// Member returns the member with the given nation code, and whether there is one.
 func (n *Network) Member(k Nation) (*Guarantor, bool) {
 	i, ok := n.index[k]
 	if !ok {
@@ -143,7 +144,7 @@ func (n *Network) SharesKeys(other *Network, k Nation) bool {
 	return okA && okB && (a.treaty.Equal(b.treaty) || a.Cosign.Equal(b.Cosign) || a.Node.Equal(b.Node))
 }
 
-// Index is a nation's place in the roster, -1 if it has none.
+// Index returns a nation's index in Members, or -1 if it is not a member.
 func (n *Network) Index(k Nation) int {
 	i, ok := n.index[k]
 	if !ok {
@@ -152,7 +153,7 @@ func (n *Network) Index(k Nation) int {
 	return i
 }
 
-// Nations is the roster's codes, rising.
+// Nations returns the members' codes in ascending order.
 func (n *Network) Nations() []Nation {
 	ns := make([]Nation, len(n.members))
 	for i, m := range n.members {
@@ -161,7 +162,7 @@ func (n *Network) Nations() []Nation {
 	return ns
 }
 
-// Missing is the roster without the given nations, rising.
+// Missing returns the members that are not in have, in ascending order.
 func (n *Network) Missing(have []Nation) []Nation {
 	return slices.DeleteFunc(n.Nations(), func(k Nation) bool { return slices.Contains(have, k) })
 }
@@ -186,7 +187,7 @@ func (n *Network) checkHeader(s *Signed) (*Guarantor, error) {
 // Verify checks one signed message: accord, epoch, roster, key, signature.
 func (n *Network) Verify(s *Signed) error { return n.VerifyAll([]*Signed{s})[0] }
 
-// VerifyAll checks many signed messages at once; errs[i] belongs to msgs[i]. The answers are those of Verify.
+// VerifyAll is like Verify for many messages, and faster. errs[i] is the result for msgs[i].
 func (n *Network) VerifyAll(msgs []*Signed) (errs []error) {
 	errs = make([]error, len(msgs))
 	sigs := make([]treatySignature, 0, len(msgs))

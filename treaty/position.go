@@ -10,19 +10,19 @@ type Position struct {
 	HAEmm int64 `cbor:"3,keyasint,omitempty" json:"hae_mm,omitempty"`
 }
 
-// Degrees are for display and for computing outside of signed bytes.
+// Degrees returns the latitude and longitude in degrees, for display and for computations that are not signed.
 func (p Position) Degrees() (lat, lon float64) { return float64(p.LatE7) / 1e7, float64(p.LonE7) / 1e7 }
 
-// Height is in metres above the ellipsoid.
+// Height returns the height above the ellipsoid in metres.
 func (p Position) Height() float64 { return float64(p.HAEmm) / 1000 }
 
-// String is latitude, longitude in degrees.
+// String returns "latitude,longitude" in degrees.
 func (p Position) String() string {
 	lat, lon := p.Degrees()
 	return fmt.Sprintf("%.6f,%.6f", lat, lon)
 }
 
-// Check bounds the numbers: a place on Earth, between 1 km below and 100 km above the ellipsoid.
+// Check returns an error unless p is on Earth, between 1 km below and 100 km above the ellipsoid.
 func (p Position) Check() error {
 	switch {
 	case p.LatE7 < -90e7 || p.LatE7 > 90e7:
@@ -35,7 +35,7 @@ func (p Position) Check() error {
 	return nil
 }
 
-// Covariance is the 2-D position uncertainty in a local east-north plane, mm^2, 1 sigma. Symmetric, positive definite.
+// Covariance is the covariance matrix of a horizontal position, in mm², with axes east (E) and north (N).
 type Covariance struct {
 	EE int64 `cbor:"1,keyasint" json:"ee_mm2"`
 	EN int64 `cbor:"2,keyasint" json:"en_mm2"`
@@ -45,10 +45,12 @@ type Covariance struct {
 // maxSigmaMm bounds a standard deviation of a position: 1,000 km. Its square fits in an int64.
 const maxSigmaMm = 1_000_000_000
 
-// Check refuses what is not a covariance. Products stay below 2^126; the comparison is done in floats, with room.
+// Check returns an error unless c has positive, bounded variances and is positive semidefinite. It multiplies in
+// float64, because the products overflow an int64.
 func (c Covariance) Check() error {
 	if c.EE <= 0 || c.NN <= 0 || c.EE > maxSigmaMm*maxSigmaMm || c.NN > maxSigmaMm*maxSigmaMm {
-		return fmt.Errorf("%w: covariance diagonal %d, %d mm^2", ErrMalformed, c.EE, c.NN)
+		return fmt.Errorf("%w: covariance diagonal %d, %d mm^2 is not positive, or exceeds (1,000 km)^2", ErrMalformed,
+			c.EE, c.NN)
 	}
 	if en := float64(c.EN); en*en > float64(c.EE)*float64(c.NN) {
 		return fmt.Errorf("%w: covariance is not positive", ErrMalformed)

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// refusals are other ways to write the remark {2: "a"}, or things like it, that a lenient decoder takes. a10261 61 is
-// the one encoding.
+// refusals are non-canonical encodings of the remark {2: "a"} and similar values, which a lenient decoder accepts. The
+// canonical encoding is a1026161.
 var refusals = []struct{ name, hex string }{
 	{"integer key in long form", "a11802" + "6161"},
 	{"text length in long form", "a102" + "780161"},
@@ -75,14 +75,14 @@ func TestRefusals(t *testing.T) {
 		if err := treaty.Decode(b, 100, r); err == nil && r.Check() == nil {
 			t.Errorf("%s: decoded as %+v", c.name, r)
 		}
-		// The same inside a record whose signature is right: a signature does not excuse it.
+		// The encoding must also be refused inside a record with a valid signature.
 		if r, err := treaty.ParseRecord(record(b)); err == nil {
 			t.Errorf("%s: record accepted, %+v", c.name, r.Remark)
 		}
 	}
 }
 
-// Would catch a signed message with room beside what is signed, or of another kind than its header says.
+// Would catch a message with unsigned extra bytes, or whose body does not match its content type.
 func TestRefusalsCOSE(t *testing.T) {
 	f := treatytest.New(4)
 	good := must(f.Signers["BEL"].SignRecord(1, treatytest.Founded, &treaty.Remark{Text: "a"})).Raw()
@@ -157,7 +157,7 @@ func TestRefusalsTooLarge(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	// The largest legal things fit where they must go.
+	// The largest valid values must fit within their limits.
 	if n := treaty.MaxNations; len(treatytest.New(n).Net.Policy()) > treaty.MaxPolicy {
 		t.Errorf("the policy of %d nations has more than %d bytes", n, treaty.MaxPolicy)
 	}

@@ -13,7 +13,7 @@ var zip215 = &voi.Options{Verify: voi.VerifyOptionsZIP_215}
 // minBatch is the number of signatures from which a batch is faster than single verifications.
 const minBatch = 4
 
-// treatySignature is a signature that claims to be made with a member's treaty key.
+// treatySignature is an unverified signature that is attributed to a member's treaty key.
 type treatySignature struct {
 	by           *Guarantor
 	message, sig []byte

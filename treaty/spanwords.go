@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// SpanWords is a span of time as people say it: "7 days", "36 hours", "15 minutes".
+// SpanWords formats a duration in its largest whole unit: "7 days", "36 hours", "15 minutes". The ledger's entries on
+// consultations contain the result, so it must not change.
 func SpanWords(d time.Duration) string {
 	for _, u := range []struct {
 		unit time.Duration

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// A quorum that is wrong for n != 3f+1 lets two quorums share only liars.
+// Would catch a quorum that is too small for n != 3f+1, so that two quorums could share only liars.
 func TestQuorumIntersects(t *testing.T) {
 	for n := treaty.MinNations; n <= treaty.MaxNations; n++ {
 		f, q := treaty.Faulty(n), treaty.Quorum(n)
@@ -25,7 +25,7 @@ func TestQuorumIntersects(t *testing.T) {
 	}
 }
 
-// A record must verify under its own network only, by our code and by a COSE library that nobody here wrote.
+// A record must verify only under its own network, both with this package and with an independent COSE library.
 func TestRecordSignature(t *testing.T) {
 	f := treatytest.New(5)
 	r, err := f.Signers["BEL"].SignRecord(7, treatytest.Founded, &treaty.Remark{Text: "seen and noted"})
@@ -63,7 +63,8 @@ func TestRecordSignature(t *testing.T) {
 	}
 }
 
-// The observer's three files must verify, and not with one nation fewer, a flipped byte, or another policy.
+// An entry, its proof and the policy must verify, and must fail with one nation fewer, a flipped byte or another
+// policy.
 func TestVerifyEntry(t *testing.T) {
 	f := treatytest.New(7)
 	entry := f.Net.VerdictEntry(&treaty.Verdict{

@@ -28,10 +28,10 @@ func rules1(a *treaty.Accord) {
 	a.Policy.Rules = 1
 }
 
-// vector is one thing of the treaty in its bytes.
+// vector is the golden encoding of one value.
 type vector struct {
 	name string
-	rule string // of treaty.cddl; "" for text
+	rule string // the rule of treaty.cddl that describes it; "" for text
 	data []byte
 }
 
@@ -42,7 +42,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// full values: every field of every type is set in at least one of them.
+// These values together set every field of every type.
 var (
 	at    = treatytest.Founded.Add(86_400e9 + 1)
 	there = treaty.Position{LatE7: 480_123_456, LonE7: 378_765_432, HAEmm: 152_500}
@@ -53,7 +53,7 @@ func h(s string) treaty.Hash { return treaty.HashOf([]byte(s)) }
 
 func angle(urad int64) *treaty.Angle { return &treaty.Angle{Urad: urad, SigmaUrad: 5_000} }
 
-// detections has one of every kind, with every field.
+// detections returns one detection of every kind, with every field set.
 func detections() []treaty.Detection {
 	base := treaty.Detection{
 		Sensor: "acoustic:17", NativeID: "n-1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeReal,
@@ -108,7 +108,7 @@ func fullVerdict() *treaty.Verdict {
 	}
 }
 
-// fullAnswer is BEL's, under an accord with consultations.
+// fullAnswer returns BEL's signed answer under an accord with consultations.
 func fullAnswer() []byte {
 	f := treatytest.NewWith(4, treatytest.Consulting)
 	return must(treaty.SignAnswer(f.Net, "BEL", f.Keys["BEL"].Government, &treaty.Answer{
@@ -117,7 +117,7 @@ func fullAnswer() []byte {
 	}))
 }
 
-// confidentialAnswer has what rules 1 add to an answer, and what some governments are told with it.
+// confidentialAnswer returns an answer with the fields of rules 1, and its encoded confidential measures.
 func confidentialAnswer() (answer, told []byte) {
 	f := treatytest.NewWith(4, rules1)
 	c := treaty.Confidential{Salt: h("salt"), Text: "Three ships.\nNo bread."}
@@ -137,7 +137,7 @@ func fullConsultation() *treaty.Consultation {
 	}
 }
 
-// answeredConsultation has what rules 1 add.
+// answeredConsultation returns a consultation with the fields of rules 1.
 func answeredConsultation() *treaty.Consultation {
 	c := fullConsultation()
 	c.Event, c.Grounds, c.Answer = treaty.EventAnswer, nil, h("answer")
@@ -147,7 +147,7 @@ func answeredConsultation() *treaty.Consultation {
 	return c
 }
 
-// certificate makes one of the network's first k nations.
+// certificate returns a certificate signed by the network's first k nations.
 func certificate(f *treatytest.Fixture, step treaty.Step, cp treaty.Checkpoint, k int) *treaty.Certificate {
 	c := &treaty.Certificate{Height: 3, Round: 1, Step: step, Checkpoint: cp}
 	for _, n := range f.Net.Nations()[:k] {
@@ -216,7 +216,7 @@ func rules3Vectors() []vector {
 	}
 }
 
-// vectors are one of everything, the same every time: keys and signatures are deterministic.
+// vectors returns an example of every encoding. The result is constant, because keys and signatures are deterministic.
 func vectors(t testing.TB) []vector {
 	f := treatytest.New(4)
 	s := f.Signers["BEL"]
@@ -309,7 +309,7 @@ func vectors(t testing.TB) []vector {
 	}...)
 }
 
-// file is the vector as it is kept: text as it is, bytes in hexadecimal with their rule and SHA-256.
+// file returns the content of the vector's golden file: text unchanged, or bytes in hexadecimal with rule and SHA-256.
 func (v vector) file() []byte {
 	if v.rule == "" {
 		return v.data
@@ -344,7 +344,7 @@ func readVector(t testing.TB, path string) vector {
 	return v
 }
 
-// decoders read a vector by its rule as the running code does, strictly; they return the bytes written again.
+// decoders maps each CDDL rule to a function that decodes a vector with the product's code, and encodes it again.
 var decoders = map[string]func(b []byte) ([]byte, error){
 	"accord": func(b []byte) ([]byte, error) {
 		a, err := treaty.DecodeAccord(b)
@@ -535,7 +535,7 @@ func payloadAs[T any](want treaty.ContentType, read bool) func([]byte) ([]byte, 
 	}
 }
 
-// Would catch any change of any bytes: a node with it could not talk to the others, nor read its own past.
+// Would catch any change of encoding, after which a node could read neither its peers' messages nor its own ledger.
 func TestVectors(t *testing.T) {
 	dir := filepath.Join("testdata", "vectors")
 	for _, v := range vectors(t) {
@@ -557,8 +557,8 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// Would catch code that can no longer read what an older version wrote, and bytes that treaty.cddl does not describe.
-// It runs over every file that was ever kept, also those that nothing above writes any more.
+// Would catch code that cannot read an older version's bytes, and bytes that treaty.cddl does not describe. It reads
+// every golden file, including those that the current code no longer writes.
 func TestVectorsStayReadable(t *testing.T) {
 	c := readCDDL(t)
 	paths, err := filepath.Glob("testdata/vectors/*.txt")

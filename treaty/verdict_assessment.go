@@ -1,47 +1,51 @@
 package treaty
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 )
 
 // Incident proposes that some detections, from any nations, are one event to be judged.
 type Incident struct {
-	// Time and Position are the proposer's estimate of the origin, for people; nobody is bound by them.
+	// Time and Position are the proposer's estimate of the event's origin. They are for display, and bind no nation.
 	Time     Time       `cbor:"1,keyasint" json:"time"`
 	Position Position   `cbor:"2,keyasint" json:"position"`
 	Class    EventClass `cbor:"3,keyasint" json:"class"`
 	Cites    Cites      `cbor:"4,keyasint" json:"cites"`
-	// Amends is the incident that this one reopens with evidence that came late; zero for a new event.
+	// Amends is the incident that this one reopens with late evidence, or zero for a new event.
 	Amends Hash `cbor:"5,keyasint,omitzero" json:"amends,omitzero"`
 }
 
-// Check bounds an incident.
+// Check validates an incident.
 func (i *Incident) Check() error {
 	if err := i.Position.Check(); err != nil {
 		return err
 	}
-	if i.Time <= 0 || !i.Class.Valid() {
-		return fmt.Errorf("%w: incident without time or class", ErrMalformed)
+	switch {
+	case i.Time <= 0:
+		return fmt.Errorf("%w: incident without time", ErrMalformed)
+	case !i.Class.Valid():
+		return fmt.Errorf("%w: incident: class %d is missing or unknown", ErrMalformed, i.Class)
 	}
 	return i.Cites.Check()
 }
 
-// ClauseID is a node of the accord's clause tree, dotted: "2.1" lies below "2". Empty means none.
+// ClauseID is the dotted number of a clause: "2.1" refines "2". The empty id means no clause.
 type ClauseID string
 
-// PartyOdds is the probability that the event's place was under each party's control, or under neither's. Sums to
-// Certain.
+// PartyOdds holds the probabilities that an event's place was controlled by party A, by party B, or by neither. They
+// sum to Certain.
 type PartyOdds struct {
 	A       PPM `cbor:"1,keyasint" json:"a_ppm"`
 	B       PPM `cbor:"2,keyasint" json:"b_ppm"`
 	Neither PPM `cbor:"3,keyasint" json:"neither_ppm"`
 }
 
-// Assessment is what one nation's own computation says. Likelihood and confidence are kept apart (ICD 203).
+// Assessment is the result of one nation's computation on an incident. As in the intelligence standard ICD 203, the
+// likelihood of a finding is separate from the confidence in its evidence.
 type Assessment struct {
 	Finding Finding `cbor:"1,keyasint" json:"finding"`
-	// Party is who is responsible; set exactly when Finding is Breach.
+	// Party is the responsible party. It is set exactly when Finding is Breach.
 	Party Party `cbor:"2,keyasint,omitempty" json:"party,omitempty"`
 	// Clause is the deepest clause broken; set exactly when Finding is Breach.
 	Clause     ClauseID   `cbor:"3,keyasint,omitempty" json:"clause,omitempty"`
@@ -55,11 +59,11 @@ type Assessment struct {
 	Control    PartyOdds  `cbor:"10,keyasint" json:"control"`
 	// Contributors are the nations whose detections the finding rests on, sorted.
 	Contributors []Nation   `cbor:"11,keyasint" json:"contributors"`
-	Modalities   []Modality `cbor:"12,keyasint" json:"modalities"` // rising
-	// Resilience is the e for which the finding was tested to stay the same without any e contributors; where there are
-	// too many ways of that, without the e that do most for each of its grounds (attribution/sound/supporting.go).
+	Modalities   []Modality `cbor:"12,keyasint" json:"modalities"` // in ascending order
+	// Resilience is e: the finding was tested to hold without any e contributors. If there are too many such subsets,
+	// only the e that contribute most to each of the finding's factors were left out.
 	Resilience uint32   `cbor:"13,keyasint" json:"resilience"`
-	Reasons    []Reason `cbor:"14,keyasint" json:"reasons"` // rising
+	Reasons    []Reason `cbor:"14,keyasint" json:"reasons"` // in ascending order
 	// Cites are the detections that the finding rests on.
 	Cites Cites `cbor:"15,keyasint" json:"cites"`
 	// Method names the code and parameters that computed it, for later audit.
@@ -68,27 +72,34 @@ type Assessment struct {
 	Flight *Flight `cbor:"17,keyasint,omitempty" json:"flight,omitempty"`
 }
 
-// Check bounds an assessment and holds it to its own rules.
+// Check validates an assessment's fields and their consistency.
 func (a *Assessment) Check() error {
 	switch {
-	case !a.Finding.Valid() || !a.Class.Valid() || !a.Confidence.Valid():
-		return fmt.Errorf("%w: assessment without finding, class or confidence", ErrMalformed)
+	case !a.Finding.Valid():
+		return fmt.Errorf("%w: assessment: finding %d is missing or unknown", ErrMalformed, a.Finding)
+	case !a.Class.Valid():
+		return fmt.Errorf("%w: assessment: class %d is missing or unknown", ErrMalformed, a.Class)
+	case !a.Confidence.Valid():
+		return fmt.Errorf("%w: assessment: confidence %d is missing or unknown", ErrMalformed, a.Confidence)
 	case (a.Finding == Breach) != (a.Party != ""), (a.Finding == Breach) != (a.Clause != ""):
 		return fmt.Errorf("%w: a breach names a party and a clause, nothing else does", ErrMalformed)
 	case a.Time <= 0:
 		return fmt.Errorf("%w: assessment without time", ErrMalformed)
 	case a.Likelihood > Certain:
-		return fmt.Errorf("%w: likelihood %d ppm", ErrMalformed, a.Likelihood)
+		return fmt.Errorf("%w: likelihood %d ppm is above 100 %%", ErrMalformed, a.Likelihood)
 	case uint64(a.Control.A)+uint64(a.Control.B)+uint64(a.Control.Neither) != uint64(Certain):
 		return fmt.Errorf("%w: control probabilities do not sum to one", ErrMalformed)
-	case len(a.Contributors) > MaxNations || len(a.Modalities) > MaxReasons || len(a.Reasons) > MaxReasons:
-		return fmt.Errorf("%w: assessment lists", ErrTooLarge)
-	case !risingBy(a.Contributors) || !risingBy(a.Modalities) || !risingBy(a.Reasons):
-		return fmt.Errorf("%w: assessment lists are not in ascending order", ErrMalformed)
-	case slices.ContainsFunc(a.Contributors, func(n Nation) bool { return !n.Valid() }),
-		slices.ContainsFunc(a.Modalities, func(m Modality) bool { return !m.Valid() }),
-		slices.ContainsFunc(a.Reasons, func(r Reason) bool { return !r.Valid() }):
-		return fmt.Errorf("%w: assessment lists an unknown value", ErrMalformed)
+	case len(a.Contributors) > MaxNations:
+		return fmt.Errorf("%w: assessment lists %d contributors, at most %d", ErrTooLarge, len(a.Contributors),
+			MaxNations)
+	case len(a.Modalities) > MaxReasons:
+		return fmt.Errorf("%w: assessment lists %d modalities, at most %d", ErrTooLarge, len(a.Modalities), MaxReasons)
+	case len(a.Reasons) > MaxReasons:
+		return fmt.Errorf("%w: assessment lists %d reasons, at most %d", ErrTooLarge, len(a.Reasons), MaxReasons)
+	}
+	if err := cmp.Or(checkSet("contributors", a.Contributors), checkSet("modalities", a.Modalities),
+		checkSet("reasons", a.Reasons)); err != nil {
+		return err
 	}
 	for _, t := range []struct{ name, s string }{
 		{"party", string(a.Party)}, {"clause", string(a.Clause)}, {"method", a.Method},
@@ -111,7 +122,24 @@ func (a *Assessment) Check() error {
 	return a.Cites.Check()
 }
 
-func risingBy[T ~string | ~uint8](s []T) bool {
+// checkSet returns an error unless an assessment's list is strictly ascending, and holds only valid values.
+func checkSet[T interface {
+	~string | ~uint8
+	Valid() bool
+}](name string, values []T) error {
+	if !ascending(values) {
+		return fmt.Errorf("%w: assessment: %s are not in ascending order", ErrMalformed, name)
+	}
+	for _, v := range values {
+		if !v.Valid() {
+			return fmt.Errorf("%w: assessment: %s include the unknown value %.16q", ErrMalformed, name, fmt.Sprint(v))
+		}
+	}
+	return nil
+}
+
+// ascending reports whether s is sorted and has no duplicates.
+func ascending[T ~string | ~uint8](s []T) bool {
 	for i := 1; i < len(s); i++ {
 		if s[i-1] >= s[i] {
 			return false
@@ -124,11 +152,11 @@ func risingBy[T ~string | ~uint8](s []T) bool {
 type Attestation struct {
 	Incident   Hash       `cbor:"1,keyasint" json:"incident"`
 	Assessment Assessment `cbor:"2,keyasint" json:"assessment"`
-	// Reviewed says that a duty officer approved or changed it.
+	// Reviewed is true if a duty officer approved or changed the assessment.
 	Reviewed bool `cbor:"3,keyasint,omitempty" json:"reviewed,omitempty"`
 }
 
-// Check bounds an attestation.
+// Check validates an attestation.
 func (a *Attestation) Check() error {
 	if a.Incident.IsZero() {
 		return fmt.Errorf("%w: attestation without incident", ErrMalformed)
@@ -136,17 +164,17 @@ func (a *Attestation) Check() error {
 	return a.Assessment.Check()
 }
 
-// Remark is a nation's signed statement about something in the ledger, or about nothing in particular (zero About).
+// Remark is a nation's free-text statement. About is the id of its subject in the ledger, or zero if it has none.
 type Remark struct {
 	About Hash   `cbor:"1,keyasint,omitzero" json:"about,omitzero"`
 	Text  string `cbor:"2,keyasint" json:"text"`
-	// Withdraws, under rules 1, is the verdict that About names: the nation no longer stands by it, and Text says why.
+	// Withdraws, under rules 1, is a verdict that the nation withdraws. About is its id, and Text gives the reason.
 	Withdraws *Verdict `cbor:"3,keyasint,omitempty" json:"withdraws,omitempty"`
-	// Earlier, under rules 2, is the accord in whose ledger the withdrawn verdict stands; nil: this one.
+	// Earlier, under rules 2, is the accord whose ledger holds the withdrawn verdict, or nil for this accord.
 	Earlier *EarlierAccord `cbor:"4,keyasint,omitempty" json:"earlier,omitempty"`
 }
 
-// Check bounds a remark.
+// Check validates a remark.
 func (r *Remark) Check() error {
 	if r.Text == "" {
 		return fmt.Errorf("%w: empty remark", ErrMalformed)

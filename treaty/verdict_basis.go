@@ -10,10 +10,10 @@ type Basis uint8
 
 // The bases.
 const (
-	// BasisMeasured means that the evidence shows who did it. It is the zero value, and so is absent from signed bytes.
+	// BasisMeasured means that the evidence identifies the party. It is the zero value, so signed bytes omit it.
 	BasisMeasured Basis = iota
-	// BasisPresumed means that the evidence shows from whose ground a strike came, and that the accord makes that party
-	// answer for it.
+	// BasisPresumed means that the evidence shows from whose ground a strike came, and the accord makes that party
+	// responsible.
 	BasisPresumed
 	// BasisInquiry means that the officers of a quorum examined exhibits. Such a verdict has no likelihood.
 	BasisInquiry
@@ -33,7 +33,7 @@ func (b *Basis) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// BasisOf returns the basis of a finding. f is nil unless it is about a passage or a strike.
+// BasisOf returns the basis of a finding. f is nil unless the finding is about a passage or a strike.
 func (p Policy) BasisOf(finding Finding, f *Flight) Basis {
 	if p.PresumesStrikes() && finding == Breach && f != nil && f.Act == ActStrike && !f.Kind.IsMunition() {
 		return BasisPresumed
@@ -41,10 +41,10 @@ func (p Policy) BasisOf(finding Finding, f *Flight) Basis {
 	return BasisMeasured
 }
 
-// Blame is a clause's rule for who answers for an act. The zero value needs evidence of who did it.
+// Blame is a clause's rule for assigning responsibility. The zero value requires evidence of who committed the act.
 type Blame uint8
 
-// ByOrigin, under rules 3, makes a party answer for the strikes that come from its ground.
+// ByOrigin, under rules 3, makes a party responsible for the strikes that come from its ground.
 const ByOrigin Blame = 1
 
 var blameNames = names{"", "origin"}
@@ -58,7 +58,7 @@ func (b *Blame) UnmarshalText(text []byte) error {
 	return err
 }
 
-// BlamesOrigin reports whether a clause, or one above it, says `by: origin`.
+// BlamesOrigin reports whether a clause, or one that it refines, has `by: origin`.
 func (a *Accord) BlamesOrigin(id ClauseID) bool {
 	for ; id != ""; id = id.Parent() {
 		if slices.ContainsFunc(a.Clauses, func(c Clause) bool { return c.ID == id && c.By == ByOrigin }) {
@@ -68,19 +68,19 @@ func (a *Accord) BlamesOrigin(id ClauseID) bool {
 	return false
 }
 
-// checkBlame checks the clauses that say who answers for an act.
+// checkBlame validates the By field of each clause.
 func (a *Accord) checkBlame(p *problems) {
 	for _, c := range a.Clauses {
 		if c.By == 0 {
 			continue
 		}
-		p.bad(!c.By.Valid(), "clause %q: by must be origin", c.ID)
-		p.bad(!a.Policy.PresumesStrikes(), "clause %q: `by: origin` needs `rules: 3` in the policy", c.ID)
-		p.bad(c.Act != ActStrike, "clause %q: `by: origin` needs `act: strike`", c.ID)
+		p.addIf(!c.By.Valid(), "clause %q: by must be origin", c.ID)
+		p.addIf(!a.Policy.PresumesStrikes(), "clause %q: `by: origin` needs `rules: 3` in the policy", c.ID)
+		p.addIf(c.Act != ActStrike, "clause %q: `by: origin` needs `act: strike`", c.ID)
 	}
 }
 
-// Holder returns the party that surely holds a place with the given odds, or "" if neither does.
+// Holder returns the party that controls a place with a probability of at least MinFactor, or "" if neither does.
 func (a *Accord) Holder(odds PartyOdds) Party {
 	switch {
 	case odds.A >= a.Policy.MinFactor:

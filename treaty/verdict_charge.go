@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// Rules is an accord's clauses, made ready for judging what was done. It is pure and immutable: the same conduct and
-// docket give every nation the same charges, in whole numbers.
+// Rules is an accord's clauses, prepared for judging acts. It is immutable and uses only integers, so the same conduct
+// and docket give every nation the same charges.
 type Rules struct {
-	accord *Accord
-	chains [][]resolvedClause // of each clause: itself, then all above it
-	need   int                // nations whose filing of one notice counts: at least one of them does not lie
-	// distances from the line, rising, at which some clause or band begins or ends to hold
+	accord    *Accord
+	chains    [][]resolvedClause // for each clause: the clause itself, then its ancestors
+	minFilers int                // f+1: the number of nations that must file a notice for it to count
+	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a band begins or ends.
 	breakpoints []int64
 }
 
-// resolvedClause is one clause with its names resolved to places in the accord's lists.
+// resolvedClause is a clause whose zone and weapon ids are resolved to indexes and pointers into the accord.
 type resolvedClause struct {
 	*Clause
 	zones, exceptIn []int
@@ -23,50 +23,50 @@ type resolvedClause struct {
 	exceptions      [][]int // zones of each exception
 }
 
-// PPB is a probability in parts per billion: what is summed over thousands of spots must not be rounded to PPM first.
+// PPB is a probability in parts per billion. PPM is too coarse for terms that are summed over thousands of places.
 type PPB uint32
 
 // Whole is the PPB of probability one.
 const Whole PPB = 1_000_000_000
 
-// Float is the probability as a number from 0 to 1, for display and for computing outside of signed bytes.
+// Float returns the probability from 0 to 1, for display and for computations that are not signed.
 func (p PPB) Float() float64 { return float64(p) / float64(Whole) }
 
-// times is the product of two probabilities, rounded down.
+// times returns the product of two probabilities, rounded down.
 func (p PPB) times(q PPB) PPB { return PPB(uint64(p) * uint64(q) / uint64(Whole)) }
 
-// Conduct is an act as far as it is known: what was done, when, with what, where and by whom, each with its odds.
+// Conduct describes an act to be judged: its kind and time, and probability distributions of weapon, place and owner.
 type Conduct struct {
 	Act     Act
 	Time    Time
-	Weapons []Hypothesis // what it was done with; odds sum to at most Whole
-	Places  []Spot       // where; odds sum to at most Whole
-	// Owner are the odds that Parties[0] and [1] own what moves, flies or crosses: there the ground does not tell. Fire
-	// and presence are laid at the door of whoever holds the place.
+	Weapons []Hypothesis // the possible weapons; their odds sum to at most Whole
+	Places  []Spot       // the possible places; their odds sum to at most Whole
+	// Owner holds the probability that each of the two parties owns an object that moves, flies or crosses. It is not
+	// used for fire and presence, which are attributed to the party that holds the place.
 	Owner [2]PPB
-	// AirDefence has the act weighed as air defence.
+	// AirDefence is true if the act is to be judged as air defence.
 	AirDefence bool
-	// Region holds the places. Where it is zero, a notice with a circle may or may not cover the act.
+	// Region is a circle around Places. If it is zero, a notice with a circle is only a possible match.
 	Region Circle
 }
 
-// Hypothesis is one thing that the weapon may have been.
+// Hypothesis is one possible weapon, with its probability.
 type Hypothesis struct {
 	Class EventClass
 	Odds  PPB
-	// FromMm and ToMm bound its calibre, both included; 0 and 0: nobody knows.
+	// FromMm and ToMm are inclusive bounds of the calibre. Both are 0 if it is unknown.
 	FromMm, ToMm uint32
 }
 
-// Spot is one place where it may have been, read off the map at the time of the act.
+// Spot is one possible place of an act, with its probability and its relation to the line and zones at that time.
 type Spot struct {
 	Odds   PPB
-	Holds  [2]PPB  // that each party holds the place; what is missing to Whole: neither does
-	LineMm int64   // distance to the nearest line in force; negative: there is none
-	Rings  ZoneSet // the zones in force whose ring it lies in
+	Holds  [2]PPB  // probability that each party holds the place; the rest: neither
+	LineMm int64   // distance to the nearest line in force; negative if there is none
+	Rings  ZoneSet // the ring zones in force that contain the place
 }
 
-// ZoneSet is a set of zones, by their place in the accord.
+// ZoneSet is a set of indexes into Accord.Zones.
 type ZoneSet [MaxZones / 64]uint64
 
 // Add puts zone i into the set.
@@ -75,32 +75,32 @@ func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
 // Has reports whether zone i is in the set.
 func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
-// Charge is what one clause says about a conduct. Area is the odds that the place is one where the clause binds whoever
-// is at fault; it is the sum of Place, Exempt and Claimed.
+// Charge is the result of applying one clause to a conduct. Area is the probability that the clause binds the acting
+// party at the act's place. It is the sum of Place, Exempt and Claimed.
 type Charge struct {
 	Clause  *Clause
 	Depth   int // 1 at the top of the clause tree
 	Silent  Silence
-	Class   PPB    // the weapon is surely of a kind that it forbids
-	Maybe   PPB    // the weapon is perhaps of such a kind: its calibre or make is not known
-	Place   [2]PPB // the place is where it binds that party, and nothing excepts it there
+	Class   PPB    // probability that the weapon is of a forbidden kind
+	Maybe   PPB    // probability that the weapon may be forbidden, but its calibre or make is unknown
+	Place   [2]PPB // for each party: probability that it acted where it is bound, without an exception
 	Area    PPB
-	Exempt  PPB // the place is where an exception allows it
-	Claimed PPB // the place is where an exception is claimed, or may still be notified
+	Exempt  PPB // probability that an exception allows the act at its place
+	Claimed PPB // probability that an exception is claimed, or may still be notified
 }
 
-// Silence is why a clause says nothing about a conduct.
+// Silence is the reason why a clause does not apply to a conduct.
 type Silence uint8
 
-// The silences; 0: it speaks.
+// The values of Silence. Zero means that the clause applies.
 const (
-	SilentTime Silence = iota + 1 // it, or one above it, is not in force
-	SilentAct                     // it, or one above it, forbids another act
+	SilentTime Silence = iota + 1 // the clause, or one that it refines, is not in force
+	SilentAct                     // the clause, or one that it refines, forbids another act
 )
 
-// NewRules prepares an accord that Check accepts.
+// NewRules returns the Rules of an accord that passes Check.
 func NewRules(a *Accord) *Rules {
-	r := &Rules{accord: a, need: Faulty(len(a.Members)) + 1}
+	r := &Rules{accord: a, minFilers: Faulty(len(a.Members)) + 1}
 	zones := map[string]int{}
 	for i, z := range a.Zones {
 		zones[z.ID] = i
@@ -109,13 +109,13 @@ func NewRules(a *Accord) *Rules {
 	for i := range a.Weapons {
 		weapons[a.Weapons[i].ID] = &a.Weapons[i]
 	}
-	places := func(ids []string) (out []int) {
+	indexesOf := func(ids []string) (out []int) {
 		for _, id := range ids {
 			out = append(out, zones[id])
 		}
 		return out
 	}
-	r.breakpoints = []int64{0} // below it there is no line
+	r.breakpoints = []int64{0} // a negative distance means that no line is in force
 	for _, z := range a.Zones {
 		if z.Band != nil {
 			r.breakpoints = append(r.breakpoints, z.Band.FromMm, z.Band.ToMm)
@@ -125,12 +125,12 @@ func NewRules(a *Accord) *Rules {
 	for i := range a.Clauses {
 		c := &a.Clauses[i]
 		r.breakpoints = append(r.breakpoints, c.WithinMm+1)
-		p := resolvedClause{Clause: c, zones: places(c.Zones), exceptIn: places(c.ExceptIn)}
+		p := resolvedClause{Clause: c, zones: indexesOf(c.Zones), exceptIn: indexesOf(c.ExceptIn)}
 		for _, id := range c.Weapons {
 			p.weapons = append(p.weapons, weapons[id])
 		}
 		for _, e := range c.Exceptions {
-			p.exceptions = append(p.exceptions, places(e.Zones))
+			p.exceptions = append(p.exceptions, indexesOf(e.Zones))
 		}
 		parts[c.ID] = p
 		var chain []resolvedClause
@@ -144,13 +144,13 @@ func NewRules(a *Accord) *Rules {
 	return r
 }
 
-// Weigh says of every clause, in the accord's order, what it says about a conduct. A clause speaks only where all above
-// it do, and an exception of one above it is one of its own.
+// Weigh applies every clause to a conduct, and returns the charges in the accord's order. A clause applies only where
+// all its ancestors do, and it inherits their exceptions.
 func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
-	notices := d.countNotices(c.Time, r.need)
-	lumped := *c
-	lumped.Places = r.mergeSpots(c.Places)
-	c = &lumped
+	notices := d.countNotices(c.Time, r.minFilers)
+	merged := *c
+	merged.Places = r.mergeSpots(c.Places)
+	c = &merged
 	out := make([]Charge, 0, len(r.chains))
 	for _, chain := range r.chains {
 		ch := Charge{Clause: chain[0].Clause, Depth: len(chain)}
@@ -158,7 +158,7 @@ func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 			switch {
 			case !inSpan(chain[i].From, chain[i].Until, c.Time):
 				ch.Silent = SilentTime
-			case !chain[i].Act.shownBy(c.Act) && ch.Silent == 0:
+			case !chain[i].Act.impliedBy(c.Act) && ch.Silent == 0:
 				ch.Silent = SilentAct
 			}
 		}
@@ -171,8 +171,8 @@ func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 	return out
 }
 
-// mergeSpots makes one of neighbouring spots that no clause can tell apart: a posterior has hundreds, and mostly all
-// lie in the same zones, far from the line. Their odds add up exactly.
+// mergeSpots merges consecutive spots that no clause can distinguish, by adding their odds. This saves time: a
+// posterior has hundreds of spots, which usually all lie in the same zones, far from the line.
 func (r *Rules) mergeSpots(places []Spot) []Spot {
 	out := make([]Spot, 0, min(16, len(places)))
 	low, high := int64(0), int64(0) // the breakpoints around the last spot
@@ -195,9 +195,9 @@ func (r *Rules) mergeSpots(places []Spot) []Spot {
 	return out
 }
 
-// shownBy reports whether somebody who does one act thereby does what a clause forbids: who fires a weapon shows that it
-// is there, and who crosses the line moves.
-func (a Act) shownBy(did Act) bool {
+// impliedBy reports whether committing the act did also commits a. Firing or moving implies presence, and crossing the
+// line implies movement.
+func (a Act) impliedBy(did Act) bool {
 	switch did {
 	case ActFire, ActMovement:
 		return a == did || a == ActPresence
@@ -207,7 +207,8 @@ func (a Act) shownBy(did Act) bool {
 	return a == did
 }
 
-// sumSpots sums the spots. Products of two odds are below 2^60 and their sum over all spots is at most Whole squared.
+// sumSpots sets the charge's Place, Area, Exempt and Claimed by summing over the conduct's spots. The sums cannot
+// overflow: they are at most Whole squared, which is below 2^60.
 func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
 	var free [2]uint64
 	var area, exempt, claimed uint64
@@ -235,7 +236,7 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 	ch.Area, ch.Exempt, ch.Claimed = PPB(area/whole), PPB(exempt/whole), PPB(claimed/whole)
 }
 
-// faultOdds is the odds that party x is the one at fault at a spot.
+// faultOdds returns the probability that the party with index x is responsible for the act, if it happened at s.
 func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	switch c.Act {
 	case ActFire, ActPresence:
@@ -246,13 +247,13 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	return c.Owner[x]
 }
 
-// binds reports whether a clause, and all above it, bind a party at a spot.
+// binds reports whether every clause of the chain binds party x at a spot.
 func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	for i := range chain {
 		p := &chain[i]
 		switch {
 		case len(p.zones) > 0:
-			if !r.anyIn(p.zones, s, x, t) {
+			if !r.inBindingZone(p.zones, s, x, t) {
 				return false
 			}
 		case p.WithinMm > 0 && (s.LineMm < 0 || s.LineMm > p.WithinMm):
@@ -262,36 +263,36 @@ func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	return true
 }
 
-// anyIn reports whether a spot lies in one of some zones that binds a party.
-func (r *Rules) anyIn(zones []int, s *Spot, x int, t Time) bool {
+// inBindingZone reports whether a spot lies in one of the given zones that binds party x.
+func (r *Rules) inBindingZone(zones []int, s *Spot, x int, t Time) bool {
 	for _, i := range zones {
 		z := &r.accord.Zones[i]
-		if (z.Party == "" || z.Party == r.accord.Parties[x].Code) && z.holds(i, s, t) {
+		if (z.Party == "" || z.Party == r.accord.Parties[x].Code) && z.contains(i, s, t) {
 			return true
 		}
 	}
 	return false
 }
 
-// holds reports whether a spot lies in a zone at a time.
-func (z *Zone) holds(i int, s *Spot, t Time) bool {
+// contains reports whether the zone, whose index in the accord is i, contains a spot at time t.
+func (z *Zone) contains(i int, s *Spot, t Time) bool {
 	if z.Band == nil {
 		return s.Rings.Has(i)
 	}
 	return inSpan(z.From, z.Until, t) && s.LineMm >= z.Band.FromMm && s.LineMm < z.Band.ToMm
 }
 
-// exceptionAt reports whether an exception allows what a party did at a spot, or is claimed for it.
+// exceptionAt reports whether an exception allows party x's act at a spot, and whether one is merely claimed.
 func (r *Rules) exceptionAt(
 	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
 ) (allowed, claimed bool) {
 	t := c.Time
 	for i := range chain {
 		p := &chain[i]
-		allowed = allowed || r.anyIn(p.exceptIn, s, x, t)
+		allowed = allowed || r.inBindingZone(p.exceptIn, s, x, t)
 		for k := range p.Exceptions {
 			e := &p.Exceptions[k]
-			if len(e.Zones) > 0 && !r.anyIn(p.exceptions[k], s, x, t) {
+			if len(e.Zones) > 0 && !r.inBindingZone(p.exceptions[k], s, x, t) {
 				continue
 			}
 			fits := matchSure
@@ -303,7 +304,7 @@ func (r *Rules) exceptionAt(
 				allowed = allowed || c.AirDefence
 			case fits == matchNone:
 			case notice == matchNone:
-				claimed = claimed || d.Through < e.due(t) // it may still come
+				claimed = claimed || d.Through < e.due(t) // a notice may still arrive in time
 			case e.Kind.Allows() && min(fits, notice) == matchSure:
 				allowed = true
 			default:
@@ -314,7 +315,7 @@ func (r *Rules) exceptionAt(
 	return allowed, claimed
 }
 
-// due is the ledger time until which a notice of an act at t must be there.
+// due returns the ledger time by which a notice must count to excuse an act at t.
 func (e *Exception) due(t Time) Time {
 	if e.AheadNs > 0 {
 		return t - Time(e.AheadNs)
@@ -322,7 +323,7 @@ func (e *Exception) due(t Time) Time {
 	return t + Time(e.AfterNs)
 }
 
-// matchNotices reports how surely a notice that counts covers what a party did at a spot.
+// matchNotices returns how certainly any of the notices covers party x's act at a spot under exception e.
 func (r *Rules) matchNotices(e *Exception, s *Spot, x int, c *Conduct, notices []CountedNotice) (best match) {
 	for i := range notices {
 		n := &notices[i].Notice
@@ -337,8 +338,8 @@ func (r *Rules) matchNotices(e *Exception, s *Spot, x int, c *Conduct, notices [
 func (r *Rules) inZone(id string, s *Spot, t Time) bool {
 	for i := range r.accord.Zones {
 		if z := &r.accord.Zones[i]; z.ID == id {
-			return z.holds(i, s, t)
+			return z.contains(i, s, t)
 		}
 	}
-	return false // a nation may write what it likes into a notice
+	return false // a notice may name a zone that does not exist
 }

@@ -39,7 +39,7 @@ func filed(at treaty.Time, n treaty.Notice, by ...treaty.Nation) (out []treaty.F
 
 const hour = treaty.Time(3600e9)
 
-// acts are conducts under ruledAccord(4), where f is 1; range is zone 2.
+// acts returns test conducts for ruledAccord(4), in which f is 1 and the zone "range" has index 2.
 func acts() []struct {
 	name   string
 	did    treaty.Conduct
@@ -112,7 +112,7 @@ func acts() []struct {
 	}
 }
 
-// Would catch any change in what the rules say about an act: a person reads the difference.
+// Would catch any change in how the clauses apply to an act. A person must review the golden file's difference.
 func TestExplainGolden(t *testing.T) {
 	r := treaty.NewRules(ruledAccord(4))
 	var b bytes.Buffer
@@ -152,7 +152,7 @@ func TestDescribe(t *testing.T) {
 	}
 }
 
-// weighSlowly is Weigh for one spot and one weapon, each certain, written as the text of the accord reads.
+// weighSlowly is a reference for Weigh with one certain spot and weapon. It follows the accord's text literally.
 func weighSlowly(a *treaty.Accord, id treaty.ClauseID, c *treaty.Conduct) (binds [2]bool) {
 	for x := range binds {
 		ok := true
@@ -232,8 +232,7 @@ func TestWeighAgainstTwin(t *testing.T) {
 	}
 }
 
-// Would catch spots lumped together that some clause tells apart: those weighed together must come to the sum of each
-// alone.
+// Would catch mergeSpots merging spots that a clause distinguishes. Weighing all together must equal the sum of each.
 func TestWeighSums(t *testing.T) {
 	seed := rand.Uint64()
 	rnd := rand.New(rand.NewPCG(seed, 2))
@@ -295,8 +294,8 @@ func TestWeighSums(t *testing.T) {
 	}
 }
 
-// Would catch nations that weigh different notices for one act, wait for those of an accord that asks for none, or for
-// ever.
+// Would catch nations that consider different notices for one act, wait although no clause asks for notices, or wait
+// for ever.
 func TestNoticesUntil(t *testing.T) {
 	a := ruledAccord(4)
 	at := treatytest.Founded.Add(time.Hour)
@@ -363,7 +362,7 @@ func TestNoticeCovers(t *testing.T) {
 	}
 }
 
-// Would catch a nation that hides the notices of others under a flood of its own, or files for two.
+// Would catch a nation that displaces others' notices with a flood of its own, or that counts as two filers.
 func TestNoticeFlood(t *testing.T) {
 	c := acts()[8]
 	for i := range 500 {
@@ -387,7 +386,7 @@ func TestNoticeFlood(t *testing.T) {
 	}
 }
 
-// Would catch a rule pack that cannot be meant, accepted into signed bytes.
+// Would catch the acceptance of an accord whose clauses, weapons or exceptions are invalid.
 func TestRefusesRules(t *testing.T) {
 	for want, change := range map[string]func(a *treaty.Accord){
 		"ring and a band":           func(a *treaty.Accord) { a.Zones[0].Ring = a.Zones[2].Ring },

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Under rules 2 an accord can forbid passages and strikes. A passage is one flying thing going over a line. A strike is
-// the blast in which it ends.
+// Under rules 2 an accord can forbid passages and strikes. A passage is one flying object crossing a line. A strike is
+// the blast in which a passage ends.
 
-// FlightKind is what flew, as far as speed, height and the sensors' classes tell.
+// FlightKind is the type of a flying object, as inferred from its speed, its height and the sensors' classes.
 type FlightKind uint8
 
-// The kinds of flight. The last three are coarse: each stands for several of the first five.
+// The kinds of flight. The first five are exact, and each of the last three stands for several exact kinds.
 const (
 	FlightSmallDrone FlightKind = iota + 1
 	FlightWingedDrone
@@ -37,7 +37,7 @@ func (k *FlightKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// MayBe reports whether something of kind k may be of an exact kind.
+// MayBe reports whether an object of kind k may be of the given exact kind.
 func (k FlightKind) MayBe(exact FlightKind) bool {
 	switch k {
 	case FlightDrone:
@@ -48,8 +48,8 @@ func (k FlightKind) MayBe(exact FlightKind) bool {
 	return k == exact || k == FlightUnknown
 }
 
-// IsMunition reports whether something of kind k is surely a missile or a glide bomb. These do not come home, so their
-// origin shows whose they are.
+// IsMunition reports whether k is certainly a missile or a glide bomb. Those never fly back, so their origin identifies
+// their owner.
 func (k FlightKind) IsMunition() bool {
 	return k == FlightMissile || k == FlightGlideBomb || k == FlightMunition
 }
@@ -71,22 +71,22 @@ func (k FlightKind) Class() EventClass {
 	return ClassUndetermined
 }
 
-// FlightLimit says for how long, and how far from its passage, something of one exact kind may come home. It affects no
-// finding. Under rules 2 the tally keeps a passage for that long, so its state depends on it.
+// FlightLimit gives the time and the distance from its passage within which an object of one exact kind may fly back.
+// It affects no finding, but under rules 2 it determines how long the tally keeps a passage.
 type FlightLimit struct {
 	Kind         FlightKind `cbor:"1,keyasint" json:"kind"`
 	OpenForNs    int64      `cbor:"2,keyasint" json:"open_for_ns"`
 	OpenWithinMm int64      `cbor:"3,keyasint,omitempty" json:"open_within_mm,omitempty"` // 0: anywhere
 }
 
-// OpenFor returns how long a passage of the kind stays open; 0 if it cannot come home.
+// OpenFor returns how long after a passage an object of this kind may fly back, or 0 if it cannot.
 func (l FlightLimit) OpenFor() time.Duration { return time.Duration(l.OpenForNs) }
 
 // maxOpenFor bounds FlightLimit.OpenFor, and with it the passages that the tally keeps.
 const maxOpenFor = 48 * time.Hour
 
 // FlightLimit returns the accord's limit for an exact kind, or the default. By default missiles and glide bombs cannot
-// come home.
+// fly back.
 func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
 	if i := slices.IndexFunc(a.Flights, func(l FlightLimit) bool { return l.Kind == k }); i >= 0 {
 		return a.Flights[i]
@@ -100,7 +100,7 @@ func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
 	return FlightLimit{Kind: k}
 }
 
-// ReturnLimits returns the limits of all exact kinds that something of kind k may be, and that can come home.
+// ReturnLimits returns the limits of the exact kinds that k includes and that can fly back.
 func (a *Accord) ReturnLimits(k FlightKind) (limits []FlightLimit) {
 	for exact := FlightSmallDrone; exact <= FlightAircraft; exact++ {
 		if l := a.FlightLimit(exact); k.MayBe(exact) && l.OpenForNs > 0 {
@@ -124,29 +124,31 @@ const (
 	MaxCitedPassages = 8
 )
 
-// Flight is what an assessment or a verdict says about a passage or a strike.
+// Flight describes a passage or a strike in an assessment or a verdict.
 type Flight struct {
 	Act  Act        `cbor:"1,keyasint" json:"act"` // ActPassage or ActStrike
 	Kind FlightKind `cbor:"2,keyasint" json:"kind"`
-	// CameFrom is the party from whose ground it came over the line; empty for the sea, a third state, or a strike that
-	// is joined to no passage. It accuses nobody: only a BREACH does.
+	// CameFrom is the party from whose ground the object crossed the line. It is empty for the sea, a third state, or a
+	// strike without a known passage. It is not an accusation; only a BREACH is.
 	CameFrom Party `cbor:"3,keyasint,omitempty" json:"came_from,omitempty"`
-	// Towards is the party onto whose ground it flew; empty for the sea or a third state.
+	// Towards is the party onto whose ground the object flew. It is empty for the sea or a third state.
 	Towards Party `cbor:"4,keyasint,omitempty" json:"towards,omitempty"`
 	// Path has PathPoints positions in the order of flight, or none.
 	Path []Position `cbor:"5,keyasint,omitempty" json:"path,omitempty"`
-	// Passage is the verdict on the passage that a chain of tracks joins a strike to.
+	// Passage, for a strike, is the id of the verdict on the passage to which a chain of tracks links the strike.
 	Passage Hash `cbor:"6,keyasint,omitzero" json:"passage,omitzero"`
-	// Candidates are verdicts on passages, ascending: those that a passage may be returning from, or those that could
-	// have reached a strike without a chain. Only nodes of version 1.0 list any.
+	// Candidates are the sorted ids of verdicts on related passages: those from which this object may be returning, or
+	// those that could have caused a strike without linking tracks. Only nodes of version 1.0 list any.
 	Candidates []Hash `cbor:"7,keyasint,omitempty" json:"candidates,omitempty"`
 }
 
-// Check bounds a flight.
+// Check validates a flight.
 func (f *Flight) Check() error {
 	switch {
-	case f.Act != ActPassage && f.Act != ActStrike || !f.Kind.Valid():
-		return fmt.Errorf("%w: flight without act or kind", ErrMalformed)
+	case f.Act != ActPassage && f.Act != ActStrike:
+		return fmt.Errorf("%w: flight: act is %q, must be passage or strike", ErrMalformed, f.Act)
+	case !f.Kind.Valid():
+		return fmt.Errorf("%w: flight: kind %d is missing or unknown", ErrMalformed, f.Kind)
 	case f.CameFrom == f.Towards && (f.CameFrom != "" || f.Act == ActPassage):
 		return fmt.Errorf("%w: flight that ends on the side where it began", ErrMalformed)
 	case f.Act == ActPassage && !f.Passage.IsZero():
@@ -172,22 +174,24 @@ func (f *Flight) Check() error {
 	return checkText("towards", string(f.Towards), MaxName)
 }
 
-// checkFlights checks the terms that belong to rules 2: limits, borders, and clauses on what flies.
+// checkFlights validates the terms that need rules 2: flight limits, borders, and clauses on flying objects.
 func (a *Accord) checkFlights(p *problems) {
 	needsRules := func(uses bool, what string) {
-		p.bad(uses && !a.Policy.JudgesFlights(), "%s needs `rules: 2` in the policy", what)
+		p.addIf(uses && !a.Policy.JudgesFlights(), "%s needs `rules: 2` in the policy", what)
 	}
 	needsRules(len(a.Flights) > 0, "flights")
 	for i, l := range a.Flights {
-		p.bad(!l.Kind.Valid() || l.Kind > FlightAircraft,
+		p.addIf(!l.Kind.Valid() || l.Kind > FlightAircraft,
 			"flights: kind is one of small_drone, winged_drone, missile, glide_bomb, aircraft")
-		p.bad(i > 0 && a.Flights[i-1].Kind >= l.Kind, "flights: name each kind once, in ascending order")
-		p.bad(l.OpenFor() < time.Minute || l.OpenFor() > maxOpenFor, "flights: %s: open_for must be 1m to 48h", l.Kind)
-		p.bad(l.OpenWithinMm < 0 || l.OpenWithinMm > maxSigmaMm, "flights: %s: open_within must be at most 1000km", l.Kind)
+		p.addIf(i > 0 && a.Flights[i-1].Kind >= l.Kind, "flights: name each kind once, in ascending order")
+		p.addIf(l.OpenFor() < time.Minute || l.OpenFor() > maxOpenFor, "flights: %s: open_for must be 1m to 48h", l.Kind)
+		p.addIf(l.OpenWithinMm < 0 || l.OpenWithinMm > maxSigmaMm,
+			"flights: %s: open_within must be at most 1000km", l.Kind)
 	}
 	for i, l := range a.Lines {
 		needsRules(l.BorderOf != "", fmt.Sprintf("line %d: border_of", i+1))
-		p.bad(l.BorderOf != "" && !a.hasParty(l.BorderOf), "line %d is the border of unknown party %q", i+1, l.BorderOf)
+		p.addIf(l.BorderOf != "" && !a.hasParty(l.BorderOf),
+			"line %d is the border of unknown party %q", i+1, l.BorderOf)
 	}
 	for _, z := range a.Zones {
 		needsRules(z.Kind == ZoneProtected, fmt.Sprintf("zone %q: kind protected", z.ID))

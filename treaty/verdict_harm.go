@@ -8,48 +8,46 @@ import (
 	"strings"
 )
 
-// Harm is what an event did to people and homes, as one nation says. It stands beside a finding: no verdict, count or
-// trigger depends on it, and it has no names of people.
+// Harm is one nation's report of an event's casualties and damage. It names no person, and no verdict, count or trigger
+// depends on it.
 //
-// It is filed as a remark about the incident or a verdict on it, which programs that do not know it show as the text
-// that it is:
+// It is filed as a remark about the incident or its verdict, so older programs show its text:
 //
 //	HARM killed=2 hurt=5 buildings=1 source=own-patrol
 type Harm struct {
-	// Without a number nothing is said of it; a Harm without any takes back what the nation said before from this
-	// source.
+	// Numbers holds the reported counts. A Harm without any retracts the nation's earlier report from the same source.
 	Numbers HarmNumbers
 	Source  HarmSource
 }
 
-// HarmNumbers are people killed and hurt, and buildings destroyed; nil: not known.
+// HarmNumbers counts the people killed, the people hurt and the buildings destroyed. nil means unknown.
 type HarmNumbers struct {
 	Killed    *uint32 `json:"killed,omitempty"`
 	Hurt      *uint32 `json:"hurt,omitempty"`
 	Buildings *uint32 `json:"buildings,omitempty"`
 }
 
-// HarmKinds are the names of the numbers, in order.
+// HarmKinds are the names of the fields of HarmNumbers, in order.
 var HarmKinds = [...]string{"killed", "hurt", "buildings"}
 
 func (n *HarmNumbers) all() [3]**uint32 { return [3]**uint32{&n.Killed, &n.Hurt, &n.Buildings} }
 
-// Of is the number of a kind, by its place in HarmKinds; nil: not known.
+// Of returns the count with the given index in HarmKinds, or nil if it is unknown.
 func (n *HarmNumbers) Of(kind int) *uint32 { return *n.all()[kind] }
 
-// HarmSource is from whom a nation has it. What it has from its own people it knows itself.
+// HarmSource is the source of a nation's report of harm.
 type HarmSource string
 
-// HarmSources are all that there are.
+// HarmSources lists the valid sources.
 var HarmSources = []HarmSource{"own-patrol", "own-medics", "mission", "authorities", "party", "witnesses", "media"}
 
-// Own reports whether it is the nation's own people.
+// Own reports whether the source is the nation's own personnel, so that the report is first-hand.
 func (s HarmSource) Own() bool { return strings.HasPrefix(string(s), "own-") }
 
-// maxHarm bounds a number: a war has more, an event has not.
+// maxHarm bounds each count, far above the harm of any single event.
 const maxHarm = 1_000_000
 
-// Check bounds it.
+// Check validates the source and the counts.
 func (h *Harm) Check() error {
 	if !slices.Contains(HarmSources, h.Source) {
 		return fmt.Errorf("%w: source %q: use one of %v", ErrMalformed, h.Source, HarmSources)
@@ -62,7 +60,7 @@ func (h *Harm) Check() error {
 	return nil
 }
 
-// Remark is how a nation says it about an incident or a verdict.
+// Remark returns the remark with which a nation files the report about an incident or a verdict.
 func (h *Harm) Remark(about Hash) *Remark {
 	text := "HARM"
 	for i, name := range HarmKinds {
@@ -73,7 +71,7 @@ func (h *Harm) Remark(about Hash) *Remark {
 	return &Remark{About: about, Text: text + " source=" + string(h.Source)}
 }
 
-// ReadHarm reads a remark as one on harm; false where it is none, or not in the one form that Remark writes.
+// ReadHarm parses the report of harm in a remark. It reports false unless the text is exactly as Remark writes it.
 func ReadHarm(r *Remark) (*Harm, bool) {
 	if r == nil || !strings.HasPrefix(r.Text, "HARM ") || len(r.Text) > 100 {
 		return nil, false
@@ -94,37 +92,37 @@ func ReadHarm(r *Remark) (*Harm, bool) {
 	return h, h.Check() == nil && h.Remark(r.About).Text == r.Text
 }
 
-// SaidHarm is a Harm, and who said it.
+// SaidHarm is a Harm with the nation that reported it.
 type SaidHarm struct {
 	Nation Nation
 	Harm
 }
 
-// HarmCount is what nations together say of the harm that an event did.
+// HarmCount combines the nations' reports of the harm of one event.
 type HarmCount struct {
-	// Confirmed is what f+1 nations know themselves at least, so that an honest one does.
+	// Confirmed holds the highest counts that f+1 nations, and so at least one honest nation, report first-hand.
 	Confirmed HarmNumbers `json:"confirmed"`
-	// Least and Most are the range of all that is said, From whom the nations have it, and By which ones it is said.
+	// Least and Most are the range of all reported counts. From lists the reports' sources, and By their nations.
 	Least HarmNumbers  `json:"least"`
 	Most  HarmNumbers  `json:"most"`
 	From  []HarmSource `json:"from"`
 	By    []Nation     `json:"by"`
 }
 
-// CountHarm counts what was said of one event, oldest first: of a nation's words from one source the latest count. nil:
-// nothing is said.
+// CountHarm combines the reports on one event, given oldest first. For each nation and source the latest report counts.
+// It returns nil if no count is reported.
 func (n *Network) CountHarm(said []SaidHarm) *HarmCount {
-	type voice struct {
+	type reporter struct {
 		nation Nation
 		source HarmSource
 	}
-	latest := map[voice]HarmNumbers{}
+	latest := map[reporter]HarmNumbers{}
 	for _, s := range said {
-		latest[voice{s.Nation, s.Source}] = s.Numbers
+		latest[reporter{s.Nation, s.Source}] = s.Numbers
 	}
 	c := &HarmCount{From: []HarmSource{}, By: []Nation{}}
 	for kind := range HarmKinds {
-		known := map[Nation]uint32{} // what each knows itself
+		known := map[Nation]uint32{} // each nation's highest first-hand count
 		least, most, confirmed := c.Least.all()[kind], c.Most.all()[kind], c.Confirmed.all()[kind]
 		for v, numbers := range latest {
 			x := numbers.Of(kind)

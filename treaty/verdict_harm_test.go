@@ -8,7 +8,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a text that two programs read differently, and one of a person's that passes for a report.
+// Would catch a report with two readings, and an officer's free text that is parsed as a report.
 func TestReadHarm(t *testing.T) {
 	two := uint32(2)
 	said := &treaty.Harm{Numbers: treaty.HarmNumbers{Killed: &two}, Source: "own-patrol"}
@@ -35,7 +35,7 @@ func TestReadHarm(t *testing.T) {
 	}
 }
 
-// Would catch a liar who alone makes deaths confirmed, or hides those that others know of.
+// Would catch a single liar who can confirm deaths, or hide those that other nations report.
 func TestCountHarm(t *testing.T) {
 	net := treatytest.New(4).Net
 	said := func(k treaty.Nation, text string) treaty.SaidHarm {
@@ -61,14 +61,14 @@ func TestCountHarm(t *testing.T) {
 			},
 			`{"confirmed":{"killed":2},"least":{"killed":2,"hurt":5},"most":{"killed":900,"hurt":5},"from":["own-patrol","own-medics","media"],"by":["AUT","BEL","CZE"]}`,
 		},
-		{ // one nation's two patrols are one nation
+		{ // two reports of one nation count as one nation
 			[]treaty.SaidHarm{
 				said("AUT", "HARM killed=4 source=own-patrol"),
 				said("AUT", "HARM killed=5 source=own-medics"),
 			},
 			`{"confirmed":{},"least":{"killed":4},"most":{"killed":5},"from":["own-patrol","own-medics"],"by":["AUT"]}`,
 		},
-		{ // it takes it back
+		{ // a report without numbers retracts the earlier one
 			[]treaty.SaidHarm{said("AUT", "HARM killed=4 source=media"), said("AUT", "HARM source=media")}, "null",
 		},
 	} {

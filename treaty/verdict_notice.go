@@ -7,20 +7,21 @@ import (
 	"time"
 )
 
-// Notice announces or reports something for which an exception of the accord asks a notice: training, return fire, a
-// flight of the observers. A nation files it as a record; it counts once f+1 nations have filed the same one.
+// Notice announces an act that an exception of the accord can excuse: training, return fire, or an observers' flight. A
+// nation files it as a record, and it counts once f+1 nations have filed the same notice.
 type Notice struct {
-	Kind  ExceptionKind `cbor:"1,keyasint" json:"kind"`
-	Party Party         `cbor:"2,keyasint,omitempty" json:"party,omitempty"` // whose act; empty: either's, or the observers'
-	Zone  string        `cbor:"3,keyasint,omitempty" json:"zone,omitempty"`  // only there; empty: anywhere
-	From  Time          `cbor:"4,keyasint" json:"from"`
-	Until Time          `cbor:"5,keyasint" json:"until"`
-	// Classes and Area, under rules 3, limit the notice to those classes and to a circle (verdict_notice_scope.go).
+	Kind ExceptionKind `cbor:"1,keyasint" json:"kind"`
+	// Party is the acting party. It is empty for either party, or for the observers.
+	Party Party  `cbor:"2,keyasint,omitempty" json:"party,omitempty"`
+	Zone  string `cbor:"3,keyasint,omitempty" json:"zone,omitempty"` // the zone covered; empty: anywhere
+	From  Time   `cbor:"4,keyasint" json:"from"`
+	Until Time   `cbor:"5,keyasint" json:"until"`
+	// Classes and Area, under rules 3, limit the notice to those classes and to a circle.
 	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
 }
 
-// DecodeNotice reads canonical bytes and checks them.
+// DecodeNotice decodes and validates the canonical bytes of a notice.
 func DecodeNotice(b []byte) (*Notice, error) {
 	n := new(Notice)
 	if err := Decode(b, MaxNotice, n); err != nil {
@@ -29,14 +30,16 @@ func DecodeNotice(b []byte) (*Notice, error) {
 	return n, n.Check()
 }
 
-// Check bounds a notice: one that covers more than 30 days covers nothing in particular.
+// Check validates a notice. Its period is at most 30 days, so that it cannot become a blanket excuse.
 func (n *Notice) Check() error {
 	switch {
 	case !n.Kind.Valid():
 		return fmt.Errorf("%w: notice without a kind", ErrMalformed)
 	case n.Kind == ExceptAirDefence:
 		return fmt.Errorf("%w: air defence needs no notice", ErrMalformed)
-	case n.From <= 0 || n.Until <= n.From || int64(n.Until-n.From) > maxNoticeNs:
+	case n.From <= 0 || n.Until <= n.From:
+		return fmt.Errorf("%w: a notice needs a start, and an end after it, at most 30 days later", ErrMalformed)
+	case int64(n.Until-n.From) > maxNoticeNs:
 		return fmt.Errorf("%w: a notice covers a span of at most 30 days", ErrMalformed)
 	case n.Kind != ExceptObserverFly && n.Party == "":
 		return fmt.Errorf("%w: a notice of %s names the party whose act it is", ErrMalformed, n.Kind)
@@ -50,7 +53,7 @@ func (n *Notice) Check() error {
 	return n.checkScope()
 }
 
-// Filing is a notice that a nation has signed, the record that has it, and the ledger time at which it was ordered.
+// Filing is a notice that one nation has filed, with the id of its record and the ledger time at which it was ordered.
 type Filing struct {
 	Nation Nation `json:"nation"`
 	Record Hash   `json:"record"`
@@ -58,29 +61,28 @@ type Filing struct {
 	Notice Notice `json:"notice"`
 }
 
-// Docket is what the ledger held of notices up to a ledger time. The zero docket knows nothing: every exception that
-// may still be notified is then open, and nobody is accused against it.
+// Docket holds the ledger's notices up to the ledger time Through. With the zero Docket every notice may still arrive,
+// so no act that a notice could excuse is a breach.
 type Docket struct {
 	Through Time
 	Filings []Filing // in any order
-	// Carried are notices that count without filings here: they do so in the ledger of another accord (Accord.Carry).
+	// Carried are notices that count because they were filed under the predecessor or successor (Accord.Carry).
 	Carried []CountedNotice
-	// Passages are the verdicts on the passages that a strike may have made.
+	// Passages are the decided passages to which a strike may belong.
 	Passages Passages
 	// Deprecated: PassagesSince has no effect.
 	PassagesSince Time
 }
 
-// NoticeWait is how long after an act nations wait for notices of it at most: well within what a live search for events
-// covers. An exception that gives more time than that leaves what it may cover INCONCLUSIVE.
+// NoticeWait is the longest time after an act that nations wait for a notice of it. It is well within the period that
+// the live search covers. If an exception allows more time, the acts that it could excuse stay INCONCLUSIVE.
 const NoticeWait = 90 * time.Second
 
-// actTimeSlack is how far apart the moments may lie that nations, or leave-out runs, find for one act.
+// actTimeSlack bounds the difference between estimates of one act's time, among nations or leave-out runs.
 const actTimeSlack = 10 * time.Second
 
-// NoticesUntil is the ledger time up to which what was filed is weighed for an act at t. It follows from the accord and
-// the act alone, so every nation weighs the same notices, whenever it does. asked is false if no clause asks for
-// notices.
+// NoticesUntil returns the ledger time up to which filed notices count for an act at t. It depends only on the accord
+// and t, so every nation considers the same notices. asked is false if no clause asks for notices.
 func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	wait := int64(0)
 	for i := range a.Clauses {
@@ -91,8 +93,9 @@ func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	return t.Add(min(time.Duration(wait), NoticeWait) + actTimeSlack), asked
 }
 
-// NoticeCovers is the first moment of a notice's span of which it excuses an act under some clause, if it counts since
-// a ledger time; 0: it came too late for all of them. asked is false if no clause has such an exception.
+// NoticeCovers returns the earliest time at which a notice excuses an act under some clause, given the ledger time
+// since which the notice counts. from is 0 if it came too late for every clause. asked is false if no clause has an
+// exception of the notice's kind.
 func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 	for i := range a.Clauses {
 		for _, e := range a.Clauses[i].Exceptions {
@@ -109,19 +112,20 @@ func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 	return from, asked
 }
 
-// CountedNotice is a notice that enough nations have filed, and the ledger time since when.
+// CountedNotice is a notice that enough nations have filed, with the ledger time since which it counts.
 type CountedNotice struct {
 	Notice Notice `cbor:"1,keyasint" json:"notice"`
 	Since  Time   `cbor:"2,keyasint" json:"since"`
-	Accord Hash   `cbor:"3,keyasint,omitzero" json:"accord,omitzero"` // in whose ledger it counts; zero: this one's
+	// Accord is the digest of the accord in whose ledger the notice counts, or zero for this accord.
+	Accord Hash `cbor:"3,keyasint,omitzero" json:"accord,omitzero"`
 }
 
-// Counted is every notice that at least need distinct nations have filed, in a fixed order.
+// Counted returns the notices that at least need distinct nations have filed, and the carried ones, in a fixed order.
 func (d *Docket) Counted(need int) []CountedNotice {
 	return append(countFilings(d.Filings, d.Through, need), d.Carried...)
 }
 
-// countNotices is every notice of an act at time t that counts, as Counted says.
+// countNotices is like Counted, but returns only the notices whose period contains t.
 func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 	var fs []Filing
 	for _, f := range d.Filings {
@@ -138,9 +142,8 @@ func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 	return out
 }
 
-// countFilings is every notice that at least need distinct nations have filed through a ledger time, with the time of
-// the need-th, in a fixed order. Of each nation the first MaxFilings count: who files more than that drowns nobody
-// else.
+// countFilings returns the notices that need distinct nations have filed by the ledger time through, each with the time
+// of the filing that completed it. Only a nation's first MaxFilings count, so a flood cannot displace others.
 func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	fs := slices.DeleteFunc(slices.Clone(filings), func(f Filing) bool { return f.At > through })
 	slices.SortFunc(fs, func(a, b Filing) int {
@@ -163,7 +166,7 @@ func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	return out
 }
 
-// inSpan reports whether t lies in [from, until); until 0 is for ever.
+// inSpan reports whether t lies in [from, until). An until of 0 means no end.
 func inSpan(from, until, t Time) bool { return t >= from && (until == 0 || t < until) }
 
 func (n Notice) compare(o Notice) int {

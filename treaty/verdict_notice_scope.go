@@ -9,7 +9,7 @@ import (
 
 // Under rules 3 a notice names the classes and the area that it excuses.
 
-// ClassSet is a set of classes, with one bit for each. It is no slice because programs compare notices with ==.
+// ClassSet is a set of classes, with one bit for each. It is not a slice, so that notices can be compared with ==.
 type ClassSet uint64
 
 // ClassesOf returns the set of the given classes.
@@ -48,7 +48,7 @@ type Circle struct {
 // maxNoticeRadiusM bounds the circle of a notice. Plane is accurate to about 100 m at that distance.
 const maxNoticeRadiusM = 50_000
 
-// contains reports whether c holds all of another circle, a part of it, or nothing.
+// contains returns matchSure if c contains all of o, matchMaybe if the circles overlap, and otherwise matchNone.
 func (c Circle) contains(o Circle) match {
 	plane := PlaneAt(c.Centre)
 	north, east := plane.Offset(o.Centre)
@@ -109,7 +109,7 @@ func (n *Notice) CheckRules(p Policy) error {
 	return nil
 }
 
-// describes reports how surely a conduct is of the classes and in the circle of a notice.
+// describes returns how certainly a conduct matches the classes and the circle of the notice.
 func (n *Notice) describes(c *Conduct, p Policy) match {
 	m := matchSure
 	if n.Classes != 0 {
@@ -124,7 +124,7 @@ func (n *Notice) describes(c *Conduct, p Policy) match {
 	return min(m, n.Area.contains(c.Region))
 }
 
-// matchOdds reports how surely a weapon is of one of some classes, by an accord's thresholds.
+// matchOdds returns how certainly the weapon belongs to one of classes, by the policy's thresholds.
 func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
 	const perPPM = Whole / PPB(Certain)
 	var sure, maybe PPB
@@ -145,7 +145,8 @@ func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
 	return matchNone
 }
 
-// mayBeObservers reports how surely a conduct can be a flight of the observers, who fly no munitions and strike nothing.
+// mayBeObservers returns how certainly a conduct is compatible with an observers' flight, which is never a munition or
+// a strike.
 func (c *Conduct) mayBeObservers(p Policy) match {
 	if c.Act == ActStrike {
 		return matchNone

@@ -5,27 +5,27 @@ import (
 	"time"
 )
 
-// Passage is what later assessments need to know of an earlier passage.
+// Passage summarizes an earlier flight over the line, for use in later assessments.
 type Passage struct {
 	Time     Time       `cbor:"1,keyasint"`
 	Position Position   `cbor:"2,keyasint"`
 	Kind     FlightKind `cbor:"3,keyasint"`
 	CameFrom Party      `cbor:"4,keyasint,omitempty"`
 	Towards  Party      `cbor:"5,keyasint,omitempty"`
-	// Verdict is zero for a passage that only a search knows.
+	// Verdict is the id of the verdict on the passage, or zero if a search found the passage and it has no verdict.
 	Verdict Hash `cbor:"6,keyasint,omitzero"`
-	// Breach says that the verdict is a BREACH by CameFrom, and still stands.
+	// Breach is true if the verdict is a BREACH by CameFrom, and has not been superseded.
 	Breach bool `cbor:"7,keyasint,omitempty"`
-	// Strike is the verdict on the blast in which it ended; zero if there is none.
+	// Strike is the id of the verdict on the blast in which the flight ended, or zero.
 	Strike Hash `cbor:"8,keyasint,omitzero"`
-	// StruckAt is the time of that blast.
+	// StruckAt is the time of the blast in which the flight ended.
 	StruckAt Time `cbor:"9,keyasint,omitempty"`
 }
 
 // Passages is a list of passages, in the order of their verdicts.
 type Passages []Passage
 
-// With returns the list after a verdict that stands. It may modify ps.
+// With returns the list updated with the new verdict v, whose id is id. It may modify ps.
 func (ps Passages) With(id Hash, v *Verdict) Passages {
 	f, amended := v.Flight, ps.Index(v.Amends)
 	switch {
@@ -39,7 +39,7 @@ func (ps Passages) With(id Hash, v *Verdict) Passages {
 		}
 		p.Strike, p.StruckAt = ps[amended].Strike, ps[amended].StruckAt
 		ps[amended] = p
-	case amended >= 0: // a withdrawal
+	case amended >= 0: // v withdraws the verdict on a passage
 		ps[amended].Verdict, ps[amended].Breach = id, false
 	case f != nil:
 		if i := ps.Index(f.Passage); i >= 0 && (ps[i].Strike.IsZero() || ps[i].Strike == v.Amends) {
@@ -49,7 +49,7 @@ func (ps Passages) With(id Hash, v *Verdict) Passages {
 	return ps
 }
 
-// Index returns the index of the passage with a verdict, or -1.
+// Index returns the index of the passage whose verdict has the given id, or -1.
 func (ps Passages) Index(verdict Hash) int {
 	if verdict.IsZero() {
 		return -1
@@ -57,10 +57,10 @@ func (ps Passages) Index(verdict Hash) int {
 	return slices.IndexFunc(ps, func(p Passage) bool { return p.Verdict == verdict })
 }
 
-// LongestFlight is how long after its passage something that cannot come home may still strike.
+// LongestFlight is how long after its passage a missile or a glide bomb may still strike.
 const LongestFlight = 2 * time.Hour
 
-// Endurance returns how long after its passage something of a kind may still fly.
+// Endurance returns how long after its passage an object of kind k may still be flying.
 func (a *Accord) Endurance(k FlightKind) (d time.Duration) {
 	if k.MayBe(FlightMissile) || k.MayBe(FlightGlideBomb) {
 		d = LongestFlight

@@ -1,7 +1,7 @@
 package treaty
 
-// Covers reports whether what a clause names stands for a class that was found: the generic words of sensors stand for
-// several.
+// Covers reports whether the class c, as named in a clause, includes a detected class. A generic class such as LAUNCH
+// includes several specific ones.
 func (c EventClass) Covers(class EventClass) bool {
 	if c == class {
 		return true
@@ -15,13 +15,13 @@ func (c EventClass) Covers(class EventClass) bool {
 	return false
 }
 
-// mayBe reports whether what was found may be what a clause names, though nobody can tell: a tank's gun sounds like any
-// gun, and a missile's start like a rocket's.
+// mayBe reports whether a detected class could be c, although sensors cannot tell: a tank's gun sounds like any gun,
+// and a missile's launch like a rocket's.
 func (c EventClass) mayBe(class EventClass) bool {
 	return c == ClassTank && class == ClassArtillery || c == ClassMissile && class == ClassRocketArtillery
 }
 
-// match is how surely one thing is another.
+// match is the certainty of a match: none, possible or certain.
 type match uint8
 
 const (
@@ -43,7 +43,7 @@ func matchClass(names []EventClass, class EventClass) match {
 	return best
 }
 
-// matches says how surely a hypothesis is a weapon of this kind: its class, and its whole span of calibres.
+// matches returns how certainly a hypothesis is a weapon of this kind, by its class and its range of calibres.
 func (w *Weapon) matches(h *Hypothesis) match {
 	f := matchClass(w.Classes, h.Class)
 	if f == matchNone || w.FromMm == 0 && w.BelowMm == 0 {
@@ -65,10 +65,10 @@ func (w *Weapon) matches(h *Hypothesis) match {
 	return matchMaybe
 }
 
-// namesNoWeapon reports whether a clause lists no classes or weapons. One on passages or strikes then covers all.
+// namesNoWeapon reports whether a clause lists no classes or weapons. A clause on passages or strikes then covers all.
 func (c *Clause) namesNoWeapon() bool { return len(c.Classes) == 0 && len(c.Weapons) == 0 }
 
-// matches says how surely a clause forbids a hypothesis.
+// matches returns how certainly the clause forbids the weapon of a hypothesis.
 func (p *resolvedClause) matches(h *Hypothesis) match {
 	if p.namesNoWeapon() {
 		return matchSure
@@ -80,7 +80,7 @@ func (p *resolvedClause) matches(h *Hypothesis) match {
 	return f
 }
 
-// weaponOdds are the odds that all clauses of a chain surely, or perhaps, forbid the weapon.
+// weaponOdds returns the probabilities that all clauses of a chain certainly, or only possibly, forbid the weapon.
 func weaponOdds(chain []resolvedClause, hs []Hypothesis) (sure, maybe PPB) {
 	for i := range hs {
 		f := matchSure

@@ -2,15 +2,15 @@ package treaty
 
 import "fmt"
 
-// EarlierAccord names an accord that this one follows, directly or through others. An accord that has ended has no
-// keys any more, so under rules 2 a later one can withdraw its verdicts.
+// EarlierAccord identifies a direct or indirect predecessor of this accord. An accord that has ended can sign nothing
+// more, so under rules 2 a later accord can withdraw its verdicts.
 type EarlierAccord struct {
 	Digest Hash   `cbor:"1,keyasint" json:"digest"`
 	Epoch  uint32 `cbor:"2,keyasint" json:"epoch"`
 }
 
-// checkEarlier returns an error unless an accord can be an earlier one. Only the predecessor's digest is known here; a
-// wrong digest of an older accord names no verdict.
+// checkEarlier returns an error unless e can be a predecessor of this accord. Only the direct predecessor's digest is
+// known here. A wrong digest for an older accord is harmless, because it matches no verdict.
 func (n *Network) checkEarlier(e *EarlierAccord) error {
 	a := n.Accord
 	if a.Follows.IsZero() || e.Epoch == 0 || e.Epoch >= a.Epoch || e.Digest.IsZero() ||

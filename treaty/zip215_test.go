@@ -13,21 +13,21 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// Ed25519 is verified under ZIP-215 for records and votes, and by the standard library for C2SP cosignatures. They
-// differ only in signatures that no honest signer makes: ZIP-215 multiplies the equation by the cofactor 8 and takes
-// points in any encoding, so that a batch answers as each signature alone would; the standard library does neither. A
-// network in which some nodes used one rule and some the other could be split by one such signature. So:
+// Ed25519 signatures are verified under ZIP-215 for records and votes, and by the standard library's rules for C2SP
+// cosignatures. The two differ only on signatures that no honest signer makes: ZIP-215 multiplies the equation by the
+// cofactor 8 and accepts any encoding of a point, so that batch and single verification agree. If nodes used different
+// rules, one such signature could split the network. Therefore:
 //
-//   - what nations count (records, votes, founding) is checked under ZIP-215 everywhere, alone and in batches;
-//   - what observers' tools check (cosignatures) is checked here as they do, before it is joined to others;
-//   - a key for which the two rules differ on every message (a point of small order) is refused in the accord.
+//  - records, votes and founding signatures are always verified under ZIP-215, alone and in batches;
+//  - cosignatures are verified as observers' tools do, before they are joined into a note;
+//  - the accord refuses keys of small order, for which the two rules differ on every message.
 
-// Would catch a roster key under which anybody can sign: it would give its vote to everyone. The test also shows that
-// the difference between the rules is real, and not only in the comment above.
+// Would catch the acceptance of a member's key for which anybody can forge signatures. It also demonstrates that
+// ZIP-215 and the standard library disagree on such a key.
 func TestSmallOrderKey(t *testing.T) {
 	weak := make(ed25519.PublicKey, 32) // y = 0: a point of order 4
 	sig := make([]byte, 64)
-	sig[0] = 1 // R = the identity, S = 0: nobody's signature, of anything
+	sig[0] = 1 // R is the identity and S is 0: a forgery that is valid for any message
 	differs := 0
 	for i := range 16 {
 		msg := []byte(fmt.Sprint(i))
@@ -52,7 +52,7 @@ func TestSmallOrderKey(t *testing.T) {
 	}
 	noPoint := treatytest.Accord(4, func(a *treaty.Accord) {
 		a.Members[1].Keys = slices.Clone(a.Members[1].Keys)
-		a.Members[1].Keys[0].Public = append([]byte{2}, make([]byte, 31)...) // y = 2 is on no point
+		a.Members[1].Keys[0].Public = append([]byte{2}, make([]byte, 31)...) // no point of the curve has y = 2
 	})
 	if err := noPoint.Check(); !errors.Is(err, treaty.ErrMalformed) {
 		t.Errorf("a key that is not a point: %v", err)

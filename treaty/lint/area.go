@@ -7,10 +7,10 @@ import (
 	"truceline/treaty"
 )
 
-// reachM is how far from every line a zone is probably a mistake in its coordinates, metres.
-const reachM = 200_000
+// maxZoneDistanceM is the distance from the line beyond which a zone's coordinates are probably wrong.
+const maxZoneDistanceM = 200_000
 
-func (l *linter) lines() {
+func (l *linter) checkLines() {
 	var spans []span
 	for i := range l.a.Lines {
 		a := &l.a.Lines[i]
@@ -20,32 +20,32 @@ func (l *linter) lines() {
 			l.add(Error, "line-crosses-itself", where, "redraw it: inside a loop the sides are undefined",
 				"its stretch after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(a.Vertices[y]))
 		}
-		if l.shape(where, a.Vertices) {
-			l.sides(where, a.Vertices)
+		if l.checkCoordinates(where, a.Vertices) {
+			l.checkSides(where, a.Vertices)
 		}
 		for k := range i {
 			b := &l.a.Lines[k]
-			if !(span{a.From, a.Until}).and(span{b.From, b.Until}).empty() && crossing(a.Vertices, b.Vertices) {
+			if !(span{a.From, a.Until}).intersect(span{b.From, b.Until}).empty() && linesCross(a.Vertices, b.Vertices) {
 				l.add(Error, "lines-cross", where, "end the old line where the new one begins, or correct one of them",
 					"it crosses line %d, and both are in force %s", k+1,
-					span{a.From, a.Until}.and(span{b.From, b.Until}))
+					span{a.From, a.Until}.intersect(span{b.From, b.Until}))
 			}
 		}
 	}
 	whole := span{l.a.Founded, l.a.Founded + 1}
 	for i := range l.a.Clauses {
-		if s := l.force(&l.a.Clauses[i]); !s.empty() && whole.until != 0 && (s.until == 0 || s.until > whole.until) {
+		if s := l.inForce(&l.a.Clauses[i]); !s.empty() && whole.until != 0 && (s.until == 0 || s.until > whole.until) {
 			whole.until = s.until
 		}
 	}
-	for _, g := range whole.less(spans) {
+	for _, g := range whole.subtract(spans) {
 		l.add(Error, "line-gap", "lines", "let each line begin where the one before it ends",
 			"no line is in force %s: nobody can be found responsible then", g)
 	}
 }
 
-func (l *linter) areas() {
-	right, wrong := 0, 0 // sides of the zones that bind one party
+func (l *linter) checkZones() {
+	right, wrong := 0, 0 // numbers of one-party zones on that party's side, and on the other side
 	for i := range l.a.Zones {
 		z := &l.a.Zones[i]
 		where := "zone " + z.ID
@@ -54,15 +54,15 @@ func (l *linter) areas() {
 				l.add(Error, "ring-crosses-itself", where, "redraw it: a zone is one simple ring",
 					"its edge after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(z.Ring[y]))
 			}
-			l.shape(where, z.Ring)
-			if own := l.side(z, where); z.Party != "" && own {
+			l.checkCoordinates(where, z.Ring)
+			if own := l.checkZoneSide(z, where); z.Party != "" && own {
 				right++
 			} else if z.Party != "" {
 				wrong++
 			}
 		}
 		for k := range i {
-			l.pair(&l.a.Zones[k], z)
+			l.checkZonePair(&l.a.Zones[k], z)
 		}
 	}
 	if wrong > 1 && right == 0 {
@@ -72,18 +72,19 @@ func (l *linter) areas() {
 	}
 }
 
-// side looks at where a ring lies: near the line, and on the side of the party it binds (own).
-func (l *linter) side(z *treaty.Zone, where string) (own bool) {
+// checkZoneSide warns if a ring zone is far from the line, or on the wrong side. It reports whether the zone reaches
+// the side of the party that it binds.
+func (l *linter) checkZoneSide(z *treaty.Zone, where string) (own bool) {
 	near, other, together := math.Inf(1), math.Inf(1), false
 	for i := range l.a.Lines {
 		n := &l.a.Lines[i]
-		if (span{z.From, z.Until}).and(span{n.From, n.Until}).empty() {
+		if (span{z.From, z.Until}).intersect(span{n.From, n.Until}).empty() {
 			continue
 		}
 		together = true
-		other = min(other, nearest(n.Vertices, exchanged(z.Ring)), nearest(exchanged(n.Vertices), z.Ring))
+		other = min(other, minDistanceM(n.Vertices, swapLatLon(z.Ring)), minDistanceM(swapLatLon(n.Vertices), z.Ring))
 		for _, p := range z.Ring {
-			d := distance(n.Vertices, p)
+			d := signedDistanceM(n.Vertices, p)
 			near = min(near, math.Abs(d))
 			own = own || z.Party == "" || (d >= 0) == (z.Party == l.a.Parties[0].Code)
 		}
@@ -92,11 +93,11 @@ func (l *linter) side(z *treaty.Zone, where string) (own bool) {
 	case !together:
 		l.add(Warning, "zone-gap", where, "change its dates, or those of the lines", "no line is in "+
 			"force during its period")
-	case near > reachM && other <= reachM:
+	case near > maxZoneDistanceM && other <= maxZoneDistanceM:
 		l.add(Warning, "out-of-reach", where, "check its coordinates and the line's: GeoJSON has longitude first",
 			"it lies %.0f km from the line, and %.0f km with latitude and longitude exchanged in one of the two",
 			near/1000, other/1000)
-	case near > reachM:
+	case near > maxZoneDistanceM:
 		l.add(Warning, "out-of-reach", where, "check its coordinates: GeoJSON has longitude first",
 			"it lies %.0f km from the line", near/1000)
 	case !own:
@@ -107,9 +108,9 @@ func (l *linter) side(z *treaty.Zone, where string) (own bool) {
 	return own
 }
 
-// pair looks at two zones in force together.
-func (l *linter) pair(a, b *treaty.Zone) {
-	if (span{a.From, a.Until}).and(span{b.From, b.Until}).empty() ||
+// checkZonePair warns of conflicts between two zones that are in force at the same time.
+func (l *linter) checkZonePair(a, b *treaty.Zone) {
+	if (span{a.From, a.Until}).intersect(span{b.From, b.Until}).empty() ||
 		a.Party != b.Party && a.Party != "" && b.Party != "" {
 		return
 	}
@@ -125,7 +126,7 @@ func (l *linter) pair(a, b *treaty.Zone) {
 	if b.Kind == treaty.ZoneExercise {
 		a, b = b, a
 	}
-	if a.Kind != treaty.ZoneExercise || b.Kind == treaty.ZoneExercise || !l.meet(a, b) {
+	if a.Kind != treaty.ZoneExercise || b.Kind == treaty.ZoneExercise || !l.zonesOverlap(a, b) {
 		return
 	}
 	if b.Kind == treaty.ZoneBuffer {
@@ -135,14 +136,14 @@ func (l *linter) pair(a, b *treaty.Zone) {
 	}
 	for i := range l.a.Clauses {
 		c := &l.a.Clauses[i]
-		if names(c.Zones, b.ID) && !l.spares(c, a.ID) {
+		if containsID(c.Zones, b.ID) && !l.exceptsZone(c, a.ID) {
 			l.add(Warning, "opposite-rules", where, "except it there too, or move one of them",
 				"%s is for training, and clause %s forbids %s where the two overlap", a.ID, c.ID, c.Act)
 		}
 	}
 }
 
-func names(ids []string, id string) bool {
+func containsID(ids []string, id string) bool {
 	for _, x := range ids {
 		if x == id {
 			return true
@@ -151,26 +152,26 @@ func names(ids []string, id string) bool {
 	return false
 }
 
-// spares reports whether a clause, or one above it, has an exception in a zone.
-func (l *linter) spares(c *treaty.Clause, zone string) bool {
+// exceptsZone reports whether a clause, or one that it refines, has an exception in a zone.
+func (l *linter) exceptsZone(c *treaty.Clause, zone string) bool {
 	for id := c.ID; id != ""; id = id.Parent() {
-		c := l.by[id]
+		c := l.clauseByID[id]
 		for _, e := range c.Exceptions {
-			if names(e.Zones, zone) {
+			if containsID(e.Zones, zone) {
 				return true
 			}
 		}
-		if names(c.ExceptIn, zone) {
+		if containsID(c.ExceptIn, zone) {
 			return true
 		}
 	}
 	return false
 }
 
-// meet reports whether two zones share ground: exactly for two rings, by the vertices for a ring and a band.
-func (l *linter) meet(a, b *treaty.Zone) bool {
+// zonesOverlap reports whether two zones overlap. For a ring and a band it tests only the ring's vertices.
+func (l *linter) zonesOverlap(a, b *treaty.Zone) bool {
 	if a.Band == nil && b.Band == nil {
-		return crossing(a.Ring, b.Ring) || ringInside(a.Ring, b.Ring) || ringInside(b.Ring, a.Ring)
+		return linesCross(a.Ring, b.Ring) || ringInside(a.Ring, b.Ring) || ringInside(b.Ring, a.Ring)
 	}
 	if a.Band != nil {
 		a, b = b, a
@@ -180,7 +181,7 @@ func (l *linter) meet(a, b *treaty.Zone) bool {
 	}
 	for i := range l.a.Lines {
 		for _, p := range a.Ring {
-			d := int64(math.Abs(distance(l.a.Lines[i].Vertices, p)) * 1000)
+			d := int64(math.Abs(signedDistanceM(l.a.Lines[i].Vertices, p)) * 1000)
 			if d >= b.Band.FromMm && d < b.Band.ToMm {
 				return true
 			}

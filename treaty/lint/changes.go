@@ -11,15 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Change is one thing that a successor says otherwise than the accord before it. Without Was it is new, without Now it
-// is left out.
+// Change is one difference between an accord and its successor. Was is empty for an addition, and Now for a removal.
 type Change struct {
 	About string   `json:"about"`
 	Was   []string `json:"was,omitempty"`
 	Now   []string `json:"now,omitempty"`
 }
 
-// Changes lists what is otherwise under a successor, in plain words, for those who are asked to sign it.
+// Changes lists the differences between an accord and its successor in plain words, for the successor's signers.
 func Changes(before, after *treaty.Accord) (out []Change) {
 	add := func(about string, was, now []string) {
 		if !slices.Equal(was, now) {
@@ -27,7 +26,7 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 		}
 	}
 	add("name", []string{before.Name}, []string{after.Name})
-	if len(after.Members) > 0 { // a template has none yet
+	if len(after.Members) > 0 { // a template has no members yet
 		members(before, after, add)
 	}
 	for i, p := range before.Parties {
@@ -35,7 +34,7 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 		add([]string{"party on the left of the line", "party on its right"}[i],
 			[]string{fmt.Sprintf("%s, %s", p.Code, p.Name)}, []string{fmt.Sprintf("%s, %s", q.Code, q.Name)})
 	}
-	add("line", nil, moved(lineAt(before, after.Founded), lineAt(after, after.Founded), before.Parties))
+	add("line", nil, describeMove(lineAt(before, after.Founded), lineAt(after, after.Founded), before.Parties))
 	add("later lines", laterLines(before, after.Founded), laterLines(after, after.Founded))
 	byID(before, after, "zone", func(a *treaty.Accord) []treaty.Zone {
 		return a.Zones
@@ -123,7 +122,7 @@ func members(before, after *treaty.Accord, add func(string, []string, []string))
 	add("quorum", quorum(before), quorum(after))
 }
 
-// byID compares two lists whose items have ids.
+// byID compares the items of one list of both accords, matched by id, and calls add for each.
 func byID[T any](before, after *treaty.Accord, kind string, list func(*treaty.Accord) []T, id func(*T) string, words func(*treaty.Accord, *T) []string, add func(string, []string, []string)) {
 	old, now := list(before), list(after)
 	find := func(in []T, of string) *T {
@@ -173,7 +172,7 @@ func answerWords(a *treaty.Accord) []string {
 	return out
 }
 
-// policyWords is each number of a policy with its name.
+// policyWords returns each setting of a policy as a pair of name and value.
 func policyWords(p treaty.Policy) [][]string {
 	d := func(ns int64) string { return time.Duration(ns).String() }
 	pWave, sWave := p.SeismicWaves()
@@ -194,7 +193,7 @@ func policyWords(p treaty.Policy) [][]string {
 	}
 }
 
-// lineAt is the line in force at a time.
+// lineAt returns the first line in force at a time, or nil.
 func lineAt(a *treaty.Accord, at treaty.Time) *treaty.Line {
 	for i := range a.Lines {
 		if l := &a.Lines[i]; l.From <= at && (l.Until == 0 || at < l.Until) {
@@ -204,7 +203,7 @@ func lineAt(a *treaty.Accord, at treaty.Time) *treaty.Line {
 	return nil
 }
 
-// laterLines are those that take the place of the one in force at a time, and when that one ends.
+// laterLines describes the lines that begin or end after the given time.
 func laterLines(a *treaty.Accord, at treaty.Time) (out []string) {
 	for i := range a.Lines {
 		if l := &a.Lines[i]; l.Until != 0 && l.Until <= at {
@@ -218,8 +217,8 @@ func laterLines(a *treaty.Accord, at treaty.Time) (out []string) {
 	return out
 }
 
-// moved says how a line differs from the one before it: on how much of its length, how far, and into whose ground.
-func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
+// describeMove describes how a line has moved: over what length, how far, and into which party's ground.
+func describeMove(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 	switch {
 	case before == nil && after == nil:
 		return nil
@@ -236,14 +235,14 @@ func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 	if slices.Equal(before.Vertices, after.Vertices) {
 		return out
 	}
-	if turnedAround(before.Vertices, after.Vertices) {
+	if isReversed(before.Vertices, after.Vertices) {
 		out = append(out, "its direction is reversed, so that each party holds what was the other's")
 	}
 	all, off := 0.0, 0.0
-	var far [2]float64 // into the ground on the left of the old line, and on its right
+	var far [2]float64 // greatest shift to the left and to the right of the old line, in metres
 	var at [2]treaty.Position
-	for p, step := range along(after.Vertices) {
-		d, side := distance(before.Vertices, p), 0
+	for p, step := range samples(after.Vertices) {
+		d, side := signedDistanceM(before.Vertices, p), 0
 		if d < 0 {
 			d, side = -d, 1
 		}
@@ -256,8 +255,8 @@ func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 		}
 	}
 	left := 0.0
-	for p, step := range along(before.Vertices) {
-		if math.Abs(distance(after.Vertices, p)) > movedM {
+	for p, step := range samples(before.Vertices) {
+		if math.Abs(signedDistanceM(after.Vertices, p)) > movedM {
 			left += step
 		}
 	}
@@ -275,21 +274,21 @@ func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 	return out
 }
 
-// movedM is how far apart two drawings of one line may lie, metres.
+// movedM is the distance in metres above which a line counts as moved, and not merely redrawn.
 const movedM = 50
 
-// turnedAround reports whether a line ends where the other begins.
-func turnedAround(a, b []treaty.Position) bool {
+// isReversed reports whether line b runs in the opposite direction to line a, judging by their ends.
+func isReversed(a, b []treaty.Position) bool {
 	aEnd, bEnd := a[len(a)-1], b[len(b)-1]
-	return apart(a[0], bEnd)+apart(aEnd, b[0]) < apart(a[0], b[0])+apart(aEnd, bEnd)
+	return distanceM(a[0], bEnd)+distanceM(aEnd, b[0]) < distanceM(a[0], b[0])+distanceM(aEnd, bEnd)
 }
 
-// along are places on a line, at most a kilometre apart, each with the length that it stands for, metres.
-func along(vs []treaty.Position) iter.Seq2[treaty.Position, float64] {
+// samples yields points along a line, at most a kilometre apart, each with the length in metres that it represents.
+func samples(vs []treaty.Position) iter.Seq2[treaty.Position, float64] {
 	return func(yield func(treaty.Position, float64) bool) {
 		for i := 1; i < len(vs); i++ {
 			a, b := vs[i-1], vs[i]
-			length := apart(a, b)
+			length := distanceM(a, b)
 			n := int64(math.Ceil(length / 1000))
 			for k := range n {
 				p := treaty.Position{

@@ -22,9 +22,9 @@ func rules() *treaty.Accord {
 	})
 }
 
-// Would catch a field of the accord that can be changed without a word to those who sign.
+// Would catch a field of the accord whose change is not shown to the successor's signers.
 func TestNoChangeIsSilent(t *testing.T) {
-	shown := map[string]bool{ // what every successor has otherwise, and CheckFollows looks at
+	shown := map[string]bool{ // fields that differ in every successor, and that CheckFollows validates
 		"Origin": true, "Epoch": true, "Exercise": true, "Founded": true, "Follows": true,
 	}
 	before, changed := rules(), 0
@@ -68,7 +68,7 @@ func TestNoChangeIsSilent(t *testing.T) {
 	}
 }
 
-// Would catch words that say another change than the one made.
+// Would catch a wrong description of a change.
 func TestChangesInWords(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(a *treaty.Accord)

@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// concluded are the classes that the fusion of today's sensors can conclude of an act: of fire by its sound, of the
-// others by sight. A gun that fired was there.
-func concluded(act treaty.Act) []treaty.EventClass {
+// detectableClasses returns the classes that attribution can conclude for an act: by sound for fire, and otherwise by
+// sight. Presence includes the classes of fire, because a gun that fired was present.
+func detectableClasses(act treaty.Act) []treaty.EventClass {
 	heard := []treaty.EventClass{
 		treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery, treaty.ClassSmallArms,
 		treaty.ClassQuarryBlast,
@@ -29,7 +29,7 @@ func concluded(act treaty.Act) []treaty.EventClass {
 	return []treaty.EventClass{treaty.ClassVehicle, treaty.ClassPerson, treaty.ClassTank}
 }
 
-// flying are the classes of passages and strikes. A strike has the class of what flew.
+// flying lists the classes of passages and strikes. A strike has the class of the object that flew.
 var flying = []treaty.EventClass{
 	treaty.ClassUndetermined, treaty.ClassProjectile, treaty.ClassUAV, treaty.ClassMissile, treaty.ClassAircraft,
 	treaty.ClassGlideBomb,
@@ -40,12 +40,12 @@ func (l *linter) clause(c *treaty.Clause) {
 	never := func(do, format string, args ...any) {
 		l.add(Error, "never-applies", where, do, "it can never apply: "+format, args...)
 	}
-	s := l.force(c)
+	s := l.inForce(c)
 	if s.empty() {
 		never("change the dates", "it is never in force together with the clauses above it and the accord, which is founded %s", l.a.Founded)
 		return
 	}
-	up := l.by[c.ID.Parent()]
+	up := l.clauseByID[c.ID.Parent()]
 	if up != nil && up.Act != c.Act &&
 		!(up.Act == treaty.ActPresence && (c.Act == treaty.ActFire || c.Act == treaty.ActMovement)) &&
 		!(up.Act == treaty.ActMovement && c.Act == treaty.ActCrossing) {
@@ -56,8 +56,8 @@ func (l *linter) clause(c *treaty.Clause) {
 		never("name weapons of the clause above, or narrower ones", "clause %s above it forbids none of its weapons",
 			up.ID)
 	}
-	l.place(c, up, s, where, never)
-	l.excepted(c, where)
+	l.checkClauseZones(c, up, s, where, never)
+	l.checkExceptions(c, where)
 	if len(c.Exceptions) > 0 {
 		for _, e := range c.Exceptions {
 			if wait := min(treaty.NoticeWait, l.a.Policy.Deadline()); time.Duration(e.AfterNs) > wait {
@@ -76,15 +76,17 @@ func (l *linter) clause(c *treaty.Clause) {
 			"its severity %d is below %d of clause %s, which it refines", c.Severity, up.Severity, up.ID)
 	}
 	if !slices.ContainsFunc(l.weapons(c), func(w weapon) bool {
-		return slices.ContainsFunc(concluded(c.Act), w.class.Covers)
+		return slices.ContainsFunc(detectableClasses(c.Act), w.class.Covers)
 	}) {
 		l.add(Warning, "not-concluded", where, "also name a class that sensors can recognize",
 			"no sensor fusion of this version can identify any of its classes")
 	}
 }
 
-// place looks at where a clause holds.
-func (l *linter) place(c, up *treaty.Clause, s span, where string, never func(do, format string, args ...any)) {
+// checkClauseZones checks that a clause's zones are in force when it is, and agree with those of its parent, up.
+func (l *linter) checkClauseZones(
+	c, up *treaty.Clause, s span, where string, never func(do, format string, args ...any),
+) {
 	if len(c.Zones) == 0 {
 		return
 	}
@@ -99,7 +101,7 @@ func (l *linter) place(c, up *treaty.Clause, s span, where string, never func(do
 				"it forbids something in exercise zone %s, which is for training", id)
 		}
 	}
-	switch gaps := s.less(spans); {
+	switch gaps := s.subtract(spans); {
 	case len(gaps) == 1 && gaps[0] == s:
 		never("change the dates of the clause or of its zones", "none of its zones is in force while it is")
 	case len(gaps) > 0:
@@ -115,8 +117,8 @@ func (l *linter) place(c, up *treaty.Clause, s span, where string, never func(do
 	}
 }
 
-// excepted looks for exceptions that leave nothing of a clause.
-func (l *linter) excepted(c *treaty.Clause, where string) {
+// checkExceptions reports a clause whose exceptions cover every place where it applies.
+func (l *linter) checkExceptions(c *treaty.Clause, where string) {
 	allowed := slices.Clone(c.ExceptIn)
 	for _, e := range c.Exceptions {
 		if e.Kind.Allows() && len(e.Zones) > 0 {
@@ -155,12 +157,12 @@ func (l *linter) excepted(c *treaty.Clause, where string) {
 	}
 }
 
-// covers reports whether a zone is in force whenever another is.
+// covers reports whether zone x is in force whenever zone z is.
 func covers(x, z *treaty.Zone) bool {
-	return len(span{z.From, z.Until}.less([]span{{x.From, x.Until}})) == 0
+	return len(span{z.From, z.Until}.subtract([]span{{x.From, x.Until}})) == 0
 }
 
-// weapon is one class with calibres in [from, below); below 0 is not a bound.
+// weapon is one class with calibres in [from, below). A below of 0 means no upper bound.
 type weapon struct {
 	class       treaty.EventClass
 	from, below uint32
@@ -176,8 +178,8 @@ func (l *linter) weapons(c *treaty.Clause) []weapon {
 		out = append(out, weapon{class: k})
 	}
 	for _, id := range c.Weapons {
-		for _, k := range l.kinds[id].Classes {
-			out = append(out, weapon{k, l.kinds[id].FromMm, l.kinds[id].BelowMm})
+		for _, k := range l.weaponByID[id].Classes {
+			out = append(out, weapon{k, l.weaponByID[id].FromMm, l.weaponByID[id].BelowMm})
 		}
 	}
 	return out
@@ -195,8 +197,8 @@ func overlap(as, bs []weapon) bool {
 	return false
 }
 
-// calibres looks for calibres of a class that clauses of one act leave out, between or beside those they name.
-func (l *linter) calibres() {
+// checkCalibres warns of calibres that no clause on an act covers, although clauses cover others of the same class.
+func (l *linter) checkCalibres() {
 	for act := treaty.Act(1); act.Valid(); act++ {
 		by := map[treaty.EventClass][]weapon{}
 		for i := range l.a.Clauses {

@@ -30,7 +30,8 @@ func (l *linter) flights() {
 		case c.Act == treaty.ActStrike && !l.a.Forbids(treaty.ActPassage):
 			l.add(Error, "never-applies", where, "add a clause with `act: passage`",
 				"it never applies to a missile, whose strike takes its party from its passage: no clause forbids passages")
-		case c.Act == treaty.ActStrike && l.a.Policy.PresumesStrikes() && !l.a.BlamesOrigin(c.ID) && l.by[c.ID.Parent()] == nil:
+		case c.Act == treaty.ActStrike && l.a.Policy.PresumesStrikes() && !l.a.BlamesOrigin(c.ID) &&
+			l.clauseByID[c.ID.Parent()] == nil:
 			l.add(Warning, "drones-unnamed", where, "add `by: origin`, unless this is meant",
 				"it names a party for missiles and glide bombs only, and nobody for a drone's strike")
 		case c.Act == treaty.ActCrossing && l.a.Forbids(treaty.ActPassage) && slices.Contains(c.Classes, treaty.ClassUAV):
@@ -40,10 +41,10 @@ func (l *linter) flights() {
 	}
 }
 
-// exceptsAirDefence reports whether a clause or one above it excepts air defence. A clause that refines a ban on fire
-// counts as excepted, since that ban is reported.
+// exceptsAirDefence reports whether a clause or an ancestor excepts air defence. It is also true for a clause that
+// refines a ban on fire, because the warning is given for that ban instead.
 func (l *linter) exceptsAirDefence(c *treaty.Clause) bool {
-	up := l.by[c.ID.Parent()]
+	up := l.clauseByID[c.ID.Parent()]
 	return c.Excepts(treaty.ExceptAirDefence) || up != nil && (up.Act == treaty.ActFire || l.exceptsAirDefence(up))
 }
 
@@ -51,12 +52,13 @@ func (l *linter) exceptsAirDefence(c *treaty.Clause) bool {
 // accord excepts air defence from a ban on fire.
 func (l *linter) accusesInterceptors(c *treaty.Clause) bool {
 	excepts := func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }
-	if l.by[c.ID.Parent()] != nil || excepts(*c) || !slices.ContainsFunc(l.a.Clauses, excepts) {
+	if l.clauseByID[c.ID.Parent()] != nil || excepts(*c) || !slices.ContainsFunc(l.a.Clauses, excepts) {
 		return false
 	}
 	classes := slices.Clone(c.Classes)
 	for _, id := range c.Weapons {
-		if w := l.kinds[id]; w.FromMm == 0 && w.BelowMm == 0 { // no sound shows a calibre
+		// sound does not reveal a calibre, so skip weapons that have one
+		if w := l.weaponByID[id]; w.FromMm == 0 && w.BelowMm == 0 {
 			classes = append(classes, w.Classes...)
 		}
 	}

@@ -39,7 +39,8 @@ func TestFlights(t *testing.T) {
 	}
 }
 
-// Would catch an accord that excepts air defence from its ban on fire, and still accuses an interceptor of being there.
+// Would catch a missing warning for an accord that excepts air defence from its ban on fire, but not from its ban on
+// the presence of weapons.
 func TestPresenceOfInterceptors(t *testing.T) {
 	for class, want := range map[treaty.EventClass]int{treaty.ClassRocketArtillery: 1, treaty.ClassTank: 0} {
 		problems := Rules(good(func(a *treaty.Accord) {

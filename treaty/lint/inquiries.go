@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// shortHearing is too short for a party to learn of an inquiry and reply.
+// shortHearing is the minimum time that a party needs to learn of an inquiry and reply.
 const shortHearing = 6 * time.Hour
 
 // inquiries checks that an inquiry can find a breach, hears the accused, and keeps its exhibits among the members.

@@ -10,16 +10,16 @@ import (
 	"truceline/treaty"
 )
 
-// Level is how bad a problem is.
+// Level is the severity of a problem.
 type Level string
 
-// The levels: with an error the accord does not do what it says, with a warning it may be meant.
+// The levels. An error means that the accord cannot work as written. A warning may be intentional.
 const (
 	Error   Level = "error"
 	Warning Level = "warning"
 )
 
-// Problem is one thing that is wrong.
+// Problem is one mistake in an accord, with its location and a remedy.
 type Problem struct {
 	Level Level  `json:"level"`
 	Code  string `json:"code"`
@@ -30,39 +30,38 @@ type Problem struct {
 
 // linter gathers the problems of one accord.
 type linter struct {
-	a     *treaty.Accord
-	zones map[string]*treaty.Zone
-	kinds map[string]*treaty.Weapon
-	by    map[treaty.ClauseID]*treaty.Clause
-	found []Problem
+	a          *treaty.Accord
+	zones      map[string]*treaty.Zone
+	weaponByID map[string]*treaty.Weapon
+	clauseByID map[treaty.ClauseID]*treaty.Clause
+	found      []Problem
 }
 
-// Rules lists the problems of an accord that passes Check, its members aside: errors first, then in the order of the
-// accord.
+// Rules returns the problems of an accord that passes Check, although it may lack members. Errors come before warnings.
 func Rules(a *treaty.Accord) []Problem {
 	l := &linter{
-		a: a, zones: map[string]*treaty.Zone{}, kinds: map[string]*treaty.Weapon{},
-		by: map[treaty.ClauseID]*treaty.Clause{},
+		a: a, zones: map[string]*treaty.Zone{}, weaponByID: map[string]*treaty.Weapon{},
+		clauseByID: map[treaty.ClauseID]*treaty.Clause{},
 	}
 	for i := range a.Zones {
 		l.zones[a.Zones[i].ID] = &a.Zones[i]
 	}
 	for i := range a.Weapons {
-		l.kinds[a.Weapons[i].ID] = &a.Weapons[i]
+		l.weaponByID[a.Weapons[i].ID] = &a.Weapons[i]
 	}
 	for i := range a.Clauses {
-		l.by[a.Clauses[i].ID] = &a.Clauses[i]
+		l.clauseByID[a.Clauses[i].ID] = &a.Clauses[i]
 	}
 	if err := a.CheckRules(); err != nil {
 		l.add(Error, "unknown-rules", "policy",
 			"upgrade truceline, or write a set of rules that all members' programs know", "%v", err)
 	}
-	l.lines()
-	l.areas()
+	l.checkLines()
+	l.checkZones()
 	for i := range a.Clauses {
 		l.clause(&a.Clauses[i])
 	}
-	l.calibres()
+	l.checkCalibres()
 	l.unused()
 	l.triggers()
 	l.watchers()
@@ -76,12 +75,12 @@ func (l *linter) add(level Level, code, where, do, format string, args ...any) {
 	l.found = append(l.found, Problem{level, code, where, fmt.Sprintf(format, args...), do})
 }
 
-// span is a stretch of time, [from, until); until 0 is for ever.
+// span is the period [from, until). An until of 0 means no end.
 type span struct{ from, until treaty.Time }
 
 func (s span) empty() bool { return s.until != 0 && s.until <= s.from }
 
-func (s span) and(o span) span {
+func (s span) intersect(o span) span {
 	out := span{max(s.from, o.from), s.until}
 	if s.until == 0 || o.until != 0 && o.until < s.until {
 		out.until = o.until
@@ -96,12 +95,12 @@ func (s span) String() string {
 	return "from " + s.from.String() + " until " + s.until.String()
 }
 
-// less is what of s no other span covers.
-func (s span) less(others []span) []span {
+// subtract returns the parts of s that none of others covers. It sorts others.
+func (s span) subtract(others []span) []span {
 	slices.SortFunc(others, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	at, out := s.from, []span(nil)
 	for _, o := range others {
-		if o = o.and(s); o.empty() {
+		if o = o.intersect(s); o.empty() {
 			continue
 		}
 		if o.from > at {
@@ -118,11 +117,11 @@ func (s span) less(others []span) []span {
 	return out
 }
 
-// force is when a clause and all above it are in force, under the accord.
-func (l *linter) force(c *treaty.Clause) span {
+// inForce returns the period in which the accord, the clause and all its ancestors are in force.
+func (l *linter) inForce(c *treaty.Clause) span {
 	s := span{l.a.Founded, 0}
 	for id := c.ID; id != ""; id = id.Parent() {
-		s = s.and(span{l.by[id].From, l.by[id].Until})
+		s = s.intersect(span{l.clauseByID[id].From, l.clauseByID[id].Until})
 	}
 	return s
 }

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// good is a pack without a problem: fire within 20 km, and guns out of a strip of 15 km, training excepted.
+// good returns an accord without problems. It forbids fire within 20 km and guns within 15 km, except for training.
 func good(change func(a *treaty.Accord)) *treaty.Accord {
 	return treatytest.Accord(4, func(a *treaty.Accord) {
 		at := a.Founded
@@ -50,7 +50,7 @@ func box(s, n, w, e int64) []treaty.Position {
 	}
 }
 
-// Would catch a check that is not made, or that finds fault with what is sound.
+// Would catch a missing check, and a false alarm on a sound accord.
 func TestRules(t *testing.T) {
 	day := treaty.Time(86_400e9)
 	for name, c := range map[string]struct {
@@ -132,7 +132,7 @@ func TestRules(t *testing.T) {
 			a.Zones[0].Ring = box(479.3e6, 479.5e6, 375e6, 380e6)
 		}, []string{"warning wrong-side zone range"}},
 		"longitude and latitude of the line mixed up": {func(a *treaty.Accord) {
-			a.Lines[0].Vertices = exchanged(a.Lines[0].Vertices)
+			a.Lines[0].Vertices = swapLatLon(a.Lines[0].Vertices)
 		}, []string{"warning out-of-reach zone range"}},
 		"line drawn from the other end": {func(a *treaty.Accord) {
 			name(a, "Northern side", "South")
@@ -148,7 +148,7 @@ func TestRules(t *testing.T) {
 		"latitude first, and no zone to show it": {func(a *treaty.Accord) {
 			name(a, "Northern side", "South")
 			a.Clauses[3].Exceptions, a.Zones = nil, a.Zones[1:]
-			a.Lines[0].Vertices = exchanged(a.Lines[0].Vertices)
+			a.Lines[0].Vertices = swapLatLon(a.Lines[0].Vertices)
 		}, []string{"warning latitude-first line 1"}},
 		"decimal commas": {func(a *treaty.Accord) {
 			a.Lines[0].Vertices = []treaty.Position{
@@ -231,7 +231,7 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// Would catch a span that is counted as covered though a part of it is not: the twin looks at every moment.
+// Would catch a gap that span.subtract misses. The reference implementation tests every instant.
 func TestGapsAgainstTwin(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 3))
@@ -248,7 +248,7 @@ func TestGapsAgainstTwin(t *testing.T) {
 		if s.empty() {
 			continue
 		}
-		gaps := s.less(slices.Clone(others))
+		gaps := s.subtract(slices.Clone(others))
 		for at := range treaty.Time(25) {
 			want := has(s, at) && !slices.ContainsFunc(others, func(o span) bool { return has(o, at) })
 			if got := slices.ContainsFunc(gaps, func(g span) bool { return has(g, at) }); got != want {
@@ -258,7 +258,7 @@ func TestGapsAgainstTwin(t *testing.T) {
 	}
 }
 
-// Would catch a ring test that disagrees with the winding of its edges: the twin adds up angles in quarter turns.
+// Would catch a point-in-ring test that disagrees with a winding number, which the reference sums in quarter turns.
 func TestInsideAgainstTwin(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 4))
@@ -275,11 +275,11 @@ func TestInsideAgainstTwin(t *testing.T) {
 		wind, on := 0, false
 		for i := 1; i < len(ring); i++ {
 			a, b := ring[i-1], ring[i]
-			on = on || cross(p, p, a, b)
+			on = on || segmentsMeet(p, p, a, b)
 			switch {
-			case a.LatE7 <= p.LatE7 && b.LatE7 > p.LatE7 && turn(a, b, p) > 0:
+			case a.LatE7 <= p.LatE7 && b.LatE7 > p.LatE7 && orientation(a, b, p) > 0:
 				wind++
-			case a.LatE7 > p.LatE7 && b.LatE7 <= p.LatE7 && turn(a, b, p) < 0:
+			case a.LatE7 > p.LatE7 && b.LatE7 <= p.LatE7 && orientation(a, b, p) < 0:
 				wind--
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch negotiators who are not told that their rules let a leader suppress a breach, or are told so wrongly.
+// Would catch a missing or false note that the accord's rules let a Raft leader suppress a breach.
 func TestNoteOnLateSeals(t *testing.T) {
 	for rules := range uint32(treaty.NewestRules + 1) {
 		notes := Notes(good(func(a *treaty.Accord) { a.Policy.Rules = rules }))

@@ -7,26 +7,26 @@ import (
 	"truceline/treaty"
 )
 
-// Geometry in the plane of longitude and latitude, exact where it only asks on which side something lies: both products
-// are below 2^63 anywhere on Earth.
+// This file does geometry in the plane of longitude and latitude. Orientation tests are exact, because their products
+// stay below 2^63 anywhere on Earth.
 
-// turn is on which side of the way from a to b the point p lies: 1 left, -1 right, 0 on it.
-func turn(a, b, p treaty.Position) int {
+// orientation returns 1 if p is left of the directed line from a to b, -1 if it is right of it, and 0 if it is on it.
+func orientation(a, b, p treaty.Position) int {
 	return cmp.Compare((b.LonE7-a.LonE7)*(p.LatE7-a.LatE7), (b.LatE7-a.LatE7)*(p.LonE7-a.LonE7))
 }
 
-// cross reports whether two stretches share a point.
-func cross(a, b, c, d treaty.Position) bool {
+// segmentsMeet reports whether the segments ab and cd share a point.
+func segmentsMeet(a, b, c, d treaty.Position) bool {
 	if max(a.LonE7, b.LonE7) < min(c.LonE7, d.LonE7) || max(c.LonE7, d.LonE7) < min(a.LonE7, b.LonE7) ||
 		max(a.LatE7, b.LatE7) < min(c.LatE7, d.LatE7) || max(c.LatE7, d.LatE7) < min(a.LatE7, b.LatE7) {
 		return false
 	}
-	return turn(a, b, c)*turn(a, b, d) <= 0 && turn(c, d, a)*turn(c, d, b) <= 0
+	return orientation(a, b, c)*orientation(a, b, d) <= 0 && orientation(c, d, a)*orientation(c, d, b) <= 0
 }
 
-// selfCrossing finds two stretches of a line, or closed ring, that meet though they do not follow each other.
+// selfCrossing returns the first vertices of two non-adjacent segments of a line or ring that meet, if there are any.
 func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
-	var legs []int // the vertices at which a leg begins: a repeated vertex begins none
+	var legs []int // the first vertex of each segment of non-zero length
 	for i := 1; i < len(ps); i++ {
 		if ps[i].LatE7 != ps[i-1].LatE7 || ps[i].LonE7 != ps[i-1].LonE7 {
 			legs = append(legs, i-1)
@@ -37,7 +37,7 @@ func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
 			if ring && i == 0 && k == len(legs)-1 {
 				continue
 			}
-			if y := legs[k]; cross(ps[x], ps[x+1], ps[y], ps[y+1]) {
+			if y := legs[k]; segmentsMeet(ps[x], ps[x+1], ps[y], ps[y+1]) {
 				return x, y, true
 			}
 		}
@@ -45,16 +45,17 @@ func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
 	return 0, 0, false
 }
 
-// through reports whether two stretches cross, not only touch.
-func through(a, b, c, d treaty.Position) bool {
-	return cross(a, b, c, d) && turn(a, b, c)*turn(a, b, d) < 0 && turn(c, d, a)*turn(c, d, b) < 0
+// segmentsCross reports whether the segments ab and cd cross, and do not merely touch.
+func segmentsCross(a, b, c, d treaty.Position) bool {
+	return segmentsMeet(a, b, c, d) && orientation(a, b, c)*orientation(a, b, d) < 0 &&
+		orientation(c, d, a)*orientation(c, d, b) < 0
 }
 
-// crossing reports whether two lines or rings cross; where one ends or runs along the other they only touch.
-func crossing(as, bs []treaty.Position) bool {
+// linesCross reports whether two lines or rings cross. Ending on the other line, or running along it, is not crossing.
+func linesCross(as, bs []treaty.Position) bool {
 	for i := 1; i < len(as); i++ {
 		for k := 1; k < len(bs); k++ {
-			if through(as[i-1], as[i], bs[k-1], bs[k]) {
+			if segmentsCross(as[i-1], as[i], bs[k-1], bs[k]) {
 				return true
 			}
 		}
@@ -70,7 +71,7 @@ func inside(ring []treaty.Position, p treaty.Position) bool {
 		if (a.LatE7 > p.LatE7) == (b.LatE7 > p.LatE7) {
 			continue
 		}
-		if t := turn(a, b, p); b.LatE7 > a.LatE7 && t > 0 || b.LatE7 < a.LatE7 && t < 0 {
+		if t := orientation(a, b, p); b.LatE7 > a.LatE7 && t > 0 || b.LatE7 < a.LatE7 && t < 0 {
 			in = !in
 		}
 	}
@@ -85,7 +86,7 @@ func ringInside(in, out []treaty.Position) bool {
 	for i, p := range in {
 		on := false
 		for k := 1; k < len(out); k++ {
-			on = on || cross(p, p, out[k-1], out[k])
+			on = on || segmentsMeet(p, p, out[k-1], out[k])
 		}
 		if !on && !inside(out, p) {
 			return false
@@ -100,8 +101,8 @@ func ringInside(in, out []treaty.Position) bool {
 	return true
 }
 
-// distance is how far p is from a line, metres to about a percent, positive on its left.
-func distance(line []treaty.Position, p treaty.Position) float64 {
+// signedDistanceM returns the distance from a line to p in metres, accurate to about 1 %. It is positive on the left.
+func signedDistanceM(line []treaty.Position, p treaty.Position) float64 {
 	const metre = 6_371_000 * math.Pi / 180 / 1e7
 	scale := math.Cos(float64(p.LatE7) / 1e7 * math.Pi / 180)
 	best, off, side := math.Inf(1), 0.0, 1
@@ -116,9 +117,9 @@ func distance(line []treaty.Position, p treaty.Position) float64 {
 		u := min(1, max(0, (px*bx+py*by)/l2))
 		d := math.Hypot(px-u*bx, py-u*by)
 		o := math.Abs(px*by-py*bx) / math.Sqrt(l2)
-		// Where the nearest point is a corner, the stretch that p is further off decides its side.
+		// If the nearest point is a vertex, use the side of the segment whose extension is further from p.
 		if d < best-1e-6 || d < best+1e-6 && o > off {
-			best, off, side = min(best, d), o, turn(a, b, p)
+			best, off, side = min(best, d), o, orientation(a, b, p)
 		}
 	}
 	if side < 0 {

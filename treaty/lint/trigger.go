@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// triggers looks for triggers that no breach can meet, and for those that a single quarter-hour can.
+// triggers reports triggers that can never be met, and warns of those that a single breach meets.
 func (l *linter) triggers() {
 	length := l.a.LineLength(l.a.Founded)
 	for _, s := range l.a.Stretches {
@@ -46,7 +46,7 @@ func (l *linter) triggers() {
 
 func (l *linter) neverBroken(t *treaty.Trigger) bool {
 	for i := range l.a.Clauses {
-		if c := &l.a.Clauses[i]; t.Covers(c.ID) && !l.force(c).empty() {
+		if c := &l.a.Clauses[i]; t.Covers(c.ID) && !l.inForce(c).empty() {
 			return false
 		}
 	}

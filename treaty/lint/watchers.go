@@ -9,23 +9,23 @@ import (
 	"truceline/treaty"
 )
 
-// Exposure is how many nations it takes to corrupt the findings in one stretch, or in one zone with watchers.
+// Exposure gives the number of nations that can falsify the findings in one stretch, or in one zone with watchers.
 type Exposure struct {
 	Kind     string          `json:"kind"` // "stretch" or "zone"
 	ID       string          `json:"id"`
-	Watchers []treaty.Nation `json:"watchers"` // none: every nation's evidence counts
+	Watchers []treaty.Nation `json:"watchers"` // if empty, every nation's evidence counts
 	// Neighbours are the other nations whose evidence may count in a part of the area.
 	Neighbours  []treaty.Nation `json:"neighbours"`
-	Resilience  int             `json:"resilience"` // without watchers the least that it can be
+	Resilience  int             `json:"resilience"` // e; without watchers, its minimum
 	Microphones int             `json:"microphones"`
-	// Invent is the fewest nations that can make up a breach. Hide is the fewest that can keep a true one from its
-	// verdict; 0: the watchers are too few for any verdict.
+	// Invent is the smallest number of nations that can fabricate a breach, and Hide the smallest that can suppress a
+	// real one. Hide is 0 if the watchers are too few for any verdict.
 	Invent int      `json:"invent"`
 	Hide   int      `json:"hide"`
 	Words  []string `json:"words"`
 }
 
-// area is a stretch or a zone, with the part of the line that it lies beside.
+// area is a stretch or a zone, with its extent along the line.
 type area struct {
 	kind, id     string
 	watch        treaty.Watch
@@ -63,7 +63,7 @@ func watchedAreas(a *treaty.Accord) (out []*area) {
 	return out
 }
 
-// witnessesNeeded is how many nations must hear a shot: two must remain without any e.
+// witnessesNeeded returns the number of nations that must detect a shot. Two must remain after removing any e.
 func witnessesNeeded(a *treaty.Accord, e int) int { return max(e+2, int(a.Policy.OneModalityNations)) }
 
 // Exposures returns the exposure of every stretch, and of every zone with watchers.
@@ -111,8 +111,7 @@ func (p *Exposure) words(w treaty.Watch) []string {
 		p.Hide))
 }
 
-// watchers looks for areas that their tolerated liars could silence or outvote, and for parts of the line without
-// watchers.
+// watchers reports areas that the tolerated number of liars could silence or outvote, and unwatched parts of the line.
 func (l *linter) watchers() {
 	if !l.a.HasWatchers() {
 		return
@@ -164,7 +163,7 @@ func (l *linter) unwatched() {
 		}
 		at = s.ToMm
 	}
-	if at <= length { // places beyond the line's end lie at its length
+	if at <= length { // a place beyond the line's end is measured at exactly its length
 		warn(length)
 	}
 }

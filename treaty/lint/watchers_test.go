@@ -9,7 +9,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a stretch that its liars could silence and that passes, or numbers that promise governments too much.
+// Would catch a missing error for a stretch that its liars could silence, and an exposure that overstates its safety.
 func TestWatchers(t *testing.T) {
 	n := treatytest.Names
 	for name, c := range map[string]struct {

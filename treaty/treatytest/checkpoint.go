@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Ledger is the cosigned checkpoint of a ledger of these entries, and the proof of each.
+// Ledger returns the cosigned checkpoint of a ledger with the given entries, and each entry's inclusion proof.
 func (f *Fixture) Ledger(entries [][]byte) (checkpoint []byte, proofs []tlog.RecordProof) {
 	must := func(err error) {
 		if err != nil {
@@ -45,11 +45,11 @@ func (f *Fixture) Ledger(entries [][]byte) (checkpoint []byte, proofs []tlog.Rec
 	return checkpoint, proofs
 }
 
-// CoverageDay is a whole day after the test accords were founded.
+// CoverageDay is the start of the day after the test accords' founding.
 var CoverageDay = treaty.DayOf(Founded) + treaty.Time(treaty.CoverageDay)
 
-// Coverage is what nations say of that day, each by the same hours of artillery all along the line; who is not listed
-// says nothing.
+// Coverage returns a signed report on CoverageDay for each nation in hours. Each reports its number of hours of
+// artillery coverage for the whole line.
 func (f *Fixture) Coverage(hours map[treaty.Nation]uint8) (records [][]byte) {
 	for _, k := range f.Net.Nations() {
 		h, speaks := hours[k]
@@ -86,7 +86,7 @@ func (f *Fixture) Note(log *treaty.Network, c treaty.Checkpoint, unix uint64) []
 	return note
 }
 
-// Findings is Consulting under rules 2, with a public log.
+// Findings is like Consulting, but also sets rules 2 and a public log.
 func Findings(a *treaty.Accord) {
 	Consulting(a)
 	a.Policy.Rules, a.Policy.Publish = 2, treaty.PublishFindings

@@ -8,12 +8,12 @@ import (
 	"truceline/treaty"
 )
 
-// Proven is a ledger with one verdict in it, and what proves it, made from keys and hashes alone.
+// Proven is a ledger that contains one verdict, with the data to prove it. It is built without running nodes.
 type Proven struct {
 	*Fixture
 	ID      treaty.Hash
 	Verdict *treaty.Verdict
-	Index   uint64 // of the verdict, among Size entries
+	Index   uint64 // the verdict's index among the ledger's Size entries
 	Size    uint64
 	Entry   []byte
 	Policy  []byte
@@ -21,7 +21,7 @@ type Proven struct {
 	cosigs  []*treaty.Cosignature
 }
 
-// NewProven is a verdict of n nations that all of them cosigned.
+// NewProven returns a ledger with one verdict, cosigned by all of n nations.
 func NewProven(n int) *Proven {
 	p := &Proven{Fixture: New(n), Index: 5, Size: 11}
 	p.Verdict = &treaty.Verdict{
@@ -74,7 +74,7 @@ func NewProven(n int) *Proven {
 	return p
 }
 
-// Proof has the cosignatures of the first n nations, of all when n is 0.
+// Proof returns the verdict's tlog-proof with the cosignatures of the first n nations, or of all if n is 0.
 func (p *Proven) Proof(n int) []byte {
 	if n == 0 {
 		n = len(p.cosigs)

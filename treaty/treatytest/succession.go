@@ -10,12 +10,12 @@ import (
 	"truceline/treaty"
 )
 
-// Next is a network of n nations whose accord follows another one a month later, with keys of its own.
+// Next returns a network of n nations with new keys, whose accord succeeds that of before 30 days after its founding.
 func Next(before *Fixture, n int, change func(*treaty.Accord)) *Fixture {
 	return NextOf(before, before.Net.Accord.Founded.Add(30*24*time.Hour), Names[:n], change)
 }
 
-// NextOf is a network of some nations whose accord takes over from another one at a time, with keys of its own.
+// NextOf returns a network of the given nations with new keys, whose accord succeeds that of before at the given time.
 func NextOf(before *Fixture, at treaty.Time, nations []treaty.Nation, change func(*treaty.Accord)) *Fixture {
 	a := before.Net.Accord.Successor(at)
 	a.Policy.Rules = before.Net.Accord.Policy.Rules
@@ -53,8 +53,8 @@ func NextOf(before *Fixture, at treaty.Time, nations []treaty.Nation, change fun
 	return f
 }
 
-// Founding is the accord signed by nations, by all of them when none is named. Their programs know its rules, whatever
-// these are.
+// Founding returns the founding document signed by the given nations, or by all if none is given. It works even for
+// rules that this program does not support.
 func (f *Fixture) Founding(by ...treaty.Nation) []byte {
 	if len(by) == 0 {
 		by = f.Net.Nations()
@@ -72,8 +72,7 @@ func (f *Fixture) Founding(by ...treaty.Nation) []byte {
 	return doc.Encode()
 }
 
-// Prove is the proof that an entry, alone in the ledger, is FINAL, and the checkpoint under which it is. The first
-// signers nations cosign.
+// Prove returns the proof and the checkpoint of a ledger that holds only entry. signers is the number of cosigners.
 func (f *Fixture) Prove(entry []byte, signers int) (proof, checkpoint []byte) {
 	var cosigs []*treaty.Cosignature
 	for _, k := range f.Net.Nations()[:signers] {
@@ -91,7 +90,7 @@ func (f *Fixture) Prove(entry []byte, signers int) (proof, checkpoint []byte) {
 	return treaty.FormatProof(0, nil, note), note
 }
 
-// LinkTo is what leads an observer from one network to the next, as the ledger of the first names it.
+// LinkTo returns a link to next that rests on a Successor entry in f's ledger.
 func (f *Fixture) LinkTo(next *Fixture) *treaty.Link {
 	a := next.Net.Accord
 	entry := f.Net.SuccessorEntry(&treaty.Successor{
@@ -102,7 +101,7 @@ func (f *Fixture) LinkTo(next *Fixture) *treaty.Link {
 	return &treaty.Link{Founding: next.Founding(), Entry: entry, Proof: proof}
 }
 
-// HandOver is a link by the word of the first governments only.
+// HandOver returns a link to next that rests only on handovers, signed by the given number of governments.
 func (f *Fixture) HandOver(next *Fixture, governments int) *treaty.Link {
 	last := []byte("the last entry")
 	l := &treaty.Link{Founding: next.Founding()}

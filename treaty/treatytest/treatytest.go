@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Names are the guarantors of a made-up accord, in roster order.
+// Names are the nations of the test accords, in ascending order.
 var Names = []treaty.Nation{
 	"AUT", "BEL", "CZE", "DNK", "EST", "FIN", "GRC", "HUN", "IRL", "JPN", "KOR", "LTU", "MLT", "NLD", "OMN", "POL",
 	"QAT", "ROU", "SWE", "TUR", "URY", "VNM", "WSM", "YEM", "ZAF", "ZMB", "ZWE", "ZZA", "ZZB", "ZZC", "ZZD", "ZZE",
@@ -22,10 +22,10 @@ var Founded = treaty.TimeOf(time.Date(1999, 12, 31, 0, 0, 0, 0, time.UTC))
 // Keys are one nation's private keys.
 type Keys struct {
 	Treaty, Cosign, Node ed25519.PrivateKey
-	Government, Spare    ed25519.PrivateKey // in the accord if Consulting changed it
+	Government, Spare    ed25519.PrivateKey // listed in the accord only after Consulting
 }
 
-// Fixture is a network with everybody's keys.
+// Fixture is a network with the private keys of all its nations.
 type Fixture struct {
 	Net     *treaty.Network
 	Keys    map[treaty.Nation]Keys
@@ -37,8 +37,8 @@ func key(what string, n treaty.Nation) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed[:])
 }
 
-// Accord is an exercise accord of n nations over a straight east-west line at 48 degrees north from 37 to 39 degrees
-// east: party A north of it, party B south. change may be nil.
+// Accord returns an exercise accord of n nations. Its line runs along 48 degrees north from 37 to 39 degrees east, with
+// party A to the north and B to the south. change, if not nil, modifies the accord.
 func Accord(n int, change func(*treaty.Accord)) *treaty.Accord {
 	a := &treaty.Accord{
 		Name: "Test line", Origin: "EXERCISE.test.truceline/1", Epoch: 1, Exercise: true, Founded: Founded,
@@ -77,16 +77,16 @@ func Accord(n int, change func(*treaty.Accord)) *treaty.Accord {
 			From: Founded,
 		},
 	}
-	a.Policy.Rules = 0 // which all programs know; ConsultingNewest has the newest
+	a.Policy.Rules = 0 // every release supports rules 0; see ConsultingNewest
 	if change != nil {
 		change(a)
 	}
 	return a
 }
 
-// Consulting changes an accord of Accord's into one with consultations: any breach of clause 1.2, or three quarters
-// with a breach of clause 1 within two hours, in both halves of the line. Governments have a day and three days to
-// answer, and a week is quiet.
+// Consulting adds consultations to a test accord. One opens on any breach of clause 1.2, or on breaches of clause 1 in
+// three quarter-hours within two hours, in both halves of the line. The deadlines are one day and three days, and the
+// quiet period is a week.
 func Consulting(a *treaty.Accord) {
 	for i := range a.Members {
 		m := &a.Members[i]
@@ -112,10 +112,10 @@ func ConsultingNewest(a *treaty.Accord) {
 	a.Policy.Rules = treaty.DefaultRules
 }
 
-// New makes a network of n nations, 4 to 40.
+// New returns a network of n nations, 4 to 40.
 func New(n int) *Fixture { return NewWith(n, nil) }
 
-// NewWith makes a network whose accord is changed first. It panics when the change breaks the accord.
+// NewWith is like New, but first applies change to the accord. It panics if the result is invalid.
 func NewWith(n int, change func(*treaty.Accord)) *Fixture {
 	net, err := treaty.NewNetwork(Accord(n, change))
 	if err != nil {
@@ -128,7 +128,7 @@ func NewWith(n int, change func(*treaty.Accord)) *Fixture {
 			Government: key("government", k), Spare: key("government-spare", k),
 		}
 		f.Keys[k] = ks
-		// also under rules of later programs
+		// Avoid NewSigner, which refuses rules that this program does not support.
 		f.Signers[k] = &treaty.Signer{Nation: k, Accord: net.Digest, Epoch: net.Accord.Epoch, Key: ks.Treaty}
 	}
 	return f

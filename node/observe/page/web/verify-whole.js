@@ -1,6 +1,6 @@
 "use strict";
 // Verifies that the node withholds no verdict. From rules 1, the ledger has an hourly count of its verdicts, with a
-// hash of their ids (treaty/hourlycount.go). Under rules 0, only truceline observe can tell, by reading the whole
+// hash of their ids (treaty.HourlyCount). Under rules 0, only truceline observe can tell, by reading the whole
 // ledger.
 
 const whole = {
