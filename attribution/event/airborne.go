@@ -7,14 +7,16 @@ import (
 )
 
 const (
-	// Lookback is how long before a blast a flight bears on it, as its passage or as its target.
+	// Lookback is the time before a blast in which a flight may be related to it, as its cause or as its target.
 	Lookback = 180 * time.Second
-	// SightingLookback is how long before an event the sighting of a person or a vehicle bears on it.
+	// SightingLookback is the time before an event in which a sighting of a person or a vehicle may be related to it.
 	SightingLookback = 30 * time.Minute
-	// LandingWait is how long after a shot its landing may still be heard: 60 s of flight and 50 s of sound.
+	// LandingWait is the longest time from a shot until its impact is heard: 60 s of flight and 50 s of sound travel.
 	LandingWait = 110 * time.Second
 )
 
+// AirWatch and StatusLife are kept for compatibility.
+//
 // Deprecated: no finding depends on how long the line was watched.
 const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
 
@@ -24,7 +26,7 @@ func OnGround(d *treaty.Detection) bool {
 	return moves && d.Status == nil && d.Arrival == nil
 }
 
-// Airborne reports whether a detection places something that may fly. A radar need not say what it has found.
+// Airborne reports whether a detection locates an object that may be flying. An unclassified radar target counts.
 func Airborne(d *treaty.Detection) bool {
 	if d.Location == nil && d.RangeBearing == nil && (d.Trajectory == nil || len(d.Trajectory.Points) == 0) {
 		return false
@@ -38,14 +40,15 @@ func Airborne(d *treaty.Detection) bool {
 	return false
 }
 
-// SelfReported reports whether a detection is an unsigned broadcast of the thing itself. A cheap transmitter can claim to
-// be anywhere (sensorio/remoteid).
+// SelfReported reports whether a detection is an unsigned broadcast by the object itself, such as a drone's Remote ID.
+// A cheap transmitter can claim any position.
 func SelfReported(d *treaty.Detection) bool {
 	return d.SelfReported() || d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel
 }
 
-// WatchesAir reports whether a detection is the status or a gap of a sensor that can follow what flies.
+// WatchesAir reports whether a detection is a status or an input gap of a sensor that can track flying objects.
 func WatchesAir(d *treaty.Detection) bool {
 	return (d.Status != nil || d.Gap != nil) &&
-		(d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityCamera || d.Modality == treaty.ModalityPassiveRF)
+		(d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityCamera ||
+			d.Modality == treaty.ModalityPassiveRF)
 }

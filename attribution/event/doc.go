@@ -1,3 +1,3 @@
-// Package event defines the types that the searches share with the judge. Evidence is a detection with its index in the
-// ledger, and Event is a group of evidence. Sort gives evidence its canonical order.
+// Package event defines the types that the searches share with the judge. Evidence is a detection with its reference in
+// the ledger, and an Event is a group of detections with one cause. Sort puts evidence in its canonical order.
 package event

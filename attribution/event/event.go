@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Component is one place an event may have been at.
+// Component is one possible location of an event: a weighted Gaussian component of its posterior distribution.
 type Component struct {
 	Weight     treaty.PPM
 	Time       treaty.Time
@@ -18,45 +18,46 @@ type Component struct {
 	Covariance treaty.Covariance
 }
 
-// Event is something that happened, as far as a set of detections can say.
+// Event is a blast or a movement, with the place and time estimated from a set of detections.
 type Event struct {
 	Time      treaty.Time
-	TimeSigma int64 // ns
+	TimeSigma int64 // standard deviation of Time, in nanoseconds
 	Position  treaty.Position
-	// Covariance is around Position. Its 95 % ellipse holds the other places of the mixture, unless they are very
-	// unlikely.
+	// Covariance is centred on Position. Its 95 % ellipse also covers the other components of Mixture, unless they are
+	// very unlikely.
 	Covariance treaty.Covariance
-	// Mixture are up to four places that fit, best first; more than one when the sensors cannot tell mirror places
-	// apart.
+	// Mixture lists up to four possible locations, most probable first. It has several if the sensors cannot resolve an
+	// ambiguity, such as a mirror image.
 	Mixture []Component
-	// Members are the arrivals the place was computed from, or where no microphones heard it what did tell of it;
-	// Corroborating is what else fits it, and has its part in the place too. Both rising.
+	// Members lists the acoustic arrivals from which the event was located or, without any, the other detections that
+	// located it. Corroborating lists further detections that agree with it and refine its position. Both are sorted.
 	Members       []treaty.Ref
 	Corroborating []treaty.Ref
-	// OfOthers are arrivals that would fit it too, and are those of surer events. Rising.
+	// OfOthers lists, sorted, the arrivals that would fit this event but belong to stronger events.
 	OfOthers []treaty.Ref
-	// Borrowed are members that another event explains as well: they do not confirm a finding. Rising.
+	// Borrowed lists, sorted, the members that another event also explains. They cannot confirm a finding.
 	Borrowed []treaty.Ref
-	// Tracks are the radar tracks of its shell, rising; Landing is where the best of them says that it comes down.
+	// Tracks lists the radar tracks of the round, sorted. Landing is the impact that the most precise one predicts.
 	Tracks  []treaty.Ref
 	Landing *Component
-	// Nations of the members, rising.
+	// Nations lists the nations that reported the members, sorted.
 	Nations []treaty.Nation
-	// Score is the log odds against chance, nats. Misfit is the reduced chi squared of the members.
+	// Score is the log odds, in nats, that the event is real. Misfit is the reduced chi-squared of the members.
 	Score, Misfit float64
-	// Quiet is how many sensors within half their range heard nothing.
+	// Quiet is the number of sensors that missed the event although it was within half their range.
 	Quiet int
 	// MayBeNoise marks an event that may be thunder, a gust, or false reports that agree by chance.
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
-	// Act is what was seen done, 0 for what goes off: fire, and what only sounds like it.
+	// Act is the kind of observed act, or 0 for a blast: fire, or a sound that resembles it.
 	Act treaty.Act
-	// LatestArrival is when the last known sensor in range could still hear it: from then on the event is complete.
+	// LatestArrival is the last time at which a known sensor could still hear the event. After it, the event is
+	// complete.
 	LatestArrival treaty.Time
 }
 
-// PlaceCovariance is that of the event's position alone: the event's own covers other places, too.
+// PlaceCovariance returns the covariance of the most probable location alone. Covariance also covers the others.
 func (e *Event) PlaceCovariance() treaty.Covariance {
 	if len(e.Mixture) == 0 {
 		return e.Covariance
@@ -64,7 +65,7 @@ func (e *Event) PlaceCovariance() treaty.Covariance {
 	return e.Mixture[0].Covariance
 }
 
-// SameShot reports whether one shell made both events: a radar followed it from the one to the other.
+// SameShot reports whether e and o are the launch and the impact of one round, because they share a radar track.
 func (e *Event) SameShot(o *Event) bool {
 	return e.Impact != o.Impact && slices.ContainsFunc(e.Tracks, func(r treaty.Ref) bool {
 		_, both := slices.BinarySearchFunc(o.Tracks, r, treaty.Ref.Compare)
@@ -72,13 +73,13 @@ func (e *Event) SameShot(o *Event) bool {
 	})
 }
 
-// OfOther reports whether an arrival is that of a surer event.
+// OfOther reports whether the arrival r is in e.OfOthers, and so belongs to a stronger event.
 func (e *Event) OfOther(r treaty.Ref) bool {
 	_, ok := slices.BinarySearchFunc(e.OfOthers, r, treaty.Ref.Compare)
 	return ok
 }
 
-// Refs are the refs of some evidence, rising.
+// Refs returns the references of ev, sorted and without duplicates.
 func Refs(ev []Evidence) []treaty.Ref {
 	var out []treaty.Ref
 	for _, e := range ev {
@@ -88,8 +89,8 @@ func Refs(ev []Evidence) []treaty.Ref {
 	return slices.Compact(out)
 }
 
-// Match says how well an event with these members is the incident that somebody proposed with these cites: the part of
-// the smaller set of detections that both name, 0 to 1. Half is a match.
+// Match returns the overlap between an event's members and the detections that an incident cites, as a fraction of the
+// smaller set. An overlap of one half or more means that they are the same event.
 func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 	shared := 0
 	for _, r := range members {
@@ -103,7 +104,7 @@ func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 // Within reports whether two times are at most d apart.
 func Within(a, b treaty.Time, d time.Duration) bool { return a.Sub(b) <= d && b.Sub(a) <= d }
 
-// RoundCovariance rounds a covariance to integers that are still positive definite.
+// RoundCovariance converts a position covariance from m² to integer mm², and keeps it positive definite.
 func RoundCovariance(c [3][3]float64) treaty.Covariance {
 	lim := func(v float64) float64 { return min(max(v, 1e-4), 1e11) }
 	ee, nn := num.Round(float64(lim(c[0][0])*1e6)), num.Round(float64(lim(c[1][1])*1e6))
@@ -112,5 +113,5 @@ func RoundCovariance(c [3][3]float64) treaty.Covariance {
 	return treaty.Covariance{EE: ee, EN: int64(en), NN: nn}
 }
 
-// Citable keeps cites within treaty limits.
+// Citable returns refs truncated to treaty.MaxCites.
 func Citable(refs []treaty.Ref) []treaty.Ref { return refs[:min(len(refs), treaty.MaxCites)] }

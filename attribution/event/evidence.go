@@ -7,22 +7,22 @@ import (
 	"truceline/treaty"
 )
 
-// Evidence is one detection with its place in the ledger.
+// Evidence is one detection with its nation and its reference in the ledger.
 type Evidence struct {
-	Ref       treaty.Ref // the record id of the seal, and the index in its batch
+	Ref       treaty.Ref // the seal's record ID, and the detection's index in the sealed batch
 	Nation    treaty.Nation
 	Detection *treaty.Detection
-	// Independent says that the batch was sealed before anybody could have copied it.
+	// Independent is true if the batch was sealed before its nation could have copied another nation's detections.
 	Independent bool
 }
 
-// Sort orders evidence by time, nation, sensor, content and ref, and drops repeats: of one content of one nation, the
-// first independent one counts. The content's hash, which costs more than all the rest, is asked for only where one
-// sensor reports two things of one moment.
+// Sort returns pointers to ev, ordered by time, nation, sensor, content hash and reference. Of a nation's identical
+// detections it keeps the first independent one, or else the first. Hashing is expensive, so it is done only where one
+// sensor has several detections with the same time.
 func Sort(ev []Evidence) []*Evidence {
 	type dated struct {
 		t  treaty.Time
-		at int // into ev
+		at int // index into ev
 	}
 	order := make([]dated, 0, len(ev))
 	for i := range ev {
@@ -30,29 +30,30 @@ func Sort(ev []Evidence) []*Evidence {
 			order = append(order, dated{d.Time.Value, i})
 		}
 	}
-	moment := func(a, b dated) int {
+	byTimeAndSensor := func(a, b dated) int {
 		if a.t != b.t {
 			return cmp.Compare(a.t, b.t)
 		}
 		x, y := &ev[a.at], &ev[b.at]
 		return cmp.Or(cmp.Compare(x.Nation, y.Nation), cmp.Compare(x.Detection.Sensor, y.Detection.Sensor))
 	}
-	slices.SortFunc(order, moment)
+	slices.SortFunc(order, byTimeAndSensor)
 	out := make([]*Evidence, 0, len(order))
 	for i := 0; i < len(order); {
 		had := len(out)
 		out = append(out, &ev[order[i].at])
-		for n := i + 1; n < len(order) && moment(order[i], order[n]) == 0; n++ {
+		for n := i + 1; n < len(order) && byTimeAndSensor(order[i], order[n]) == 0; n++ {
 			out = append(out, &ev[order[n].at])
 		}
 		i += len(out) - had
-		out = out[:had+unrepeated(out[had:])]
+		out = out[:had+sortAndDeduplicate(out[had:])]
 	}
 	return out
 }
 
-// unrepeated orders what one sensor reports of one moment, drops repeats, and says how many are left.
-func unrepeated(ev []*Evidence) int {
+// sortAndDeduplicate sorts detections that have the same sensor and time, moves the distinct ones to the front, and
+// returns their number.
+func sortAndDeduplicate(ev []*Evidence) int {
 	if len(ev) < 2 {
 		return len(ev)
 	}
@@ -84,7 +85,7 @@ func unrepeated(ev []*Evidence) int {
 	return n
 }
 
-// Heard reports whether a detection is an arrival that the fit understands.
+// Heard reports whether a detection is an acoustic time of arrival of a blast, which package sound can fit.
 func Heard(d *treaty.Detection) bool {
 	if d.Arrival == nil || d.Modality != treaty.ModalityAcoustic {
 		return false
@@ -93,15 +94,16 @@ func Heard(d *treaty.Detection) bool {
 	return p == treaty.PhaseMuzzleBlast || p == treaty.PhaseUnknown || p == treaty.PhaseImpactBlast
 }
 
-// Counts reports whether a detection may count under this accord: only the real world, except in an exercise.
+// Counts reports whether a detection's mode is admissible under the accord. Real detections always count, and an
+// exercise also admits every other mode except tests.
 func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 	return d.Mode == treaty.ModeReal || a.Exercise && d.Mode != treaty.ModeTest
 }
 
-// IsWitness reports whether a detection that counts may tell of a shot. Where an aircraft, a vehicle or a person is says
-// nothing of one beside it, and drones say it themselves, unsigned (sensorio/remoteid): taken for a witness, a
-// transmitter for a few euros would be one more nation and one more way of sensing. What they do is judged apart
-// (packages sight and flight).
+// IsWitness reports whether a detection is admissible as evidence of a shot. The position of an aircraft, a vehicle or
+// a person is not: it does not show that a weapon nearby fired. Drones also broadcast their positions unsigned, so a
+// cheap transmitter could otherwise add a nation and a modality to a finding. Packages sight and flight judge such
+// detections separately.
 func IsWitness(a *treaty.Accord, d *treaty.Detection) bool {
 	if d.NotFiring {
 		return false

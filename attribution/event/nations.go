@@ -2,17 +2,18 @@ package event
 
 import "truceline/treaty"
 
-// A finding must stand without any e nations, as many as may lie.
+// A finding must hold without any e nations, where e is the number of nations that may lie at its place.
 const (
-	// FewNations are left out each by itself. With ten, e is 3 and every way of leaving three or fewer of them out
-	// (175) is computed. More nations than that are a crowd (judge/panels.go).
+	// FewNations is the most nations for which the judge tries every way to leave out up to e of them. For ten, e is 3,
+	// which gives 175 subsets. More nations are divided into panels.
 	FewNations = 10
-	// Backing is how many nations must come to a finding by themselves beyond the e that may lie.
+	// Backing is the number of nations, beyond the e that may lie, that must support a finding.
 	Backing = 2
 )
 
-// Resilience returns e for a place without watchers: the number of nations that may lie about an event near which so
-// many nations have a sensor. It is f of the roster where 2f+1 are near, and never less than the accord requires.
+// Resilience returns e, the number of nations that may lie about an event, for a place without named watchers. near is
+// the number of nations with a sensor in range. e is at least the ledger's fault bound f if near exceeds 2f, and at
+// least the accord's minimum.
 func Resilience(a *treaty.Accord, near int) int {
 	e := treaty.Resilience(near)
 	if f := treaty.Faulty(len(a.Members)); near > int(2*f) {

@@ -1,5 +1,5 @@
-// Package num holds elementary functions that give the same bits on every processor. Those of package math have
-// assembly or fused versions; these use only +, -, *, / and Sqrt, with every product rounded before it is added.
+// Package num provides elementary functions that return the same bits on every processor. Those of package math may use
+// assembly or fused multiply-add. These use only +, -, *, / and Sqrt, and round every product before adding it.
 package num
 
 import "math"
@@ -10,16 +10,16 @@ const (
 	sqrt2 = 1.41421356237309504880
 )
 
-// Mul is a*b, rounded, so that it cannot be fused with a sum.
+// Mul returns a*b, explicitly rounded so that the compiler cannot fuse it with an addition.
 func Mul(a, b float64) float64 { return float64(a * b) }
 
-// Sq is a*a, rounded.
+// Sq returns a*a, explicitly rounded like Mul.
 func Sq(a float64) float64 { return float64(a * a) }
 
-// Norm3 is the length of a vector.
+// Norm3 returns the Euclidean length of the vector (x, y, z).
 func Norm3(x, y, z float64) float64 { return math.Sqrt(Sq(x) + Sq(y) + Sq(z)) }
 
-// Exp is e^x, clamped outside of |x| < 700.
+// Exp returns e^x. It returns 0 for NaN and for x <= -700, and clamps x to at most 700.
 func Exp(x float64) float64 {
 	if !(x > -700) {
 		return 0
@@ -29,7 +29,7 @@ func Exp(x float64) float64 {
 	}
 	k := math.Floor(float64(x*(1/math.Ln2)) + 0.5)
 	r := x - float64(k*ln2Hi) - float64(k*ln2Lo)
-	// Taylor to r^13: |r| < 0.35, error below 1e-17.
+	// Taylor series up to r^13. Since |r| < 0.35, the error is below 1e-17.
 	s := 1.0
 	for i := 13; i >= 1; i-- {
 		s = 1 + float64(s*r)/float64(i)
@@ -37,13 +37,13 @@ func Exp(x float64) float64 {
 	return math.Ldexp(s, int(k))
 }
 
-// odds are 1/25, 1/23 ... 1: the series of Log.
-var odds = [...]float64{
+// logSeries holds the coefficients 1/25, 1/23, ..., 1 of the artanh series that Log evaluates.
+var logSeries = [...]float64{
 	1.0 / 25, 1.0 / 23, 1.0 / 21, 1.0 / 19, 1.0 / 17, 1.0 / 15, 1.0 / 13, 1.0 / 11, 1.0 / 9, 1.0 / 7, 1.0 / 5, 1.0 / 3,
 	1,
 }
 
-// Log is the natural logarithm; 0 and below give -745.
+// Log returns the natural logarithm of x, or -745 if x is not positive.
 func Log(x float64) float64 {
 	if !(x > 0) {
 		return -745
@@ -55,16 +55,16 @@ func Log(x float64) float64 {
 	z := (f - 1) / (f + 1)
 	z2 := Sq(z)
 	s := 0.0
-	for _, odd := range odds {
+	for _, odd := range logSeries {
 		s = odd + float64(s*z2)
 	}
 	return float64(2*z*s) + float64(float64(k)*ln2Hi) + float64(float64(k)*ln2Lo)
 }
 
-// Log10 is the decimal logarithm.
+// Log10 returns the decimal logarithm of x.
 func Log10(x float64) float64 { return float64(Log(x) * 0.43429448190325182765) }
 
-// Sincos of an angle in radians, |a| at most a few turns.
+// Sincos returns the sine and cosine of a, in radians. It is accurate only for angles of a few turns.
 func Sincos(a float64) (s, c float64) {
 	q := math.Floor(float64(a*(2/math.Pi)) + 0.5)
 	r := a - float64(q*1.57079632673412561417e+00) - float64(q*6.07710050650619224932e-11)
@@ -87,7 +87,7 @@ func Sincos(a float64) (s, c float64) {
 	return s, c
 }
 
-// Atan2 is the angle of (x, y) in (-pi, pi], radians; 0 at the origin.
+// Atan2 returns the angle of (x, y) in radians, in (-pi, pi]. It returns 0 at the origin.
 func Atan2(y, x float64) float64 {
 	ax, ay := math.Abs(x), math.Abs(y)
 	lo, hi := min(ax, ay), max(ax, ay)
@@ -95,7 +95,7 @@ func Atan2(y, x float64) float64 {
 		return 0
 	}
 	z := lo / hi
-	for range 3 { // three halvings: z < 0.1
+	for range 3 { // halve the angle three times, so that z < 0.1
 		z = z / (1 + math.Sqrt(1+Sq(z)))
 	}
 	z2, s := Sq(z), 0.0
@@ -115,7 +115,8 @@ func Atan2(y, x float64) float64 {
 	return a
 }
 
-// Phi is the standard normal distribution function, absolute error below 1e-7 (Abramowitz and Stegun 26.2.17).
+// Phi returns the standard normal distribution function at x, with an absolute error below 1e-7 (Abramowitz and Stegun
+// 26.2.17).
 func Phi(x float64) float64 {
 	a := math.Abs(x)
 	if a > 8 {
@@ -136,5 +137,5 @@ func Phi(x float64) float64 {
 	return q
 }
 
-// Logistic is 1/(1+e^-x).
+// Logistic returns 1/(1+e^-x), which converts log odds to a probability.
 func Logistic(x float64) float64 { return 1 / (1 + Exp(-x)) }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestAgainstMath catches a wrong coefficient: package math is the slow obvious twin, to a few last bits.
+// Would catch a wrong coefficient: each function must agree with package math except in the last few bits.
 func TestAgainstMath(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 200_000 {

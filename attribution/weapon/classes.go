@@ -8,46 +8,48 @@ import (
 	"truceline/treaty"
 )
 
-// Classes are the odds of each of densities.
+// Classes holds one probability for each class of source: artillery, mortar, rocket artillery, small arms, quarry
+// blast, thunder and other.
 type Classes [len(densities)]float64
 
-// sure is how likely a class must be to be named.
-const sure = 0.8
+// namingThreshold is the probability that a class needs for Name to return it.
+const namingThreshold = 0.8
 
-// Name is the class if the data can tell it, else the coarser word that they can tell: a heavy weapon, or none of those
-// we know as fire. A wrong name is worse than a vague one.
+// Name returns the class whose probability reaches namingThreshold. Failing that, it returns a coarser class that does:
+// ClassLaunch for any heavy weapon, or ClassOther for any source that is not a weapon. Otherwise it returns
+// ClassUndetermined, because a wrong class is worse than a vague one.
 func (c *Classes) Name() treaty.EventClass {
 	for i := range c {
-		if c[i] >= sure {
+		if c[i] >= namingThreshold {
 			return densities[i].class
 		}
 	}
 	switch {
-	case c.Heavy() >= sure:
+	case c.Heavy() >= namingThreshold:
 		return treaty.ClassLaunch
-	case 1-c.Fire() >= sure:
+	case 1-c.Fire() >= namingThreshold:
 		return treaty.ClassOther
 	}
 	return treaty.ClassUndetermined
 }
 
-// Heavy is the probability that it was one of the heavy weapons, which stand first in densities.
+// Heavy returns the probability that the source was a heavy weapon: artillery, a mortar or rocket artillery.
 func (c *Classes) Heavy() float64 {
 	sum := 0.0
-	for _, p := range c[:heavy] {
+	for _, p := range c[:heavyClasses] {
 		sum += p
 	}
 	return sum
 }
 
-// Weapons are what the accord's rules ask about: each class and its odds. What flew as fast as a missile was no gun,
-// mortar or rocket.
+// Weapons returns each class with its probability, in the form that the accord's clauses are tested against. If missile
+// is true, the probability of all heavy weapons goes to ClassMissile.
 func (c *Classes) Weapons(missile bool) (out []treaty.Hypothesis) {
 	if missile {
 		out = append(out, treaty.Hypothesis{Class: treaty.ClassMissile, Odds: num.PPB(c.Heavy())})
 	}
 	for k := range densities {
-		if missile && k < heavy {
+		if missile && k < heavyClasses {
 			continue
 		}
 		out = append(out, treaty.Hypothesis{Class: densities[k].class, Odds: num.PPB(c[k])})
@@ -55,25 +57,26 @@ func (c *Classes) Weapons(missile bool) (out []treaty.Hypothesis) {
 	return out
 }
 
-// Fire is the probability that it was fire at all.
+// Fire returns the probability that the source was any weapon.
 func (c *Classes) Fire() float64 {
 	sum := 0.0
-	for _, p := range c[:fire] {
+	for _, p := range c[:fireClasses] {
 		sum += p
 	}
 	return sum
 }
 
-// weigh adds level and period to what the classifiers said, and makes it a posterior.
-func (c Classes) weigh(level, period feature) (out Classes) {
+// posterior treats c as the classifiers' log-likelihoods, adds those of level and period and the log priors, and
+// returns the normalized probabilities.
+func (c Classes) posterior(level, period feature) (out Classes) {
 	for i := range densities {
 		d := &densities[i]
 		c[i] += num.Log(d.prior)
 		if level.ok {
-			c[i] += normal(level.value, d.level, math.Sqrt(num.Sq(d.levelSigma)+num.Sq(level.sigma)))
+			c[i] += logGaussian(level.value, d.level, math.Sqrt(num.Sq(d.levelSigma)+num.Sq(level.sigma)))
 		}
 		if period.ok {
-			c[i] += normal(period.value, d.period, math.Sqrt(num.Sq(d.periodSigma)+num.Sq(period.sigma)))
+			c[i] += logGaussian(period.value, d.period, math.Sqrt(num.Sq(d.periodSigma)+num.Sq(period.sigma)))
 		}
 	}
 	top, sum := slices.Max(c[:]), 0.0
@@ -87,7 +90,7 @@ func (c Classes) weigh(level, period feature) (out Classes) {
 	return out
 }
 
-// normal is the log density of a normal distribution, less the constant.
-func normal(x, mean, sigma float64) float64 {
+// logGaussian returns the log density of a normal distribution at x, without the constant term.
+func logGaussian(x, mean, sigma float64) float64 {
 	return float64(-num.Sq((x-mean)/sigma)/2) - num.Log(sigma)
 }

@@ -7,12 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// TestFlatFireIsNoMortar catches a gun's shell on a weak charge, as slow as a mortar's, that radars saw leave flat and
-// that might be a mortar's all the same; and a howitzer's that goes up as steeply, and is called either.
+// Would catch a classifier that ignores elevation. A slow shell that radars saw leave on a flat trajectory is unlikely
+// to be a mortar's, while a steep one may come from a mortar or a howitzer.
 func TestFlatFireIsNoMortar(t *testing.T) {
 	for _, c := range []struct {
 		elevation   float64
-		least, most float64 // probability of a mortar
+		least, most float64 // bounds on the probability of a mortar
 	}{{0.3, 0.01, 0.05}, {1.1, 0.3, 0.8}} {
 		signs := NewSigns(4)
 		for nation := range 3 {
@@ -26,12 +26,12 @@ func TestFlatFireIsNoMortar(t *testing.T) {
 	}
 }
 
-// TestGunIsNoMortar catches a gun and a mortar that are told apart badly though both were heard well: 181 dB and 24 Hz,
-// 166 dB and 52 Hz at 1 m, and 2.5 dB lost with every kilometre.
+// Would catch a classifier that confuses a gun and a mortar although both were heard well. The sources have 181 dB and
+// 24 Hz, and 166 dB and 52 Hz, at 1 m. Both lose an extra 2.5 dB per kilometre.
 func TestGunIsNoMortar(t *testing.T) {
 	for _, c := range []struct {
 		class         treaty.EventClass
-		level, period int64 // at 1 km, hundredths of dB; microseconds
+		level, period int64 // level at 1 km in hundredths of a dB; period in microseconds
 		last          float64
 	}{{treaty.ClassArtillery, 118_50, 42_000, 9}, {treaty.ClassMortar, 103_50, 19_000, 5}} {
 		signs := NewSigns(4)
@@ -43,7 +43,8 @@ func TestGunIsNoMortar(t *testing.T) {
 			})
 		}
 		got := signs.Classes()
-		if mortar := got[1] / got.Heavy(); (mortar > 0.5) != (c.class == treaty.ClassMortar) || mortar > 0.045 && mortar < 0.955 {
+		if mortar := got[1] / got.Heavy(); (mortar > 0.5) != (c.class == treaty.ClassMortar) ||
+			mortar > 0.045 && mortar < 0.955 {
 			t.Errorf("%v: a mortar with probability %.3f", c.class, mortar)
 		}
 	}

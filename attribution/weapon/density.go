@@ -6,16 +6,16 @@ import (
 	"truceline/treaty"
 )
 
-// density is what one class of source sounds like where the way has done nothing to it: level at 1 km (dB re 20 uPa;
-// level at 1 m less 60) and dominant period (decimal log of seconds), both normal.
+// density is the distribution of one class's acoustic features without propagation effects. Both features are Gaussian:
+// the level at 1 km (dB re 20 µPa; the level at 1 m minus 60), and log10 of the dominant period in seconds.
 //
-// Sources of the numbers: small arms 150-160 dB at 1 m, 2-5 ms; mortar launch 165-175 dB, 15-40 ms; artillery muzzle
-// 180-190 dB, 30-100 ms; rocket launch longer and less sharp; quarry blast 0.2-1 s and emergent; thunder 50-500 ms at
-// any level.
+// The numbers rest on these ranges of level at 1 m and period: small arms 150-160 dB, 2-5 ms; mortar launch 165-175 dB,
+// 15-40 ms; artillery muzzle 180-190 dB, 30-100 ms; rocket launch longer and less sharp; quarry blast 0.2-1 s with a
+// gradual onset; thunder 50-500 ms at any level.
 //
-// That is with full charges. A blast is as long and as strong as the cube root of its charge (Hopkinson's law): with
-// the smallest, an eighth, a gun's is half as long and 6 dB quieter, a mortar's, with a fourteenth, 2.4 times as short
-// and 8 dB quieter. The densities hold all charges.
+// The ranges are for full charges, and the densities cover all charges. Duration and amplitude scale with the cube root
+// of the charge (Hopkinson's law). A gun's smallest charge, an eighth, halves the period and loses 6 dB. A mortar's, a
+// fourteenth, divides the period by 2.4 and loses 8 dB.
 type density struct {
 	class               treaty.EventClass
 	prior               float64
@@ -33,14 +33,12 @@ var densities = [...]density{
 	{treaty.ClassOther, 0.10, 92, 25, -1.50, 0.90},
 }
 
-// heavy is how many of densities, the first ones, are heavy weapons, and fire how many are fire.
-const heavy, fire = 3, 4
+// The first heavyClasses entries of densities are heavy weapons, and the first fireClasses entries are weapons.
+const heavyClasses, fireClasses = 3, 4
 
-// reports are the likelihoods, per class of densities, of what a sensor's own classifier says: a confusion table whose
-// rows are the sensor's words.
-//
-//	arty  mort  rock  small quarry thunder other
-var reports = map[treaty.EventClass][len(densities)]float64{
+// confusion is the confusion matrix of the sensors' own classifiers. It maps a reported class to its likelihood under
+// each true class, in the order of densities: artillery, mortar, rocket, small arms, quarry, thunder, other.
+var confusion = map[treaty.EventClass][len(densities)]float64{
 	treaty.ClassLaunch:          {0.38, 0.38, 0.38, 0.05, 0.01, 0.01, 0.03},
 	treaty.ClassExplosion:       {0.30, 0.25, 0.25, 0.03, 0.40, 0.20, 0.15},
 	treaty.ClassImpact:          {0.30, 0.25, 0.25, 0.03, 0.30, 0.15, 0.10},
@@ -59,19 +57,20 @@ var reports = map[treaty.EventClass][len(densities)]float64{
 	treaty.ClassUAV:             {0.02, 0.02, 0.02, 0.02, 0.02, 0.02, 0.80},
 }
 
-// flattest is how steeply nearly every mortar fires at least, radians: 45 degrees, less what a track leaves open.
-const flattest = 40 * math.Pi / 180
+// minMortarElevationRad is the lowest elevation of nearly all mortars: 45 degrees, minus a track's uncertainty.
+const minMortarElevationRad = 40 * math.Pi / 180
 
-// flying is what a free flight says of the weapon, by its speed, m/s, and elevation at the origin: only heavy ones
-// throw what a radar can follow; a mortar's shell has 70 to 330, a gun's or a burnt-out rocket 200 and more. A few
-// mortars fire flat, as guns do: with three nations' radars that is one in 27, and the sound may say so.
-func flying(speed, elevation float64) [len(densities)]float64 {
+// flightLikelihoods returns each class's likelihood for a ballistic track, given its launch speed in m/s and elevation
+// in radians. Only heavy weapons fire rounds that a radar can track. A mortar bomb leaves at 70 to 330 m/s, and a shell
+// or a burnt-out rocket at 200 m/s or more. A few mortars fire flat, so three nations' flat tracks give odds of only 27
+// to 1 against a mortar, which the acoustic features can overturn.
+func flightLikelihoods(speed, elevation float64) [len(densities)]float64 {
 	switch {
 	case speed > 400:
 		return [len(densities)]float64{0.9, 0.01, 0.9, 0.01, 0.001, 0.001, 0.01}
 	case speed < 180:
 		return [len(densities)]float64{0.05, 0.9, 0.05, 0.01, 0.001, 0.001, 0.02}
-	case elevation < flattest:
+	case elevation < minMortarElevationRad:
 		return [len(densities)]float64{0.9, 0.3, 0.9, 0.01, 0.001, 0.001, 0.01}
 	}
 	return [len(densities)]float64{0.5, 0.7, 0.3, 0.01, 0.001, 0.001, 0.01}

@@ -7,35 +7,34 @@ import (
 	"truceline/treaty"
 )
 
-// reading is what one sensor measured of a feature of the sound, and how far from the source, kilometres.
+// reading is one sensor's measurement of an acoustic feature, with its distance from the source in kilometres.
 type reading struct {
 	nation treaty.Nation
 	km     float64
 	value  float64
 }
 
-// feature is what all sensors' readings say of it at 1 km, and how unsure the way leaves that.
+// feature is the estimate of an acoustic feature at 1 km from the source. ok is false if there were no readings.
 type feature struct {
 	value, sigma float64
 	ok           bool
 }
 
-// path is what the way adds to a feature, a kilometre: a prior, and how much readings scatter around the trend.
-type path struct{ mean, sigma, scatter float64 }
+// pathTrend is the prior of a feature's change per kilometre (mean and sigma), and the readings' scatter around it.
+type pathTrend struct{ mean, sigma, scatter float64 }
 
-// What the way does beyond spreading. Levels: the air takes 0.1 dB/km at 50 Hz, 10 C and 70 % humidity, 0.02 at 20 Hz
-// (ISO 9613-1); ground, wind and turbulence take more, 1 to 3 dB/km over open country (blast noise is found to fall by
-// 7 to 9 dB with every doubling of the distance, where spreading alone makes 6). Periods grow, as a strong wave's front
-// outruns its tail and the air takes the high notes first: by a tenth to a half over 10 km, here in decimal logarithms.
+// These are the propagation effects beyond spherical spreading. The air absorbs 0.1 dB/km at 50 Hz, 10 °C and 70 %
+// humidity, and 0.02 dB/km at 20 Hz (ISO 9613-1). Ground, wind and turbulence take 1 to 3 dB/km over open country:
+// blast noise falls by 7 to 9 dB per doubling of distance, of which spreading explains 6. The period grows by 10 to 50
+// % over 10 km, through nonlinear stretching and the absorption of high frequencies; periodPath is in log10 units.
 var (
-	levelPath  = path{mean: -2, sigma: 0.7, scatter: 8}
-	periodPath = path{mean: 0.015, sigma: 0.01, scatter: 0.07}
+	levelPath  = pathTrend{mean: -2, sigma: 0.7, scatter: 8}
+	periodPath = pathTrend{mean: 0.015, sigma: 0.01, scatter: 0.07}
 )
 
-// heard1km takes the trend with distance out of the readings: its slope is the path's prior, improved by the readings
-// themselves, within two sigmas of that prior, so that a liar cannot turn it far. Then each nation speaks with its
-// median.
-func heard1km(rs []reading, p path) feature {
+// estimateAt1km corrects the readings to a distance of 1 km, and returns the median of the nations' medians. The slope
+// is a Bayesian regression with the prior p, clamped to two sigmas of that prior to limit a liar's influence.
+func estimateAt1km(rs []reading, p pathTrend) feature {
 	if len(rs) == 0 {
 		return feature{}
 	}

@@ -7,21 +7,21 @@ import (
 	"truceline/treaty"
 )
 
-// Signs are what an event was known by: how loud it was, how long drawn out, and what sensors call it. Each nation
-// speaks once of each, with its median, and the nations are joined by their median: the source itself, not the number
-// of sensors, is what a density describes, and a lying minority cannot move a median out of the honest range.
+// Signs collects the evidence on an event's class: levels, periods, radar tracks and the sensors' own classifications.
+// Each kind is reduced to one value per nation, and then to the median over nations. So the number of sensors does not
+// matter, and a lying minority cannot move the result outside the range of honest values.
 type Signs struct {
-	level, period []reading
-	words         []Classes // of each nation, log likelihoods
-	said          []float64 // and how often it spoke
+	level, period  []reading
+	logLikelihoods []Classes // by nation: the sum of its reports' log-likelihoods
+	reportCounts   []float64 // by nation: the number of its reports
 }
 
-// NewSigns has room for so many nations.
+// NewSigns returns an empty Signs for the given number of nations.
 func NewSigns(nations int) *Signs {
-	return &Signs{words: make([]Classes, nations), said: make([]float64, nations)}
+	return &Signs{logLikelihoods: make([]Classes, nations), reportCounts: make([]float64, nations)}
 }
 
-// Hear takes in an arrival at a sensor of n, so many metres from the event.
+// Hear adds the level and period of an arrival at a sensor of nation n, at the given distance from the event.
 func (s *Signs) Hear(n treaty.Nation, metres float64, a *treaty.Arrival) {
 	if a.AmplitudeMB != 0 {
 		s.level = append(s.level, reading{
@@ -34,46 +34,47 @@ func (s *Signs) Hear(n treaty.Nation, metres float64, a *treaty.Arrival) {
 	}
 }
 
-// Call takes in what a detection of a nation (its number) says that it was.
+// Call adds a detection's own classification, for the nation with the given index.
 func (s *Signs) Call(nation int, d *treaty.Detection) {
-	if row, ok := reports[d.Class]; ok {
-		s.say(nation, &row, d.Confidence.Float())
+	if row, ok := confusion[d.Class]; ok {
+		s.addReport(nation, &row, d.Confidence.Float())
 	}
 }
 
-// Follow takes in a shell that a nation's radar followed, by its speed at the gun, m/s.
+// Follow is like FollowPath for a round fired vertically.
 //
-// Deprecated: FollowPath also heeds how steeply it was fired.
+// Deprecated: use FollowPath, which also takes the elevation.
 func (s *Signs) Follow(nation int, speed float64) { s.FollowPath(nation, speed, math.Pi/2) }
 
-// FollowPath takes in a shell that a nation's radar followed, by its speed, m/s, and elevation at the gun, radians.
+// FollowPath adds a round that a nation's radar tracked, given its launch speed in m/s and elevation in radians.
 func (s *Signs) FollowPath(nation int, speed, elevation float64) {
-	row := flying(speed, elevation)
-	s.say(nation, &row, 0.98)
+	row := flightLikelihoods(speed, elevation)
+	s.addReport(nation, &row, 0.98)
 }
 
-func (s *Signs) say(nation int, row *[len(densities)]float64, conf float64) {
+// addReport adds one report's likelihoods for a nation, blended with a uniform likelihood by the confidence conf.
+func (s *Signs) addReport(nation int, row *[len(densities)]float64, conf float64) {
 	for c := range densities {
-		s.words[nation][c] += num.Log(num.Mul(conf, row[c]) + float64((1-conf)*0.2))
+		s.logLikelihoods[nation][c] += num.Log(num.Mul(conf, row[c]) + float64((1-conf)*0.2))
 	}
-	s.said[nation]++
+	s.reportCounts[nation]++
 }
 
-// Classes weighs all of it. Far off a gun is as faint as a mortar and as long drawn out as a rocket: what the way has
-// done is taken out first, as far as it can be known.
+// Classes returns the posterior probability of each class. It first corrects level and period for distance, because a
+// distant gun is as faint as a mortar, and has as long a period as a rocket.
 func (s *Signs) Classes() Classes {
-	var spoken Classes // log likelihoods
+	var combined Classes // the classifiers' log-likelihoods, over all nations
 	for c := range densities {
 		var votes []float64
-		for n := range s.words {
-			if s.said[n] > 0 {
-				votes = append(votes, s.words[n][c]/s.said[n])
+		for n := range s.logLikelihoods {
+			if s.reportCounts[n] > 0 {
+				votes = append(votes, s.logLikelihoods[n][c]/s.reportCounts[n])
 			}
 		}
-		// The nations' classifiers share a trade and its errors: their median counts as at most three of them.
+		// The nations' classifiers have correlated errors, so their median counts as at most three independent reports.
 		if len(votes) > 0 {
-			spoken[c] = num.Mul(num.Median(votes), min(3, float64(len(votes))))
+			combined[c] = num.Mul(num.Median(votes), min(3, float64(len(votes))))
 		}
 	}
-	return spoken.weigh(heard1km(s.level, levelPath), heard1km(s.period, periodPath))
+	return combined.posterior(estimateAt1km(s.level, levelPath), estimateAt1km(s.period, periodPath))
 }

@@ -1,8 +1,8 @@
 // Package outgoing tests whether a blast was outgoing fire or an incoming munition.
 //
-// A blast on a party's ground is presumed to be incoming. It is that party's fire only if the sensors' reports are a
-// hundred times likelier from a weapon than from a detonation whose reports err as often as real classifiers do. The
-// judge repeats the test without any e nations.
+// A blast on a party's territory is presumed to be incoming. It counts as that party's fire only if the likelihood
+// ratio of the sensors' classifications, for a weapon against a detonation, is at least 100. The ratios assume the
+// error rates of real classifiers. The judge repeats the test without any e nations.
 package outgoing
 
 import (
@@ -13,54 +13,55 @@ import (
 	"truceline/treaty"
 )
 
-// Word is the class that one sensor gives a blast.
+// Word is one sensor's classification of a blast.
 type Word int
 
-// The words. The zero Word is that of a sensor that reports an explosion, or something else than fire.
+// The classifications, from least to most incriminating. Undecided means an unspecified explosion, or no weapon.
 const (
 	Undecided Word = iota
 	Impact         // a munition detonated
 	Launch         // a heavy weapon fired, or a muzzle flashed
 	Shot           // small arms fired one round
 	Burst          // small arms fired several rounds
-	Tracked        // a radar followed a round from there
+	Tracked        // a radar tracked a round from the blast's position
 )
 
-// Report is the word of one sensor. No sensor has two in one test.
+// Report is one sensor's classification of a blast. A test takes at most one report per sensor.
 type Report struct {
 	Nation   int
 	Modality treaty.Modality
 	Word     Word
-	PeriodUs int64 // of the sound; 0: unknown
+	PeriodUs int64 // dominant period of the sound; 0 if unknown
 }
 
-// weights are the likelihood ratios of each word: its probability for a weapon over that for a detonation.
+// weights holds each Word's likelihood ratio: its probability for a weapon over its probability for a detonation.
 type weights [Tracked + 1]float64
 
 var (
-	// A microphone calls at least half of all guns a launch, and at most a tenth of all detonations.
-	heavyByEar = weights{
-		Launch: 0.5 / 0.1, Undecided: 0.5 / 0.9, Shot: 0.5 / 0.9, Burst: 0.5 / 0.9, Impact: 0.2, Tracked: mostFor,
+	// Microphones classify at least half of all guns as a launch, and at most a tenth of all detonations.
+	heavyAcoustic = weights{
+		Launch: 0.5 / 0.1, Undecided: 0.5 / 0.9, Shot: 0.5 / 0.9, Burst: 0.5 / 0.9, Impact: 0.2, Tracked: maxRatio,
 	}
-	// A microphone calls nearly every rifle a shot or a burst, but also up to half of all grenades a shot.
-	lightByEar = weights{
+	// Microphones classify nearly every rifle as a shot or a burst, but also up to half of all grenades as a shot.
+	lightAcoustic = weights{
 		Shot: 0.95 / 0.5, Launch: 0.95 / 0.5, Burst: 0.33 / 0.1, Undecided: 0.05 / 0.5, Impact: 0.05 / 0.5,
-		Tracked: mostFor,
+		Tracked: maxRatio,
 	}
 	// Cameras, radars and people recognize nine of ten launches, and err on at most a tenth of all detonations.
-	heavyOtherwise = weights{
-		Launch: 0.9 / 0.1, Undecided: 0.1 / 0.9, Shot: 0.1 / 0.9, Burst: 0.1 / 0.9, Impact: 0.1 / 0.9, Tracked: mostFor,
+	heavyNonAcoustic = weights{
+		Launch: 0.9 / 0.1, Undecided: 0.1 / 0.9, Shot: 0.1 / 0.9, Burst: 0.1 / 0.9, Impact: 0.1 / 0.9,
+		Tracked: maxRatio,
 	}
 )
 
 const (
-	// requiredOdds are the odds for outgoing fire that an accusation needs.
+	// requiredOdds is the likelihood ratio for outgoing fire that an accusation needs.
 	requiredOdds = 100
-	// mostFor and mostAgainst bound the weight of one nation's sensors of one modality: they may share a faulty
-	// classifier, have none, or lie.
-	mostFor, mostAgainst = 50, 0.2
-	// A blast with a period below shortestGrenadeUs is shortBlastOdds times likelier a rifle's than a grenade's: the
-	// period grows with the cube root of the charge, and the smallest grenade has ten times a cartridge's.
+	// maxRatio and minRatio clamp the joint likelihood ratio of one nation's sensors of one modality, which may share a
+	// faulty classifier, have none, or lie.
+	maxRatio, minRatio = 50, 0.2
+	// A period below shortestGrenadeUs is shortBlastOdds times likelier for a rifle than for a grenade. The period
+	// grows with the cube root of the charge, and the smallest grenade has ten times the charge of a cartridge.
 	shortestGrenadeUs, shortBlastOdds = 2900, 20
 )
 
@@ -68,7 +69,7 @@ const (
 type Result struct {
 	// Fired reports whether the blast is proven to be outgoing fire.
 	Fired bool
-	// Landed reports whether it is not, and at least as many nations call it an impact as call it fire.
+	// Landed reports whether some nations classify the blast as an impact, and no more nations classify it as fire.
 	Landed bool
 	// ByNation is each nation's share of the log odds.
 	ByNation []float64
@@ -76,13 +77,14 @@ type Result struct {
 	logOdds float64
 }
 
-// Test weighs the reports of one blast by nations with indices below nations. It sorts reports.
+// Test weighs the reports of one blast under two hypotheses, heavy weapon and small arms, and uses the likelier one.
+// Every report's Nation must be less than nations. Test sorts reports in place.
 func Test(reports []Report, nations int) Result {
 	slices.SortStableFunc(reports, func(a, b Report) int {
 		return cmp.Or(cmp.Compare(a.Modality, b.Modality), cmp.Compare(a.Nation, b.Nation))
 	})
-	result := weigh(reports, nations, &heavyByEar, &heavyOtherwise)
-	light := weigh(reports, nations, &lightByEar, &lightByEar)
+	result := weigh(reports, nations, &heavyAcoustic, &heavyNonAcoustic)
+	light := weigh(reports, nations, &lightAcoustic, &lightAcoustic)
 	if tooShortForGrenade(reports, nations) {
 		light.logOdds += num.Log(shortBlastOdds)
 	}
@@ -95,14 +97,15 @@ func Test(reports []Report, nations int) Result {
 	return result
 }
 
-// weigh sums the log odds of sorted reports for one kind of weapon. Sensors that are undecided cancel the errors of
-// other sensors of their modality, but say little against another modality: most have no classifier at all.
-func weigh(reports []Report, nations int, byEar, otherwise *weights) Result {
+// weigh sums the log-likelihood ratios of sorted reports for one kind of weapon. Each modality's sum has a floor:
+// undecided sensors offset the errors of their own modality, but count little against another, because most of them
+// have no classifier.
+func weigh(reports []Report, nations int, acoustic, nonAcoustic *weights) Result {
 	result := Result{ByNation: make([]float64, nations)}
 	for len(reports) > 0 {
-		modality, table, floor := reports[0].Modality, otherwise, 0.0
+		modality, table, floor := reports[0].Modality, nonAcoustic, 0.0
 		if modality == treaty.ModalityAcoustic {
-			table, floor = byEar, num.Log(mostAgainst)
+			table, floor = acoustic, num.Log(minRatio)
 		}
 		sum := 0.0
 		for len(reports) > 0 && reports[0].Modality == modality {
@@ -111,7 +114,7 @@ func weigh(reports []Report, nations int, byEar, otherwise *weights) Result {
 				own += num.Log(table[reports[0].Word])
 				reports = reports[1:]
 			}
-			own = min(max(own, num.Log(mostAgainst)), num.Log(mostFor))
+			own = min(max(own, num.Log(minRatio)), num.Log(maxRatio))
 			result.ByNation[nation] += own
 			sum += own
 		}
@@ -120,7 +123,7 @@ func weigh(reports []Report, nations int, byEar, otherwise *weights) Result {
 	return result
 }
 
-// countNations returns how many nations have more sensors that say fire than impact, and how many have fewer.
+// countNations returns the number of nations with more reports of fire than of impact, and the number with fewer.
 func countNations(reports []Report, nations int) (fire, impact int) {
 	balance := make([]int, nations)
 	for _, r := range reports {

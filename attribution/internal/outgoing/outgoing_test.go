@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// reportsOf reads one word per nation. A letter is one sensor: a microphone says l(aunch), s(hot), b(urst), i(mpact)
-// or is u(ndecided), a camera says F(lash) or E(xplosion), and a radar has a T(rack).
+// reportsOf parses a test case with one space-separated field per nation, and one letter per sensor. A microphone
+// reports l(aunch), s(hot), b(urst), i(mpact) or u(ndecided), a camera F(lash) or E(xplosion), and a radar T(rack).
 func reportsOf(text string, periodUs int64) (out []Report, nations int) {
 	sensors := map[rune]Report{
 		'l': {Word: Launch}, 's': {Word: Shot}, 'b': {Word: Burst}, 'i': {Word: Impact}, 'u': {},
@@ -29,8 +29,8 @@ func reportsOf(text string, periodUs int64) (out []Report, nations int) {
 	return out, nations
 }
 
-// Would catch a burden of proof that misclassified detonations meet, that one nation meets or vetoes, or that sensors
-// without a classifier make impossible.
+// Would catch a burden of proof that misclassified detonations can meet, that one nation can meet or veto, or that
+// cannot be met if some sensors have no classifier.
 func TestBurdenOfProof(t *testing.T) {
 	for _, c := range []struct {
 		words         string
