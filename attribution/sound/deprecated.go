@@ -2,19 +2,19 @@ package sound
 
 import "truceline/treaty"
 
-// Names that programs may still use.
+// This file keeps the old names of exported identifiers, for compatibility.
 
-// Material is PreparedEvidence.
+// Material is the old name of PreparedEvidence.
 //
 // Deprecated: use PreparedEvidence.
 type Material = PreparedEvidence
 
-// Carriers is MostSupporting.
+// Carriers is the old name of MostSupporting.
 //
 // Deprecated: use MostSupporting.
 func (o *Shot) Carriers(e int) [][]treaty.Nation { return o.MostSupporting(e) }
 
-// Swayers is Influential.
+// Swayers is the old name of Influential.
 //
 // Deprecated: use Influential.
 func (q *Review) Swayers(o *Shot) []treaty.Nation { return q.Influential(o) }

@@ -1,54 +1,94 @@
-// Package sound locates blasts: guns, impacts, and events that sound like them.
+// Package sound detects and locates blasts: gunfire, impacts, and events that sound like them.
 //
-// One least-squares fit combines all evidence of a shot: arrivals at microphones (fit.go), and sight lines as far
-// as they agree (jointfit.go). Microphones find most shots; a second pass re-examines doubtful ones (revise.go).
-// Where microphones hear nothing, two nations' other witnesses can find one (unheard.go), or seismic stations
-// (tremor.go). Finder looks for all shots in a window of evidence. Review looks for one again, in the evidence of any
-// set of nations, and Shot says what they know of it.
+// It associates times of arrival at many microphones into events, and estimates each event's position and origin time
+// by robust least squares. A Finder searches a window of evidence for all events. A Review locates one of them again
+// from the evidence of any subset of the nations, and returns a Shot. Package judge then decides on side and clause.
+// The work is bounded for any input.
 //
-// Work is bounded for any input. Package judge decides on side and clause.
+// # Stages
+//
+// The prefix of a file's name is its stage.
+//
+//	input_   evidence ──► PreparedEvidence ──► bundle ──► scene, with its query
+//	                      indexed once         per search  per set of nations
+//	                                           or review     │
+//	             ┌───────────────────────────────────────────┤
+//	             ▼                                           ▼
+//	search_  cluster the sensors                 review_  gate the arrivals of one event
+//	         sweep a grid for candidates                  search them, or start at the known place
+//	         refine candidates into trials                add other rounds from the same place
+//	         accept the best, revise the doubtful         look for echoes and shifted clocks
+//	         search again without each nation             classify the weapon; launch or impact
+//	         drop duplicates, mark noise                     │
+//	         add events from sight lines alone               ▼
+//	             │                                          Shot
+//	             ▼
+//	         event.Event
+//
+//	fit_     used by both: least squares, covariance, alternative modes, and the score
+//
+// Begin with search_finder.go and review_find.go, then read search_associate.go, fit_leastsquares.go and fit_score.go.
+//
+// # Terms
+//
+//   - A sound is an acoustic time of arrival in a bundle. A pick is the same arrival in a scene's frame and time base.
+//     A pick is free until an event claims it.
+//   - A station is one microphone at one position. A sensor is a station in a scene, and its reach is its assumed
+//     detection range.
+//   - A sight line is any other constraint on an event: a back azimuth, a radar track, a flash, a crater or a seismic
+//     range (package sight).
+//   - A candidate is a grid cell and an origin time on which many picks agree. Fitting it gives a trial, and an
+//     accepted trial is an event. A weak trial scores too low to be accepted without support from other shots.
+//   - A score is the log odds, in nats, of an event against false alarms. The rank is a variant that compares fits.
+//   - A mode is one possible location of an event, such as the mirror image across a row of sensors.
+//   - The gate is the set of sounds that a review may fit.
+//   - e is the local fault bound: the number of nations that may lie about an event. A leave-out run repeats a review
+//     without up to e nations, to test whether a finding stands without them.
+//
+// Unless a name or comment gives another unit, distances are in metres and times in seconds.
 //
 // # The effect of each step
 //
-// Each was switched off alone, and played with `truceline evaluate`. Samples are two fifths of the full ones; † a
-// fifth, ‡ full. Steps that only save time (again.go, agreement.go) are left out.
+// Each step was disabled alone, and measured with `truceline evaluate`. Samples are two fifths of the full size; †
+// marks one fifth, and ‡ the full size. Steps that only save time (search_incremental.go, review_warmstart.go) are
+// omitted.
 //
-//	finer cells among a handful of sensors, sweep.go
-//	    shots among made-up houses within 15 m: 85.8 % without, 96.5 % with it, required 96 %
-//	the place of a rival, repeat.go
-//	    the same: 88.9 % without, 96.5 % with it, required 96 %
+//	a fine grid among few sensors, search_grid.go
+//	    shots among simulated houses within 15 m: 85.8 % without, 96.5 % with it, required 96 %
+//	the best competitor among weak trials, search_repeats.go
+//	    shots among simulated houses within 15 m: 88.9 % without, 96.5 % with it, required 96 %
 //	    live fire within 15 m, six sensors: 92.1 % without, 97.6 % with it, required 97 %
-//	places where something was found, knownplaces.go
-//	    shots among made-up houses within 15 m: 92.0 % without, 96.5 % with it, required 96 %
-//	shots that stand by each other, repeat.go
+//	restarts at known places, search_knownplaces.go
+//	    shots among simulated houses within 15 m: 92.0 % without, 96.5 % with it, required 96 %
+//	support from repeated shots, search_repeats.go
 //	    three shots from one place that six sensors heard: 3 % without, all with it, required 85 %
-//	all places that fit a rifle's round without some nations, squares.go
-//	    nobody is accused of it from over the line: TestOverLine: fails without, passes with it
-//	more sensors where much is heard, search.go
+//	the region of a rifle shot in a leave-out run, review_quadtree.go
+//	    no party is accused of a shot from across the line: TestOverLine: fails without, passes with it
+//	more sensors per candidate where arrivals are dense, search_associate.go
 //	    F1 at 400 events an hour †: 0.987 without, 0.993 with it, required 0.99
-//	a second and a third sweep, search.go
-//	    F1 at 1,000 †: 0.982 without, 0.985 with it, required 0.98
-//	a second look at doubtful events, revise.go
-//	    F1 at 1,000 ‡: 0.9798 without, 0.9804 with it, required 0.98
-//	other starts around a find, trial.go
-//	    F1 at 1,000 ‡: 0.9797 without, 0.9804 with it, required 0.98
+//	a second and a third sweep, search_associate.go
+//	    F1 at 1,000 events an hour †: 0.982 without, 0.985 with it, required 0.98
+//	revision of doubtful events, search_revise.go
+//	    F1 at 1,000 events an hour ‡: 0.9798 without, 0.9804 with it, required 0.98
+//	restarts around an accepted trial, search_refine.go
+//	    F1 at 1,000 events an hour ‡: 0.9797 without, 0.9804 with it, required 0.98
 //	    RMS error at FP5 ‡: 3.96 m without, 3.69 m with it, required 4.80 m
-//	a long line in parts, parts.go
+//	partition of large clusters, search_partition.go
 //	    F1 in ten minutes of a war's busiest day: 0.628 without, 0.994 with it
-//	one shot is one event, ownarrivals.go
-//	    events that were made up then: 11 without, 0 with it
-//	other places that fit as well, modes.go
-//	    nobody is accused of a mirror image: TestMirror, TestBesideTheRow, TestWhoOnlySees: fail without, pass with it
-//	other places that a few of an event's arrivals point to, rivals.go
+//	removal of duplicate events, search_duplicates.go
+//	    false events in the same ten minutes: 11 without, 0 with it
+//	alternative modes, fit_modes.go
+//	    no party is accused of a mirror image: TestMirror, TestBesideTheRow, TestWhoOnlySees: fail without, pass with it
+//	rivals from triples of arrivals, search_rivals.go
 //	    events over 1 km off and outside their region: 0.80 % without, 0.36 % with it, required 0.5 %
 //	    wrong about the side though 95 % sure: 0.41 % without, 0.21 % with it, required 0.5 %
-//	a shot that an event may be the echo of, echo.go
-//	    nobody is accused of an echo: TestEcho: fails without, passes with it
-//	what surer events explain, others.go
-//	    nobody is accused of what was heard far off, and said twice: TestPlagiarist: fails without, passes with it
-//	    nor of a made-up shot that borrows a true one's arrivals: TestBorrowedArrivals: fails without, passes with it
-//	spacing without any e nations, spacing.go; a second search without each nation, withoutone.go
-//	    no nation hides a shot with ghosts, noise or made-up shots: TestLiarsHideNoShot: fails without, passes with it
-//	what no microphone heard, unheard.go
-//	    shots that radars, cameras or seismic stations tell of: TestRadarsAlone, TestTremor: fail without, pass with it
+//	the search for an echo's source, review_echo.go
+//	    no party is accused of an echo: TestEcho: fails without, passes with it
+//	exclusion of arrivals that stronger events explain, search_sharedarrivals.go
+//	    copies of distant arrivals accuse no party: TestPlagiarist: fails without, passes with it
+//	    nor does an invented shot with borrowed arrivals: TestBorrowedArrivals: fails without, passes with it
+//	spacing without any e nations, input_spacing.go; the leave-one-out search, search_leaveoneout.go
+//	    fake sensors, noise or fake shots hide no shot: TestLiarsHideNoShot: fails without, passes with it
+//	events without acoustic arrivals, search_unheard.go
+//	    radars, cameras or seismic stations find shots: TestRadarsAlone, TestTremor: fail without, pass with it
 package sound

@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// TestDoubtHoldsMore catches a covariance that takes every arrival for the event's. Five sensors hear a shot, the
-// farthest misses it and hears something else about then: where a fit takes that in, its 95 % ellipse must hold the gun
-// more often with doubt than without.
+// Would catch a covariance that ignores the risk of a false association. Five sensors hear a shot, and the farthest
+// sensor has a false alarm at about the right time. In fits that use it, the 95 % ellipse must contain the gun more
+// often with widenForFalseArrival than without.
 func TestDoubtHoldsMore(t *testing.T) {
 	j := testFinder(6)
 	fits, believing, doubting := 0, 0, 0
@@ -36,12 +36,12 @@ func TestDoubtHoldsMore(t *testing.T) {
 		}
 		at := s.frame.Local(w.Frame.Position(gun))
 		holds := func(f *fit) bool {
-			x, y, c := f.v[nX]-at[0], f.v[nY]-at[1], &f.cov
+			x, y, c := f.state[iEast]-at[0], f.state[iNorth]-at[1], &f.cov
 			return (c[1][1]*x*x-2*c[0][1]*x*y+c[0][0]*y*y)/(c[0][0]*c[1][1]-c[0][1]*c[0][1]) < 5.991
 		}
 		believed, doubted := all[0].fit, all[0].fit
-		s.keepAir(&believed)
-		s.doubt(all[0].cluster, &doubted)
+		s.restorePriorVariance(&believed)
+		s.widenForFalseArrival(all[0].cluster, &doubted)
 		fits++
 		if holds(&believed) {
 			believing++

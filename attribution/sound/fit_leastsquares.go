@@ -7,67 +7,68 @@ import (
 	"truceline/attribution/sight"
 )
 
-// The unknowns of a fit: east, north, up, time, sound-speed scale, wind east and north; then one clock offset per
-// nation.
+// Indices into the state vector of a fit. The covariance is computed with one more unknown for each nation's clock
+// offset, up to maxDim unknowns in all.
 const (
-	nX = iota
-	nY
-	nZ
-	nT
-	nEps
-	nWE
-	nWN
-	nBase
-	maxDim = nBase + 12
+	iEast = iota // metres in the scene's frame, like iNorth and iUp
+	iNorth
+	iUp
+	iTime     // origin time, in seconds since the scene's base time
+	iSpeed    // relative deviation of the speed of sound from air.referenceMps
+	iWindEast // m/s, like iWindNorth
+	iWindNorth
+	stateDim
+	maxDim = stateDim + 12
 )
 
-// fit is where and when an event was, and the air on its way.
+// fit is a weighted least-squares estimate of an event's position and origin time, and of the speed of sound and wind.
 type fit struct {
-	v           [nBase]float64
-	z0          float64 // prior of the height
-	zSigma      float64
-	picks       []int // picks, at most one per sensor, in sensor order
-	sights      []sight.Line
-	res         []float64
-	sig         []float64
-	cost        float64       // sum of squares with priors over picks and sights
-	seen        float64       // of that, the sights'
-	lines       int           // of the sights
-	misfit      float64       // reduced chi squared
-	scale       float64       // of the noise's variance against the stated
-	broad       float64       // what a Student distribution of few arrivals is wider by
-	halfHeardAt float64       // part of its reach at which a sensor hears half of such events
-	cov         [3][3]float64 // east, north, time
-	ok          bool
+	state          [stateDim]float64
+	heightPriorM   float64 // prior mean of the event's height
+	heightSigmaM   float64
+	picks          []int // indices into scene.picks: at most one per sensor, in sensor order
+	sights         []sight.Line
+	residualsS     []float64     // for each pick: observed minus predicted time of arrival
+	sigmasS        []float64     // for each pick: standard deviation of its residual
+	cost           float64       // weighted sum of squares of picks, sight lines and priors
+	sightCost      float64       // the sight lines' share of cost
+	sightResiduals int           // number of residuals that the sight lines contribute
+	misfit         float64       // reduced chi-squared
+	noiseScale     float64       // estimated noise variance over the stated variance
+	broadening     float64       // factor on cov for the heavy tails of a fit with few arrivals
+	halfRange      float64       // fraction of a sensor's reach at which detection probability halves
+	cov            [3][3]float64 // covariance of east, north and origin time
+	ok             bool
 }
 
-// predict is the arrival time at a sensor and its derivatives by the unknowns.
-func (s *scene) predict(v *[nBase]float64, sn *sensor, d *[nBase]float64) float64 {
-	dx, dy, dz := sn.at[0]-v[nX], sn.at[1]-v[nY], sn.at[2]-v[nZ]
+// predict returns the time of arrival at sn for the state v. If d is not nil, it receives the partial derivatives.
+func (s *scene) predict(v *[stateDim]float64, sn *sensor, d *[stateDim]float64) float64 {
+	dx, dy, dz := sn.at[0]-v[iEast], sn.at[1]-v[iNorth], sn.at[2]-v[iUp]
 	r := num.Norm3(dx, dy, dz)
-	if r < 1 { // max, which heeds NaN, takes longer, and all that follows waits for it
+	if r < 1 { // faster than max, whose NaN handling would lie on the critical path
 		r = 1
 	}
 	ux, uy := dx/r, dy/r
-	c := num.Mul(s.air.unit, 1+v[nEps]) + num.Mul(v[nWE], ux) + num.Mul(v[nWN], uy)
+	c := num.Mul(s.air.referenceMps, 1+v[iSpeed]) + num.Mul(v[iWindEast], ux) + num.Mul(v[iWindNorth], uy)
 	t := r / c
 	if d != nil {
 		k := -r / num.Sq(c)
-		d[nX], d[nY], d[nZ], d[nT] = -ux/c, -uy/c, -(dz/r)/c, 1
-		d[nEps], d[nWE], d[nWN] = num.Mul(k, s.air.unit), num.Mul(k, ux), num.Mul(k, uy)
+		d[iEast], d[iNorth], d[iUp], d[iTime] = -ux/c, -uy/c, -(dz/r)/c, 1
+		d[iSpeed], d[iWindEast], d[iWindNorth] = num.Mul(k, s.air.referenceMps), num.Mul(k, ux), num.Mul(k, uy)
 	}
-	return v[nT] + t
+	return v[iTime] + t
 }
 
-// sigmaAt is the 1-sigma residual of a pick heard after a travel time.
-func (s *scene) sigmaAt(p *pick, travel float64) float64 {
-	return math.Sqrt(num.Sq(p.sigma) + num.Sq(num.Mul(s.p.Turbulence, travel)))
+// sigmaAt returns the standard deviation of a pick's residual in seconds: its timing error combined with turbulence.
+func (s *scene) sigmaAt(p *pick, travelS float64) float64 {
+	return math.Sqrt(num.Sq(p.sigmaS) + num.Sq(num.Mul(s.p.Turbulence, travelS)))
 }
 
-// ground estimates the height of the ground at a place from the sensors around it, and how sure that is.
-func (s *scene) ground(c *cluster, x, y float64) (z, sigma float64) {
+// groundHeight estimates the ground height at (x, y) and its standard deviation, in metres, from the heights of the
+// cluster's sensors by inverse-distance weighting.
+func (s *scene) groundHeight(c *cluster, x, y float64) (z, sigma float64) {
 	var w, sum float64
-	soft := num.Sq(c.reach / 20)
+	soft := num.Sq(c.reachM / 20)
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
 		k := 1 / (num.Sq(sn.at[0]-x) + num.Sq(sn.at[1]-y) + soft)
@@ -84,15 +85,15 @@ func (s *scene) ground(c *cluster, x, y float64) (z, sigma float64) {
 	return z, max(5, math.Sqrt(ss/w))
 }
 
-// start is a fit at a place and time before its first step.
-func (s *scene) start(c *cluster, x, y, t float64) fit {
+// initialFit returns a fit at (x, y) with origin time t, and all other unknowns at their prior means.
+func (s *scene) initialFit(c *cluster, x, y, t float64) fit {
 	f := fit{}
-	f.z0, f.zSigma = s.ground(c, x, y)
-	f.v = [nBase]float64{x, y, f.z0, t, s.air.eps(), s.air.wind[0], s.air.wind[1]}
+	f.heightPriorM, f.heightSigmaM = s.groundHeight(c, x, y)
+	f.state = [stateDim]float64{x, y, f.heightPriorM, t, s.air.speedOffset(), s.air.windMps[0], s.air.windMps[1]}
 	return f
 }
 
-// tukey is Tukey's biweight for a residual in units of its cutoff.
+// tukey returns Tukey's biweight for a residual z, given in units of the cutoff.
 func tukey(z float64) float64 {
 	if z >= 1 || z <= -1 {
 		return 0
@@ -100,30 +101,32 @@ func tukey(z float64) float64 {
 	return num.Sq(1 - num.Sq(z))
 }
 
-// choose takes, per sensor of a set sorted by sensor, the pick nearest to the prediction within the cutoff.
-func (s *scene) choose(f *fit, set []int, cut float64) {
+// associate assigns to f each sensor's pick with the smallest residual, if that is within cut sigmas. set lists the
+// candidate picks, grouped by sensor.
+func (s *scene) associate(f *fit, set []int, cut float64) {
 	if n := len(set); cap(f.picks) < n {
-		f.picks, f.res, f.sig = make([]int, 0, n), make([]float64, 0, n), make([]float64, 0, n)
+		f.picks, f.residualsS, f.sigmasS = make([]int, 0, n), make([]float64, 0, n), make([]float64, 0, n)
 	}
-	f.picks, f.res, f.sig = f.picks[:0], f.res[:0], f.sig[:0]
+	f.picks, f.residualsS, f.sigmasS = f.picks[:0], f.residualsS[:0], f.sigmasS[:0]
 	best, bestRes, bestSig := -1, 0.0, 0.0
 	flush := func() {
 		if best >= 0 {
-			f.picks, f.res, f.sig = append(f.picks, best), append(f.res, bestRes), append(f.sig, bestSig)
+			f.picks, f.residualsS, f.sigmasS =
+				append(f.picks, best), append(f.residualsS, bestRes), append(f.sigmasS, bestSig)
 		}
 		best = -1
 	}
-	at := -1
-	var want float64
+	current := -1
+	var predictedS float64
 	for _, p := range set {
 		k := &s.picks[p]
-		if k.sensor != at {
+		if k.sensor != current {
 			flush()
-			at = k.sensor
-			want = s.predict(&f.v, &s.sensors[at], nil)
+			current = k.sensor
+			predictedS = s.predict(&f.state, &s.sensors[current], nil)
 		}
-		sig := s.sigmaAt(k, max(0, want-f.v[nT]))
-		r := k.t - want
+		sig := s.sigmaAt(k, max(0, predictedS-f.state[iTime]))
+		r := k.timeS - predictedS
 		if math.Abs(r) > float64(cut*sig) {
 			continue
 		}
@@ -134,18 +137,17 @@ func (s *scene) choose(f *fit, set []int, cut float64) {
 	flush()
 }
 
-// tukeyCut is the biweight's cutoff, in sigmas: 95 % as good as least squares where the noise is normal. What stands in
-// a sound's way makes it late and never early, by more than sigma says: an arrival that is late loses its weight at
-// lateCut. Where nations are left out it does not: few arrivals remain, and the question is which side it was, not
-// which metre.
+// tukeyCut is the biweight's cutoff in sigmas, which gives 95 % efficiency for Gaussian noise. lateCut is the tighter
+// cutoff for late arrivals, because obstacles only ever delay a sound. A leave-out run does not use lateCut: it has few
+// arrivals to spare, and needs only the side of the line, not the exact place.
 const tukeyCut, lateCut = 4.685, 3.2
 
-// timely are the squared residuals, in sigmas, of the arrivals that did not come late, and the degrees of freedom that
-// those leave.
-func (f *fit) timely() (dof int, sum float64) {
+// costWithoutLate returns the degrees of freedom and the sum of squared normalized residuals of the arrivals that are
+// less than lateCut sigmas late.
+func (f *fit) costWithoutLate() (dof int, sum float64) {
 	dof = -3
 	for i := range f.picks {
-		if z := f.res[i] / f.sig[i]; z < lateCut {
+		if z := f.residualsS[i] / f.sigmasS[i]; z < lateCut {
 			sum += num.Sq(z)
 			dof++
 		}
@@ -153,72 +155,74 @@ func (f *fit) timely() (dof int, sum float64) {
 	return dof, sum
 }
 
-// anneal runs graduated Gauss-Newton: the Tukey cutoff shrinks from from times its final size, and each step chooses
-// each sensor's nearest arrival again. It reports whether at least minArrivals remained.
-func (s *scene) anneal(f *fit, set []int, from float64, steps int) bool {
-	k := from
-	shrink := num.Exp(-num.Log(from) / float64(max(1, steps-4)))
+// anneal runs graduated Gauss-Newton iterations: the Tukey cutoff starts at firstWidening times its final value and
+// shrinks, and each step associates the arrivals anew. It reports whether at least MinArrivals arrivals remain.
+func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool {
+	widening := firstWidening
+	shrink := num.Exp(-num.Log(firstWidening) / float64(max(1, steps-4)))
 	for range steps {
-		s.choose(f, set, float64(tukeyCut*k))
+		s.associate(f, set, float64(tukeyCut*widening))
 		if len(f.picks) < MinArrivals {
 			return false
 		}
-		was := f.v
-		if !s.step(f, k, 0) {
+		was := f.state
+		if !s.step(f, widening, 0) {
 			return false
 		}
-		if k == 1 && f.at(&was) { // at the final cutoff there is nothing left to choose again
+		if widening == 1 && f.converged(&was) { // the association can no longer change
 			break
 		}
-		k = max(1, num.Mul(k, shrink))
+		widening = max(1, num.Mul(widening, shrink))
 	}
-	s.choose(f, set, tukeyCut)
+	s.associate(f, set, tukeyCut)
 	return len(f.picks) >= MinArrivals
 }
 
-// at reports whether a fit is where and when it was, to a millimetre and a microsecond.
-func (f *fit) at(was *[nBase]float64) bool {
-	return math.Abs(f.v[nX]-was[nX]) < 1e-3 && math.Abs(f.v[nY]-was[nY]) < 1e-3 && math.Abs(f.v[nT]-was[nT]) < 1e-6
+// converged reports whether f has moved less than a millimetre and a microsecond from the state was.
+func (f *fit) converged(was *[stateDim]float64) bool {
+	return math.Abs(f.state[iEast]-was[iEast]) < 1e-3 && math.Abs(f.state[iNorth]-was[iNorth]) < 1e-3 &&
+		math.Abs(f.state[iTime]-was[iTime]) < 1e-6
 }
 
-// normal fills the lower triangle of the weighted normal equations of a fit at its present state.
-func (s *scene) normal(f *fit, k float64, h *[baseCells]float64, g *[nBase]float64) float64 {
+// normalEquations adds the weighted normal equations at f's current state to h (packed lower triangle) and g, and
+// returns the cost. widening multiplies the Tukey cutoff. It also updates f's residuals.
+func (s *scene) normalEquations(f *fit, widening float64, h *[packedLen]float64, g *[stateDim]float64) float64 {
 	cost := 0.0
-	var d [nBase]float64
+	var d [stateDim]float64
 	for i, p := range f.picks {
 		sn := &s.sensors[s.picks[p].sensor]
-		r := s.picks[p].t - s.predict(&f.v, sn, &d)
-		f.res[i] = r
-		z := r / f.sig[i]
-		cut := float64(tukeyCut * k)
-		if k == 1 && z > 0 && !s.someLeftOut {
+		r := s.picks[p].timeS - s.predict(&f.state, sn, &d)
+		f.residualsS[i] = r
+		z := r / f.sigmasS[i]
+		cut := float64(tukeyCut * widening)
+		if widening == 1 && z > 0 && s.query.goal != leaveOutRun {
 			cut = lateCut
 		}
 		w := tukey(z / cut)
 		cost += float64(w * z * z)
-		observe(h, g, &d, w/num.Sq(f.sig[i]), r)
+		addMeasurement(h, g, &d, w/num.Sq(f.sigmasS[i]), r)
 	}
 	if len(f.sights) > 0 {
-		cost += s.normalSights(f, h, g)
+		cost += s.addSightEquations(f, h, g)
 	}
 	prior := func(a int, mean, sigma float64) {
 		q := 1 / num.Sq(sigma)
-		h[cell(a, a)] += q
-		g[a] += num.Mul(q, mean-f.v[a])
-		cost += num.Mul(q, num.Sq(mean-f.v[a]))
+		h[packedIndex(a, a)] += q
+		g[a] += num.Mul(q, mean-f.state[a])
+		cost += num.Mul(q, num.Sq(mean-f.state[a]))
 	}
-	prior(nZ, f.z0, f.zSigma)
-	prior(nEps, s.air.eps(), s.air.speedSigma)
-	prior(nWE, s.air.wind[0], s.air.windSigma)
-	prior(nWN, s.air.wind[1], s.air.windSigma)
+	prior(iUp, f.heightPriorM, f.heightSigmaM)
+	prior(iSpeed, s.air.speedOffset(), s.air.speedSigma)
+	prior(iWindEast, s.air.windMps[0], s.air.windSigmaMps)
+	prior(iWindNorth, s.air.windMps[1], s.air.windSigmaMps)
 	return cost
 }
 
-// normalSights adds what others than microphones say to the normal equations, and returns its cost. A sight that the
-// rest leaves far behind loses its weight, at the same cutoff as an arrival.
-func (s *scene) normalSights(f *fit, h *[baseCells]float64, g *[nBase]float64) float64 {
-	f.seen, f.lines = 0, 0
-	at := guessOf(&f.v)
+// addSightEquations adds f's sight lines to the normal equations, and returns their cost. An outlying sight line is
+// down-weighted with the same Tukey cutoff as an arrival.
+func (s *scene) addSightEquations(f *fit, h *[packedLen]float64, g *[stateDim]float64) float64 {
+	f.sightCost, f.sightResiduals = 0, 0
+	at := guessOf(&f.state)
 	var ls [sight.MaxResiduals]sight.Residual
 	for i := range f.sights {
 		n := f.sights[i].Residuals(&at, &ls)
@@ -227,42 +231,42 @@ func (s *scene) normalSights(f *fit, h *[baseCells]float64, g *[nBase]float64) f
 			z2 += num.Sq(ls[k].R / ls[k].Sigma)
 		}
 		weight := tukey(math.Sqrt(z2/float64(n)) / tukeyCut)
-		f.seen += num.Mul(weight, z2)
-		f.lines += n
+		f.sightCost += num.Mul(weight, z2)
+		f.sightResiduals += n
 		for k := range n {
 			l := &ls[k]
-			d := [nBase]float64{
-				nX: l.By.At[0], nY: l.By.At[1], nZ: l.By.At[2], nT: l.By.T, nWE: l.By.East,
-				nWN: l.By.North,
+			d := [stateDim]float64{
+				iEast: l.By.At[0], iNorth: l.By.At[1], iUp: l.By.At[2], iTime: l.By.T, iWindEast: l.By.East,
+				iWindNorth: l.By.North,
 			}
-			observe(h, g, &d, weight/num.Sq(l.Sigma), l.R)
+			addMeasurement(h, g, &d, weight/num.Sq(l.Sigma), l.R)
 		}
 	}
-	return f.seen
+	return f.sightCost
 }
 
-// step is one damped Gauss-Newton step.
-func (s *scene) step(f *fit, k, lambda float64) bool {
-	var h [baseCells]float64
-	var g [nBase]float64
-	f.cost = s.normal(f, k, &h, &g)
-	for a := range nBase {
-		h[cell(a, a)] += num.Mul(lambda, h[cell(a, a)])
+// step takes one damped Gauss-Newton step of at most 3 km. It reports false if the system is singular or diverges.
+func (s *scene) step(f *fit, widening, damping float64) bool {
+	var h [packedLen]float64
+	var g [stateDim]float64
+	f.cost = s.normalEquations(f, widening, &h, &g)
+	for a := range stateDim {
+		h[packedIndex(a, a)] += num.Mul(damping, h[packedIndex(a, a)])
 	}
-	h[cell(nX, nX)] += 1e-9
-	h[cell(nY, nY)] += 1e-9
-	h[cell(nT, nT)] += 1e-3
-	if !cholesky(h[:], nBase) {
+	h[packedIndex(iEast, iEast)] += 1e-9
+	h[packedIndex(iNorth, iNorth)] += 1e-9
+	h[packedIndex(iTime, iTime)] += 1e-3
+	if !cholesky(h[:], stateDim) {
 		return false
 	}
 	solve(h[:], g[:])
-	if n := math.Sqrt(num.Sq(g[nX]) + num.Sq(g[nY])); n > 3000 {
-		for a := range nBase {
+	if n := math.Sqrt(num.Sq(g[iEast]) + num.Sq(g[iNorth])); n > 3000 {
+		for a := range stateDim {
 			g[a] = float64(g[a] * 3000 / n)
 		}
 	}
-	for a := range nBase {
-		f.v[a] += g[a]
+	for a := range stateDim {
+		f.state[a] += g[a]
 	}
-	return !math.IsNaN(f.v[nX]) && math.Abs(f.v[nX]) < 1e7 && math.Abs(f.v[nY]) < 1e7
+	return !math.IsNaN(f.state[iEast]) && math.Abs(f.state[iEast]) < 1e7 && math.Abs(f.state[iNorth]) < 1e7
 }

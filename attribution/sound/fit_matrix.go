@@ -6,18 +6,18 @@ import (
 	"truceline/attribution/num"
 )
 
-// Symmetric matrices are kept as their lower triangle, row after row, in arrays: a fit solves thousands of small
-// systems, and they must cost no memory.
+// A symmetric matrix is stored as its lower triangle, packed row by row into an array. A search solves thousands of
+// small systems, which must not allocate.
 const (
-	baseCells = int(nBase * (nBase + 1) / 2)
-	allCells  = int(maxDim * (maxDim + 1) / 2)
+	packedLen    = int(stateDim * (stateDim + 1) / 2)
+	maxPackedLen = int(maxDim * (maxDim + 1) / 2)
 )
 
-// cell is where row a keeps column b, b at most a.
-func cell(a, b int) int { return int(a*(a+1)/2) + b }
+// packedIndex returns the index of row a, column b in a packed lower triangle. It requires b <= a.
+func packedIndex(a, b int) int { return int(a*(a+1)/2) + b }
 
-// observe adds one measurement to normal equations: its derivatives by the unknowns, its weight and its residual.
-func observe(h *[baseCells]float64, g, d *[nBase]float64, w, r float64) {
+// addMeasurement adds one measurement with partial derivatives d, weight w and residual r to the normal equations.
+func addMeasurement(h *[packedLen]float64, g, d *[stateDim]float64, w, r float64) {
 	rest := h[:]
 	for a, da := range d {
 		wa := num.Mul(w, da)
@@ -30,10 +30,10 @@ func observe(h *[baseCells]float64, g, d *[nBase]float64, w, r float64) {
 	}
 }
 
-// cholesky factors the first n rows of h in place; false when they are not positive definite.
+// cholesky replaces the leading n×n block of h by its Cholesky factor. It reports whether h is positive definite.
 func cholesky(h []float64, n int) bool {
 	for a := range n {
-		ra := h[cell(a, 0):][:a+1]
+		ra := h[packedIndex(a, 0):][:a+1]
 		rest := h
 		for b := range ra {
 			rb := rest[:b+1]
@@ -55,7 +55,7 @@ func cholesky(h []float64, n int) bool {
 	return true
 }
 
-// solve replaces g by the solution of L L^T x = g.
+// solve replaces g by the solution x of L L^T x = g, where h holds the Cholesky factor L.
 func solve(h, g []float64) {
 	rest := h
 	for a, v := range g {
@@ -67,7 +67,7 @@ func solve(h, g []float64) {
 		g[a] = v / ra[a]
 	}
 	for a := len(g) - 1; a >= 0; a-- {
-		v, at := g[a], cell(a, a)
+		v, at := g[a], packedIndex(a, a)
 		own := h[at]
 		for k := a + 1; k < len(g); k++ {
 			at += k

@@ -7,49 +7,49 @@ import (
 	"truceline/attribution/num"
 )
 
-// mode is one component of a posterior: a place and time with a Gaussian around it.
+// mode is one Gaussian component of the posterior distribution of an event's position and origin time.
 type mode struct {
 	weight float64
-	v      [nBase]float64
+	state  [stateDim]float64
 	cov    [3][3]float64
 }
 
-// maxModes bounds a mixture.
+// maxModes is the most components in an event's posterior mixture.
 const maxModes = 4
 
-// modesOf finds the other places that fit an event nearly as well: the mirror image across the line of its sensors,
-// and what lies along its longest axis. Each is fitted again to the same arrivals.
+// modesOf returns the posterior mixture of an event, most probable mode first. Besides the event's own fit it tries the
+// mirror image across the sensors' axis, two starts on the major axis of the error ellipse, and the event's rivals.
 func (s *scene) modesOf(e *found) []mode {
-	best := mode{weight: 1, v: e.fit.v, cov: e.fit.cov}
+	best := mode{weight: 1, state: e.fit.state, cov: e.fit.cov}
 	out := []mode{best}
 	fits := []fit{e.fit}
-	cost := []float64{s.fixedCost(&e.fit)}
-	for _, st := range s.mirrors(&e.fit) {
-		f := s.start(e.cluster, st[0], st[1], e.fit.v[nT])
-		f.picks, f.halfHeardAt = slices.Clone(e.fit.picks), e.fit.halfHeardAt
-		f.res, f.sig = slices.Clone(e.fit.res), slices.Clone(e.fit.sig)
-		// The origin time that fits that place best.
+	cost := []float64{s.clippedCost(&e.fit)}
+	for _, st := range s.modeStarts(&e.fit) {
+		f := s.initialFit(e.cluster, st[0], st[1], e.fit.state[iTime])
+		f.picks, f.halfRange = slices.Clone(e.fit.picks), e.fit.halfRange
+		f.residualsS, f.sigmasS = slices.Clone(e.fit.residualsS), slices.Clone(e.fit.sigmasS)
+		// Start at the median of the origin times that the arrivals imply for this place.
 		var ts []float64
 		for _, p := range f.picks {
 			k := &s.picks[p]
-			ts = append(ts, k.t-(s.predict(&f.v, &s.sensors[k.sensor], nil)-f.v[nT]))
+			ts = append(ts, k.timeS-(s.predict(&f.state, &s.sensors[k.sensor], nil)-f.state[iTime]))
 		}
-		f.v[nT] = num.Median(ts)
+		f.state[iTime] = num.Median(ts)
 		good := true
 		for i := 0; i < 25 && good; i++ {
-			was := f.v
-			good = s.step(&f, 1e3, lambdas[min(i, len(lambdas)-1)])
-			if i >= len(lambdas) && f.at(&was) {
+			was := f.state
+			good = s.step(&f, 1e3, dampingSchedule[min(i, len(dampingSchedule)-1)])
+			if i >= len(dampingSchedule) && f.converged(&was) {
 				break
 			}
 		}
-		if !good || !s.finish(&f) || !s.withinReach(&f) {
+		if !good || !s.estimateCovariance(&f) || !s.withinReach(&f) {
 			continue
 		}
-		k := s.fixedCost(&f)
+		k := s.clippedCost(&f)
 		same := false
 		for _, m := range out {
-			d := num.Sq(m.v[nX]-f.v[nX]) + num.Sq(m.v[nY]-f.v[nY])
+			d := num.Sq(m.state[iEast]-f.state[iEast]) + num.Sq(m.state[iNorth]-f.state[iNorth])
 			if d < float64(9*max(m.cov[0][0]+m.cov[1][1], 1)) {
 				same = true
 			}
@@ -57,16 +57,16 @@ func (s *scene) modesOf(e *found) []mode {
 		if same || k-cost[0] > float64(2*modeNats*max(1, e.fit.misfit)) || len(out) == maxModes {
 			continue
 		}
-		out = append(out, mode{v: f.v, cov: f.cov})
+		out = append(out, mode{state: f.state, cov: f.cov})
 		fits = append(fits, f)
 		cost = append(cost, k)
 	}
 	for i := range e.rivals {
 		r := &e.rivals[i]
-		if len(out) == maxModes || slices.ContainsFunc(fits, func(f fit) bool { return f.holds(&r.fit) }) {
+		if len(out) == maxModes || slices.ContainsFunc(fits, func(f fit) bool { return f.regionContains(&r.fit) }) {
 			continue
 		}
-		out = append(out, mode{v: r.fit.v, cov: r.fit.cov})
+		out = append(out, mode{state: r.fit.state, cov: r.fit.cov})
 		fits = append(fits, r.fit)
 		cost = append(cost, cost[0]+float64(2*max(1, e.fit.misfit)*max(0, e.rank-r.rank)))
 	}
@@ -79,10 +79,10 @@ func (s *scene) modesOf(e *found) []mode {
 	}
 	for i := range out {
 		out[i].weight /= sum
-		s.doubt(e.cluster, &fits[i])
-		out[i].v, out[i].cov = fits[i].v, fits[i].cov
-		out[i].cov[0][0] += num.Sq(allOff)
-		out[i].cov[1][1] += num.Sq(allOff)
+		s.widenForFalseArrival(e.cluster, &fits[i])
+		out[i].state, out[i].cov = fits[i].state, fits[i].cov
+		out[i].cov[0][0] += num.Sq(commonErrorM)
+		out[i].cov[1][1] += num.Sq(commonErrorM)
 	}
 	slices.SortStableFunc(out, func(a, b mode) int {
 		switch {
@@ -96,18 +96,21 @@ func (s *scene) modesOf(e *found) []mode {
 	return out
 }
 
-// region is the covariance of an event around the first of the places that it may have been at. Its 95 % ellipse holds
-// the others, too, unless they are too unlikely to count.
+// region returns the covariance of a whole mixture around its first mode. The 95 % ellipse also covers the other modes,
+// except those with a weight below 5 %.
 func region(modes []mode, arrivals int) [3][3]float64 {
-	const counts, chi2at95 = 0.05, 5.991
+	const minWeight, chi2at95 = 0.05, 5.991
 	top := &modes[0]
 	sum := top.cov
 	for i := 1; i < len(modes); i++ {
 		m := &modes[i]
-		if m.weight < counts {
+		if m.weight < minWeight {
 			continue
 		}
-		off := [3]float64{m.v[nX] - top.v[nX], m.v[nY] - top.v[nY], m.v[nT] - top.v[nT]}
+		off := [3]float64{
+			m.state[iEast] - top.state[iEast], m.state[iNorth] - top.state[iNorth],
+			m.state[iTime] - top.state[iTime],
+		}
 		for a := range sum {
 			for b := range sum {
 				sum[a][b] += num.Mul(m.weight, m.cov[a][b]-top.cov[a][b]) +
@@ -124,10 +127,10 @@ func region(modes []mode, arrivals int) [3][3]float64 {
 	return sum
 }
 
-// regionScale is how many times as large the covariance of a region is because there are few arrivals. Four or five
-// hardly show how large their own noise is, so the place has a Student's t distribution with scaleDof+1 or scaleDof+2
-// degrees of freedom, whose 95 % ellipse is this much larger than a Gaussian's. From six on the stated sigmas, which are
-// rather large, make up for it.
+// regionScale returns the factor by which a covariance is inflated for few arrivals. Four or five arrivals barely
+// constrain the noise variance, so the position has a Student's t distribution with scaleDof+1 or scaleDof+2 degrees of
+// freedom, whose 95 % ellipse is larger than a Gaussian's by this factor. From six arrivals on, the conservative stated
+// sigmas compensate.
 func regionScale(arrivals int) float64 {
 	switch arrivals {
 	case 4:
@@ -138,31 +141,31 @@ func regionScale(arrivals int) float64 {
 	return 1
 }
 
-// allOff is how far all sensors together are off, metres east and north, one sigma: by their survey, and by what stands
-// between them and where shots come from. No number of arrivals shows it. It is the error left at the live-fire
-// positions FP1 to FP3, where each has 30 or more.
-const allOff = 2.5
+// commonErrorM is the standard deviation, east and north, of the position error that all sensors share because of
+// survey errors and terrain. No number of arrivals reduces it. The value is the remaining error at the live-fire
+// positions FP1 to FP3, whose shots have 30 or more arrivals.
+const commonErrorM = 2.5
 
-// modeNats is how much worse, in nats, another place may fit and still be part of the posterior.
+// modeNats is the most by which an alternative location's log-likelihood may fall below the best one's.
 const modeNats = 6
 
-// lambdas damp the first steps of a far start.
-var lambdas = [...]float64{10, 3, 1, 0.3, 0.1, 0.03, 0.01, 0}
+// dampingSchedule lists the Levenberg-Marquardt damping factors for the first steps from a distant start.
+var dampingSchedule = [...]float64{10, 3, 1, 0.3, 0.1, 0.03, 0.01, 0}
 
-// fixedCost is the sum of squares, with priors, over a fit's arrivals, every one clipped at the Tukey cutoff.
-func (s *scene) fixedCost(f *fit) float64 {
+// clippedCost returns the sum of f's squared normalized residuals, each clipped at the Tukey cutoff, plus priorCost.
+func (s *scene) clippedCost(f *fit) float64 {
 	sum := 0.0
 	for i, p := range f.picks {
 		k := &s.picks[p]
-		r := (k.t - s.predict(&f.v, &s.sensors[k.sensor], nil)) / f.sig[i]
+		r := (k.timeS - s.predict(&f.state, &s.sensors[k.sensor], nil)) / f.sigmasS[i]
 		sum += min(num.Sq(r), num.Sq(tukeyCut))
 	}
-	return sum + s.strain(f)
+	return sum + s.priorCost(f)
 }
 
-// mirrors are the starts for other modes: the place reflected across the sensors' principal axis, and two places up
-// and down its own long axis.
-func (s *scene) mirrors(f *fit) [][2]float64 {
+// modeStarts returns starting points for alternative modes: f's position reflected across the principal axis of its
+// sensors, and the two points four sigmas away along the major axis of its error ellipse.
+func (s *scene) modeStarts(f *fit) [][2]float64 {
 	var mx, my float64
 	n := float64(len(f.picks))
 	for _, p := range f.picks {
@@ -176,19 +179,19 @@ func (s *scene) mirrors(f *fit) [][2]float64 {
 		xy += num.Mul(a[0]-mx, a[1]-my)
 		yy += num.Sq(a[1] - my)
 	}
-	ax, ay := principal(xx, xy, yy)
-	px, py := f.v[nX]-mx, f.v[nY]-my
+	ax, ay := principalAxis(xx, xy, yy)
+	px, py := f.state[iEast]-mx, f.state[iNorth]-my
 	along := num.Mul(px, ax) + num.Mul(py, ay)
 	out := [][2]float64{{mx + num.Mul(along+along, ax) - px, my + num.Mul(along+along, ay) - py}}
-	lx, ly := principal(f.cov[0][0], f.cov[0][1], f.cov[1][1])
+	lx, ly := principalAxis(f.cov[0][0], f.cov[0][1], f.cov[1][1])
 	long := float64(4 * math.Sqrt(f.cov[0][0]+f.cov[1][1]))
-	out = append(out, [2]float64{f.v[nX] + num.Mul(long, lx), f.v[nY] + num.Mul(long, ly)},
-		[2]float64{f.v[nX] - num.Mul(long, lx), f.v[nY] - num.Mul(long, ly)})
+	out = append(out, [2]float64{f.state[iEast] + num.Mul(long, lx), f.state[iNorth] + num.Mul(long, ly)},
+		[2]float64{f.state[iEast] - num.Mul(long, lx), f.state[iNorth] - num.Mul(long, ly)})
 	return out
 }
 
-// principal is the unit vector of the longer axis of a symmetric 2x2 matrix.
-func principal(xx, xy, yy float64) (x, y float64) {
+// principalAxis returns the unit eigenvector for the larger eigenvalue of a symmetric 2×2 matrix.
+func principalAxis(xx, xy, yy float64) (x, y float64) {
 	half := float64((xx - yy) / 2)
 	root := math.Sqrt(num.Sq(half) + num.Sq(xy))
 	x, y = half+root, xy

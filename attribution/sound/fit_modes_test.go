@@ -7,8 +7,7 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// BenchmarkLocate prints what it costs to find the place of an event whose arrivals are known, its region, and other
-// places that fit.
+// BenchmarkLocate measures the cost of an event's fit, covariance and alternative modes, given its arrivals.
 func BenchmarkLocate(b *testing.B) {
 	j := testFinder(6)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
@@ -17,11 +16,11 @@ func BenchmarkLocate(b *testing.B) {
 	bu := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
 	s := bu.sceneOf(bu.Everybody(), nil)
 	e := s.searchAll(gridCells, 1)[0]
-	set, v := e.fit.picks, e.fit.v
+	set, v := e.fit.picks, e.fit.state
 	c0 := worldtest.CPU()
 	for b.Loop() {
-		e.fit = s.start(e.cluster, v[nX]+200, v[nY]-200, v[nT]-0.3)
-		if !s.anneal(&e.fit, set, 1.5, 10) || !s.finish(&e.fit) || len(s.modesOf(&e)) == 0 {
+		e.fit = s.initialFit(e.cluster, v[iEast]+200, v[iNorth]-200, v[iTime]-0.3)
+		if !s.anneal(&e.fit, set, 1.5, 10) || !s.estimateCovariance(&e.fit) || len(s.modesOf(&e)) == 0 {
 			b.Fatal("lost")
 		}
 	}

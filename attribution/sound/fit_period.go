@@ -8,29 +8,29 @@ import (
 	"truceline/attribution/num"
 )
 
-// All who hear a shot hear much the same note: its period grows by a tenth to a half over 10 km. An arrival of quite
-// another period is another's, or nobody's, however well it is in time.
+// All sensors measure about the same dominant period for one shot: it grows by only 10 to 50 % over 10 km. An arrival
+// with a very different period has another source, however well its time fits.
 
-// pitchScatter is how much the periods differ that are measured of one shot, one sigma, in decimal logarithms.
-const pitchScatter = 0.15
+// logPeriodSigma is the standard deviation of log10 of the periods that sensors measure for one shot.
+const logPeriodSigma = 0.15
 
-// pitch is the period of what a fit's arrivals heard, as their median: each nation has one vote, which its arrivals
-// share, so that none with many sensors decides which others do not count. 0: fewer than three tell, and nobody is the
-// odd one out.
-func (s *scene) pitch(f *fit) float64 {
-	telling := make([]int, 0, len(f.picks))
+// medianLogPeriod returns the weighted median of the log periods of f's arrivals. Each nation has the same total
+// weight, so that one with many sensors cannot exclude the others' arrivals. It returns 0 if fewer than three arrivals
+// have a period, because no outlier can then be identified.
+func (s *scene) medianLogPeriod(f *fit) float64 {
+	measured := make([]int, 0, len(f.picks))
 	by := make([]int, len(s.nations))
 	for _, p := range f.picks {
-		if k := &s.picks[p]; k.pitch > 0 {
-			telling = append(telling, p)
+		if k := &s.picks[p]; k.logPeriod > 0 {
+			measured = append(measured, p)
 			by[s.sensors[k.sensor].nation]++
 		}
 	}
-	if len(telling) < 3 {
+	if len(measured) < 3 {
 		return 0
 	}
-	slices.SortFunc(telling, func(a, b int) int {
-		return cmp.Or(cmp.Compare(s.picks[a].pitch, s.picks[b].pitch), cmp.Compare(a, b))
+	slices.SortFunc(measured, func(a, b int) int {
+		return cmp.Or(cmp.Compare(s.picks[a].logPeriod, s.picks[b].logPeriod), cmp.Compare(a, b))
 	})
 	half := 0.0
 	for _, n := range by {
@@ -38,27 +38,27 @@ func (s *scene) pitch(f *fit) float64 {
 			half += 0.5
 		}
 	}
-	for _, p := range telling {
+	for _, p := range measured {
 		if half -= 1 / float64(by[s.sensors[s.picks[p].sensor].nation]); half < 1e-9 {
-			return s.picks[p].pitch
+			return s.picks[p].logPeriod
 		}
 	}
 	return 0
 }
 
-// offPitch is how many sigmas an arrival's period is off that of others; 0 where either is unknown.
-func (k *pick) offPitch(pitch float64) float64 {
-	if k.pitch == 0 || pitch == 0 {
+// periodDeviation returns the difference between k's log period and logPeriod, in sigmas, or 0 if either is unknown.
+func (k *pick) periodDeviation(logPeriod float64) float64 {
+	if k.logPeriod == 0 || logPeriod == 0 {
 		return 0
 	}
-	return math.Abs(k.pitch-pitch) / pitchScatter
+	return math.Abs(k.logPeriod-logPeriod) / logPeriodSigma
 }
 
-// mostOffPitch is from where on an arrival is no more taken for one of the event's: a factor of 2.8.
-const mostOffPitch = 3
+// maxPeriodDeviation is the period deviation, in sigmas, that excludes an arrival from an event: a factor of 2.8.
+const maxPeriodDeviation = 3
 
-// pitchOf is the decimal logarithm of a period in microseconds, 0 where there is none.
-func pitchOf(us int64) float64 {
+// logPeriodOf returns log10 of a period in microseconds, or 0 if the period is unknown.
+func logPeriodOf(us int64) float64 {
 	if us <= 1 {
 		return 0
 	}

@@ -9,30 +9,31 @@ import (
 	"truceline/treaty"
 )
 
-// score is the log odds, in nats, that the fit's arrivals are one event rather than what the sensors report anyway;
-// rank is what competing fits are compared by.
+// score returns the posterior log odds, in nats, that f's arrivals are one event rather than false alarms, and the rank
+// by which competing fits are compared. It also sets f.halfRange.
 //
-// Every arrival adds log Pd - log(lambda sigma sqrt(2 pi)) - r^2/2, less where its period is not the others' or where
-// it follows another; every sensor that should have heard it and did not adds log(1-Pd), unless its input was lost then
-// or it does not listen there. A nation adds at most NationCap and takes away at most QuietCap. How loud the event was
-// is unknown: the best of four hearing ranges counts. The prior is the rate of events in the volume that the fit leaves
-// open, so the score does not depend on how much evidence is looked at together. What the fit asks of the air counts
-// against it (the integral over the unknowns by Laplace's approximation): an odd wind makes one event of two shots'
-// arrivals.
+// Each arrival adds the log-likelihood ratio log Pd - log(λ σ √(2π)) - z²/2, with detection probability Pd, false-alarm
+// rate λ and normalized residual z. It adds less if its period is atypical or it is a likely echo. Each sensor that
+// covered the place, had no input gap and missed the event adds log(1-Pd). A nation adds at most NationCap, and
+// subtracts at most QuietCap. The source level is unknown, so the best of four detection ranges is used.
 //
-// Once every nation is at its cap, more arrivals can only shrink that volume, so of two fits the vaguer one, with half
-// of the arrivals, would have the better score, and one event would be taken for two. In the rank a nation's cap gives
-// way like a logarithm: more arrivals always count for something, and a nation that floods still cannot outweigh two.
+// The prior is the event rate times the volume of f's error ellipsoid, so the score does not depend on how much
+// evidence is searched at once. Deviations from the atmospheric priors are penalized (Laplace's approximation of the
+// marginal likelihood), because an unlikely wind can merge the arrivals of two shots.
 //
-// A run that leaves nations out may have only two left, and twice NationCap barely outweighs the prior of a sharp
-// place. So there, in a fit of manyArrivals or more, the second strongest nation counts with the soft cap. It is the
-// second, so that one nation cannot raise the score alone.
+// Once every nation is at its cap, more arrivals only shrink the ellipsoid and lower the score, so half of an event
+// would beat the whole. The rank therefore uses softCap: more arrivals always help, but one flooding nation cannot
+// outweigh two others.
+//
+// A leave-out run may keep only two nations, and twice NationCap barely outweighs the prior of a precise location. So
+// in such a run, if f has manyArrivals or more, the second strongest nation gets the soft cap in the score too. Using
+// the second keeps any one nation from raising the score alone.
 func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	p := s.p
-	used := s.bySensor() // one more than the number of its arrival in the fit
+	used := s.sensorCounts() // by sensor: 1 + the index of its arrival in f.picks, or 0
 	heard := 0
 	for i, k := range f.picks {
-		if !s.proving || !s.picks[k].again {
+		if !s.query.ownRoundOnly || !s.picks[k].otherRound {
 			used[s.picks[k].sensor] = i + 1
 			heard++
 		}
@@ -44,103 +45,106 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	}()
 	score, rank = math.Inf(-1), math.Inf(-1)
 	n, m := len(s.nations), len(f.picks)
-	room := make([]float64, n+n+m+m)
-	// by nation: nats for the event, and the odds that all who did not hear it would not
-	plus, silence, room := room[:n], room[n:n+n], room[n+n:]
-	// log density of each arrival if it were a false one; and how it fits
-	chance, fits := room[:m], room[m:]
-	pitch := s.pitch(f)
+	buffer := make([]float64, n+n+m+m)
+	// For each nation: the log-likelihood ratio of its arrivals, and the probability that all its silent sensors miss.
+	natsByNation, missProbability, buffer := buffer[:n], buffer[n:n+n], buffer[n+n:]
+	// For each arrival: its log density as a false alarm, and the penalty for its residual and its period.
+	logFalseDensity, penalty := buffer[:m], buffer[m:]
+	logPeriod := s.medianLogPeriod(f)
 	for k, i := range f.picks {
 		sn := &s.sensors[s.picks[i].sensor]
-		others := sn.lambda
-		if s.proving { // only what it heard then is looked at
-			others /= float64(1 + s.rounds)
+		falseRate := sn.falseAlarmRate
+		if s.query.ownRoundOnly { // only the arrivals of one round count
+			falseRate /= float64(1 + s.overlaidRounds)
 		}
-		// this one is not a false arrival if the fit is right; but who judges is not to be talked into an event
-		if !s.assessing() {
-			others = max(leastRate, others-1/s.span)
+		// A search excludes this arrival from the false-alarm rate, as the hypothesis implies. A review is more
+		// conservative, and includes it.
+		if !s.reviewing() {
+			falseRate = max(minFalseAlarmRate, falseRate-1/s.spanS)
 		}
-		if s.picks[i].follows {
-			others = sn.echoes
+		if s.picks[i].likelyEcho {
+			falseRate = sn.echoRate
 		}
-		chance[k] = num.Log(float64(others * f.sig[k] * 2.5066282746310002))
-		fits[k] = float64((num.Sq(f.res[k]/f.sig[k]) + num.Sq(s.picks[i].offPitch(pitch))) / 2)
+		logFalseDensity[k] = num.Log(float64(falseRate * f.sigmasS[k] * 2.5066282746310002))
+		penalty[k] = float64((num.Sq(f.residualsS[k]/f.sigmasS[k]) + num.Sq(s.picks[i].periodDeviation(logPeriod))) / 2)
 	}
-	tells := s.tells[:0] // who heard it, or should have
+	relevant := s.scratch.relevant[:0] // the sensors that detected the event, or should have
 	for _, i := range c.sensors {
-		if sn := &s.sensors[i]; used[i] > 0 || s.distanceTo(sn, f) <= sn.reach && s.covers(sn, f) && !s.inputLost(sn, f) {
-			tells = append(tells, i)
+		if sn := &s.sensors[i]; used[i] > 0 ||
+			s.distanceTo(sn, f) <= sn.reachM && s.covers(sn, f) && !s.inputLost(sn, f) {
+			relevant = append(relevant, i)
 		}
 	}
-	s.tells = tells
-	for _, loud := range [...]float64{0.125, 0.25, 0.5, 1} {
-		for n := range plus {
-			plus[n], silence[n] = 0, 1
+	s.scratch.relevant = relevant
+	for _, halfRange := range [...]float64{0.125, 0.25, 0.5, 1} {
+		for n := range natsByNation {
+			natsByNation[n], missProbability[n] = 0, 1
 		}
-		for _, i := range tells {
+		for _, i := range relevant {
 			sn := &s.sensors[i]
-			pd := sn.hearingOdds(s.distanceTo(sn, f), loud)
+			pd := sn.detectionProbability(s.distanceTo(sn, f), halfRange)
 			if k := used[i] - 1; k >= 0 {
-				plus[sn.nation] += max(num.Log(pd)-chance[k]-fits[k], -2)
+				natsByNation[sn.nation] += max(num.Log(pd)-logFalseDensity[k]-penalty[k], -2)
 			} else {
-				silence[sn.nation] = max(leastOdds, float64(silence[sn.nation]*(1-pd)))
+				missProbability[sn.nation] = max(minProbability, float64(missProbability[sn.nation]*(1-pd)))
 			}
 		}
-		capped, giving := 0.0, 0.0
-		for n := range plus {
-			if plus[n] == 0 && silence[n] == 1 { // on a long line, most nations are out of earshot
+		capped, softCapped := 0.0, 0.0
+		for n := range natsByNation {
+			// on a long front, most nations have no sensor in range
+			if natsByNation[n] == 0 && missProbability[n] == 1 {
 				continue
 			}
-			quiet := max(-p.QuietCap, num.Log(silence[n]))
-			capped += max(-p.QuietCap, min(p.NationCap, plus[n])+quiet)
-			giving += max(-p.QuietCap, p.softCap(plus[n])+quiet)
+			quiet := max(-p.QuietCap, num.Log(missProbability[n]))
+			capped += max(-p.QuietCap, min(p.NationCap, natsByNation[n])+quiet)
+			softCapped += max(-p.QuietCap, p.softCap(natsByNation[n])+quiet)
 		}
-		if s.someLeftOut && heard >= manyArrivals {
-			capped += max(0, p.softCap(secondLargest(plus))-p.NationCap)
+		if s.query.goal == leaveOutRun && heard >= manyArrivals {
+			capped += max(0, p.softCap(secondLargest(natsByNation))-p.NationCap)
 		}
 		if capped > score {
-			score, f.halfHeardAt = capped, loud
+			score, f.halfRange = capped, halfRange
 		}
-		rank = max(rank, giving)
+		rank = max(rank, softCapped)
 	}
-	det := max(float64(num.Sq(f.broad)*(num.Mul(f.cov[0][0], f.cov[1][1])-num.Sq(f.cov[0][1]))), 1e-6)
-	volume := float64(2 * math.Pi * math.Sqrt(det) * 2.5066282746310002 * math.Sqrt(max(float64(f.broad*f.cov[2][2]),
-		1e-10)))
+	det := max(float64(num.Sq(f.broadening)*(num.Mul(f.cov[0][0], f.cov[1][1])-num.Sq(f.cov[0][1]))), 1e-6)
+	volume := float64(2 * math.Pi * math.Sqrt(det) * 2.5066282746310002 *
+		math.Sqrt(max(float64(f.broadening*f.cov[2][2]), 1e-10)))
 	prior := num.Log(float64(p.EventRate * volume))
-	prior -= float64(s.strain(f) / 2)
+	prior -= float64(s.priorCost(f) / 2)
 	return score + prior, rank + prior
 }
 
-// manyArrivals is the number of arrivals from which no single one decides a fit's place.
+// manyArrivals is the number of arrivals from which no single one can determine a fit's position.
 const manyArrivals = int(2*MinArrivals) + 1
 
-// leastOdds are below what any cap leaves of them.
-const leastOdds = 1e-100
+// minProbability keeps a product of probabilities from underflowing. It is far below the effect of any QuietCap.
+const minProbability = 1e-100
 
-// inputLost reports whether what a sensor should have heard of a fit came while its input was lost: then its silence says
-// nothing.
+// inputLost reports whether f's sound would have reached sn during a gap in its input. The sensor's silence is then no
+// evidence against the event.
 func (s *scene) inputLost(sn *sensor, f *fit) bool {
 	if len(sn.gaps) == 0 {
 		return false
 	}
-	t := s.timeAt(s.predict(&f.v, sn, nil))
+	t := s.timeAt(s.predict(&f.state, sn, nil))
 	return slices.ContainsFunc(sn.gaps, func(g treaty.Gap) bool {
-		return t >= g.Begin.Add(-time.Second) && t <= g.End.Add(time.Second) // as well as clocks of nodes agree
+		return t >= g.Begin.Add(-time.Second) && t <= g.End.Add(time.Second) // 1 s for the nodes' clock errors
 	})
 }
 
-// hearingOdds is how likely a sensor hears an event so far away of which the half is heard at so large a part of its
-// reach.
-func (sn *sensor) hearingOdds(away, loud float64) float64 {
-	return 0.9 / (1 + num.Sq(num.Sq(away/float64(loud*sn.reach))))
+// detectionProbability returns the probability that the sensor detects an event at distanceM. It is 0.9 nearby, and
+// 0.45 at halfRange times the sensor's reach.
+func (sn *sensor) detectionProbability(distanceM, halfRange float64) float64 {
+	return 0.9 / (1 + num.Sq(num.Sq(distanceM/float64(halfRange*sn.reachM))))
 }
 
-// distanceTo is how far a sensor is from a fit, on the ground.
+// distanceTo returns the horizontal distance from sn to f's position, in metres.
 func (s *scene) distanceTo(sn *sensor, f *fit) float64 {
-	return math.Sqrt(num.Sq(sn.at[0]-f.v[nX]) + num.Sq(sn.at[1]-f.v[nY]))
+	return math.Sqrt(num.Sq(sn.at[0]-f.state[iEast]) + num.Sq(sn.at[1]-f.state[iNorth]))
 }
 
-// softCap is a nation's nats with a cap that gives way.
+// softCap returns nats unchanged up to NationCap, and grows only logarithmically above it.
 func (p *Params) softCap(nats float64) float64 {
 	if nats <= p.NationCap {
 		return nats
@@ -148,7 +152,7 @@ func (p *Params) softCap(nats float64) float64 {
 	return num.Mul(p.NationCap, 1+num.Log(nats/p.NationCap))
 }
 
-// secondLargest is the second largest value, or 0 if fewer than two are positive.
+// secondLargest returns the second largest value, or 0 if fewer than two are positive.
 func secondLargest(of []float64) (second float64) {
 	first := 0.0
 	for _, v := range of {
@@ -157,9 +161,11 @@ func secondLargest(of []float64) (second float64) {
 	return second
 }
 
-// strain is how far a fit bends the height, the air and the wind from what is known of them: the sum of squares of
-// their priors.
-func (s *scene) strain(f *fit) float64 {
-	wind := (num.Sq(f.v[nWE]-s.air.wind[0]) + num.Sq(f.v[nWN]-s.air.wind[1])) / num.Sq(s.air.windSigma)
-	return num.Sq((f.v[nZ]-f.z0)/f.zSigma) + num.Sq((f.v[nEps]-s.air.eps())/s.air.speedSigma) + wind
+// priorCost returns the sum of the squared normalized deviations of f's height, speed of sound and wind from their
+// priors.
+func (s *scene) priorCost(f *fit) float64 {
+	wind := (num.Sq(f.state[iWindEast]-s.air.windMps[0]) + num.Sq(f.state[iWindNorth]-s.air.windMps[1])) /
+		num.Sq(s.air.windSigmaMps)
+	return num.Sq((f.state[iUp]-f.heightPriorM)/f.heightSigmaM) +
+		num.Sq((f.state[iSpeed]-s.air.speedOffset())/s.air.speedSigma) + wind
 }

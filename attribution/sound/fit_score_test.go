@@ -7,8 +7,7 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// TestRankLikesMore catches a comparison of fits in which the vaguer one wins: the same shot fitted to all that heard
-// it, and to half of them.
+// Would catch a rank that prefers a fit to half of a shot's arrivals over the fit to all of them.
 func TestRankLikesMore(t *testing.T) {
 	j := testFinder(4)
 	for seed := range worldtest.Scenes(t, 30) {
@@ -31,7 +30,7 @@ func TestRankLikesMore(t *testing.T) {
 		}
 		set := half.picks
 		half.picks = nil
-		if !s.anneal(&half, set, 1, 10) || !s.finish(&half) {
+		if !s.anneal(&half, set, 1, 10) || !s.estimateCovariance(&half) {
 			continue
 		}
 		if _, rank := s.score(all[0].cluster, &half); rank >= all[0].rank {
@@ -41,8 +40,8 @@ func TestRankLikesMore(t *testing.T) {
 	}
 }
 
-// TestCapGivesWayForTwo catches a nation that carries an event alone where others are left out: beside one arrival of a
-// second nation, its many are worth no more there than anywhere.
+// Would catch a leave-out run in which one nation raises the score alone. The soft cap must add nothing if the second
+// nation has only one arrival.
 func TestCapGivesWayForTwo(t *testing.T) {
 	j := testFinder(4)
 	for _, c := range []struct {
@@ -54,13 +53,13 @@ func TestCapGivesWayForTwo(t *testing.T) {
 		w.Shoot(0, 1500, 100, worldtest.Howitzer, func(i int) bool { return i%2 == 0 || i/2 < c.ofSecond })
 		b := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
 		s := b.sceneOf(b.Everybody(), nil)
-		s.accept = -100
+		s.query.acceptNats = -100
 		all := s.searchAll(gridCells, 10)
 		if len(all) == 0 || len(all[0].fit.picks) < manyArrivals {
 			t.Fatalf("%d arrivals of the second nation: the shot is not found", c.ofSecond)
 		}
 		capped, _ := s.score(all[0].cluster, &all[0].fit)
-		s.someLeftOut = true
+		s.query.goal = leaveOutRun
 		if score, _ := s.score(all[0].cluster, &all[0].fit); (score > capped) != c.gains {
 			t.Errorf("%d arrivals of the second nation: %.1f nats, %.1f where some are left out", c.ofSecond, capped,
 				score)

@@ -13,80 +13,82 @@ import (
 	"truceline/treaty"
 )
 
-// bundle is evidence made ready, as a court's bundle is: in its order, with everything worked out that does not depend
-// on whose evidence is left out. An assessment makes one, and a scene of it for every set of nations.
+// bundle is the evidence for one search or one review, grouped by station. It holds all results that do not depend on
+// which nations are left out. A review builds one bundle, and derives a scene from it for each set of nations.
 type bundle struct {
 	*PreparedEvidence
-	watch    treaty.Watch    // at the event; zero for a search
-	outsider []bool          // by nation: it does not count under watch
-	medians  []nationMedian  // by nation
-	earshot  int             // how many nations have a microphone within hearing range of the event
-	stations []station       // by their first word
-	sites    placeIndex      // of the stations, into nations
-	around   *neighbourhoods // of the stations, once they are asked for
-	votes    ballot          // room for every sweep
-	sounds   []sound         // the arrivals that can be fitted, in the order of ev
-	// witnesses are what tells more than a lone microphone does, into ev, by content: where only so many of a nation's
-	// count, it is the same ones whatever else there is, and early ones do not crowd out the rest.
-	witnesses []int
-	flights   map[int]*sight.Flight // of radars' tracks, by evidence, where they were computed
-	land      *ground.Map           // around the event, once it is asked for
-	landFrame ground.Frame
-	events    []event.Event // in the bundle, once they are asked for
+	watch          treaty.Watch    // the watchers at the event's place; zero in a search
+	outsider       []bool          // by nation: true if watch excludes its evidence
+	medians        []nationMedian  // indexed by nation
+	earshot        int             // number of nations with a microphone in hearing range of the event
+	stations       []station       // in the order of their first messages
+	sites          placeIndex      // the stations' positions, each with its nation's index
+	neighbourIndex *neighbourhoods // the stations' nearest neighbours; built on first use
+	votes          accumulator     // scratch buffer shared by all grid sweeps
+	sounds         []sound         // the acoustic arrivals, in the order of ev
+	// sightEvidence lists the detections that yield sight lines, as indices into ev. They are sorted by content hash,
+	// so that a per-nation limit selects the same ones whatever else is present, and does not favour early ones.
+	sightEvidence []int
+	flights       map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
+	land          *ground.Map           // the contact line and zones around the event; built on first use
+	landFrame     ground.Frame
+	events        []event.Event // cached result of allEvents
 }
 
-// nationMedian is what the median of one nation's sensors says.
+// nationMedian is the median position and weather of one nation's sensors.
 type nationMedian struct {
-	lat, lon float64 // of its stations, 1e-7 degree
+	lat, lon float64 // in units of 1e-7 degree
 	weather
 }
 
-// station is a device that the evidence shows to exist, in one place: elsewhere it is another (movedsensors.go).
+// station is one microphone at one position. A device that moves becomes a new station at each position.
 type station struct {
-	nation  int
-	id      treaty.SensorID
-	at      treaty.Position
-	ecef    ground.Vec
-	stated  float64     // range it stated itself last, 0 if none
-	bias    float64     // prior sigma of its nation's clock
-	count   int         // its sounds
-	echoes  int         // those of them that follow another
-	last    treaty.Time // of its sounds: when it came, and whether it follows another
-	follows bool
-	vague   float64 // six sigmas of the vaguest of them, seconds
-	moved   bool    // not all of them were heard where it was first, but near
-	gaps    []treaty.Gap
+	nation         int
+	id             treaty.SensorID
+	at             treaty.Position
+	ecef           ground.Vec
+	statedRangeM   float64 // detection range from its latest status; 0 if none
+	clockSigmaS    float64 // prior standard deviation of its clock offset
+	arrivalCount   int
+	echoCount      int         // number of its arrivals that are likely echoes
+	lastOnset      treaty.Time // time of its latest arrival that began a new onset
+	lastIsEcho     bool        // the arrival at lastOnset is a likely echo
+	maxSlackS      float64     // six times the largest timing sigma of its arrivals
+	positionVaries bool        // some arrivals report a position slightly different from at
+	gaps           []treaty.Gap
 
-	from, until treaty.Time // its first and last word here
-	before      int         // where the device was before, into bundle.stations; -1: nowhere
-	gone        bool        // it is elsewhere since
+	from, until treaty.Time // times of the first and last messages from this position
+	previous    int         // index of the device's previous station; -1 if none
+	movedAway   bool        // the device has since moved to another station
 
-	// what it covers, where it said last that this is not all round; stated is then the widest range
-	sectors []treaty.Sector
-	way     float64 // to the event that the bundle is about, metres
+	// sectors is the coverage from the latest status, or nil for all directions. statedRangeM is then the longest
+	// range.
+	sectors   []treaty.Sector
+	distanceM float64 // distance to the event under review
 }
 
-// oneOnset is how far apart two arrivals are that a picker makes of one onset, seconds.
-const oneOnset = 0.03
+// sameOnsetS is the interval within which two picks of one sensor count as the same onset.
+const sameOnsetS = 0.03
 
-// sound is an arrival that can be fitted.
+// sound is an acoustic time of arrival at a station.
 type sound struct {
 	ev, station int
 	at          treaty.Time
-	follows     bool // another by less than soonest: most likely its echo
+	likelyEcho  bool // arrived less than minIntervalS after the station's previous onset
 }
 
-// farOff is how many times as far as a sensor hears one may stand from an event, and still tell something of it by what
-// it heard and did not hear: in between may be other places where that could have been.
-const farOff = 2
+// relevantRanges is the radius of a review, in hearing ranges. A sensor that cannot hear the event may still confirm or
+// rule out another hypothesis that lies between it and the event.
+const relevantRanges = 2
 
-// nearWord is a word, and how far from the event in question it was said.
-type nearWord struct {
-	*word
-	way float64
+// nearMessage is a message with its sensor's distance from the event under review.
+type nearMessage struct {
+	*message
+	distanceM float64
 }
 
-// bundle makes evidence ready. Of the witnesses and the weather only those near about count, unless that is nil.
+// bundle groups the evidence by station. If about is not nil, it keeps only the messages, sight lines and weather near
+// that event.
 func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	b := &bundle{PreparedEvidence: m}
 	var f ground.Frame
@@ -98,34 +100,34 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	for _, k := range m.nations {
 		b.outsider = append(b.outsider, !b.watch.Counts(k))
 	}
-	for _, i := range m.lines {
-		if about == nil || !b.outsider[m.nation[i]] && mayTellOf(m.ev[i].Detection, about, &f) {
-			b.witnesses = append(b.witnesses, i)
+	for _, i := range m.allSightEvidence {
+		if about == nil || !b.outsider[m.nation[i]] && mayConcern(m.ev[i].Detection, about, &f) {
+			b.sightEvidence = append(b.sightEvidence, i)
 		}
 	}
-	index := make([]int, len(m.deaf)) // one more than the last station of each device; below 1: none
-	near, devices := make([]nearWord, 0, 1024), 0
-	for i := range m.words {
-		w := nearWord{&m.words[i], 0}
+	lastStation := make([]int, len(m.deviceGaps)) // by device: 1 + index of its latest station; <= 0 if none
+	near, devices := make([]nearMessage, 0, 1024), 0
+	for i := range m.messages {
+		w := nearMessage{&m.messages[i], 0}
 		if about != nil {
 			v := w.at.Sub(middle)
-			w.way = math.Sqrt(v.Dot(v))
-			if w.way > float64(farOff*m.p.HearingRange) || b.outsider[m.nation[w.ev]] {
+			w.distanceM = math.Sqrt(v.Dot(v))
+			if w.distanceM > float64(relevantRanges*m.p.HearingRange) || b.outsider[m.nation[w.ev]] {
 				continue
 			}
 		}
-		if near = append(near, w); index[w.device] == 0 {
-			index[w.device] = -1
+		if near = append(near, w); lastStation[w.device] == 0 {
+			lastStation[w.device] = -1
 			devices++
 		}
 	}
 	b.stations = make([]station, 0, devices)
 	for _, w := range near {
-		b.addWord(w.word, w.way, index)
+		b.addMessage(w.message, w.distanceM, lastStation)
 	}
-	for k, x := range index {
+	for k, x := range lastStation {
 		if x > 0 {
-			b.linkStations(x-1, m.deaf[k])
+			b.linkStations(x-1, m.deviceGaps[k])
 		}
 	}
 	sites := make([]indexedPlace, len(b.stations))
@@ -134,15 +136,15 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	}
 	b.sites = newPlaceIndex(sites)
 	b.medians = b.readWeather(b.weatherArea(about))
-	b.setMedians()
+	b.setMedianPositions()
 	var heard nationSet
 	for i := range b.stations {
-		if st := &b.stations[i]; st.way <= m.p.HearingRange {
+		if st := &b.stations[i]; st.distanceM <= m.p.HearingRange {
 			heard.add(st.nation)
 		}
 	}
 	b.earshot = heard.len()
-	b.prepareWitnesses(about)
+	b.prepareSightEvidence(about)
 	return b
 }
 
@@ -154,66 +156,68 @@ func (b *bundle) allEvents() []event.Event {
 	return b.events
 }
 
-// addWord adds what a sensor said to its station. index is that of bundle.
-func (b *bundle) addWord(w *word, way float64, index []int) {
+// addMessage adds an arrival or a status to its device's station, and creates a station if the device is new or has
+// moved. lastStation holds, by device, 1 + the index of its latest station.
+func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	d := b.ev[w.ev].Detection
-	x := index[w.device] - 1
+	x := lastStation[w.device] - 1
 	ok := x >= 0
 	if !ok {
 		b.stations = append(b.stations,
 			station{
 				nation: b.nation[w.ev], id: d.Sensor, at: d.Pose.Position, ecef: w.at, from: d.Time.Value,
-				before: -1, way: way,
+				previous: -1, distanceM: distanceM,
 			})
-	} else if b.stations[x].left(&d.Pose) {
-		b.stations = append(b.stations, b.stations[x].movedTo(d, x, way))
+	} else if b.stations[x].hasLeft(&d.Pose) {
+		b.stations = append(b.stations, b.stations[x].movedTo(d, x, distanceM))
 		ok = false
 	}
 	if !ok {
 		x = len(b.stations) - 1
-		index[w.device] = x + 1
+		lastStation[w.device] = x + 1
 	}
 	st := &b.stations[x]
 	st.until = d.Time.Value
-	st.bias = max(st.bias, clockBias(d.TimeSource))
-	if !w.heard {
-		if d.Status.RangeM > 0 || len(d.Status.Sectors) > 0 { // the last word counts, and ev is in the order of time
-			st.stated, st.sectors = float64(d.Status.RangeM), d.Status.Sectors
+	st.clockSigmaS = max(st.clockSigmaS, clockSigmaOf(d.TimeSource))
+	if !w.isArrival {
+		// Messages are in time order, so the latest stated range wins.
+		if d.Status.RangeM > 0 || len(d.Status.Sectors) > 0 {
+			st.statedRangeM, st.sectors = float64(d.Status.RangeM), d.Status.Sectors
 			for _, c := range st.sectors {
-				st.stated = max(st.stated, float64(c.RangeM))
+				st.statedRangeM = max(st.statedRangeM, float64(c.RangeM))
 			}
 		}
 		return
 	}
-	if after := d.Time.Value.Sub(st.last).Seconds(); st.count == 0 || after >= oneOnset {
-		st.follows, st.last = st.count > 0 && after < soonest, d.Time.Value
+	if after := d.Time.Value.Sub(st.lastOnset).Seconds(); st.arrivalCount == 0 || after >= sameOnsetS {
+		st.lastIsEcho, st.lastOnset = st.arrivalCount > 0 && after < minIntervalS, d.Time.Value
 	}
-	st.count++
-	if st.follows {
-		st.echoes++
+	st.arrivalCount++
+	if st.lastIsEcho {
+		st.echoCount++
 	}
-	st.vague = max(st.vague, float64(6*float64(d.Time.SigmaNs)/1e9))
-	st.moved = st.moved || d.Pose.Position != st.at
-	b.sounds = append(b.sounds, sound{w.ev, x, d.Time.Value, st.follows})
+	st.maxSlackS = max(st.maxSlackS, float64(6*float64(d.Time.SigmaNs)/1e9))
+	st.positionVaries = st.positionVaries || d.Pose.Position != st.at
+	b.sounds = append(b.sounds, sound{w.ev, x, d.Time.Value, st.lastIsEcho})
 }
 
-// maxGaps bounds the gaps of one sensor that are heeded.
+// maxGaps is the most input gaps that are kept for one sensor.
 const maxGaps = 64
 
-// prepareWitnesses puts the witnesses in their order, and computes the flights that radars tell of, of each nation so
-// many. The tracks that begin soon after the event in question go first.
-func (b *bundle) prepareWitnesses(about *event.Event) {
-	ids := make(map[int]treaty.Hash, len(b.witnesses))
-	for _, i := range b.witnesses {
+// prepareSightEvidence sorts b.sightEvidence, and fits ballistic flights to at most sight.MaxFlights radar tracks per
+// nation. Tracks that begin soon after the event under review have priority.
+func (b *bundle) prepareSightEvidence(about *event.Event) {
+	ids := make(map[int]treaty.Hash, len(b.sightEvidence))
+	for _, i := range b.sightEvidence {
 		ids[i] = b.ev[i].Detection.ID()
 	}
-	slices.SortFunc(b.witnesses, func(x, y int) int {
+	slices.SortFunc(b.sightEvidence, func(x, y int) int {
 		return cmp.Or(treaty.CompareHash(ids[x], ids[y]), cmp.Compare(x, y))
 	})
 	b.flights = map[int]*sight.Flight{}
 	flights := make([]int, len(b.nations))
 	for _, soon := range [...]bool{true, false} {
-		for _, i := range b.witnesses {
+		for _, i := range b.sightEvidence {
 			d := b.ev[i].Detection
 			if sight.MayBeBallistic(d) && beginsSoonAfter(d, about) == soon && flights[b.nation[i]] < sight.MaxFlights {
 				flights[b.nation[i]]++
@@ -223,16 +227,17 @@ func (b *bundle) prepareWitnesses(about *event.Event) {
 	}
 }
 
-// beginsSoonAfter reports whether a track begins when a round of an event may rise into a radar's beam.
+// beginsSoonAfter reports whether a track begins between 5 s before and 35 s after e, when a round fired at e could
+// rise into a radar's beam.
 func beginsSoonAfter(d *treaty.Detection, e *event.Event) bool {
 	const middle, half = 15 * time.Second, 20 * time.Second
 	return e != nil && event.Within(d.Trajectory.Points[0].Time, e.Time.Add(middle), half)
 }
 
-// among is a place amid some witnesses: the median of their nations' medians.
-func (b *bundle) among(witnesses []int) treaty.Position {
+// medianPosition returns the median of the nations' median sensor positions, for the given indices into b.ev.
+func (b *bundle) medianPosition(evidence []int) treaty.Position {
 	lat, lon := map[treaty.Nation][]float64{}, map[treaty.Nation][]float64{}
-	for _, i := range witnesses {
+	for _, i := range evidence {
 		n, p := b.ev[i].Nation, &b.ev[i].Detection.Pose.Position
 		lat[n], lon[n] = append(lat[n], float64(p.LatE7)), append(lon[n], float64(p.LonE7))
 	}
@@ -241,7 +246,7 @@ func (b *bundle) among(witnesses []int) treaty.Position {
 	return treaty.Position{LatE7: int64(north), LonE7: int64(east)}
 }
 
-// Everybody keeps all nations that count.
+// Everybody returns a mask, indexed by nation, that keeps every nation whose evidence counts at the event's place.
 func (b *bundle) Everybody() []bool {
 	keep := make([]bool, len(b.nations))
 	for i := range keep {
@@ -250,8 +255,9 @@ func (b *bundle) Everybody() []bool {
 	return keep
 }
 
-// mayTellOf reports whether what is not a lone arrival could tell of an event; only roughly, for the fit decides.
-func mayTellOf(d *treaty.Detection, e *event.Event, f *ground.Frame) bool {
+// mayConcern reports whether d is close enough to e, in place and time, to yield a sight line of it. This is only a
+// coarse filter; the fit decides.
+func mayConcern(d *treaty.Detection, e *event.Event, f *ground.Frame) bool {
 	early, reach := 10*time.Minute, 50_000.0
 	at := d.Pose.Position
 	switch {
@@ -267,7 +273,7 @@ func mayTellOf(d *treaty.Detection, e *event.Event, f *ground.Frame) bool {
 		reach = 200_000
 	}
 	after, slack := d.Time.Value.Sub(e.Time), 10*time.Minute+time.Duration(int64(4*d.Time.SigmaNs))
-	// a radar sees the shell on its way, and each costs a calculation
+	// Tracks and seismic arrivals follow a shot closely, and are expensive to fit, so their time window is narrow.
 	if d.Trajectory != nil || d.Modality == treaty.ModalitySeismic {
 		early, slack = time.Minute, 3*time.Minute
 	}

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestTrackBudget catches a nation that makes the others compute as many flights as it likes.
+// Would catch a missing limit on the ballistic fits that one nation's radar tracks can cause.
 func TestTrackBudget(t *testing.T) {
 	w := worldtest.New(1, 6, 6, 16_000, 6_000)
 	for i := range 30 {
@@ -30,7 +30,7 @@ func TestTrackBudget(t *testing.T) {
 	}
 }
 
-// BenchmarkFollow prints the cost of the most that one nation's tracks can ask for in a call.
+// BenchmarkFollow measures the processor time for the most ballistic fits that one nation's tracks can cause.
 func BenchmarkFollow(b *testing.B) {
 	w := worldtest.New(1, 6, 6, 16_000, 6_000)
 	for i := range 3 * sight.MaxFlights {

@@ -9,53 +9,52 @@ import (
 	"truceline/attribution/num"
 )
 
-// cluster is a set of sensors of one spacing, which one grid covers.
+// cluster is a group of sensors with similar spacing, which is searched on one grid.
 type cluster struct {
-	sensors []int
-	reach   float64 // how far off events are looked for: the longest reach of its sensors in a search
-	part    *area   // where events are looked for, of a cluster that is searched in parts; nil: everywhere
-	air     *air    // the weather near it, once a search has asked for it
-	shared  float64 // how much of that, at its end, belongs to the next part, metres
+	sensors  []int
+	reachM   float64 // search radius: the longest detection range of its sensors
+	part     *area   // the area to search, if the cluster is partitioned; otherwise nil
+	air      *air    // the local atmospheric prior; computed on first use
+	overlapM float64 // width of the strip at the end of part that belongs to the next part
 }
 
-// clusters groups sensors by their own spacing (the distance to the third neighbour: spacing.go), so that a dense
-// city array and a thin line of stations in one window each get a grid of their own scale. A handful that stand
-// together are not an array: they hear the same guns as the next handful, if they say that they hear so far, and are then
-// grouped by the distance to the sixth.
+// clusters groups the sensors by spacing, the distance to the third neighbour, so that a dense urban array and a sparse
+// line of stations each get a grid of suitable scale. A group smaller than minArraySize hears the same guns as the next
+// group, so those of its sensors that state a range are regrouped by the distance to the sixth neighbour.
 func (s *scene) clusters() []cluster {
-	if s.grouped != nil {
-		return s.grouped
+	if s.clusterCache != nil {
+		return s.clusterCache
 	}
-	order, at := s.fromWest()
-	near := make([]float64, len(s.sensors))
-	for i := range near {
-		near[i] = s.spacing(&s.sensors[i], 3)
+	order, at := s.westToEast()
+	spacingM := make([]float64, len(s.sensors))
+	for i := range spacingM {
+		spacingM[i] = s.spacing(&s.sensors[i], 3)
 	}
-	out := s.group(order, near, at)
+	out := s.group(order, spacingM, at)
 	regroup := false
 	for _, c := range out {
 		for _, i := range c.sensors {
-			if len(c.sensors) >= handful || s.sensors[i].stated <= 0 {
+			if len(c.sensors) >= minArraySize || s.sensors[i].statedRangeM <= 0 {
 				continue
 			}
-			near[i], regroup = max(near[i], s.spacing(&s.sensors[i], mostNeighbours)), true
+			spacingM[i], regroup = max(spacingM[i], s.spacing(&s.sensors[i], maxNeighbours)), true
 		}
 	}
 	if regroup {
-		out = s.group(order, near, at)
+		out = s.group(order, spacingM, at)
 	}
 	for i := range out {
-		s.setReach(&out[i], near)
+		s.setReach(&out[i], spacingM)
 	}
-	s.grouped = out
+	s.clusterCache = out
 	return out
 }
 
-// handful is how many sensors are an array, and can tell of a shot alone.
-const handful = int(2 * MinArrivals)
+// minArraySize is the number of sensors that can locate a shot reliably without help from others.
+const minArraySize = int(2 * MinArrivals)
 
-// fromWest are the sensors from west to east, and where each stands.
-func (s *scene) fromWest() (order []int, at []ground.Vec) {
+// westToEast returns the sensors' indices sorted from west to east, and their positions by index.
+func (s *scene) westToEast() (order []int, at []ground.Vec) {
 	order, at = make([]int, len(s.sensors)), make([]ground.Vec, len(s.sensors))
 	for i := range at {
 		at[i], order[i] = s.sensors[i].at, i
@@ -64,9 +63,10 @@ func (s *scene) fromWest() (order []int, at []ground.Vec) {
 	return order, at
 }
 
-// group puts sensors together that stand within five of their spacings.
-func (s *scene) group(order []int, near []float64, at []ground.Vec) []cluster {
-	place := make([]int, len(s.sensors)) // in the order
+// group returns the single-linkage clusters of the sensors. Two sensors are linked if their distance is at most five
+// times the smaller of their spacings.
+func (s *scene) group(order []int, spacingM []float64, at []ground.Vec) []cluster {
+	place := make([]int, len(s.sensors)) // by sensor: its position in order
 	for x, i := range order {
 		place[i] = x
 	}
@@ -80,13 +80,14 @@ func (s *scene) group(order []int, near []float64, at []ground.Vec) []cluster {
 		free.remove(place[i])
 		for q := 0; q < len(c.sensors); q++ {
 			a := c.sensors[q]
-			// joins reports whether the sensor at x is no further east or west than another of the group may be.
+			// joins adds the sensor at position x to the cluster if it is close enough to sensor a. It reports whether
+			// the scan should continue, which it does until the east-west distance alone is too large.
 			joins := func(x int) bool {
 				b := order[x]
-				if math.Abs(at[a][0]-at[b][0]) > float64(5*near[a]) {
+				if math.Abs(at[a][0]-at[b][0]) > float64(5*spacingM[a]) {
 					return false
 				}
-				if distance(at[a], at[b]) <= float64(5*min(near[a], near[b])) {
+				if distance(at[a], at[b]) <= float64(5*min(spacingM[a], spacingM[b])) {
 					free.remove(x)
 					c.sensors = append(c.sensors, b)
 				}
@@ -103,9 +104,13 @@ func (s *scene) group(order []int, near []float64, at []ground.Vec) []cluster {
 	return out
 }
 
-// ungrouped is the places, from west to east, of the sensors that are in no group yet: most soon are in one, and are
-// not looked at again.
-type ungrouped struct{ next, last []int } // by place and one more: itself, or one nearer to those that are left
+// ungrouped is the set of positions, in west-to-east order, of the sensors that are not yet in a cluster. It is a
+// union-find structure, so a scan skips the removed positions in nearly constant time.
+type ungrouped struct {
+	// Both are indexed by position + 1. A remaining position links to itself, and a removed one to its east (next) or
+	// west (last).
+	next, last []int
+}
 
 func newUngrouped(n int) ungrouped {
 	l := ungrouped{make([]int, n+2), make([]int, n+2)}
@@ -119,14 +124,14 @@ func (l *ungrouped) has(x int) bool { return l.next[x+1] == x+1 }
 
 func (l *ungrouped) remove(x int) { l.next[x+1], l.last[x+1] = x+2, x }
 
-// after is the first place beyond x; as many as there are for none.
-func (l *ungrouped) after(x int) int { return follow(l.next, x+2) - 1 }
+// after returns the first remaining position greater than x, or the number of sensors if there is none.
+func (l *ungrouped) after(x int) int { return findRoot(l.next, x+2) - 1 }
 
-// before is the last place short of x; -1 for none.
-func (l *ungrouped) before(x int) int { return follow(l.last, x) - 1 }
+// before returns the last remaining position less than x, or -1 if there is none.
+func (l *ungrouped) before(x int) int { return findRoot(l.last, x) - 1 }
 
-// follow goes on to one that leads to itself, and shortens the way for the next.
-func follow(to []int, x int) int {
+// findRoot follows the links from x to an entry that links to itself, and halves the path for later calls.
+func findRoot(to []int, x int) int {
 	for to[x] != x {
 		to[x] = to[to[x]]
 		x = to[x]
@@ -134,7 +139,7 @@ func follow(to []int, x int) int {
 	return x
 }
 
-// setReach works out how far a cluster's sensors hear, and how often they hear nothing in particular.
+// setReach sets the detection range and the false-alarm rates of each sensor of c, and the search radius of c.
 func (s *scene) setReach(c *cluster, spacing []float64) {
 	byNation := make([][]float64, len(s.nations))
 	for _, i := range c.sensors {
@@ -143,25 +148,26 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 	}
 	near := max(1000, float64(4*medianOfNations(byNation)))
 	far := near
-	if s.assessing() { // everybody who may have heard it has a say, however many stand nearer
+	// A review uses every sensor within hearing range, however dense the nearer ones are.
+	if s.reviewing() {
 		far = max(far, s.p.HearingRange)
 	}
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
-		hears := s.p.HearingRange
-		if sn.stated > 0 {
-			hears = sn.stated
+		rangeM := s.p.HearingRange
+		if sn.statedRangeM > 0 {
+			rangeM = sn.statedRangeM
 		}
-		sn.reach = min(hears, far)
-		first := float64(sn.count - sn.heels)
-		sn.lambda = min(20, float64(float64(1+s.rounds)*max(leastRate, (first+0.5)/s.span)))
-		sn.echoes = min(float64(mostEchoes*sn.lambda),
-			max(sn.lambda, (float64(sn.heels)+0.5)/float64((first+1)*soonest)))
-		c.reach = max(c.reach, min(hears, near))
+		sn.reachM = min(rangeM, far)
+		direct := float64(sn.arrivalCount - sn.echoCount)
+		sn.falseAlarmRate = min(20, float64(float64(1+s.overlaidRounds)*max(minFalseAlarmRate, (direct+0.5)/s.spanS)))
+		sn.echoRate = min(float64(maxEchoFactor*sn.falseAlarmRate),
+			max(sn.falseAlarmRate, (float64(sn.echoCount)+0.5)/float64((direct+1)*minIntervalS)))
+		c.reachM = max(c.reachM, min(rangeM, near))
 	}
 }
 
-// medianOfNations returns the median of the nations' medians, so that each has one voice however much it reports.
+// medianOfNations returns the median of the nations' medians, so that all nations have equal weight.
 func medianOfNations(byNation [][]float64) float64 {
 	medians := make([]float64, 0, len(byNation))
 	for _, own := range byNation {
@@ -172,13 +178,13 @@ func medianOfNations(byNation [][]float64) float64 {
 	return num.Median(medians)
 }
 
-// leastRate is how many false arrivals a second a sensor has at least, whatever it reported: one in ten minutes.
-const leastRate = 1.0 / 600
+// minFalseAlarmRate is the lowest false-alarm rate assumed for any sensor, per second: one in ten minutes.
+const minFalseAlarmRate = 1.0 / 600
 
-// mostEchoes is how many times more false arrivals may come on the heels of another than else: one that walls throw
-// back is mostly no shot's own sound, yet a dog may bark before a shot. Six random sensors of the live-fire tests place
-// most shots well with 4 to 8.
-const mostEchoes = 4
+// maxEchoFactor is the most by which a sensor's false-alarm rate is raised just after another arrival. Such an arrival
+// is usually an echo, but may be a shot that follows unrelated noise. Values from 4 to 8 locate most shots of the
+// live-fire tests well with six random sensors.
+const maxEchoFactor = 4
 
 func distance(a, b ground.Vec) float64 {
 	v := a.Sub(b)

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestStandsStill catches a receiver's scatter taken for a patrol on its way, and a patrol's places taken for a dense
-// array, whose microphones hear no further than a rifle.
+// Would catch a stationary receiver whose position scatter creates new stations, and a patrol whose stations are
+// mistaken for a dense array with a short detection range.
 func TestStandsStill(t *testing.T) {
 	j := testFinder(6)
 	w := worldtest.New(1, 6, 18, 10_000, 3_000)
@@ -32,8 +32,8 @@ func TestStandsStill(t *testing.T) {
 	}
 	s := b.sceneOf(b.Everybody(), nil)
 	for _, c := range s.clusters() {
-		if c.reach < 5000 {
-			t.Errorf("%d stations hear %.0f m far", len(c.sensors), c.reach)
+		if c.reachM < 5000 {
+			t.Errorf("%d stations hear %.0f m far", len(c.sensors), c.reachM)
 		}
 	}
 }

@@ -8,19 +8,19 @@ import (
 	"truceline/attribution/ground"
 )
 
-// indexedPlace is an earth-centred place, and an index into a list of the caller.
+// indexedPlace is an earth-centred position with an index into one of the caller's lists.
 type indexedPlace struct {
 	index int
 	at    ground.Vec
 }
 
-// placeIndex finds the places near a box without reading all those of a long line.
+// placeIndex is a list of positions sorted along one axis, for range queries that avoid a scan of the whole front.
 type placeIndex struct {
-	axis   int            // along which the places spread most
-	places []indexedPlace // ascending along that axis
+	axis   int            // the axis along which the positions spread most
+	places []indexedPlace // in ascending order along axis
 }
 
-// newPlaceIndex sorts places and keeps them.
+// newPlaceIndex returns an index of places. It sorts the slice in place, and retains it.
 func newPlaceIndex(places []indexedPlace) placeIndex {
 	var all box
 	for i := range places {
@@ -31,7 +31,7 @@ func newPlaceIndex(places []indexedPlace) placeIndex {
 	return placeIndex{axis, places}
 }
 
-// slab returns all places in a box, and some outside it.
+// slab returns the places that lie within b along the index's axis, which is a superset of the places in b.
 func (x *placeIndex) slab(b *box) []indexedPlace {
 	from := sort.Search(len(x.places), func(i int) bool { return x.places[i].at[x.axis] >= b.lo[x.axis] })
 	rest := x.places[from:]

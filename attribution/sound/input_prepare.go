@@ -7,46 +7,46 @@ import (
 	"truceline/treaty"
 )
 
-// PreparedEvidence is sorted evidence with all that any question about it needs: one search for the events in it, and
-// an assessment of each. It is immutable.
+// PreparedEvidence is sorted evidence with the indexes that a search and the reviews of its events share. It is
+// immutable.
 type PreparedEvidence struct {
-	accord  *treaty.Accord
-	p       *Params
-	ev      []*event.Evidence // the caller's own: they are only read
-	nation  []int             // of each of ev, into nations
-	nations []treaty.Nation
-	weather []weatherReport // from the statuses of all kinds of sensors
-	reports placeIndex      // into weather
-	times   []moment        // of all sounds that can be fitted, rising
-	words   []word          // those sounds, and what living microphones say of themselves, in the order of ev
-	lines   []int           // what tells more than a lone microphone does, into ev
-	deaf    [][]treaty.Gap  // of each device
-	finder  *Finder
-	// computed holds the flights of the first tracks of each nation, which a search and its assessments share.
-	computed map[*treaty.Detection]*sight.Flight
+	accord           *treaty.Accord
+	p                *Params
+	ev               []*event.Evidence // owned by the caller, and never modified
+	nation           []int             // for each of ev, the index of its nation in nations
+	nations          []treaty.Nation
+	weather          []weatherReport // from the statuses of sensors of every modality
+	reports          placeIndex      // positions of the weather reports, with indices into weather
+	times            []arrivalTime   // times of all acoustic arrivals, ascending
+	messages         []message       // acoustic arrivals and statuses of working microphones, in the order of ev
+	allSightEvidence []int           // indices into ev of the detections that yield sight lines
+	deviceGaps       [][]treaty.Gap  // by device: the intervals in which its input was lost
+	finder           *Finder
+	// flightCache holds the ballistic fits of each nation's first radar tracks.
+	flightCache map[*treaty.Detection]*sight.Flight
 }
 
-// device is a sensor of a nation.
+// device identifies a sensor by its nation's index and its ID.
 type device struct {
 	nation int
 	id     treaty.SensorID
 }
 
-// moment is when a nation heard something.
-type moment struct {
+// arrivalTime is the time of an acoustic arrival, with the index of the nation that reported it.
+type arrivalTime struct {
 	t      treaty.Time
 	nation int
 }
 
-// word is a sound, or a status.
-type word struct {
-	ev     int
-	heard  bool
-	device int // its number here
-	at     ground.Vec
+// message is an acoustic arrival or a status of a microphone.
+type message struct {
+	ev        int
+	isArrival bool
+	device    int // index into deviceGaps
+	at        ground.Vec
 }
 
-// Prepare needs sorted evidence.
+// Prepare indexes evidence for searches and reviews. ev must be in the order of event.Sort.
 func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.PrepareAfter(nil, ev) }
 
 // PrepareAfter is like Prepare, and reuses the flights that were computed for earlier evidence, which may be nil.
@@ -58,7 +58,7 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		n, ok := devices[k]
 		if !ok {
 			n = len(devices)
-			devices[k], m.deaf = n, append(m.deaf, nil)
+			devices[k], m.deviceGaps = n, append(m.deviceGaps, nil)
 		}
 		return n
 	}
@@ -76,8 +76,8 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 			continue
 		}
 		if d.Gap != nil {
-			if k := number(device{n, d.Sensor}); len(m.deaf[k]) < maxGaps {
-				m.deaf[k] = append(m.deaf[k], *d.Gap)
+			if k := number(device{n, d.Sensor}); len(m.deviceGaps[k]) < maxGaps {
+				m.deviceGaps[k] = append(m.deviceGaps[k], *d.Gap)
 			}
 		}
 		var at ground.Vec
@@ -87,14 +87,14 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 			m.weather = append(m.weather, weatherOf(n, d.Status))
 		}
 		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
-			m.lines = append(m.lines, i)
+			m.allSightEvidence = append(m.allSightEvidence, i)
 		}
 		switch heard := event.Heard(d); {
 		case heard:
-			m.times = append(m.times, moment{d.Time.Value, n})
-			m.words = append(m.words, word{i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position)})
+			m.times = append(m.times, arrivalTime{d.Time.Value, n})
+			m.messages = append(m.messages, message{i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position)})
 		case d.Status != nil && listens(d):
-			m.words = append(m.words, word{i, false, number(device{n, d.Sensor}), at})
+			m.messages = append(m.messages, message{i, false, number(device{n, d.Sensor}), at})
 		}
 	}
 	m.reports = newPlaceIndex(reports)
@@ -102,37 +102,38 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 	return m
 }
 
-// computeFlights computes up to sight.MaxFlights new flights of each nation. Each takes milliseconds.
+// computeFlights fills flightCache. It reuses the flights of earlier, and fits at most sight.MaxFlights new ones per
+// nation, because each takes milliseconds.
 func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
-	m.computed = map[*treaty.Detection]*sight.Flight{}
+	m.flightCache = map[*treaty.Detection]*sight.Flight{}
 	var known map[*treaty.Detection]*sight.Flight
 	if earlier != nil {
-		known = earlier.computed
+		known = earlier.flightCache
 	}
 	added := make([]int, len(m.nations))
-	for _, i := range m.lines {
+	for _, i := range m.allSightEvidence {
 		d := m.ev[i].Detection
 		if f, ok := known[d]; ok {
-			m.computed[d] = f
+			m.flightCache[d] = f
 		} else if sight.MayBeBallistic(d) && added[m.nation[i]] < sight.MaxFlights {
 			added[m.nation[i]]++
-			m.computed[d] = sight.FlightOf(d)
+			m.flightCache[d] = sight.FlightOf(d)
 		}
 	}
 }
 
-// flightOf returns the flight of a radar's track, or nil.
+// flightOf returns the ballistic flight that fits a radar track, or nil if there is none.
 func (m *PreparedEvidence) flightOf(d *treaty.Detection) *sight.Flight {
-	if f, ok := m.computed[d]; ok {
+	if f, ok := m.flightCache[d]; ok {
 		return f
 	}
 	return sight.FlightOf(d)
 }
 
-// Evidence is what it was made of.
+// Evidence returns the evidence from which m was prepared.
 func (m *PreparedEvidence) Evidence() []*event.Evidence { return m.ev }
 
-// listens reports whether a status is that of a microphone at work.
+// listens reports whether the status in d shows a working microphone.
 func listens(d *treaty.Detection) bool {
 	return d.Modality == treaty.ModalityAcoustic && d.Status.System != "ERROR" && d.Status.System != "GOODBYE" &&
 		!onClockAlone(d.Status)

@@ -7,12 +7,13 @@ import (
 	"truceline/treaty"
 )
 
-// Resilience returns how many liars a finding about the event must withstand, given the number of its contributors.
+// Resilience returns e, the number of lying nations that a finding about the event must withstand, given the number of
+// nations that contributed to it.
 func (q *Review) Resilience(contributors int) int {
 	return q.watch.ResilienceOr(event.Resilience(q.accord, max(contributors, q.Earshot())))
 }
 
-// Watch returns whose evidence the review uses.
+// Watch returns the watch at the event's place, which determines the nations whose evidence the review uses.
 func (q *Review) Watch() treaty.Watch { return q.watch }
 
 // watchIn returns the review's watch or, for a search, the watch with the highest e among the stations in an area.
@@ -32,17 +33,17 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 	return w
 }
 
-// resilienceAmong returns e at a place near which so many of the scene's nations are. The scenes of a review all use
-// the e of its event, because leaving honest nations out does not make the liars fewer.
+// resilienceAmong returns the local fault bound e at a position that near nations have sensors around. All scenes of a
+// review use the e of its event, because leaving out honest nations does not reduce the number of liars.
 func (s *scene) resilienceAmong(near int, at treaty.Position) int {
-	b := s.from
-	if s.assessing() {
+	b := s.bundle
+	if s.reviewing() {
 		return b.watch.ResilienceOr(event.Resilience(b.accord, b.earshot))
 	}
 	return b.finder.atlas.Watches.AreaAt(at, s.base).ResilienceOr(event.Resilience(b.accord, near))
 }
 
-// resilienceAt returns e at the place of a fit.
+// resilienceAt returns the local fault bound e at the position of f.
 func (s *scene) resilienceAt(f *fit) int {
 	var near nationSet
 	for i := range s.sensors {
@@ -50,7 +51,7 @@ func (s *scene) resilienceAt(f *fit) int {
 			near.add(sn.nation)
 		}
 	}
-	return s.resilienceAmong(near.len(), s.placeOf(&f.v))
+	return s.resilienceAmong(near.len(), s.placeOf(&f.state))
 }
 
 // nationSet is a set of nation indices, which are below treaty.MaxNations.

@@ -12,119 +12,119 @@ import (
 	"truceline/treaty"
 )
 
-// pick is one arrival, in seconds since the scene's base time.
+// pick is one time of arrival at a sensor, in seconds since the scene's base time.
 type pick struct {
-	ev      int // index into scene.ev
-	sensor  int
-	t       float64
-	sigma   float64
-	follows bool    // on the heels of another
-	again   bool    // of another round from the same place
-	part    int     // stretch of time, between silences longer than any sound's way
-	pitch   float64 // its period, as the decimal logarithm of microseconds; 0: unknown
+	ev         int // index into scene.ev
+	sensor     int
+	timeS      float64
+	sigmaS     float64
+	likelyEcho bool    // arrived just after another arrival at the same sensor
+	otherRound bool    // belongs to another round from the same place, and is shifted in time
+	segment    int     // index of its time segment; see cutSilences
+	logPeriod  float64 // log10 of its dominant period in microseconds; 0 if unknown
 }
 
-// sensor is a device that the evidence shows to exist, with what it heard.
+// sensor is a station in a scene's local frame, with its picks.
 type sensor struct {
-	nation int
-	id     treaty.SensorID
-	ecef   ground.Vec
-	at     ground.Vec
-	picks  []int // into scene.picks, by time
-	times  []float64
-	sigma  float64 // the largest of its picks
-	reach  float64
-	stated float64 // range it stated itself, 0 if none
-	lambda float64 // false arrivals a second
-	echoes float64 // and those on the heels of another
-	bias   float64 // prior sigma of its nation's clock
-	count  int     // arrivals in all, in or out of the gate
-	heels  int     // those of them on the heels of another
-	gaps   []treaty.Gap
-	gone   bool // it was here, and is elsewhere since
+	nation         int
+	id             treaty.SensorID
+	ecef           ground.Vec
+	at             ground.Vec
+	picks          []int     // indices into scene.picks, in time order
+	times          []float64 // the times of picks, for binary search
+	maxSigmaS      float64   // the largest timing sigma of its picks
+	reachM         float64   // the detection range that fits and scores assume
+	statedRangeM   float64   // detection range from its status; 0 if none
+	falseAlarmRate float64   // false arrivals per second
+	echoRate       float64   // false arrivals per second just after another arrival
+	clockSigmaS    float64   // prior standard deviation of its clock offset
+	arrivalCount   int       // all its arrivals, including those outside a review's gate
+	echoCount      int       // number of its arrivals that are likely echoes
+	gaps           []treaty.Gap
+	movedAway      bool // the device has since moved to another station
 
-	station int // into the bundle's
+	station int // index into bundle.stations
 
-	sectors []treaty.Sector // what it covers; nil: all round
+	sectors []treaty.Sector // the directions that it covers; nil for all
 }
 
-// scene is a set of evidence in one local frame, in an order that does not depend on the order it came in.
+// scene is the evidence of one set of nations in a local east-north-up frame: the input of all fits. Its order does not
+// depend on the order in which the evidence was received.
 type scene struct {
-	p       *Params
-	from    *bundle
-	ev      []*event.Evidence
-	frame   ground.Frame
-	base    treaty.Time
-	picks   []pick
-	sensors []sensor
-	nations []treaty.Nation
-	grouped []cluster // of the sensors, once they are asked for
-	air     air
-	parts   int
-	accept  float64 // score from which on a trial is an event
-	weak    float64 // the same for one that others stand by
-	span    float64 // seconds that all arrivals span, in or out of the gate
-	rounds  int     // other rounds that are laid over the event
-	// the question is whether there was an event then, of which other rounds say nothing
-	proving     bool
-	sights      []sight.Line // what tells of shots besides arrivals
-	level       float64      // how high they stand on the mean, metres over the anchor
-	someLeftOut bool         // the question is whether a finding stands without some nations
-	soundOnly   bool         // and the place is computed from arrivals alone
-	moment      *originTimes // when the events were that are looked for; nil: at any time
-	settled     []found      // by an earlier search
-	spent       []bool       // picks that no event can have that is looked for; nil: none are
-	sensorOf    []int        // by station; -1: it is not here
-	tells       []int        // room for score
-	// for whoever counts by sensor: all zero between two uses, as there may be 10,000
-	tallied []int
-	votes   *ballot    // room for every sweep
-	left    *leftovers // nil in an assessment
+	p      *Params
+	bundle *bundle
+	query  query
+
+	// These fields hold the kept nations' evidence.
+	ev             []*event.Evidence
+	frame          ground.Frame
+	base           treaty.Time // the time from which the scene's seconds count
+	nations        []treaty.Nation
+	sensors        []sensor
+	sensorOf       []int // by station: its index in sensors, or -1
+	picks          []pick
+	segments       int     // number of time segments; see cutSilences
+	spanS          float64 // total duration of the segments, at least 10 s
+	overlaidRounds int     // number of other rounds whose arrivals are among picks
+	sights         []sight.Line
+	sightHeightM   float64 // mean height of the sight lines' positions above the frame's anchor
+	air            air
+	clusterCache   []cluster // cached result of clusters
+
+	// These fields are used only if query.goal is findEvents.
+	settled   []found    // events of the previous search that cannot change
+	spent     []bool     // by pick: true if no new event may use it; nil in a full search
+	leftovers *leftovers // a pointer, so that all copies of the scene share it
+
+	scratch scratch
 }
 
-// originTimes are a stretch of time, in seconds since a scene's base time.
-type originTimes struct{ from, to float64 }
+// scratch holds the buffers that a scene's inner loops reuse. No result is kept in them between calls.
+type scratch struct {
+	relevant     []int        // the sensors that count in one call of score
+	sensorCounts []int        // one counter per sensor, all zero between uses
+	votes        *accumulator // the histogram of a grid sweep
+}
 
-// air is the prior of the atmosphere.
+// air is the prior distribution of the atmosphere: the speed of sound and the wind.
 type air struct {
-	c          float64 // speed of sound, m/s
-	unit       float64 // the speed that a fit's nEps is relative to: one for a whole scene, whatever its local weather
-	speedSigma float64
-	wind       [2]float64
-	windSigma  float64
+	speedMps     float64    // mean speed of sound
+	referenceMps float64    // the speed that state[iSpeed] is relative to; the same throughout a scene
+	speedSigma   float64    // standard deviation of the speed of sound, as a fraction of it
+	windMps      [2]float64 // mean wind towards east and north
+	windSigmaMps float64
 }
 
-// sceneOf prepares the evidence of some nations: keep says, by their place in the bundle, which count. gate, unless
-// nil, lists the sounds that may be fitted; the others still tell how much a sensor reports. Then devices that moved of
-// late do not count (movedsensors.go).
+// sceneOf returns the scene of the nations for which keep is true. A nil gate makes a scene for a search, with all
+// sounds. Otherwise the scene is for a review: only the gated sounds become picks, the others count only towards
+// false-alarm rates, and only each device's first station is used.
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
-	s := &scene{
-		p: b.p, from: b, ev: b.ev, accept: b.p.AcceptScore, weak: b.p.LookScore,
-		air: b.airOf(keep), votes: &b.votes,
-	}
+	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{votes: &b.votes}}
 	if gate != nil {
-		s.accept = b.p.LookScore
+		s.query = b.p.reviewQuery()
 	} else {
-		s.left = new(leftovers)
+		s.query, s.leftovers = b.p.searchQuery(), new(leftovers)
 	}
-	far := b.farthest(keep, gate)
-	// here reports whether a station is one of the scene's.
-	here := func(st *station) bool { return keep[st.nation] && (gate == nil || st.before < 0 && st.way <= far) }
-	nation := make([]int, len(b.nations)) // its place in s.nations, and one more
+	radiusM := b.relevantRadiusM(keep, gate)
+	// included reports whether a station becomes a sensor of the scene.
+	included := func(st *station) bool {
+		return keep[st.nation] && (gate == nil || st.previous < 0 && st.distanceM <= radiusM)
+	}
+	nation := make([]int, len(b.nations)) // by bundle nation: 1 + its index in s.nations, or 0
 	sensorOf := make([]int, len(b.stations))
 	s.sensorOf = sensorOf
-	// The anchor is a median of the nations' medians: a made-up sensor on the other side of the Earth moves nothing.
+	// The frame's anchor is the median of the nations' medians, so that an invented, distant sensor cannot move it.
 	var lat, lon []float64
-	some := 0
+	count := 0
 	for i := range b.stations {
-		if here(&b.stations[i]) {
-			some++
+		if included(&b.stations[i]) {
+			count++
 		}
 	}
-	s.sensors = make([]sensor, 0, some)
+	s.sensors = make([]sensor, 0, count)
 	for i := range b.stations {
 		st := &b.stations[i]
-		if sensorOf[i] = -1; !here(st) {
+		if sensorOf[i] = -1; !included(st) {
 			continue
 		}
 		if nation[st.nation] == 0 {
@@ -134,34 +134,34 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		}
 		sensorOf[i] = len(s.sensors)
 		s.sensors = append(s.sensors, sensor{
-			nation: nation[st.nation] - 1, id: st.id, stated: st.stated, bias: st.bias, count: st.count,
-			heels: st.echoes, ecef: st.ecef, gaps: st.gaps,
-			gone: st.gone, sectors: st.sectors, station: i,
+			nation: nation[st.nation] - 1, id: st.id, statedRangeM: st.statedRangeM, clockSigmaS: st.clockSigmaS,
+			arrivalCount: st.arrivalCount, echoCount: st.echoCount, ecef: st.ecef, gaps: st.gaps,
+			movedAway: st.movedAway, sectors: st.sectors, station: i,
 		})
 	}
-	first := slices.IndexFunc(b.times, func(m moment) bool { return keep[m.nation] })
+	first := slices.IndexFunc(b.times, func(m arrivalTime) bool { return keep[m.nation] })
 	cuts := s.cutSilences(b.times, keep, first)
-	others := slices.DeleteFunc(slices.Clone(b.witnesses), func(i int) bool { return !keep[b.nation[i]] })
+	sightEvidence := slices.DeleteFunc(slices.Clone(b.sightEvidence), func(i int) bool { return !keep[b.nation[i]] })
 	anchor := treaty.Position{LatE7: int64(num.Median(lat)), LonE7: int64(num.Median(lon))}
-	if first < 0 && len(others) > 0 { // no microphone heard anything
-		s.base, anchor = b.ev[others[0]].Detection.Time.Value, b.among(others)
+	if first < 0 && len(sightEvidence) > 0 { // there are no acoustic arrivals
+		s.base, anchor = b.ev[sightEvidence[0]].Detection.Time.Value, b.medianPosition(sightEvidence)
 	}
 	s.frame = ground.NewFrame(anchor)
 	add := func(k gated) {
 		v := &b.sounds[k.sound]
-		if !here(&b.stations[v.station]) {
+		if !included(&b.stations[v.station]) {
 			return
 		}
 		d := b.ev[v.ev].Detection
-		p := pick{ev: v.ev, sensor: sensorOf[v.station], follows: v.follows}
-		p.t = s.seconds(d.Time.Value - k.later)
-		p.part, _ = slices.BinarySearch(cuts, d.Time.Value-k.later+1)
-		pose := float64(d.Pose.SigmaMm) / 1000 / s.air.c
-		p.sigma = math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(b.p.PathSigma) + num.Sq(pose))
-		if k.later != 0 { // how much later is known from sounds as vague as this one
-			p.sigma, p.again = float64(math.Sqrt2*p.sigma), true
+		p := pick{ev: v.ev, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho}
+		p.timeS = s.seconds(d.Time.Value - k.roundDelay)
+		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)
+		pose := float64(d.Pose.SigmaMm) / 1000 / s.air.speedMps
+		p.sigmaS = math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(b.p.PathSigma) + num.Sq(pose))
+		if k.roundDelay != 0 { // the delay between rounds was measured with the same timing error
+			p.sigmaS, p.otherRound = float64(math.Sqrt2*p.sigmaS), true
 		}
-		p.pitch = pitchOf(event.Signature(d).PeriodUs)
+		p.logPeriod = logPeriodOf(event.Signature(d).PeriodUs)
 		sn := &s.sensors[p.sensor]
 		sn.picks = append(sn.picks, len(s.picks))
 		s.picks = append(s.picks, p)
@@ -178,53 +178,51 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		sn := &s.sensors[i]
 		sn.at = s.frame.FromECEF(sn.ecef)
 		slices.SortFunc(sn.picks, func(a, b int) int {
-			return cmp.Or(cmp.Compare(s.picks[a].t, s.picks[b].t), cmp.Compare(a, b))
+			return cmp.Or(cmp.Compare(s.picks[a].timeS, s.picks[b].timeS), cmp.Compare(a, b))
 		})
 		sn.times = make([]float64, len(sn.picks))
 		for k, p := range sn.picks {
-			sn.times[k], sn.sigma = s.picks[p].t, max(sn.sigma, s.picks[p].sigma)
+			sn.times[k], sn.maxSigmaS = s.picks[p].timeS, max(sn.maxSigmaS, s.picks[p].sigmaS)
 		}
 	}
-	s.readSights(others, b.flights, sight.RockOf(b.accord))
+	s.readSights(sightEvidence, b.flights, sight.RockOf(b.accord))
 	return s
 }
 
-// assessing reports whether the scene is made to judge one event that was found already, not to find all that there are.
-func (s *scene) assessing() bool { return s.weak >= s.accept }
-
-// farthest is how far from the event a station may be, and still say something of it to those who are kept: three times
-// as far as the sounds behind the gate came, but for a few, for they could be of no event by themselves.
-func (b *bundle) farthest(keep []bool, gate []gated) float64 {
-	ways := make([]float64, 0, len(gate))
+// relevantRadiusM returns the distance from the event beyond which a review ignores stations: three times the distance
+// of the kept nations' fourth farthest gated sound. The three farthest are ignored, because they cannot form an event.
+func (b *bundle) relevantRadiusM(keep []bool, gate []gated) float64 {
+	distancesM := make([]float64, 0, len(gate))
 	for _, k := range gate {
 		if st := &b.stations[b.sounds[k.sound].station]; keep[st.nation] {
-			ways = append(ways, st.way)
+			distancesM = append(distancesM, st.distanceM)
 		}
 	}
-	slices.Sort(ways)
-	if len(ways) < MinArrivals {
+	slices.Sort(distancesM)
+	if len(distancesM) < MinArrivals {
 		return math.Inf(1)
 	}
-	return float64(3 * ways[len(ways)-MinArrivals])
+	return float64(3 * distancesM[len(distancesM)-MinArrivals])
 }
 
-// bySensor is a count for each sensor, all zero; who uses it leaves it so.
-func (s *scene) bySensor() []int {
-	if s.tallied == nil {
-		s.tallied = make([]int, len(s.sensors))
+// sensorCounts returns a scratch slice with one zero for each sensor. The caller must zero it again after use.
+func (s *scene) sensorCounts() []int {
+	if s.scratch.sensorCounts == nil {
+		s.scratch.sensorCounts = make([]int, len(s.sensors))
 	}
-	return s.tallied
+	return s.scratch.sensorCounts
 }
 
-// seconds are a time's since the scene's base.
+// seconds converts an absolute time to seconds since the scene's base time.
 func (s *scene) seconds(t treaty.Time) float64 { return float64(t-s.base) / 1e9 }
 
-// cutSilences divides the times of some nations' arrivals where nothing arrived for longer than a sound can be on its
-// way. An event never spans a cut, and one wrong date cannot stretch the span that rates and grids are made for. times
-// rise; the scene's begin at first.
-func (s *scene) cutSilences(times []moment, keep []bool, first int) (cuts []treaty.Time) {
-	gap := treaty.Time(num.Round(float64((s.p.HearingRange/s.air.c + 2) * 1e9)))
-	s.parts = 1
+// cutSilences splits the kept nations' arrivals into segments at each silence longer than the longest travel time, and
+// returns the start of every segment but the first. It sets s.base, s.segments and s.spanS. No event spans two
+// segments, and one wrong timestamp cannot stretch the span that rates and grids depend on. times must ascend, and
+// first is the index of the first kept arrival, or -1.
+func (s *scene) cutSilences(times []arrivalTime, keep []bool, first int) (cuts []treaty.Time) {
+	gap := treaty.Time(num.Round(float64((s.p.HearingRange/s.air.speedMps + 2) * 1e9)))
+	s.segments = 1
 	span := treaty.Time(0)
 	if first >= 0 {
 		s.base = times[first].t
@@ -236,19 +234,19 @@ func (s *scene) cutSilences(times []moment, keep []bool, first int) (cuts []trea
 			}
 			if d := m.t - last; d > gap {
 				cuts = append(cuts, m.t)
-				s.parts++
+				s.segments++
 			} else {
 				span += d
 			}
 			last = m.t
 		}
 	}
-	s.span = max(10, float64(span)/1e9)
+	s.spanS = max(10, float64(span)/1e9)
 	return cuts
 }
 
-// clockBias is the 1-sigma offset of a nation's clocks by where their time comes from, seconds.
-func clockBias(t treaty.TimeSource) float64 {
+// clockSigmaOf returns the standard deviation of a clock's offset, in seconds, for a time source.
+func clockSigmaOf(t treaty.TimeSource) float64 {
 	switch t {
 	case treaty.TimeGNSS, treaty.TimePTP:
 		return 0.001

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestLostInput catches silence that counts against a shot although the sensor's input was lost, and a gap that excuses
-// the silence of another time.
+// Would catch a sensor's silence that counts against a shot although its input was lost, and an input gap that excuses
+// silence at another time.
 func TestLostInput(t *testing.T) {
 	j := testFinder(5)
 	w := worldtest.New(77, 5, 25, 3_000, 1_000)
@@ -24,7 +24,7 @@ func TestLostInput(t *testing.T) {
 	if len(shot) != 1 {
 		t.Fatalf("%d events", len(shot))
 	}
-	var heard []event.Evidence // and what is left when some do not hear it
+	var heard []event.Evidence // the evidence without the arrivals in quiet
 	var quiet []event.Evidence
 	for i, e := range w.Evidence {
 		if e.Detection.Arrival != nil && i%4 == 0 {
@@ -56,8 +56,8 @@ func TestLostInput(t *testing.T) {
 	}
 }
 
-// TestSectors catches silence that counts against a shot although the sensor does not listen there, a sector that
-// excuses what lies in it or nearer than its end, and a word about a clock alone that makes a listener.
+// Would catch a sensor's silence that counts against a shot outside its sectors or their range, or does not count
+// inside them. It would also catch a clock-only status that is treated as a listening microphone.
 func TestSectors(t *testing.T) {
 	j := testFinder(5)
 	w := worldtest.New(77, 5, 25, 3_000, 1_000)
@@ -92,7 +92,8 @@ func TestSectors(t *testing.T) {
 		score(sector(3*quarter, 2*quarter, 900))
 	round := score(&treaty.SensorStatus{System: "OK", RangeM: 9_000})
 	if north != round || south <= round || near != south {
-		t.Errorf("a shot north of silent sensors scores %.2f among those that listen all round, %.2f north, %.2f south, %.2f north and not so far",
+		t.Errorf("a shot north of silent sensors scores %.2f among those that listen all round, %.2f north, "+
+			"%.2f south, %.2f north and not so far",
 			round, north, south, near)
 	}
 	if alone, clock := score(nil), score(&treaty.SensorStatus{System: "OK", Clock: "LOCKED"}); alone != clock {
@@ -100,18 +101,20 @@ func TestSectors(t *testing.T) {
 	}
 }
 
-// TestInSector holds the products of a sector's borders against angles.
+// Would catch a sign error in inSector, by comparing its cross products with a computation on angles.
 func TestInSector(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 100_000 {
 		c := treaty.Sector{BeginUrad: r.Int64N(6_283_185), WidthUrad: 1 + r.Int64N(6_283_185)}
 		a := r.Float64() * 2 * math.Pi
 		off := math.Mod(a*1e6-float64(c.BeginUrad)+2*6_283_185.307, 6_283_185.307)
-		if want := off <= float64(c.WidthUrad); math.Abs(off-float64(c.WidthUrad)) > 2 && off > 2 && off < 6_283_183 && inSector(&c, 7*math.Sin(a), 7*math.Cos(a)) != want {
+		if want := off <= float64(c.WidthUrad); math.Abs(off-float64(c.WidthUrad)) > 2 && off > 2 && off < 6_283_183 &&
+			inSector(&c, 7*math.Sin(a), 7*math.Cos(a)) != want {
 			t.Fatalf("%+v and %v: want %v", c, a*1e6, want)
 		}
 	}
-	if all := (treaty.Sector{BeginUrad: 5, WidthUrad: 6_283_185}); !inSector(&all, 1, 0) || !inSector(&all, -1, 0) || !inSector(&all, 0, -1) {
+	if all := (treaty.Sector{BeginUrad: 5, WidthUrad: 6_283_185}); !inSector(&all, 1, 0) || !inSector(&all, -1, 0) ||
+		!inSector(&all, 0, -1) {
 		t.Error("a full turn leaves something out")
 	}
 }

@@ -10,19 +10,19 @@ import (
 	"truceline/attribution/sight"
 )
 
-// maxWatched is how many sight lines of one nation are looked at: each event is compared with each.
-const maxWatched = 512
+// maxSightsPerNation limits one nation's sight lines in a scene, because every event is compared with every line.
+const maxSightsPerNation = 512
 
-// readSights reads what some of a scene's evidence says besides arrivals. flights are those of its radar tracks, by
-// evidence.
-func (s *scene) readSights(others []int, flights map[int]*sight.Flight, rock sight.Rock) {
-	from := sight.Reader{Frame: &s.frame, Base: s.base, Sound: s.air.c, Spread: s.air.tolerance(), Rock: rock}
-	felt := from.Tremors(s.ev, others)
+// readSights converts detections, given as indices into s.ev, to sight lines, and stores them in s.sights. flights
+// holds the ballistic fits of radar tracks under the same indices.
+func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock sight.Rock) {
+	from := sight.Reader{Frame: &s.frame, Base: s.base, Sound: s.air.speedMps, Spread: s.air.tolerance(), Rock: rock}
+	felt := from.Tremors(s.ev, evidence)
 	first, last := math.Inf(1), math.Inf(-1)
-	var talk []float64 // how many lines each nation has, and half a one
-	for _, i := range others {
+	var lineCounts []float64 // by nation: its number of sight lines, plus a prior count of 0.5
+	for _, i := range evidence {
 		e := s.ev[i]
-		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(talk) && talk[n] > maxWatched {
+		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(lineCounts) && lineCounts[n] > maxSightsPerNation {
 			s.drop(i)
 			continue
 		}
@@ -31,36 +31,39 @@ func (s *scene) readSights(others []int, flights map[int]*sight.Flight, rock sig
 				w.Nation = len(s.nations)
 				s.nations = append(s.nations, e.Nation)
 			}
-			for len(talk) <= w.Nation {
-				talk = append(talk, 0.5)
+			for len(lineCounts) <= w.Nation {
+				lineCounts = append(lineCounts, 0.5)
 			}
-			talk[w.Nation]++
+			lineCounts[w.Nation]++
 			first, last = min(first, w.T-float64(2*w.SigmaT)), max(last, w.T+float64(2*w.SigmaT))
 			w.Evidence, w.ID = i, len(s.sights)
 			s.sights = append(s.sights, w)
 		}
 	}
-	lapse := max(600, last-first)
+	spanS := max(600, last-first)
 	for i := range s.sights {
 		w := &s.sights[i]
-		w.Interval = lapse / talk[w.Nation]
-		s.level += (w.At[2] + (num.Sq(w.At[0])+num.Sq(w.At[1]))/ground.Diameter) / float64(len(s.sights))
+		w.Interval = spanS / lineCounts[w.Nation]
+		s.sightHeightM += (w.At[2] + (num.Sq(w.At[0])+num.Sq(w.At[1]))/ground.Diameter) / float64(len(s.sights))
 	}
 }
 
-// guessOf is a state of a fit as sight lines are compared with it.
-func guessOf(v *[nBase]float64) sight.Guess {
-	return sight.Guess{At: ground.Vec{v[nX], v[nY], v[nZ]}, T: v[nT], East: v[nWE], North: v[nWN]}
+// guessOf converts a state vector to the hypothesis against which sight lines are tested.
+func guessOf(v *[stateDim]float64) sight.Guess {
+	return sight.Guess{
+		At: ground.Vec{v[iEast], v[iNorth], v[iUp]}, T: v[iTime], East: v[iWindEast],
+		North: v[iWindNorth],
+	}
 }
 
-// agrees reports whether a sight line fits an event's place and time.
+// agrees reports whether w is consistent with the place and time of m.
 func (s *scene) agrees(w *sight.Line, m *mode, impact bool) bool {
-	g := guessOf(&m.v)
-	return w.Agrees(&g, &m.cov, s.air.windSigma, impact)
+	g := guessOf(&m.state)
+	return w.Agrees(&g, &m.cov, s.air.windSigmaMps, impact)
 }
 
-// corroborate lists the detections of other kinds that fit an event: what each says is compared with the fused place
-// and time, whose uncertainty and its own both count.
+// corroborate returns the detections that agree with f but are not among its members. The test allows for the
+// uncertainty of both the detection and f.
 func (s *scene) corroborate(f *found) []event.Evidence {
 	var out []event.Evidence
 	last := -1

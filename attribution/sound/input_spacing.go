@@ -11,27 +11,27 @@ import (
 	"truceline/treaty"
 )
 
-// A sensor's spacing decides its cluster and how far it is taken to hear. A nation can claim any number of microphones
-// anywhere, so the spacing is measured without the e nations that would make it smallest: whatever e nations claim, it
-// is no smaller than among the honest ones alone.
+// A sensor's spacing, the distance to its k-th neighbour, determines its cluster and its assumed detection range. A
+// nation can claim any number of microphones anywhere, so the spacing is measured without the e nations that would make
+// it smallest. Then e liars cannot make it smaller than it is among the honest nations.
 
-// mostNeighbours is the largest k that spacing is asked for.
-const mostNeighbours = 6
+// maxNeighbours is the largest k that spacing accepts.
+const maxNeighbours = 6
 
-// neighbour is another station, and the square of its distance.
+// neighbour is a nearby station's index and its squared distance in m².
 type neighbour struct {
 	station int
 	d2      float64
 }
 
-// spacing returns the distance from a sensor to its k-th neighbour without any e nations, or to the farthest if there
-// are fewer; 0 if there is none.
+// spacing returns the distance in metres from sn to its k-th neighbour without any e nations, and at least 50. With
+// fewer neighbours it uses the farthest, and with none it returns 0.
 func (s *scene) spacing(sn *sensor, k int) float64 {
-	near := s.from.neighbours(sn.station, k)
-	e := s.liarsAround(sn, near)
-	var count [treaty.MaxNations]int    // by nation
-	var atLeast [mostNeighbours + 1]int // how many nations have so many
-	d2, left := -1.0, 0                 // left is the count without the e nations that have most
+	near := s.bundle.neighbours(sn.station, k)
+	e := s.resilienceAround(sn, near)
+	var count [treaty.MaxNations]int   // neighbours so far, by nation
+	var atLeast [maxNeighbours + 1]int // atLeast[c] is the number of nations with c or more neighbours
+	d2, remaining := -1.0, 0           // remaining counts the neighbours without the e largest nations
 	for _, o := range near {
 		i := s.sensorOf[o.station]
 		if i < 0 {
@@ -45,9 +45,9 @@ func (s *scene) spacing(sn *sensor, k int) float64 {
 		*c++
 		atLeast[*c]++
 		if atLeast[*c] > e {
-			left++
+			remaining++
 		}
-		if left == k {
+		if remaining == k {
 			break
 		}
 	}
@@ -57,8 +57,9 @@ func (s *scene) spacing(sn *sensor, k int) float64 {
 	return max(50, math.Sqrt(d2))
 }
 
-// liarsAround returns e for a sensor's spacing: always a minority of the scene's nations within its hearing range.
-func (s *scene) liarsAround(sn *sensor, near []neighbour) int {
+// resilienceAround returns the fault bound e for a sensor's spacing. It is always less than half of the scene's nations
+// within the sensor's hearing range.
+func (s *scene) resilienceAround(sn *sensor, near []neighbour) int {
 	var nations nationSet
 	nations.add(sn.nation)
 	for _, o := range near {
@@ -66,15 +67,15 @@ func (s *scene) liarsAround(sn *sensor, near []neighbour) int {
 			nations.add(s.sensors[i].nation)
 		}
 	}
-	return min(s.resilienceAmong(nations.len(), s.from.stations[sn.station].at), (nations.len()-1)>>1)
+	return min(s.resilienceAmong(nations.len(), s.bundle.stations[sn.station].at), (nations.len()-1)>>1)
 }
 
-// neighbourhoods finds and keeps the neighbours of a bundle's stations.
+// neighbourhoods is a nearest-neighbour index of a bundle's stations, with a cache of its results.
 type neighbourhoods struct {
 	axis     int         // the earth-centred axis along which the stations spread most
-	byNation [][]located // ascending along that axis
+	byNation [][]located // each nation's stations, in ascending order along axis
 	near     [][]neighbour
-	asked    []int // the k that near was computed for
+	asked    []int // by station: the k for which near was computed
 	scratch  []neighbour
 }
 
@@ -84,7 +85,8 @@ type located struct {
 	at      ground.Vec
 }
 
-// newNeighbourhoods leaves out the places that a device has left: a patrol's track is not a dense array.
+// newNeighbourhoods indexes b's stations. It omits those that a device has left, or a patrol's route would look like a
+// dense array.
 func newNeighbourhoods(b *bundle) *neighbourhoods {
 	h := &neighbourhoods{
 		byNation: make([][]located, len(b.nations)), near: make([][]neighbour, len(b.stations)),
@@ -92,7 +94,7 @@ func newNeighbourhoods(b *bundle) *neighbourhoods {
 	}
 	var all box
 	for i := range b.stations {
-		if st := &b.stations[i]; !st.gone {
+		if st := &b.stations[i]; !st.movedAway {
 			h.byNation[st.nation] = append(h.byNation[st.nation], located{i, st.ecef})
 			all.add(st.ecef)
 		}
@@ -104,18 +106,18 @@ func newNeighbourhoods(b *bundle) *neighbourhoods {
 	return h
 }
 
-// neighbours returns at least the k nearest stations of each nation that could hear the same gun as a station, nearest
-// first.
+// neighbours returns at least the k nearest stations of each nation within twice the hearing range of a station,
+// nearest first.
 func (b *bundle) neighbours(station, k int) []neighbour {
-	if b.around == nil {
-		b.around = newNeighbourhoods(b)
+	if b.neighbourIndex == nil {
+		b.neighbourIndex = newNeighbourhoods(b)
 	}
-	h := b.around
+	h := b.neighbourIndex
 	if h.asked[station] >= k {
 		return h.near[station]
 	}
 	near := h.scratch[:0]
-	var room [mostNeighbours]neighbour
+	var room [maxNeighbours]neighbour
 	from := located{station, b.stations[station].ecef}
 	for _, own := range h.byNation {
 		near = append(near, h.nearest(own, from, num.Sq(float64(2*b.p.HearingRange)), room[:0:k])...)
@@ -125,10 +127,10 @@ func (b *bundle) neighbours(station, k int) []neighbour {
 	return h.near[station]
 }
 
-// nearest fills near, up to its capacity, with the stations of one nation that are nearest to another, within the
-// square of a distance.
+// nearest fills near, up to its capacity, with the stations of own that are nearest to the station to. within limits
+// the squared distance.
 func (h *neighbourhoods) nearest(own []located, to located, within float64, near []neighbour) []neighbour {
-	// consider reports whether stations farther along the axis may still be nearer than those found.
+	// consider adds o to near if it is close enough, and reports whether stations farther along the axis could be too.
 	consider := func(o *located) bool {
 		v := to.at.Sub(o.at)
 		if d2 := v.Dot(v); d2 < within && o.station != to.station {
@@ -142,7 +144,7 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 	if len(own) == 0 {
 		return near
 	}
-	// On a long line most nations' stations all lie far to one side.
+	// On a long front, most nations' stations all lie far to one side, and need no scan.
 	beyond := max(0, own[0].at[h.axis]-to.at[h.axis], to.at[h.axis]-own[len(own)-1].at[h.axis])
 	if num.Sq(beyond) >= within {
 		return near
@@ -159,7 +161,7 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 	return near
 }
 
-// insert adds a neighbour to a list that is ordered by distance. A full list loses its farthest.
+// insert adds n to a list that is sorted by distance. If the list is at capacity, n replaces its farthest element.
 func insert(near []neighbour, n neighbour) []neighbour {
 	near = append(near[:min(len(near), cap(near)-1)], n)
 	for p := len(near) - 1; p > 0 && near[p-1].d2 > n.d2; p-- {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// box is the bounding box of some earth-centred places. The zero value is empty.
+// box is an axis-aligned bounding box in earth-centred coordinates. The zero value is empty.
 type box struct {
 	lo, hi ground.Vec
 	filled bool
@@ -35,7 +35,7 @@ func (b box) widened(margin float64) box {
 	return b
 }
 
-// contains is a cheap test that rejects most sensors of a long line.
+// contains reports whether at lies in the box on the first two axes. This cheap test rejects most distant sensors.
 func (b *box) contains(at *ground.Vec) bool {
 	return at[0] >= b.lo[0] && at[0] <= b.hi[0] && at[1] >= b.lo[1] && at[1] <= b.hi[1]
 }
@@ -57,52 +57,53 @@ func (b *box) within(at *ground.Vec, margin float64) bool {
 	return num.Norm3(out[0], out[1], out[2]) <= margin
 }
 
-// weatherArea returns where a bundle takes its weather from: the event of a review, or for a search all sensors that
-// detected something.
+// weatherArea returns the area whose weather reports apply: the place of the event under review or, if about is nil,
+// the bounding box of all sensors that detected something.
 func (b *bundle) weatherArea(about *event.Event) (area box) {
 	if about != nil {
 		area.add(ground.ECEF(about.Position))
 		return area
 	}
 	for i := range b.stations {
-		if st := &b.stations[i]; st.count > 0 {
+		if st := &b.stations[i]; st.arrivalCount > 0 {
 			area.add(st.ecef)
 		}
 	}
-	for _, i := range b.witnesses {
+	for _, i := range b.sightEvidence {
 		area.add(ground.ECEF(b.ev[i].Detection.Pose.Position))
 	}
 	return area
 }
 
-// weather is a temperature and a wind, as far as they are known.
+// weather is an air temperature and a wind vector, each of which may be unknown.
 type weather struct {
-	temp, east, north float64 // degrees Celsius, m/s
-	warm, windy       bool    // whether the temperature and the wind are known
-	still             bool    // a temperature without a wind: a calm, or a thermometer alone
+	tempC, eastMps, northMps float64 // degrees Celsius; the wind's components
+	hasTemp, hasWind         bool
+	tempOnly                 bool // a temperature was reported without a wind: a calm, or no anemometer
 }
 
-// weatherReport is the weather in one status of a nation's sensor.
+// weatherReport is the weather from one sensor status, with the index of the reporting nation.
 type weatherReport struct {
 	nation int
 	weather
 }
 
+// weatherOf converts the weather in a sensor status. The wind vector points where the wind blows to.
 func weatherOf(nation int, s *treaty.SensorStatus) weatherReport {
-	w := weather{temp: float64(s.TempMC) / 1000, warm: s.HaveTemp, windy: s.WindFrom != nil}
-	w.still = w.warm && !w.windy && s.WindMmS == 0
-	if w.windy {
+	w := weather{tempC: float64(s.TempMC) / 1000, hasTemp: s.HaveTemp, hasWind: s.WindFrom != nil}
+	w.tempOnly = w.hasTemp && !w.hasWind && s.WindMmS == 0
+	if w.hasWind {
 		sin, cos := num.Sincos(float64(s.WindFrom.Urad) / 1e6)
 		speed := float64(s.WindMmS) / 1000
-		w.east, w.north = num.Mul(-speed, sin), num.Mul(-speed, cos)
+		w.eastMps, w.northMps = num.Mul(-speed, sin), num.Mul(-speed, cos)
 	}
 	return weatherReport{nation, w}
 }
 
-// readWeather returns, by nation, the median weather that its sensors within hearing range of an area report.
+// readWeather returns each nation's median weather, from its sensors within hearing range of area.
 func (b *bundle) readWeather(area box) []nationMedian {
-	type told struct{ temp, east, north []float64 }
-	all, out := make([]told, len(b.nations)), make([]nationMedian, len(b.nations))
+	type samples struct{ temp, east, north []float64 }
+	all, out := make([]samples, len(b.nations)), make([]nationMedian, len(b.nations))
 	var present nationSet
 	near := area.widened(b.p.HearingRange + 1)
 	for _, st := range b.sites.slab(&near) {
@@ -117,29 +118,30 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		}
 		present.add(w.nation)
 		own := &all[w.nation]
-		if w.warm {
-			own.temp = append(own.temp, w.temp)
+		if w.hasTemp {
+			own.temp = append(own.temp, w.tempC)
 		}
-		if w.still {
-			out[w.nation].still = true
+		if w.tempOnly {
+			out[w.nation].tempOnly = true
 		}
-		if w.windy {
-			own.east, own.north = append(own.east, w.east), append(own.north, w.north)
+		if w.hasWind {
+			own.east, own.north = append(own.east, w.eastMps), append(own.north, w.northMps)
 		}
 	}
 	for n := range all {
 		h, v := &all[n], &out[n]
-		v.temp, v.east, v.north = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
-		v.warm, v.windy = len(h.temp) > 0, len(h.east) > 0
+		v.tempC, v.eastMps, v.northMps = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
+		v.hasTemp, v.hasWind = len(h.temp) > 0, len(h.east) > 0
 	}
-	if present.len() > event.FewNations { // few nations are left out in turn, each with its weather
+	// With few nations no report is dropped, because the judge leaves out each nation, and its weather, in turn.
+	if present.len() > event.FewNations {
 		dropWeatherOfFew(out, b.watchIn(area).ResilienceOr(treaty.Resilience(present.len())))
 	}
 	return out
 }
 
-// setMedians adds to each nation's weather where its sensors stand.
-func (b *bundle) setMedians() {
+// setMedianPositions stores the median latitude and longitude of each nation's stations in b.medians.
+func (b *bundle) setMedianPositions() {
 	lat, lon := make([][]float64, len(b.nations)), make([][]float64, len(b.nations))
 	for i := range b.stations {
 		st := &b.stations[i]
@@ -151,72 +153,74 @@ func (b *bundle) setMedians() {
 	}
 }
 
-// dropWeatherOfFew drops the wind or the temperature if no more than 2e nations report it: e of them may lie, and the
-// median would be theirs.
+// dropWeatherOfFew discards the wind or the temperature if at most 2e nations report it, because e lying nations could
+// then control the median.
 func dropWeatherOfFew(medians []nationMedian, e int) {
-	warm, windy := 0, 0
+	withTemp, withWind := 0, 0
 	for n := range medians {
-		if medians[n].warm {
-			warm++
+		if medians[n].hasTemp {
+			withTemp++
 		}
-		if medians[n].windy {
-			windy++
+		if medians[n].hasWind {
+			withWind++
 		}
 	}
 	for n := range medians {
 		v := &medians[n]
-		v.warm, v.windy = v.warm && warm > int(2*e), v.windy && windy > int(2*e)
-		v.still = v.still && windy == 0 // where somebody measured a wind it is not calm
+		v.hasTemp, v.hasWind = v.hasTemp && withTemp > int(2*e), v.hasWind && withWind > int(2*e)
+		// If any nation measured a wind, a report without one is no evidence of a calm.
+		v.tempOnly = v.tempOnly && withWind == 0
 	}
 }
 
-// airOf is the prior of the air from the sensors' own weather: the median over nations of each nation's median, so that
-// neither one nation's many sensors nor one broken thermometer decides.
+// airOf returns the atmospheric prior from the weather reports of the kept nations. It takes the median of the nations'
+// medians, so that neither one nation's many sensors nor one broken thermometer decides.
 func (b *bundle) airOf(keep []bool) air { return b.p.airFrom(b.medians, keep) }
 
+// airFrom returns the atmospheric prior from the kept nations' medians, with defaults for unreported quantities.
 func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 	var temp, east, north []float64
-	still := false
+	tempOnly := false
 	for n := range medians {
 		v := &medians[n]
 		if !keep[n] {
 			continue
 		}
-		still = still || v.still
-		if v.warm {
-			temp = append(temp, v.temp)
+		tempOnly = tempOnly || v.tempOnly
+		if v.hasTemp {
+			temp = append(temp, v.tempC)
 		}
-		if v.windy {
-			east, north = append(east, v.east), append(north, v.north)
+		if v.hasWind {
+			east, north = append(east, v.eastMps), append(north, v.northMps)
 		}
 	}
-	a := air{speedSigma: p.MetSpeedSigma, windSigma: p.WindSigma}
+	a := air{speedSigma: p.MetSpeedSigma, windSigmaMps: p.WindSigma}
 	t := num.Median(temp)
 	if len(temp) == 0 {
 		t = p.Temperature
-		a.speedSigma = math.Sqrt(num.Sq(p.SpeedSigma) + num.Sq(0.02)) // 12 degrees either way
+		a.speedSigma = math.Sqrt(num.Sq(p.SpeedSigma) + num.Sq(0.02)) // a temperature error of 12 degrees
 	}
-	a.c = soundAt(t)
-	a.unit = a.c
+	a.speedMps = speedOfSound(t)
+	a.referenceMps = a.speedMps
 	switch {
 	case len(east) > 0:
-		a.wind, a.windSigma = [2]float64{num.Median(east), num.Median(north)}, p.MetWindSigma
-		if a.wind == ([2]float64{}) {
-			a.windSigma = p.CalmWindSigma
+		a.windMps, a.windSigmaMps = [2]float64{num.Median(east), num.Median(north)}, p.MetWindSigma
+		if a.windMps == ([2]float64{}) {
+			a.windSigmaMps = p.CalmWindSigma
 		}
-	case still:
-		a.windSigma = p.StillWindSigma
+	case tempOnly:
+		a.windSigmaMps = p.StillWindSigma
 	}
 	return a
 }
 
-// eps returns the prior mean of a fit's nEps.
-func (a *air) eps() float64 { return a.c/a.unit - 1 }
+// speedOffset returns the prior mean of state[iSpeed]: the relative deviation of the speed of sound from referenceMps.
+func (a *air) speedOffset() float64 { return a.speedMps/a.referenceMps - 1 }
 
-// inAirOf returns the scene with the weather that is reported within hearing range of a cluster: a long line has more
-// than one weather. A review has only the weather near its event to begin with.
-func (s *scene) inAirOf(c *cluster) *scene {
-	if s.assessing() {
+// withLocalAir returns a copy of the scene that uses the weather reported within hearing range of c, because the
+// weather varies along a long front. A review already uses local weather, so its scene is returned unchanged.
+func (s *scene) withLocalAir(c *cluster) *scene {
+	if s.reviewing() {
 		return s
 	}
 	if c.air == nil {
@@ -224,15 +228,15 @@ func (s *scene) inAirOf(c *cluster) *scene {
 		for _, i := range c.sensors {
 			area.add(s.sensors[i].ecef)
 		}
-		a := s.p.airFrom(s.from.readWeather(area), s.from.Everybody())
-		a.unit = s.air.unit
+		a := s.p.airFrom(s.bundle.readWeather(area), s.bundle.Everybody())
+		a.referenceMps = s.air.referenceMps
 		c.air = &a
 	}
-	s.bySensor() // allocated before the copy, so that all clusters share it
+	s.sensorCounts() // allocate before the copy, so that all clusters share the buffer
 	local := *s
 	local.air = *c.air
 	return &local
 }
 
-// soundAt is the speed of sound, m/s, at so many degrees Celsius.
-func soundAt(t float64) float64 { return float64(331.3 * math.Sqrt(1+t/273.15)) }
+// speedOfSound returns the speed of sound in m/s at an air temperature in degrees Celsius.
+func speedOfSound(tempC float64) float64 { return float64(331.3 * math.Sqrt(1+tempC/273.15)) }

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestCalm catches a measured calm that counts no more than an instrument without a wind vane.
+// Would catch a measured calm that narrows the wind's prior no more than a station without an anemometer does.
 func TestCalm(t *testing.T) {
 	j := testFinder(4)
 	for _, c := range []struct {
@@ -22,13 +22,13 @@ func TestCalm(t *testing.T) {
 			e.Detection.Status.WindFrom = c.from
 		}
 		b := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
-		if a := b.airOf(b.Everybody()); a.windSigma != c.want || a.wind != [2]float64{} {
-			t.Errorf("%s: a wind of %v to %g m/s, want none to %g", c.name, a.wind, a.windSigma, c.want)
+		if a := b.airOf(b.Everybody()); a.windSigmaMps != c.want || a.windMps != [2]float64{} {
+			t.Errorf("%s: a wind of %v to %g m/s, want none to %g", c.name, a.windMps, a.windSigmaMps, c.want)
 		}
 	}
 }
 
-// TestWindOfFew catches a calm taken for granted where few of many nations measure the wind, and it blows.
+// Would catch a prior that assumes a calm when only a few of many nations measure the wind, and report a strong one.
 func TestWindOfFew(t *testing.T) {
 	const n = 16
 	j := testFinder(n)
@@ -40,7 +40,7 @@ func TestWindOfFew(t *testing.T) {
 		}
 	}
 	b := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
-	if a := b.airOf(b.Everybody()); a.windSigma != j.p.WindSigma {
-		t.Errorf("a wind of %v to %g m/s, want %g: nobody knows", a.wind, a.windSigma, j.p.WindSigma)
+	if a := b.airOf(b.Everybody()); a.windSigmaMps != j.p.WindSigma {
+		t.Errorf("a wind of %v to %g m/s, want %g: nobody knows", a.windMps, a.windSigmaMps, j.p.WindSigma)
 	}
 }

@@ -5,36 +5,38 @@ import (
 	"fmt"
 )
 
-// Params are the physical constants of the method. None is fitted to a recording.
+// Params holds the physical constants and thresholds of the method. None is fitted to a recording.
 type Params struct {
-	// PathSigma is what walls, crowns and slopes add to a travel time, seconds: a detour of about 2.7 m.
+	// PathSigma is the travel-time error from walls, trees and slopes, in seconds. The default is a detour of 2.7 m.
 	PathSigma float64
-	// Turbulence is the 1-sigma fluctuation of a travel time, as a part of it.
+	// Turbulence is the standard deviation of a travel time due to turbulence, as a fraction of the travel time.
 	Turbulence float64
-	// SpeedSigma and WindSigma (m/s) are the priors of the air without weather data, the Met ones with it.
+	// SpeedSigma and WindSigma are the prior standard deviations of the speed of sound (as a fraction) and of the wind
+	// (in m/s) without weather reports. MetSpeedSigma and MetWindSigma apply with weather reports.
 	SpeedSigma, WindSigma       float64
 	MetSpeedSigma, MetWindSigma float64
-	// StillWindSigma is the wind prior where stations report weather and no wind, CalmWindSigma where they measured a
-	// calm: less than 1 m/s (2 knots, as airports have it), and as much again because the air is not the same
-	// everywhere.
+	// StillWindSigma is the wind's prior standard deviation, in m/s, if stations report a temperature but no wind.
+	// CalmWindSigma applies if they measured a calm. It allows for a wind below 1 m/s (2 knots, the aviation
+	// definition), and as much again for local variation.
 	StillWindSigma, CalmWindSigma float64
-	// Temperature is what is assumed without weather data, degrees Celsius.
+	// Temperature is the air temperature assumed without weather reports, in degrees Celsius.
 	Temperature float64
-	// HearingRange is how far a sensor that does not say so hears a gun, metres.
+	// HearingRange is the range at which a sensor detects a gun, in metres, unless the sensor states its own.
 	HearingRange float64
-	// NationCap is the most nats that one nation's sensors can add to an event, QuietCap the most its silence takes
-	// away. In a run that leaves nations out, the second strongest may add more.
+	// NationCap is the most that one nation's arrivals can add to an event's log odds, and QuietCap the most that its
+	// silent sensors can subtract, in nats. In a leave-out run, the second strongest nation may exceed NationCap.
 	NationCap, QuietCap float64
-	// AcceptScore is the posterior log odds from which on a set of arrivals is an event. LookScore is the same for an
-	// assessment, which does not look everywhere but for one event that was found already.
+	// AcceptScore is the posterior log odds at which a search accepts a set of arrivals as an event. LookScore is the
+	// threshold in a review, which tests one known event instead of every place and time.
 	AcceptScore, LookScore float64
-	// EventRate is the prior rate of events, per square metre and second: 5 per square kilometre and hour.
+	// EventRate is the prior rate of events per square metre and second. The default is 5 per square kilometre and
+	// hour.
 	EventRate float64
-	// MaxEvents bounds what one call returns.
+	// MaxEvents is the most events that one search returns.
 	MaxEvents int
 }
 
-// DefaultParams are what a node uses.
+// DefaultParams returns the parameters that a node uses.
 func DefaultParams() Params {
 	return Params{
 		PathSigma: 0.008, Turbulence: 0.003,
@@ -45,7 +47,7 @@ func DefaultParams() Params {
 	}
 }
 
-// Validate reports every constant that is out of its bounds.
+// Validate returns an error that lists every parameter outside its allowed range.
 func (p Params) Validate() error {
 	var errs []error
 	for _, v := range []struct {

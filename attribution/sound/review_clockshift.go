@@ -9,36 +9,37 @@ import (
 	"truceline/treaty"
 )
 
-// Spoofed satellite navigation shifts the clocks of all sensors in an area alike. One shot then appears twice at one
-// place: at its true time for some sensors, and earlier or later for the others. Two true rounds from one place are
-// heard by the same sensors.
+// GNSS spoofing shifts the clocks of all sensors in an area by the same amount. One shot then appears twice at one
+// place: at its true time for some sensors, and at a shifted time for the others. Two real rounds from one place differ
+// from such twins in that the same sensors hear both.
 
 const (
-	// maxRounds bounds the earlier blasts at a shot's place that are counted, maxTwins those that are searched for.
+	// maxRounds limits the earlier blasts that are counted at a shot's place, and maxTwins the twins that are examined.
 	maxRounds, maxTwins = 32, 2
-	// The origin times that one blast's arrivals imply agree to sameOrigin seconds at the sensors that placed the shot.
-	// At the others they agree only to twinOrigin: a fit that mixes both clocks may be a kilometre off.
-	sameOrigin, twinOrigin = 0.5, 4.0
-	// maxClockShift is the largest shift that is looked for, in seconds: as far back as a node's search sees.
-	maxClockShift = 210
-	// Two blasts were heard by the same sensors if they share more than one in sharedAtMost.
+	// The origin times implied by one blast's arrivals agree within sameOriginS at the sensors that located the shot.
+	// At other sensors they agree only within twinOriginS, because a fit that mixes both clocks may be a kilometre off.
+	sameOriginS, twinOriginS = 0.5, 4.0
+	// maxClockShiftS is the largest clock shift that is detected. It equals the look-back of a node's search.
+	maxClockShiftS = 210
+	// Two blasts count as heard by the same sensors if they share more than 1/sharedAtMost of their sensors.
 	sharedAtMost = 4
 )
 
-// implied is a sound, and how many seconds after a shot it was made if it came from the shot's place.
-type implied struct {
-	sound int
-	after float64
+// impliedOrigin is the origin time that a sound would have if it came from a shot's place, relative to the shot's.
+type impliedOrigin struct {
+	sound   int
+	offsetS float64
 }
 
-// Twins returns the earlier events at a shot's place that only other sensors heard, the latest first. Each may be the
-// same shot by other clocks. There are none if the shot's own sensors have heard as many earlier rounds as the others.
+// Twins returns the earlier events at a shot's place that only other sensors heard, latest first. Each may be the same
+// shot, timed by shifted clocks. It returns none if the shot's own sensors heard as many earlier rounds as the others.
 func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	own, others := q.impliedOrigins(o)
-	blasts := q.blastsIn(others, twinOrigin)
-	// The search for all events is expensive, so it runs only if the other sensors' sounds make one at this place.
-	if len(blasts) <= len(q.blastsIn(own, sameOrigin)) ||
-		!slices.ContainsFunc(blasts[:min(len(blasts), maxTwins)], func(b []implied) bool { return q.madeAt(o, b) }) {
+	blasts := q.blastsIn(others, twinOriginS)
+	// A full search is expensive, so it runs only if the other sensors' arrivals form an event at this place.
+	if len(blasts) <= len(q.blastsIn(own, sameOriginS)) ||
+		!slices.ContainsFunc(blasts[:min(len(blasts), maxTwins)],
+			func(b []impliedOrigin) bool { return q.formsEventAt(o, b) }) {
 		return nil
 	}
 	station := map[treaty.Ref]int{}
@@ -59,7 +60,7 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 			}
 		}
 		earlier := q.event.Time.Sub(e.Time).Seconds()
-		if earlier > 0 && earlier <= maxClockShift &&
+		if earlier > 0 && earlier <= maxClockShiftS &&
 			int(sharedAtMost*shared) <= min(len(e.Members), len(q.event.Members)) &&
 			o.SamePlace(&Shot{Places: []Place{{Position: e.Position}}}) {
 			twins = append(twins, e)
@@ -69,8 +70,8 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	return twins[:min(len(twins), maxTwins)]
 }
 
-// madeAt reports whether some sounds make an event at a shot's place.
-func (q *Review) madeAt(o *Shot, sounds []implied) bool {
+// formsEventAt reports whether the given sounds form an event at the place of o.
+func (q *Review) formsEventAt(o *Shot, sounds []impliedOrigin) bool {
 	var gate []gated
 	for _, x := range sounds {
 		gate = append(gate, gated{sound: x.sound})
@@ -78,46 +79,47 @@ func (q *Review) madeAt(o *Shot, sounds []implied) bool {
 	slices.SortFunc(gate, func(a, b gated) int { return cmp.Compare(a.sound, b.sound) })
 	s := q.sceneOf(q.Everybody(), gate)
 	return slices.ContainsFunc(s.searchAll(reviewCells, 1), func(f found) bool {
-		s.place(&f)
-		// Sounds of shots elsewhere often fit this place too, but only a few of them, and so vaguely.
+		s.locate(&f)
+		// A few arrivals of shots elsewhere often fit this place too, but with a low score.
 		return f.score >= s.p.AcceptScore && s.heardWithout(&f.fit, 1) && o.SamePlace(s.shot(&f))
 	})
 }
 
-// impliedOrigins returns the sounds that may have come from a shot's place before the shot: those of the stations that
-// heard the shot, and those of the others, except the shot's own that the fit did not need. Both ascend by origin
-// time.
-func (q *Review) impliedOrigins(o *Shot) (own, others []implied) {
+// impliedOrigins returns the sounds that may have come from the place of o before o was fired, in ascending order of
+// origin time. own are those at stations that heard o. others are those at the remaining stations, except arrivals of o
+// itself that the fit did not use.
+func (q *Review) impliedOrigins(o *Shot) (own, others []impliedOrigin) {
 	s, f := o.s, &o.found.fit
 	heard, travel := make([]bool, len(q.stations)), make([]float64, len(q.stations))
 	for _, p := range f.picks {
 		heard[s.sensors[s.picks[p].sensor].station] = true
 	}
 	for i := range travel {
-		travel[i] = s.predict(&f.v, &sensor{at: s.frame.FromECEF(q.stations[i].ecef)}, nil) - f.v[nT]
+		travel[i] = s.predict(&f.state, &sensor{at: s.frame.FromECEF(q.stations[i].ecef)}, nil) - f.state[iTime]
 	}
 	for i, k := range q.sounds {
-		x := implied{i, s.seconds(k.at) - travel[k.station] - f.v[nT]}
+		x := impliedOrigin{i, s.seconds(k.at) - travel[k.station] - f.state[iTime]}
 		switch {
-		case k.follows || x.after < -maxClockShift || q.stations[k.station].way > q.p.HearingRange:
-		case heard[k.station] && x.after < -sameOrigin:
+		case k.likelyEcho || x.offsetS < -maxClockShiftS || q.stations[k.station].distanceM > q.p.HearingRange:
+		case heard[k.station] && x.offsetS < -sameOriginS:
 			own = append(own, x)
-		case !heard[k.station] && x.after < twinOrigin/2 && math.Abs(x.after) > sameOrigin/2:
+		case !heard[k.station] && x.offsetS < twinOriginS/2 && math.Abs(x.offsetS) > sameOriginS/2:
 			others = append(others, x)
 		}
 	}
-	byOrigin := func(a, b implied) int { return cmp.Compare(a.after, b.after) }
+	byOrigin := func(a, b impliedOrigin) int { return cmp.Compare(a.offsetS, b.offsetS) }
 	slices.SortStableFunc(own, byOrigin)
 	slices.SortStableFunc(others, byOrigin)
 	return own, others
 }
 
-// blastsIn returns the groups of sorted sounds whose origin times agree to some seconds, the largest first.
-func (q *Review) blastsIn(sounds []implied, within float64) (blasts [][]implied) {
+// blastsIn returns the groups of sounds whose implied origin times agree to within the given seconds, largest first.
+// sounds must be sorted by origin time, and is overwritten.
+func (q *Review) blastsIn(sounds []impliedOrigin, within float64) (blasts [][]impliedOrigin) {
 	for len(blasts) < maxRounds {
 		from, until, first := 0, 0, 0
 		for i, x := range sounds {
-			for x.after-sounds[first].after > within {
+			for x.offsetS-sounds[first].offsetS > within {
 				first++
 			}
 			if i+1-first > until-from {

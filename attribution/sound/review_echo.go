@@ -10,52 +10,53 @@ import (
 	"truceline/treaty"
 )
 
-// A bluff, a dam or a row of houses throws a shot back whole: all who hear the echo place it at the gun's mirror image,
-// which may lie on the other side of the line. Only two things tell an image from a second gun: it fires at the same
-// moment, and it is further from everybody than the gun is.
+// A cliff, a dam or a row of houses can reflect a whole shot. The sensors that hear the echo locate it at the gun's
+// mirror image, which may lie on the other side of the line. Only two properties distinguish an image from a second
+// gun: it has the same origin time as the gun, and it is farther than the gun from every sensor.
 
 const (
-	// images is how many events are looked for that an echo may be of.
-	images = 8
-	// momentSlack is how far the origin of a shot may seem from that of its image, in seconds, beyond what the image's
-	// is off by. In whatever cell it is looked for, a sweep counts the votes for its own moment.
-	momentSlack = 5
+	// maxEchoSources is the most events that are examined as the possible source of an echo.
+	maxEchoSources = 8
+	// originSlackS is the margin, beyond two sigmas of an echo's origin time, within which the grid sweep looks for the
+	// origin time of its source.
+	originSlackS = 5
 )
 
-// EchoOf are the shots that an event may be the echo of. Such a shot must have been heard without any e nations, or
-// liars could excuse anybody; and no more than e may be nearer to the event than to the shot, for they may lie.
+// EchoOf returns the shots of which base may be an echo. Such a shot must have enough arrivals without any e nations,
+// or liars could invent one to excuse a party. At most e nations, which may be lying, may be nearer to base than to it.
 func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	f := &base.found.fit
 	if len(f.picks) == 0 {
 		return nil
 	}
-	gate := q.before(base)
+	gate := q.earlierSounds(base)
 	if !q.heardWithout(gate, e) {
 		return nil
 	}
 	s := q.sceneOf(q.Everybody(), gate)
-	slack := momentSlack + float64(2*math.Sqrt(f.cov[2][2]))
-	s.moment = &originTimes{f.v[nT] - slack, f.v[nT] + slack}
-	fs := s.searchAll(reviewCells, images)
+	slack := originSlackS + float64(2*math.Sqrt(f.cov[2][2]))
+	s.query.originTimes = &interval{f.state[iTime] - slack, f.state[iTime] + slack}
+	fs := s.searchAll(reviewCells, maxEchoSources)
 	for i := range fs {
 		o := &fs[i]
-		apart := math.Abs(o.fit.v[nT] - f.v[nT])
+		apart := math.Abs(o.fit.state[iTime] - f.state[iTime])
 		skew := sameshot.EchoSkew + float64(2*math.Sqrt(o.fit.cov[2][2]+f.cov[2][2]))
 		if apart > skew || !s.heardWithout(&o.fit, e) {
 			continue
 		}
-		if base.s.nearer(f, &o.fit) <= e {
-			s.place(o)
+		if base.s.nationsNearer(f, &o.fit) <= e {
+			s.locate(o)
 			out = append(out, s.shot(o))
 		}
 	}
 	return out
 }
 
-// heardWithout reports whether an event has enough arrivals without the e nations that have most of them: or one liar
-// could make a shot of a stray sound, and excuse whom it likes.
+// heardWithout reports whether f keeps MinArrivals arrivals without the e nations that contribute most. Without this
+// test, one lying nation could turn a stray sound into a shot.
 func (s *scene) heardWithout(f *fit, e int) bool { return enoughWithout(s.arrivalsByNation(f), e) }
 
+// arrivalsByNation returns the number of f's arrivals for each nation of the scene.
 func (s *scene) arrivalsByNation(f *fit) []int {
 	by := make([]int, len(s.nations))
 	for _, p := range f.picks {
@@ -64,7 +65,7 @@ func (s *scene) arrivalsByNation(f *fit) []int {
 	return by
 }
 
-// heardWithout reports whether some sounds could be such an event's.
+// heardWithout reports whether the sounds come from at least MinArrivals stations without the e nations that have most.
 func (q *Review) heardWithout(sounds []gated, e int) bool {
 	by, counted := make([]int, len(q.nations)), make([]bool, len(q.stations))
 	for _, k := range sounds {
@@ -76,10 +77,10 @@ func (q *Review) heardWithout(sounds []gated, e int) bool {
 	return enoughWithout(by, e)
 }
 
-// enoughWithout reports whether arrivals, counted by nation, are enough without the e nations that have most.
+// enoughWithout reports whether counts of arrivals by nation sum to MinArrivals or more without the e largest.
 func enoughWithout(by []int, e int) bool { return countWithout(by, e) >= MinArrivals }
 
-// countWithout returns the sum of counts by nation without the e largest. It sorts by.
+// countWithout returns the sum of counts by nation without the e largest. It sorts the counts in place.
 func countWithout(by []int, e int) (left int) {
 	slices.Sort(by)
 	for _, k := range by[:max(0, len(by)-e)] {
@@ -88,48 +89,49 @@ func countWithout(by []int, e int) (left int) {
 	return left
 }
 
-// before lists the sounds that came after an event's origin and before its own sound: a shot's, if the event is its
-// echo. Its own arrivals are not among them, though downwind they come earlier than in still air.
-func (q *Review) before(base *Shot) (gate []gated) {
+// earlierSounds returns the sounds that arrived after the origin time of base but before its direct sound could. If
+// base is an echo, they include the arrivals of its source. Its own arrivals are excluded, although downwind they come
+// earlier than in still air.
+func (q *Review) earlierSounds(base *Shot) (gate []gated) {
 	s, f := base.s, &base.found.fit
 	gate = []gated{}
-	ways := make([]float64, len(q.stations)) // how long the event's sound takes to each
-	for i := range ways {
+	travelS := make([]float64, len(q.stations)) // travel time from the event to each station
+	for i := range travelS {
 		at := s.frame.FromECEF(q.stations[i].ecef)
-		ways[i] = num.Norm3(at[0]-f.v[nX], at[1]-f.v[nY], at[2]-f.v[nZ]) / s.air.c
+		travelS[i] = num.Norm3(at[0]-f.state[iEast], at[1]-f.state[iNorth], at[2]-f.state[iUp]) / s.air.speedMps
 	}
 	own := make(map[treaty.Ref]bool, len(f.picks))
 	for _, p := range f.picks {
 		own[s.ev[s.picks[p].ev].Ref] = true
 	}
-	from := s.timeAt(f.v[nT] - sameshot.EchoSkew)
+	from := s.timeAt(f.state[iTime] - sameshot.EchoSkew)
 	first, _ := slices.BinarySearchFunc(q.sounds, from, func(k sound, t treaty.Time) int {
 		return cmp.Compare(k.at, t)
 	})
 	for i := first; i < len(q.sounds); i++ {
 		after := float64(q.sounds[i].at-from) / 1e9
-		if after > float64(1.2*s.p.HearingRange)/s.air.c {
+		if after > float64(1.2*s.p.HearingRange)/s.air.speedMps {
 			break
 		}
-		if after < ways[q.sounds[i].station] && !own[q.ev[q.sounds[i].ev].Ref] {
+		if after < travelS[q.sounds[i].station] && !own[q.ev[q.sounds[i].ev].Ref] {
 			gate = append(gate, gated{sound: i})
 		}
 	}
 	return gate
 }
 
-// nearer counts the nations whose sensors that heard a fit are mostly nearer to it than to another.
-func (s *scene) nearer(f, other *fit) (n int) {
-	most := make([]int, len(s.nations))
+// nationsNearer returns the number of nations for which most sensors that detected f are nearer to f than to other.
+func (s *scene) nationsNearer(f, other *fit) (n int) {
+	balance := make([]int, len(s.nations))
 	for _, p := range f.picks {
 		sn := &s.sensors[s.picks[p].sensor]
 		if s.distanceTo(sn, f) < s.distanceTo(sn, other) {
-			most[sn.nation]++
+			balance[sn.nation]++
 		} else {
-			most[sn.nation]--
+			balance[sn.nation]--
 		}
 	}
-	for _, m := range most {
+	for _, m := range balance {
 		if m > 0 {
 			n++
 		}

@@ -6,12 +6,12 @@ import (
 	"truceline/treaty"
 )
 
-// TestHeardWithout catches a shot that one nation makes up, of its own arrivals and a stray sound at another's sensor,
-// and by which it excuses a gun as an echo.
+// Would catch an accepted shot that consists of one nation's invented arrivals and a stray sound at another nation's
+// sensor. With such a shot, a liar could excuse a real gun as an echo.
 func TestHeardWithout(t *testing.T) {
 	s := &scene{nations: []treaty.Nation{"AUT", "BEL", "CZE"}, sensors: []sensor{{nation: 0}, {nation: 1}, {nation: 2}}}
 	for _, c := range []struct {
-		by   []int // arrivals of each nation
+		by   []int // number of arrivals by nation
 		want bool
 	}{{[]int{9, 1, 0}, false}, {[]int{3, 2, 1}, false}, {[]int{2, 2, 2}, true}, {[]int{9, 3, 1}, true}} {
 		f := &fit{}

@@ -7,46 +7,48 @@ import (
 	"truceline/treaty"
 )
 
-// reviewCells bounds the grid of a review, which looks at one event only.
+// reviewCells is the most cells in the grid of a review, which covers only one event.
 const reviewCells = 1500
 
-// Review finds one event again, in the evidence of any set of nations.
+// Review locates one known event again, from the evidence of any subset of the nations.
 type Review struct {
 	*bundle
-	event *event.Event
-	leads []lead  // what may be fitted in some air
-	gate  []gated // the sounds that may be fitted, in this air
-	air   air
+	event      *event.Event
+	candidates []gateCandidate // cached result of gateCandidates
+	gate       []gated         // cached result of soundsNear
+	air        air             // the atmospheric prior for which gate was computed
 
-	// Doubted is set once a finding is made, to the shot that it is about: what is left to ask is whether it stands
-	// without some nations.
+	// Doubted is the shot as all nations locate it. The judge sets it once it has a finding; from then on, each call of
+	// Find is a leave-out run, which tests whether the finding stands without some nations.
 	Doubted *Shot
-	// ByEar says that the place is computed from arrivals alone.
+	// ByEar makes Find locate the event from acoustic arrivals alone, without sight lines.
 	ByEar bool
-	// Rounds says that what was heard of other rounds from the same place counts too.
+	// Rounds makes Find also use the arrivals of other rounds fired from the same place.
 	Rounds bool
 }
 
-// Review begins with an event that was found in some evidence.
+// Review starts a review of e, an event that a search found in m.
 func (m *PreparedEvidence) Review(e *event.Event) *Review {
 	return &Review{bundle: m.bundle(e), event: e}
 }
 
-// Nations are all of whom there is evidence.
+// Nations returns the nations that have evidence. A mask of nations to keep is indexed like this list.
 func (q *Review) Nations() []treaty.Nation { return q.nations }
 
-// Find looks for the event in the evidence of the nations for which keep is true; nil where it is not there.
+// Find locates the event from the evidence of the nations for which keep is true. It returns nil if their evidence does
+// not show the event.
 func (q *Review) Find(keep []bool) *Shot {
 	gate, rounds := q.soundsNear(keep), 0
 	if q.Rounds {
 		gate, rounds = q.withRounds(keep, gate)
 	}
 	s := q.sceneOf(keep, q.withoutBorrowed(gate))
-	s.rounds = rounds
-	s.someLeftOut, s.soundOnly = q.Doubted != nil, q.ByEar
+	s.overlaidRounds = rounds
+	s.query.arrivalsOnly = q.ByEar
 	var fs []found
-	if s.someLeftOut {
-		if f, ok := s.agreed(q.Doubted); ok {
+	if q.Doubted != nil {
+		s.query.goal = leaveOutRun
+		if f, ok := s.warmStart(q.Doubted); ok {
 			fs = append(fs, f)
 		}
 	}
@@ -67,18 +69,18 @@ func (q *Review) Find(keep []bool) *Shot {
 		}
 	}
 	if best == nil {
-		f, ok := s.findAgain(q.event)
+		f, ok := s.refindUnheard(q.event)
 		if !ok || q.ByEar {
 			return nil
 		}
 		return s.shot(&f)
 	}
-	s.place(best)
+	s.locate(best)
 	return s.shot(best)
 }
 
-// withoutBorrowed drops the event's borrowed arrivals from runs that check a finding. The first run keeps them: they
-// still help to place it.
+// withoutBorrowed removes from the gate of a leave-out run the arrivals that another event also explains. The run with
+// all nations keeps them, because they still help to locate the event.
 func (q *Review) withoutBorrowed(gate []gated) []gated {
 	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
 		return gate
@@ -88,16 +90,16 @@ func (q *Review) withoutBorrowed(gate []gated) []gated {
 	})
 }
 
-// Earshot is how many nations could have heard the event, whoever says that he did: they have a sensor as near to it as
-// a gun is heard. Who made an event up chose its place, its sound and his own sensors, not where the others stand.
+// Earshot returns the number of nations that have a microphone within hearing range of the event, whether or not they
+// heard it. A nation that invents an event cannot choose where the other nations' sensors stand.
 func (q *Review) Earshot() (n int) { return q.earshot }
 
-// Influential are the nations that may have swayed what was found: everybody whose evidence was looked at, not only
-// those whose arrivals were used in the end, and also who told of the weather alone.
+// Influential returns the nations that may have affected o, sorted. They include every nation whose evidence was
+// examined, even if the final fit does not use it, and those that only reported the weather.
 func (q *Review) Influential(o *Shot) []treaty.Nation {
 	all := slices.Clone(o.s.nations)
 	for n := range q.medians {
-		if v := &q.medians[n]; v.warm || v.windy {
+		if v := &q.medians[n]; v.hasTemp || v.hasWind {
 			all = append(all, q.nations[n])
 		}
 	}

@@ -9,63 +9,66 @@ import (
 	"truceline/treaty"
 )
 
-// gated is a sound that may be fitted, and how much later it came than the same round of the event would have.
+// gated is a sound that passed a review's gate: its time of arrival is plausible for the event, so it may be fitted.
 type gated struct {
-	sound int // into bundle.sounds
-	later treaty.Time
+	sound      int         // index into bundle.sounds
+	roundDelay treaty.Time // time from the event to the round that made this sound; 0 for the event itself
 }
 
-// lead is a sound that may be of the event of a review, from one of its places.
-type lead struct {
-	sound int     // into bundle.sounds
-	after float64 // how long after the event it came, seconds
-	way   float64 // metres
-	slack float64 // seconds, beyond what the air on the way leaves open
+// gateCandidate is a sound that may have come from one of the possible locations of the event under review.
+type gateCandidate struct {
+	sound     int     // index into bundle.sounds
+	delayS    float64 // time of arrival minus the event's origin time
+	distanceM float64 // distance from the location to the sensor
+	slackS    float64 // timing tolerance, in addition to the atmosphere's uncertainty
 }
 
-// open reports whether the sound may have come so far so fast, in some air.
-func (l *lead) open(a *air, tol float64) bool {
-	travel := l.way / a.c
-	return math.Abs(l.after-travel) < l.slack+num.Mul(float64(3*tol)+0.01, travel)
+// plausible reports whether the sound's delay matches its travel time in the air a. tol must be a.tolerance().
+func (l *gateCandidate) plausible(a *air, tol float64) bool {
+	travel := l.distanceM / a.speedMps
+	return math.Abs(l.delayS-travel) < l.slackS+num.Mul(float64(3*tol)+0.01, travel)
 }
 
-// tolerance is by which part the air leaves a travel time open.
-func (a *air) tolerance() float64 { return math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigma/a.c)) }
+// tolerance returns the relative standard deviation of a travel time due to the uncertain speed of sound and wind.
+func (a *air) tolerance() float64 {
+	return math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigmaMps/a.speedMps))
+}
 
-// soundsNear lists the sounds that could belong to the event or to a rival explanation of it: near the predictions of
-// any of its places. It only narrows the work; a finding whose event lies outside falls silent, never wrong. The air is
-// that of the nations kept, or one left out would still have its say in what the others may tell; most runs share one
-// air, and the list with it.
+// soundsNear returns the review's gate: the sounds near the predicted times of arrival from any location of the event.
+// The gate only saves work; if it is too narrow, a finding is lost but never falsified. It uses the weather of the kept
+// nations only, so that a nation that is left out has no influence. The result is cached, because most runs share the
+// same weather.
 func (q *Review) soundsNear(keep []bool) []gated {
 	a := q.airOf(keep)
 	if q.gate != nil && a == q.air {
 		return q.gate
 	}
-	if q.leads == nil {
-		q.leads = q.findLeads(0, 0, len(q.sounds))
+	if q.candidates == nil {
+		q.candidates = q.gateCandidates(0, 0, len(q.sounds))
 	}
-	q.gate, q.air = openIn(&a, q.leads, 0), a
+	q.gate, q.air = gateIn(&a, q.candidates, 0), a
 	return q.gate
 }
 
-// openIn lists the sounds of leads that are open in some air.
-func openIn(a *air, leads []lead, later treaty.Time) []gated {
-	out := make([]gated, 0, len(leads))
+// gateIn returns the sounds of the candidates that are plausible in the air a, each once, with later as roundDelay.
+func gateIn(a *air, candidates []gateCandidate, later treaty.Time) []gated {
+	out := make([]gated, 0, len(candidates))
 	tol := a.tolerance()
-	for i := range leads {
-		l := &leads[i]
-		if n := len(out); (n == 0 || out[n-1].sound != l.sound) && l.open(a, tol) {
+	for i := range candidates {
+		l := &candidates[i]
+		if n := len(out); (n == 0 || out[n-1].sound != l.sound) && l.plausible(a, tol) {
 			out = append(out, gated{l.sound, later})
 		}
 	}
 	return out
 }
 
-// findLeads lists what soundsNear may find in the air of any set of nations, by sound: an hour has thousands, and few
-// that could be of one event. It looks at some sounds, of a round so much later.
-func (q *Review) findLeads(later treaty.Time, from, until int) []lead {
+// gateCandidates returns those of q.sounds[from:until] that could pass the gate with the weather of any set of nations,
+// in order. An hour has thousands of sounds, so this filter runs once for all leave-out runs. later is added to the
+// event's origin time, to select another round from the same place.
+func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandidate {
 	e := q.event
-	out := []lead{}
+	out := []gateCandidate{}
 	f := ground.NewFrame(e.Position)
 	mix := e.Mixture
 	if len(mix) == 0 {
@@ -76,35 +79,36 @@ func (q *Review) findLeads(later treaty.Time, from, until int) []lead {
 		places[k] = f.Local(mix[k].Position)
 	}
 	slow, fast, part := q.airBounds()
-	// open reports whether a sound that has come so far may come so long after the event.
-	open := func(after, way, slack float64) bool {
+	// plausible reports whether the delay after matches the travel time over the distance way in any possible air.
+	plausible := func(after, way, slack float64) bool {
 		soon, late := way/fast, way/slow
-		most := slack + num.Mul(part, late) + 0.001 // and what rounding may do
+		most := slack + num.Mul(part, late) + 0.001 // 1 ms for rounding errors
 		return after > soon-most && after < late+most
 	}
-	ways := make([]float64, 0, int(len(q.stations)*len(mix)))
+	distancesM := make([]float64, 0, int(len(q.stations)*len(mix)))
 	for i := range q.stations {
 		at := f.FromECEF(q.stations[i].ecef)
 		for k := range places {
 			v := at.Sub(places[k])
-			ways = append(ways, num.Norm3(v[0], v[1], v[2]))
+			distancesM = append(distancesM, num.Norm3(v[0], v[1], v[2]))
 		}
 	}
 	for i := from; i < until; i++ {
 		n := q.sounds[i].station
 		st := &q.stations[n]
 		for k := range mix {
-			after, way := float64(q.sounds[i].at-later-mix[k].Time)/1e9, ways[int(n*len(mix))+k]
-			// mostly so, and then its detection need not be looked at
-			if !st.moved && !open(after, way, coda+st.vague) {
+			after, way := float64(q.sounds[i].at-later-mix[k].Time)/1e9, distancesM[int(n*len(mix))+k]
+			// Most sounds fail this test with the station's largest slack, which saves loading their detections.
+			if !st.positionVaries && !plausible(after, way, codaS+st.maxSlackS) {
 				continue
 			}
 			d := q.ev[q.sounds[i].ev].Detection
-			if st.moved {
+			if st.positionVaries {
 				v := f.Local(d.Pose.Position).Sub(places[k])
 				way = num.Norm3(v[0], v[1], v[2])
 			}
-			if l := (lead{i, after, way, coda + float64(6*float64(d.Time.SigmaNs)/1e9)}); open(after, way, l.slack) && !e.OfOther(q.ev[q.sounds[i].ev].Ref) {
+			l := gateCandidate{i, after, way, codaS + float64(6*float64(d.Time.SigmaNs)/1e9)}
+			if plausible(after, way, l.slackS) && !e.OfOther(q.ev[q.sounds[i].ev].Ref) {
 				out = append(out, l)
 			}
 		}
@@ -112,20 +116,20 @@ func (q *Review) findLeads(later treaty.Time, from, until int) []lead {
 	return out
 }
 
-// airBounds bounds what airOf may come to, whoever is kept: a median lies between the least and the most. part is the
-// most that the air leaves open of a travel time.
+// airBounds returns bounds on the result of airOf for any set of nations: the lowest and highest speeds of sound in
+// m/s, and the largest tolerance as a fraction of the travel time. A median cannot leave the range of its inputs.
 func (q *Review) airBounds() (slow, fast, part float64) {
 	p := q.p
 	low, high := p.Temperature, p.Temperature
 	for n := range q.medians {
-		if v := &q.medians[n]; v.warm {
-			low, high = min(low, v.temp), max(high, v.temp)
+		if v := &q.medians[n]; v.hasTemp {
+			low, high = min(low, v.tempC), max(high, v.tempC)
 		}
 	}
-	slow, fast = soundAt(low), soundAt(high)
+	slow, fast = speedOfSound(low), speedOfSound(high)
 	widest := air{
-		c: slow, speedSigma: max(p.MetSpeedSigma, p.SpeedSigma+0.02),
-		windSigma: max(p.WindSigma, p.MetWindSigma, p.StillWindSigma),
+		speedMps: slow, speedSigma: max(p.MetSpeedSigma, p.SpeedSigma+0.02),
+		windSigmaMps: max(p.WindSigma, p.MetWindSigma, p.StillWindSigma),
 	}
 	return slow, fast, float64(3*widest.tolerance()) + 0.01
 }

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// slowNear is soundsNear as it reads in words: every sound of the bundle, in the air of those kept.
+// slowNear is the reference implementation of soundsNear: it tests every sound with the kept nations' weather.
 func slowNear(q *Review, keep []bool) []gated {
 	out := []gated{}
 	e, a := q.event, q.airOf(keep)
@@ -25,9 +25,9 @@ func slowNear(q *Review, keep []bool) []gated {
 		}
 		if slices.ContainsFunc(e.Mixture, func(m event.Component) bool {
 			v := f.FromECEF(ground.ECEF(d.Pose.Position)).Sub(f.Local(m.Position))
-			travel := num.Norm3(v[0], v[1], v[2]) / a.c
-			tol := math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigma/a.c))
-			open := coda + float64(6*float64(d.Time.SigmaNs)/1e9) + num.Mul(float64(3*tol)+0.01, travel)
+			travel := num.Norm3(v[0], v[1], v[2]) / a.speedMps
+			tol := math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigmaMps/a.speedMps))
+			open := codaS + float64(6*float64(d.Time.SigmaNs)/1e9) + num.Mul(float64(3*tol)+0.01, travel)
 			return math.Abs(float64(d.Time.Value-m.Time)/1e9-travel) < open
 		}) {
 			out = append(out, gated{sound: i})
@@ -36,8 +36,8 @@ func slowNear(q *Review, keep []bool) []gated {
 	return out
 }
 
-// TestNear catches a sound that the search for what may be of an event passes over because no nation's air was thought
-// to carry it so fast or so slowly: with a mild, a missing and an impossible thermometer, for every set of nations.
+// Would catch a prefilter whose bounds on the speed of sound drop a sound that belongs in the gate. The scenes have
+// plausible, missing and impossible temperatures, and every subset of nations is tried.
 func TestNear(t *testing.T) {
 	j := testFinder(6)
 	lists, most := 0, 0
@@ -57,7 +57,7 @@ func TestNear(t *testing.T) {
 		w.Shoot(1000, 3000, 100, worldtest.Howitzer, nil)
 		es := j.Events(j.Prepare(event.Sort(w.Evidence)))
 		w.Clutter(2000, 400)
-		for i, e := range w.Evidence[len(w.Evidence)-1000:] { // some travel, and some cannot say when
+		for i, e := range w.Evidence[len(w.Evidence)-1000:] { // move some sensors, and blur some timestamps
 			if d := e.Detection; i%9 == 0 && d.Sensor < "s4" {
 				d.Pose.Position = w.Frame.Position(ground.Vec{float64(i * 10), -4000, 0})
 			} else if i%50 == 1 {

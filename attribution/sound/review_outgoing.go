@@ -12,10 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// This file collects what each sensor says about the end of a shot. Package outgoing weighs it.
+// This file collects each sensor's classification of a blast as a launch or an impact. Package outgoing weighs them.
 
-// wordOf returns what a detection calls a blast. A microphone without a classifier abstains, and so does a
-// sensor that doubts its own class.
+// wordOf returns a detection's classification of a blast. stated is false if the sensor has no classifier, or if its
+// confidence is below one half.
 func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
 	if event.Unclassified(d) || d.Confidence < treaty.Certain/2 {
 		return outgoing.Undecided, false
@@ -33,13 +33,13 @@ func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
 	return outgoing.Launch, true
 }
 
-// testimony is the reports about one blast, at most one of each sensor.
+// testimony is the set of classifications of one blast, with at most one per sensor.
 type testimony struct {
 	reports []outgoing.Report
 	sensors []treaty.SensorID
 }
 
-// add records a sensor's word. Of several words of one sensor the least incriminating counts.
+// add records a sensor's classification. If one sensor gives several, the least incriminating one counts.
 func (t *testimony) add(nation int, d *treaty.Detection, w outgoing.Word) {
 	for i := range t.reports {
 		if r := &t.reports[i]; r.Nation == nation && t.sensors[i] == d.Sensor {
@@ -58,8 +58,8 @@ func (t *testimony) test(nations int) outgoing.Result {
 	return outgoing.Test(slices.Clone(t.reports), nations)
 }
 
-// heardAs returns what the microphones of a fit call its blast.
-func (s *scene) heardAs(f *fit) *testimony {
+// acousticTestimony returns the classifications of f's arrivals.
+func (s *scene) acousticTestimony(f *fit) *testimony {
 	t := new(testimony)
 	for _, p := range f.picks {
 		d := s.ev[s.picks[p].ev].Detection
@@ -70,15 +70,15 @@ func (s *scene) heardAs(f *fit) *testimony {
 	return t
 }
 
-// outgoing tests whether an event was outgoing fire, by its arrivals and by all sight lines that agree with it.
+// outgoing tests whether f was outgoing fire, using its arrivals and all sight lines that agree with it.
 func (s *scene) outgoing(f *found) outgoing.Result {
-	t, at := s.heardAs(&f.fit), &f.modes[0]
+	t, at := s.acousticTestimony(&f.fit), &f.modes[0]
 	overLine := s.overLineFrom(at)
-	var vague []*sight.Line // they say fire, and may be about another blast
+	var vague []*sight.Line // imprecise reports of fire, which may concern another blast
 	for i := range s.sights {
 		w := &s.sights[i]
 		d := s.ev[w.Evidence].Detection
-		// A weapon that was only seen may be the one that was hit.
+		// Skip mere sightings of a weapon, because that weapon may be the one that was hit.
 		if sight.OnlySeen(d) || event.Heard(d) && len(f.fit.picks) > 0 || !s.agrees(w, at, w.End == sight.Landing) {
 			continue
 		}
@@ -103,14 +103,14 @@ func (s *scene) outgoing(f *found) outgoing.Result {
 		}
 		return all.test(len(s.nations))
 	}
-	// The search for rival events is expensive, so it runs only where vague reports decide.
+	// The search for other events is expensive, so it runs only if the imprecise reports decide the result.
 	if sharp := with(nil); sharp.Fired || len(vague) == 0 || !with(vague).Fired {
 		return sharp
 	}
 	return with(slices.DeleteFunc(vague, func(w *sight.Line) bool { return s.fitsAnother(w, f) }))
 }
 
-// wordOfLine returns what a sight line calls the blast at its end.
+// wordOfLine is like wordOf for a sight line, which may also show which end of a round's flight the blast is.
 func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated bool) {
 	word, stated = wordOf(d)
 	switch {
@@ -118,53 +118,53 @@ func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated 
 		word = outgoing.Impact
 	case d.Trajectory != nil && len(d.Trajectory.Points) > 0:
 		word = outgoing.Tracked
-	case w.End == sight.Muzzle && word <= outgoing.Impact: // a crater, or a radar's launch point
+	case w.End == sight.Muzzle && word <= outgoing.Impact: // a crater's back azimuth, or a radar's launch point
 		word = outgoing.Launch
 	}
 	return word, stated
 }
 
-// fitsAnother reports whether a sight line also fits another event of the evidence. A report is evidence of one event.
+// fitsAnother reports whether w also agrees with an event other than f. One report must not prove two events.
 func (s *scene) fitsAnother(w *sight.Line, f *found) bool {
 	members, _ := s.members(f)
 	own := treaty.NewCites(members)
-	return slices.ContainsFunc(s.from.allEvents(), func(e event.Event) bool {
+	return slices.ContainsFunc(s.bundle.allEvents(), func(e event.Event) bool {
 		at, c := s.frame.Local(e.Position), e.PlaceCovariance()
-		other := mode{v: [nBase]float64{nX: at[0], nY: at[1], nZ: at[2], nT: s.seconds(e.Time)}}
+		other := mode{state: [stateDim]float64{iEast: at[0], iNorth: at[1], iUp: at[2], iTime: s.seconds(e.Time)}}
 		other.cov[0][0], other.cov[1][1] = float64(c.EE)/1e6, float64(c.NN)/1e6
 		other.cov[2][2] = num.Sq(float64(e.TimeSigma) / 1e9)
 		return event.Match(e.Members, own) < sameshot.MinOverlap && s.agrees(w, &other, false)
 	})
 }
 
-// overLineFrom returns a function that says how far a point lies beyond the contact line as seen from a place, in
-// metres. The result is negative on the side of the place.
+// overLineFrom returns a function that gives a point's distance beyond the contact line as seen from m, in metres. The
+// distance is negative on m's side.
 func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
-	b := s.from
+	b := s.bundle
 	depth := func(v ground.Vec) float64 {
 		if b.land == nil {
-			b.landFrame = ground.NewFrame(s.placeOf(&m.v))
-			b.land = b.finder.atlas.At(&b.landFrame, s.timeAt(m.v[nT]))
+			b.landFrame = ground.NewFrame(s.placeOf(&m.state))
+			b.land = b.finder.atlas.At(&b.landFrame, s.timeAt(m.state[iTime]))
 		}
 		return b.land.Depth(b.landFrame.FromECEF(s.frame.Earth(v[0], v[1])), 0)
 	}
 	return func(v ground.Vec) float64 {
-		if depth(ground.Vec{m.v[nX], m.v[nY]}) > 0 {
+		if depth(ground.Vec{m.state[iEast], m.state[iNorth]}) > 0 {
 			return -depth(v)
 		}
 		return depth(v)
 	}
 }
 
-// TrackedOverLine returns the number of TrackersOverLine.
+// TrackedOverLine returns the number of nations that TrackersOverLine returns.
 func (o *Shot) TrackedOverLine(toTheLine bool) int { return len(o.TrackersOverLine(toTheLine)) }
 
-// TrackersOverLine returns the nations whose radars followed the shot's round on a flight that ends beyond the contact
-// line. With toTheLine only tracks count that reach the line themselves.
+// TrackersOverLine returns the nations whose radars tracked the shot's round on a flight that ends beyond the contact
+// line. If toTheLine is true, a track counts only if its last plot is itself beyond the line.
 func (o *Shot) TrackersOverLine(toTheLine bool) (by []treaty.Nation) {
 	s, at := o.s, &o.found.modes[0]
 	overLine := s.overLineFrom(at)
-	for _, w := range s.agreeing(at, false) {
+	for _, w := range s.agreeingSights(at, false) {
 		if w.Flight == nil || !w.LandsOver(overLine) || slices.Contains(by, s.nations[w.Nation]) {
 			continue
 		}

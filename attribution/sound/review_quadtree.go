@@ -9,63 +9,63 @@ import (
 	"truceline/attribution/num"
 )
 
-// Two or three arrivals do not say where a shot was: any place on a curve fits them, or two places far apart. Whose
-// side it was on they often say all the same. So the ground is divided into squares, and each gets its odds: how
-// much likelier it is that all was heard as it was, and not heard where it was not, if the shot came from there than
-// if it was chance.
+// Two or three arrivals do not locate a shot: a whole hyperbola fits them, or two distant points. Yet they often show
+// on which side of the line it was fired. So the ground is subdivided as a quadtree, and each square gets a likelihood
+// ratio: the probability of the observed arrivals and silences given a shot in that square, over that given only noise.
 
-// square is a piece of the ground.
+// square is a leaf of the quadtree: its centre in metres, and its likelihood ratio.
 type square struct{ x, y, odds float64 }
 
-// squares are the ground around an event, as one scene's sensors have it.
-type squares struct {
-	s     *scene
-	c     *cluster
-	own   []bool    // by pick: it is one of the event's
-	ears  []*sensor // that heard anything
-	first int       // the pick that surely is the event's: when the shot was follows from it
-	fit   fit       // a shot from the square that is looked at
-	best  float64   // the highest odds so far
-	all   []square
-	known []ground.Vec // where the event may have been, as all have it
-	left  int          // squares that may still be looked at
-	near  []listener   // of the last square
+// quadtree holds the state of the search for all squares from which a shot may have come.
+type quadtree struct {
+	s         *scene
+	c         *cluster
+	own       []bool    // by pick: true if it is a member of the event
+	detecting []*sensor // the sensors that have picks
+	anchor    int       // the pick assumed to belong to the event, which fixes the origin time
+	fit       fit       // the hypothesis of a shot from the current square
+	best      float64   // the highest likelihood ratio so far
+	leaves    []square
+	known     []ground.Vec // the event's locations according to all nations
+	budget    int          // the number of squares that may still be evaluated
+	near      []listener   // scratch buffer for listeners
 }
 
 const (
-	// ground squares begin with, half of one's side in metres: no rifle is heard further. From heardFrom on it is
-	// asked who should have heard it, and smallest are not divided.
-	largest, heardFrom, smallest = 5120, 320, 20
-	// unlikely is by how much less likely than the best squares may be before they are left out.
-	unlikely = 1e-3
-	// mostSquares and mostLooks bound the work.
-	mostSquares, mostLooks = 4000, 40_000
-	// mostOdds bounds what a flood of arrivals adds up to.
-	mostOdds = 1e250
-	// ofEvent is how much more one of the event's own arrivals counts than another, which may be of something else.
-	ofEvent = 30
-	// tail is how fast the odds of an arrival fall that is early or late: not as fast as a Gaussian's, as some are
-	// late.
-	tail = 5
+	// These are half-widths of squares. The root covers the range at which a rifle is audible, detection probabilities
+	// are evaluated at detectionHalfM, and leaves are not subdivided.
+	rootHalfM, detectionHalfM, leafHalfM = 5120, 320, 20
+	// A square is discarded if its likelihood ratio is below pruneRatio times the best one.
+	pruneRatio = 1e-3
+	// maxLeaves and maxEvaluations limit the work of one search.
+	maxLeaves, maxEvaluations = 4000, 40_000
+	// maxOdds keeps the product over a flood of arrivals from overflowing.
+	maxOdds = 1e250
+	// memberWeight is the factor by which a member of the event outweighs another arrival, which may have another
+	// source.
+	memberWeight = 30
+	// tailDof is the degrees of freedom of the Student's t distribution of residuals. Its heavy tails allow for
+	// arrivals that obstacles delay.
+	tailDof = 5
 )
 
-// look finds the likely squares if a pick is surely the event's.
-func (h *squares) look(first int) {
-	h.first = first
-	at := h.s.sensors[h.s.picks[first].sensor].at
-	h.fit.v = [nBase]float64{nZ: at[2], nWE: h.s.air.wind[0], nWN: h.s.air.wind[1]}
-	for _, p := range h.known { // what is much less likely than where it was found before need not be divided
-		h.best = max(h.best, float64(h.timing(p[0], p[1], smallest)*h.hearing(heardFrom)))
+// explore appends the likely squares to h.leaves, assuming that the pick anchor belongs to the event.
+func (h *quadtree) explore(anchor int) {
+	h.anchor = anchor
+	at := h.s.sensors[h.s.picks[anchor].sensor].at
+	h.fit.state = [stateDim]float64{iUp: at[2], iWindEast: h.s.air.windMps[0], iWindNorth: h.s.air.windMps[1]}
+	for _, p := range h.known { // seed h.best, so that unlikely squares are pruned early
+		h.best = max(h.best, float64(h.timingOdds(p[0], p[1], leafHalfM)*h.detectionLikelihood(detectionHalfM)))
 	}
-	h.divide(at[0], at[1], largest, 1, 1)
+	h.divide(at[0], at[1], rootHalfM, 1, 1)
 }
 
-// divide looks at the four quarters of a square, the likeliest first. heard are the odds of who heard it and who did
-// not.
-func (h *squares) divide(x, y, half, heard, odds float64) {
-	if half == smallest {
+// divide subdivides the square at (x, y) recursively, likeliest quarter first. odds is the square's likelihood ratio,
+// and heard is the factor in it from detections and misses.
+func (h *quadtree) divide(x, y, half, heard, odds float64) {
+	if half == leafHalfM {
 		h.best = max(h.best, odds)
-		h.all = append(h.all, square{x, y, odds})
+		h.leaves = append(h.leaves, square{x, y, odds})
 		return
 	}
 	half /= 2
@@ -73,112 +73,116 @@ func (h *squares) divide(x, y, half, heard, odds float64) {
 	var qs [4]quarter
 	for i, way := range [...][2]float64{{-1, -1}, {-1, 1}, {1, -1}, {1, 1}} {
 		q := quarter{x: x + float64(way[0]*half), y: y + float64(way[1]*half), heard: heard}
-		q.odds = h.timing(q.x, q.y, half)
-		if half == heardFrom && q.odds > 0 {
-			q.heard = h.hearing(half)
+		q.odds = h.timingOdds(q.x, q.y, half)
+		if half == detectionHalfM && q.odds > 0 {
+			q.heard = h.detectionLikelihood(half)
 		}
 		q.odds = float64(q.odds * q.heard)
 		qs[i] = q
 	}
-	h.left -= len(qs)
+	h.budget -= len(qs)
 	slices.SortStableFunc(qs[:], func(a, b quarter) int { return cmp.Compare(b.odds, a.odds) })
 	for _, q := range qs {
-		if q.odds > float64(unlikely*h.best) && !h.tooMany() {
+		if q.odds > float64(pruneRatio*h.best) && !h.exhausted() {
 			h.divide(q.x, q.y, half, q.heard, q.odds)
 		}
 	}
 }
 
-// tooMany says that the arrivals leave nearly everything open.
-func (h *squares) tooMany() bool { return h.left < 0 || len(h.all) > mostSquares }
+// exhausted reports whether the search has reached a limit, which means that the arrivals barely constrain the place.
+func (h *quadtree) exhausted() bool { return h.budget < 0 || len(h.leaves) > maxLeaves }
 
-// travel is how long sound takes from the middle of the square that is looked at, and moveTo sets that.
-func (h *squares) travel(sn *sensor) float64 { return h.s.predict(&h.fit.v, sn, nil) - h.fit.v[nT] }
-
-func (h *squares) moveTo(x, y float64) {
-	k := &h.s.picks[h.first]
-	h.fit.v[nX], h.fit.v[nY] = x, y
-	h.fit.v[nT] = k.t - h.travel(&h.s.sensors[k.sensor])
+// travel returns the travel time from the centre of the current square to sn, in seconds.
+func (h *quadtree) travel(sn *sensor) float64 {
+	return h.s.predict(&h.fit.state, sn, nil) - h.fit.state[iTime]
 }
 
-// timing are the odds of when everybody heard it, for the likeliest place in a square. There must be two nations: 0,
-// if nobody else than the first one's heard it then.
-func (h *squares) timing(x, y, half float64) float64 {
-	s, first := h.s, &h.s.picks[h.first]
+// moveTo puts the hypothesis at (x, y), with the origin time that the anchor pick implies.
+func (h *quadtree) moveTo(x, y float64) {
+	k := &h.s.picks[h.anchor]
+	h.fit.state[iEast], h.fit.state[iNorth] = x, y
+	h.fit.state[iTime] = k.timeS - h.travel(&h.s.sensors[k.sensor])
+}
+
+// timingOdds returns the likelihood ratio of the times of arrival, for the best place in the square at (x, y). It
+// returns 0 unless a nation other than the anchor's has a matching arrival of the same round.
+func (h *quadtree) timingOdds(x, y, half float64) float64 {
+	s, anchor := h.s, &h.s.picks[h.anchor]
 	h.moveTo(x, y)
-	slack, within := float64(2.9*half)/s.air.c, 0.0 // between a square's middle and its corner, for two sensors
-	if half == smallest {
-		slack, within = 0, num.Sq(float64(0.8*half)/s.air.c)
+	slack, within := float64(2.9*half)/s.air.speedMps, 0.0 // slack: centre to corner, for each of two sensors
+	if half == leafHalfM {
+		slack, within = 0, num.Sq(float64(0.8*half)/s.air.speedMps)
 	}
-	vague := num.Sq(s.air.tolerance()) + num.Sq(s.p.Turbulence)
-	common := num.Sq(first.sigma) + float64(vague*num.Sq(first.t-h.fit.v[nT])) + within
-	all, another := 1.0, false
-	for _, sn := range h.ears {
-		if sn == &s.sensors[first.sensor] {
+	relativeVariance := num.Sq(s.air.tolerance()) + num.Sq(s.p.Turbulence)
+	common := num.Sq(anchor.sigmaS) + float64(relativeVariance*num.Sq(anchor.timeS-h.fit.state[iTime])) + within
+	all, secondNation := 1.0, false
+	for _, sn := range h.detecting {
+		if sn == &s.sensors[anchor.sensor] {
 			continue
 		}
-		best, now, travel := 1.0, false, h.travel(sn) // 1: what it heard was something else
+		best, now, travel := 1.0, false, h.travel(sn) // odds of 1 mean that all its arrivals are false alarms
 		for _, p := range sn.picks {
 			k := &s.picks[p]
-			if k.offPitch(first.pitch) > mostOffPitch {
+			if k.periodDeviation(anchor.logPeriod) > maxPeriodDeviation {
 				continue
 			}
-			v := num.Sq(k.sigma) + float64(vague*num.Sq(travel)) + common
-			off := max(0, math.Abs(k.t-h.fit.v[nT]-travel)-slack)
-			others := sn.lambda
-			if k.follows {
-				others = sn.echoes
+			v := num.Sq(k.sigmaS) + float64(relativeVariance*num.Sq(travel)) + common
+			off := max(0, math.Abs(k.timeS-h.fit.state[iTime]-travel)-slack)
+			falseRate := sn.falseAlarmRate
+			if k.likelyEcho {
+				falseRate = sn.echoRate
 			}
-			if hopeless(others, v, off) {
+			if belowEvenOdds(falseRate, v, off) {
 				continue
 			}
-			odds := 1 / float64(others*math.Sqrt(v)*2.5066282746310002*cubed(1+num.Sq(off)/float64(tail*v)))
+			odds := 1 / float64(falseRate*math.Sqrt(v)*2.5066282746310002*cubed(1+num.Sq(off)/float64(tailDof*v)))
 			if odds > 1 && h.own[p] {
-				odds = float64(odds * ofEvent)
+				odds = float64(odds * memberWeight)
 			}
 			if odds > best {
-				best, now = odds, !k.again
+				best, now = odds, !k.otherRound
 			}
 		}
-		all = min(mostOdds, float64(all*best))
-		another = another || now && sn.nation != s.sensors[first.sensor].nation
+		all = min(maxOdds, float64(all*best))
+		secondNation = secondNation || now && sn.nation != s.sensors[anchor.sensor].nation
 	}
-	if !another {
+	if !secondNation {
 		return 0
 	}
 	return all
 }
 
-// hopeless reports that timing would give an arrival odds below 1, as it does for most. It compares the square of their
-// inverse, which takes no root and no division; 6.28 is a little less than 2 pi, for what rounding may do. others is
-// the rate of false arrivals, v the variance of this one's time, off how many seconds it is early or late.
-func hopeless(others, v, off float64) bool {
-	w := float64(tail * v)
-	return float64(num.Sq(num.Mul(others, cubed(w+num.Sq(off))))*v*6.28) > num.Sq(cubed(w))
+// belowEvenOdds reports whether timingOdds would give an arrival odds below 1, as it does for most. For speed it tests
+// the squared inverse of the odds, which needs no root or division. 6.28 is slightly less than 2π, to allow for
+// rounding.
+func belowEvenOdds(falseRate, variance, residualS float64) bool {
+	w := float64(tailDof * variance)
+	return float64(num.Sq(num.Mul(falseRate, cubed(w+num.Sq(residualS))))*variance*6.28) > num.Sq(cubed(w))
 }
 
 func cubed(x float64) float64 { return float64(num.Sq(x) * x) }
 
-// listener is a sensor that could have heard a shot from the square that is looked at.
+// listener is a sensor in range of the current square, and whether it has an arrival at the predicted time.
 type listener struct {
 	*sensor
-	heard bool
-	away  float64
+	heard     bool
+	distanceM float64
 }
 
-// listeners are those that heard something then, or would have told if they had.
-func (h *squares) listeners(half float64) []listener {
-	s, slack, all := h.s, float64(2.9*half)/h.s.air.c+coda, h.near[:0]
+// listeners returns the sensors in range of the current square that either have an arrival at the predicted time, or
+// were able to detect one.
+func (h *quadtree) listeners(half float64) []listener {
+	s, slack, all := h.s, float64(2.9*half)/h.s.air.speedMps+codaS, h.near[:0]
 	for _, i := range h.c.sensors {
 		sn := &s.sensors[i]
 		away := s.distanceTo(sn, &h.fit)
-		if away > sn.reach {
+		if away > sn.reachM {
 			continue
 		}
 		heard := false
 		if len(sn.picks) > 0 {
-			at := h.fit.v[nT] + h.travel(sn)
-			heard = slices.ContainsFunc(sn.picks, func(p int) bool { return math.Abs(s.picks[p].t-at) < slack })
+			at := h.fit.state[iTime] + h.travel(sn)
+			heard = slices.ContainsFunc(sn.picks, func(p int) bool { return math.Abs(s.picks[p].timeS-at) < slack })
 		}
 		if heard || s.covers(sn, &h.fit) && !s.inputLost(sn, &h.fit) {
 			all = append(all, listener{sn, heard, away})
@@ -188,24 +192,26 @@ func (h *squares) listeners(half float64) []listener {
 	return all
 }
 
-// hearing are the odds that those who heard something then would hear it, and the others would not, as in score.go.
-func (h *squares) hearing(half float64) (best float64) {
+// detectionLikelihood returns the probability of the observed pattern of detections and misses for a shot from the
+// current square. It uses the same detection model as scene.score.
+func (h *quadtree) detectionLikelihood(half float64) (best float64) {
 	s, near := h.s, h.listeners(half)
 	least := num.Exp(-s.p.QuietCap)
-	silence := make([]float64, len(s.nations))
-	for _, loud := range [...]float64{0.125, 0.25, 0.5, 1} {
-		for n := range silence {
-			silence[n] = 1
+	missProbability := make([]float64, len(s.nations))
+	for _, halfRange := range [...]float64{0.125, 0.25, 0.5, 1} {
+		for n := range missProbability {
+			missProbability[n] = 1
 		}
 		odds := 1.0
 		for _, l := range near {
 			if l.heard {
-				odds = float64(odds * l.hearingOdds(l.away, loud))
-			} else if silence[l.nation] > least {
-				silence[l.nation] = float64(silence[l.nation] * (1 - l.hearingOdds(l.away, loud)))
+				odds = float64(odds * l.detectionProbability(l.distanceM, halfRange))
+			} else if missProbability[l.nation] > least {
+				missProbability[l.nation] = float64(missProbability[l.nation] *
+					(1 - l.detectionProbability(l.distanceM, halfRange)))
 			}
 		}
-		for _, quiet := range silence {
+		for _, quiet := range missProbability {
 			odds = float64(odds * max(least, quiet))
 		}
 		best = max(best, odds)

@@ -11,47 +11,48 @@ import (
 	"truceline/treaty"
 )
 
-// Who fires again from the same place is heard again, and everywhere as much later as anywhere else. So of a round that
-// a sensor missed, others from there say when it would have heard it. What some nations heard of one shot of a rifle is
-// often too little to place it; what they heard of all its shots is not. That there was a shot at that moment, its own
-// arrivals alone must prove (Shot.Proof).
+// A second round from the same place reaches every sensor with the same delay after the first. So a sensor that missed
+// the shot under review, but heard another round, still supplies a time of arrival once that delay is subtracted. This
+// often locates a rifle that some nations could not locate from one shot. The shot's own arrivals must still prove that
+// it was fired (Shot.Proof).
 
 const (
-	// fewestAgain is how many sensors must have heard both rounds, and mostRounds how many others are laid over one.
-	fewestAgain, mostRounds = 2, 8
-	// roundsWithin is how long before and after a shot others from there are looked for: as long as repeatTime.
-	roundsWithin = time.Minute
-	// sameDelay is by how much two sensors may differ about how much later a round was: both rounds' onsets at both are
-	// vague.
-	sameDelay = 200 * time.Millisecond
-	// nextRound is how much later it is at the soonest.
-	nextRound = time.Second
+	// minRoundSensors is the number of sensors that must have heard both the shot and another round. maxOverlaidRounds
+	// is the most other rounds that are used.
+	minRoundSensors, maxOverlaidRounds = 2, 8
+	// roundWindow is the time before and after a shot in which other rounds are sought. It equals repeatWindowS.
+	roundWindow = time.Minute
+	// delayTolerance is the most by which two sensors may disagree on the delay between two rounds. It covers the
+	// errors of four onset times.
+	delayTolerance = 200 * time.Millisecond
+	// minRoundDelay is the shortest delay between two rounds.
+	minRoundDelay = time.Second
 )
 
-// delay is how much later than an event a sensor heard something else.
+// delay is the time from the event's arrival at a station to another arrival at that station.
 type delay struct {
 	by      treaty.Time
 	station int
 }
 
-// withRounds adds to the sounds of an event what other sensors heard of its other rounds, by what the nations kept
-// heard, and says how many rounds there are.
+// withRounds returns gate plus the arrivals of other rounds from the same place, at stations that missed the event, and
+// the number of those rounds. It finds the rounds in the evidence of the kept nations only.
 func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int) {
-	own := map[int]int{} // by station: the last of its sounds
+	own := map[int]int{} // by station: the index of its last gated sound that is not an echo
 	for _, g := range gate {
-		if v := &q.sounds[g.sound]; keep[q.stations[v.station].nation] && !v.follows {
+		if v := &q.sounds[g.sound]; keep[q.stations[v.station].nation] && !v.likelyEcho {
 			own[v.station] = g.sound
 		}
 	}
-	if len(own) < fewestAgain {
+	if len(own) < minRoundSensors {
 		return gate, 0
 	}
 	all = slices.Clone(gate)
 	a := q.airOf(keep)
-	const travel = time.Minute // nothing is heard that was on its way for longer
+	const travel = time.Minute // the longest travel time of an audible sound
 	for _, later := range q.otherRounds(own) {
-		first, last := q.between(q.event.Time+later, q.event.Time.Add(travel)+later)
-		for _, g := range openIn(&a, q.findLeads(later, first, last), later) {
+		first, last := q.soundsBetween(q.event.Time+later, q.event.Time.Add(travel)+later)
+		for _, g := range gateIn(&a, q.gateCandidates(later, first, last), later) {
 			if _, heard := own[q.sounds[g.sound].station]; !heard {
 				all = append(all, g)
 			}
@@ -61,36 +62,39 @@ func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int)
 	return all, rounds
 }
 
-// otherRounds are by how much later others came from there, by what sensors heard that heard this one: own, by station.
+// otherRounds returns the delays of other rounds from the event's place, as measured at the stations that heard the
+// event. own maps each such station to its sound of the event.
 func (q *Review) otherRounds(own map[int]int) []treaty.Time {
 	var ds []delay
-	first, last := q.between(q.event.Time.Add(-roundsWithin), q.event.Time.Add(roundsWithin))
+	first, last := q.soundsBetween(q.event.Time.Add(-roundWindow), q.event.Time.Add(roundWindow))
 	for i := first; i < last; i++ {
 		v := &q.sounds[i]
 		k, heard := own[v.station]
-		if by := v.at - q.sounds[k].at; heard && !v.follows && by.Sub(0).Abs() >= nextRound && q.alike(i, k) {
+		if by := v.at - q.sounds[k].at; heard && !v.likelyEcho && by.Sub(0).Abs() >= minRoundDelay &&
+			q.similarPeriod(i, k) {
 			ds = append(ds, delay{by, v.station})
 		}
 	}
 	return sharedDelays(ds)
 }
 
-// between is where the sounds begin and end that came from one moment to another.
-func (q *Review) between(from, until treaty.Time) (first, last int) {
+// soundsBetween returns the range of indices into q.sounds whose times lie in [from, until).
+func (q *Review) soundsBetween(from, until treaty.Time) (first, last int) {
 	at := func(v sound, t treaty.Time) int { return cmp.Compare(v.at, t) }
 	first, _ = slices.BinarySearchFunc(q.sounds, from, at)
 	last, _ = slices.BinarySearchFunc(q.sounds, until, at)
 	return first, last
 }
 
-// alike reports whether two sounds may be of one weapon, by their pitch.
-func (q *Review) alike(i, k int) bool {
-	pitch := func(i int) float64 { return pitchOf(event.Signature(q.ev[q.sounds[i].ev].Detection).PeriodUs) }
-	a := pick{pitch: pitch(i)}
-	return a.offPitch(pitch(k)) < mostOffPitch
+// similarPeriod reports whether the periods of sounds i and k are close enough for them to come from one weapon.
+func (q *Review) similarPeriod(i, k int) bool {
+	logPeriod := func(i int) float64 { return logPeriodOf(event.Signature(q.ev[q.sounds[i].ev].Detection).PeriodUs) }
+	a := pick{logPeriod: logPeriod(i)}
+	return a.periodDeviation(logPeriod(k)) < maxPeriodDeviation
 }
 
-// sharedDelays are the delays that several sensors share, each of another round, the surest first.
+// sharedDelays returns the delays on which at least minRoundSensors stations agree, one per round, those with the most
+// stations first. It sorts ds.
 func sharedDelays(ds []delay) (out []treaty.Time) {
 	slices.SortFunc(ds, func(a, b delay) int {
 		return cmp.Or(cmp.Compare(a.by, b.by), cmp.Compare(a.station, b.station))
@@ -102,30 +106,32 @@ func sharedDelays(ds []delay) (out []treaty.Time) {
 	var all []choice
 	first := 0
 	for i := range ds {
-		for ds[i].by.Sub(ds[first].by) > sameDelay {
+		for ds[i].by.Sub(ds[first].by) > delayTolerance {
 			first++
 		}
 		heard := map[int]bool{}
 		for _, d := range ds[first : i+1] {
 			heard[d.station] = true
 		}
-		if len(heard) >= fewestAgain {
+		if len(heard) >= minRoundSensors {
 			all = append(all, choice{ds[int(first+i)/2].by, len(heard)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b choice) int { return cmp.Compare(b.n, a.n) })
 	for _, c := range all {
-		had := slices.ContainsFunc(out, func(t treaty.Time) bool { return c.by.Sub(t).Abs() < nextRound })
-		if !had && len(out) < mostRounds {
+		had := slices.ContainsFunc(out, func(t treaty.Time) bool { return c.by.Sub(t).Abs() < minRoundDelay })
+		if !had && len(out) < maxOverlaidRounds {
 			out = append(out, c.by)
 		}
 	}
 	return out
 }
 
-// repeated is by how many nats a shot is likelier where others came from: what Proof adds to its own arrivals.
-func (s *scene) repeated(f *fit) float64 {
-	a, b, d := float64(2*f.cov[0][0])+num.Sq(stays), float64(2*f.cov[0][1]), float64(2*f.cov[1][1])+num.Sq(stays)
+// repeatNats returns the log odds that other rounds from the same place add to the prior of f. Proof adds them to the
+// score of the shot's own arrivals.
+func (s *scene) repeatNats(f *fit) float64 {
+	a, b, d := float64(2*f.cov[0][0])+num.Sq(weaponDriftM), float64(2*f.cov[0][1]),
+		float64(2*f.cov[1][1])+num.Sq(weaponDriftM)
 	det := max(1, num.Mul(a, d)-num.Sq(b))
-	return min(mostSupport, num.Log(1+repeatRate/float64(2*math.Pi*math.Sqrt(det)*s.p.EventRate)))
+	return min(maxSupportNats, num.Log(1+repeatRate/float64(2*math.Pi*math.Sqrt(det)*s.p.EventRate)))
 }

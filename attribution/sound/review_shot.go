@@ -12,18 +12,18 @@ import (
 	"truceline/treaty"
 )
 
-// Shot is an event as the evidence of some nations shows it, and what they know of it.
+// Shot is an event as located from the evidence of one set of nations. Its methods return the facts that a judge needs.
 type Shot struct {
 	s     *scene
 	found *found
-	// Places are where it may have been, best first.
+	// Places lists the possible locations. They are posterior modes, most probable first, unless Points is true.
 	Places []Place
 
-	traced bool // its round was followed to a landing that was heard
+	traced bool // a radar tracked its round to an impact that microphones heard
 }
 
-// Place is one place an event may have been at: how likely, when, and how well it is known (of east, north and time; m²
-// and s²). One of many points that stand for all that is known together has no Cov.
+// Place is one possible location of an event, with its probability and origin time. Cov is the covariance of east,
+// north and time, in m² and s². It is zero if the place is one of many sample points (see Shot.Points).
 type Place struct {
 	Weight   float64
 	Time     treaty.Time
@@ -31,11 +31,11 @@ type Place struct {
 	Cov      [3][3]float64
 }
 
-// Points reports whether the places are many points.
+// Points reports whether Places holds weighted sample points, as from Whereabouts, instead of Gaussian modes.
 func (o *Shot) Points() bool { return o.Places[0].Cov == [3][3]float64{} }
 
-// SamePlace reports whether some nations place a shot where all do. If not, they may have heard another one: then the time
-// and the place of this one are only the word of those who were left out.
+// SamePlace reports whether ofSome, which was located by a subset of the nations, lies near one of o's places. If not,
+// the subset may have heard a different shot, and only the nations left out support o's place and time.
 func (o *Shot) SamePlace(ofSome *Shot) bool {
 	for i := range o.Places {
 		p := &o.Places[i]
@@ -50,81 +50,82 @@ func (o *Shot) SamePlace(ofSome *Shot) bool {
 	return false
 }
 
+// shot converts a located event to a Shot.
 func (s *scene) shot(f *found) *Shot {
 	o := &Shot{s: s, found: f}
 	for i := range f.modes {
 		m := &f.modes[i]
-		o.Places = append(o.Places, Place{m.weight, s.timeAt(m.v[nT]), s.placeOf(&m.v), m.cov})
+		o.Places = append(o.Places, Place{m.weight, s.timeAt(m.state[iTime]), s.placeOf(&m.state), m.cov})
 	}
 	return o
 }
 
-// Event is its public form, with all that corroborates it.
+// Event returns the shot as an event.Event, with its corroborating detections.
 func (o *Shot) Event() event.Event { return o.s.event(o.found) }
 
-// Landed reports whether it is a shell that came down.
+// Landed reports whether the blast is classified as the impact of a munition.
 func (o *Shot) Landed() bool { return o.found.impact }
 
-// Heard reports whether microphones located it.
+// Heard reports whether the shot was located from acoustic arrivals.
 func (o *Shot) Heard() bool { return len(o.found.fit.picks) > 0 }
 
 // MayHaveLanded reports whether the evidence fails to prove that the blast was outgoing fire.
 func (o *Shot) MayHaveLanded() bool { return !o.traced && !o.s.outgoing(o.found).Fired }
 
-// Classes are the odds of what it was.
+// Classes returns the posterior probability of each class of source.
 func (o *Shot) Classes() weapon.Classes { return o.s.classify(o.found) }
 
-// Score is the log odds that it was an event at all, nats.
+// Score returns the log odds, in nats, that the shot is a real event rather than a chance association.
 func (o *Shot) Score() float64 { return o.found.score }
 
-// Misfit is how badly those who tell of it agree: the reduced chi squared.
+// Misfit returns the reduced chi-squared of the shot's fit.
 func (o *Shot) Misfit() float64 { return o.found.fit.misfit }
 
-// mostApart is the reduced chi squared up to which those who tell of an event agree well enough for a finding.
-const mostApart = 3
+// maxFindingMisfit is the largest reduced chi-squared that allows a finding.
+const maxFindingMisfit = 3
 
-// Disagree reports whether those who tell of it agree too badly for a finding. Where enough arrivals came in time, one
-// that came late does not count: it tells the fit nothing (lateCut). Where some nations are left out, few may remain,
-// and of the many ways to leave them out some leave the worst: they may be as far apart as one event in a thousand has
-// them.
+// Disagree reports whether the shot's misfit is too high for a finding. Late arrivals are ignored if enough others
+// remain, because the fit gives them no weight (lateCut). In a leave-out run with few arrivals the limit rises to the
+// 99.9 % quantile of chi-squared, because some of the many subsets fit badly by chance.
 func (o *Shot) Disagree() bool {
-	if o.Points() { // their odds say it
+	if o.Points() { // the points' weights already reflect the residuals
 		return false
 	}
-	f, most := &o.found.fit, float64(mostApart)
+	f, most := &o.found.fit, float64(maxFindingMisfit)
 	misfit, dof := f.misfit, len(f.picks)-3
-	if n, sum := f.timely(); n > 0 {
+	if n, sum := f.costWithoutLate(); n > 0 {
 		misfit, dof = sum/float64(n), n
 	}
-	if o.s.someLeftOut && dof > 0 && dof < len(num.ManyChiSquared) {
+	if o.s.query.goal == leaveOutRun && dof > 0 && dof < len(num.ManyChiSquared) {
 		most = max(most, num.ManyChiSquared[dof]/float64(dof))
 	}
 	return misfit > most
 }
 
-// Witnessed reports whether others than lone microphones have told anything.
+// Witnessed reports whether the kept nations' evidence includes any sight line, such as a bearing or a radar track.
 func (o *Shot) Witnessed() bool { return len(o.s.sights) > 0 }
 
-// Proof is the log odds that a search would give an event: it does not count the event's own arrivals among the noise,
-// which an assessment does; where little else was heard they would be most of it. Other rounds from there help to place
-// it, and make it likelier, but its own arrivals must say that there was one.
+// Proof returns the log odds that a search would give the shot. Unlike Score, it excludes the shot's own arrivals from
+// the false-alarm rates, which they would dominate in a quiet period. Other rounds from the same place may raise the
+// prior, but only the shot's own arrivals count as evidence that it was fired.
 func (o *Shot) Proof() float64 {
 	s, f := o.s, o.found
 	if len(f.fit.picks) == 0 {
 		return f.score
 	}
 	search, fit := *s, f.fit
-	search.accept = s.p.AcceptScore
+	search.query.acceptNats = s.p.AcceptScore
 	all, _ := search.score(f.cluster, &fit)
-	if s.rounds == 0 {
+	if s.overlaidRounds == 0 {
 		return all
 	}
-	search.proving = true
+	search.query.ownRoundOnly = true
 	alone, _ := search.score(f.cluster, &fit)
-	return min(all, alone+s.repeated(&fit))
+	return min(all, alone+s.repeatNats(&fit))
 }
 
-// Contributors are the nations whose independent detections a finding rests on, and the modalities of those.
+// Contributors returns the nations whose independent detections support the shot, and the modalities of those
+// detections. Both lists are sorted.
 func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 	s, f := o.s, o.found
 	var ns []treaty.Nation
@@ -135,7 +136,7 @@ func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 		}
 	}
 	for _, p := range f.fit.picks {
-		if !s.picks[p].again {
+		if !s.picks[p].otherRound {
 			add(*s.ev[s.picks[p].ev])
 		}
 	}
@@ -153,14 +154,14 @@ func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 }
 
 const (
-	// timeSigmas is how many sigmas of an event's time a line, zone or clause must have held, and go on to hold;
-	// leastEdge is the least time, for a leap second that all clocks missed.
-	timeSigmas = 3
-	leastEdge  = 2 * time.Second
+	// When allows timeSigmas standard deviations on each side of the origin time, and at least minTimeMargin, which
+	// covers a leap second that all clocks missed. A line, zone or clause must apply throughout that interval.
+	timeSigmas    = 3
+	minTimeMargin = 2 * time.Second
 )
 
-// When is between which moments an event surely was. What was found and dated afterwards, by many who saw the same
-// traces, is known no better than one of them says.
+// When returns an interval that contains the shot's origin time with high confidence. For an event without arrivals it
+// is never narrower than the best single report allows, because observers who date the same crater share their error.
 func (o *Shot) When() (from, until treaty.Time) {
 	s, f := o.s, o.found
 	seen := 0.0
@@ -172,8 +173,8 @@ func (o *Shot) When() (from, until treaty.Time) {
 		}
 	}
 	for i := range f.modes {
-		t := s.timeAt(f.modes[i].v[nT])
-		off := max(leastEdge, time.Duration(num.Round(float64(timeSigmas*max(seen,
+		t := s.timeAt(f.modes[i].state[iTime])
+		off := max(minTimeMargin, time.Duration(num.Round(float64(timeSigmas*max(seen,
 			math.Sqrt(f.modes[i].cov[2][2]))*1e9))))
 		if i == 0 {
 			from, until = t, t
@@ -183,7 +184,7 @@ func (o *Shot) When() (from, until treaty.Time) {
 	return from, until
 }
 
-// Told is how much each nation has heard and seen of it.
+// Told returns, for each nation, the number of its arrivals and sight lines in the shot's fit.
 func (o *Shot) Told() map[treaty.Nation]int {
 	told := map[treaty.Nation]int{}
 	for _, p := range o.found.fit.picks {

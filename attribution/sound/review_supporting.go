@@ -11,18 +11,19 @@ import (
 	"truceline/treaty"
 )
 
-// MostSupporting are, for each ground that a finding rests on, the e nations that carry it most. Where most of those
-// who heard an event are honest whoever lies, which takes more than 2e of them, that is what need be left out: no e
-// nations together do more for a ground than those that do the most for it, one by one. The panels of a crowd
-// (judge/panels.go) hold against any mixture of grounds as well, but leave each panel with a quarter of the evidence;
-// for them too few must have heard it. nil: so it is here.
+// MostSupporting returns, for each ground of a finding, the set of e nations that support it most. Leaving out these
+// sets suffices, because to first order no other e nations support that ground more. It returns nil unless more than 2e
+// nations heard the shot, so that most of them are honest. The judge's panels also resist a mixture of grounds, but
+// each panel gets only a quarter of the evidence, so they need more nations.
 //
-// The grounds: where it was, by what each nation's arrivals pull the place in eight directions, by how much they pin it
-// down, and by how far they stand off the others' axis, for without those its mirror image fits as well; whether it was
-// fire, and with a heavy weapon; and which end of the shot it was.
+// The grounds are:
+//   - the position: each nation's pull in eight directions, its leverage, and its distance from the other sensors'
+//     axis, which resolves the mirror ambiguity;
+//   - the class: whether the source was a weapon, and a heavy one;
+//   - the direction of fire: whether the blast was a launch or an impact.
 func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	s, f := o.s, o.found
-	heard := make([][]int, len(s.nations)) // of each nation, into f.fit.picks
+	heard := make([][]int, len(s.nations)) // by nation: indices into f.fit.picks
 	var ns []int
 	for i, p := range f.fit.picks {
 		n := s.sensors[s.picks[p].sensor].nation
@@ -36,8 +37,9 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	}
 	slices.Sort(ns)
 	score := make([]float64, len(s.nations))
-	// most adds the e nations with the highest score, and with both the e with the lowest.
-	most := func(both bool, of func(n int) float64) {
+	// addExtremes appends to sets the e nations for which of is highest and, if both is true, the e for which it is
+	// lowest.
+	addExtremes := func(both bool, of func(n int) float64) {
 		for _, n := range ns {
 			score[n] = of(n)
 		}
@@ -56,17 +58,18 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 		}
 	}
 
-	// What an arrival moves the place by, to first order, and how much it weighs there.
-	moves, weighs := make([][2]float64, len(f.fit.picks)), make([]float64, len(f.fit.picks))
+	// For each arrival: its first-order shift of the position, and its leverage on the position.
+	shifts, leverage := make([][2]float64, len(f.fit.picks)), make([]float64, len(f.fit.picks))
 	for i, p := range f.fit.picks {
 		sn := &s.sensors[s.picks[p].sensor]
-		var d [nBase]float64
-		s.predict(&f.fit.v, sn, &d)
-		q := 1 / num.Sq(f.fit.sig[i])
-		for x := range moves[i] {
-			g := num.Mul(f.fit.cov[x][0], d[nX]) + num.Mul(f.fit.cov[x][1], d[nY]) + num.Mul(f.fit.cov[x][2], d[nT])
-			moves[i][x] = float64(g * f.fit.res[i] * q)
-			weighs[i] += float64(num.Sq(g) * q)
+		var d [stateDim]float64
+		s.predict(&f.fit.state, sn, &d)
+		q := 1 / num.Sq(f.fit.sigmasS[i])
+		for x := range shifts[i] {
+			g := num.Mul(f.fit.cov[x][0], d[iEast]) + num.Mul(f.fit.cov[x][1], d[iNorth]) +
+				num.Mul(f.fit.cov[x][2], d[iTime])
+			shifts[i][x] = float64(g * f.fit.residualsS[i] * q)
+			leverage[i] += float64(num.Sq(g) * q)
 		}
 	}
 	sum := func(n int, of func(i int) float64) (t float64) {
@@ -76,32 +79,32 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 		return t
 	}
 	for _, way := range [...][2]float64{{1, 0}, {1, 1}, {0, 1}, {-1, 1}} {
-		most(true, func(n int) float64 {
-			return sum(n, func(i int) float64 { return num.Mul(way[0], moves[i][0]) + num.Mul(way[1], moves[i][1]) })
+		addExtremes(true, func(n int) float64 {
+			return sum(n, func(i int) float64 { return num.Mul(way[0], shifts[i][0]) + num.Mul(way[1], shifts[i][1]) })
 		})
 	}
-	most(false, func(n int) float64 { return sum(n, func(i int) float64 { return weighs[i] }) })
+	addExtremes(false, func(n int) float64 { return sum(n, func(i int) float64 { return leverage[i] }) })
 
-	off := s.offRow(f, heard, ns, e)
-	most(false, func(n int) float64 { return off[n] })
+	off := s.offAxis(f, heard, ns, e)
+	addExtremes(false, func(n int) float64 { return off[n] })
 
-	by, says := s.words(f), s.outgoing(f).ByNation
+	by, fireNats := s.classesByNation(f), s.outgoing(f).ByNation
 	ns = ns[:0]
 	for n := range by {
 		if by[n] != nil {
 			ns = append(ns, n)
 		}
 	}
-	most(true, func(n int) float64 { return by[n].Fire() })
-	most(true, func(n int) float64 { return by[n].Heavy() })
-	most(true, func(n int) float64 { return says[n] })
+	addExtremes(true, func(n int) float64 { return by[n].Fire() })
+	addExtremes(true, func(n int) float64 { return by[n].Heavy() })
+	addExtremes(true, func(n int) float64 { return fireNats[n] })
 	return sets
 }
 
-// offRow is how far each nation's sensors that heard an event stand off the row that most of them stand in, as a sum of
-// squares. The row is the line through two of them that has all but e nations nearest to it: an axis of them all would
-// be moved by liars who say that they stand beside it.
-func (s *scene) offRow(f *found, heard [][]int, ns []int, e int) (off []float64) {
+// offAxis returns, for each nation, the sum of its detecting sensors' squared distances from the main axis of all
+// detecting sensors. The axis is the line through two sensors that best fits all but e nations. A least-squares axis
+// would not do, because liars could move it with invented positions.
+func (s *scene) offAxis(f *found, heard [][]int, ns []int, e int) (off []float64) {
 	at := func(i int) *ground.Vec { return &s.sensors[s.picks[f.fit.picks[i]].sensor].at }
 	least := math.Inf(1)
 	order := make([]float64, len(ns))
@@ -125,20 +128,20 @@ func (s *scene) offRow(f *found, heard [][]int, ns []int, e int) (off []float64)
 			}
 		}
 	}
-	if off == nil { // all stand in one spot
+	if off == nil { // all sensors stand at one point
 		off = make([]float64, len(heard))
 	}
 	return off
 }
 
-// words returns each nation's own classification of an event; nil for a nation that neither heard nor saw it.
-func (s *scene) words(f *found) []*weapon.Classes {
+// classesByNation returns each nation's own classification of f, or nil for a nation that did not detect it.
+func (s *scene) classesByNation(f *found) []*weapon.Classes {
 	by, own := make([]*weapon.Classes, len(s.nations)), make([]found, len(s.nations))
 	for _, p := range f.fit.picks {
 		n := s.sensors[s.picks[p].sensor].nation
 		own[n].fit.picks = append(own[n].fit.picks, p)
 	}
-	for _, w := range s.agreeing(&f.modes[0], f.impact) {
+	for _, w := range s.agreeingSights(&f.modes[0], f.impact) {
 		own[w.Nation].fit.sights = append(own[w.Nation].fit.sights, w)
 	}
 	alone := *s

@@ -7,17 +7,19 @@ import (
 	"truceline/treaty"
 )
 
-// Track is a shot's round as one radar followed it.
+// Track is the flight of a shot's round as one radar observed it.
 type Track struct {
 	Nation treaty.Nation
-	// Landing is where it leads, and Sigma the error of that in metres.
+	// Landing is the predicted point of impact, and Sigma its standard deviation in metres.
 	Landing treaty.Position
 	Sigma   float64
-	// LandsAt is when; 0 if the plots give no flight, and Landing is the radar's own estimate.
+	// LandsAt is the predicted time of impact. It is 0 if no flight fits the plots; Landing is then the radar's
+	// estimate.
 	LandsAt treaty.Time
 }
 
-// trackOf returns the track of a sight line, if that is a weapon radar's or a free flight, and was sealed in time.
+// trackOf converts a sight line to a Track. ok is false unless the line predicts an impact, is independent evidence,
+// and comes from a weapon radar or a ballistic flight.
 func (s *scene) trackOf(w *sight.Line) (t Track, ok bool) {
 	e := s.ev[w.Evidence]
 	at, sigma, known := w.Lands()
@@ -33,7 +35,7 @@ func (s *scene) trackOf(w *sight.Line) (t Track, ok bool) {
 
 // Tracks returns the tracks that begin at the shot.
 func (o *Shot) Tracks() (tracks []Track) {
-	for _, w := range o.s.agreeing(&o.found.modes[0], false) {
+	for _, w := range o.s.agreeingSights(&o.found.modes[0], false) {
 		if t, ok := o.s.trackOf(&w); ok {
 			tracks = append(tracks, t)
 		}
@@ -41,27 +43,29 @@ func (o *Shot) Tracks() (tracks []Track) {
 	return tracks
 }
 
-// Trace records that the shot's round was followed to a landing that was heard, which proves outgoing fire.
+// Trace records that a radar tracked the shot's round to an impact that microphones heard, which proves outgoing fire.
 func (o *Shot) Trace() { o.traced = true }
 
-// Traced returns the doubted shot as the radars of some nations alone show it, or nil. It takes only the tracks for
-// which landed is true. The landing then does what a second nation does in Find: it rules out a sensor's error.
+// Traced locates q.Doubted from the kept nations' radar tracks alone, and returns nil if that fails. It uses only the
+// tracks for which landed is true. One nation's radar suffices, because the heard impact rules out a false track.
 func (q *Review) Traced(keep []bool, landed func(Track) bool) *Shot {
 	s := q.sceneOf(keep, []gated{})
-	s.someLeftOut = true
+	s.query.goal = leaveOutRun
 	place := &q.Doubted.Places[0]
 	at := s.frame.Local(place.Position)
 	f := s.startAt(at[0], at[1], &sight.Line{T: s.seconds(place.Time)})
-	f.sights = slices.DeleteFunc(s.agreeing(&mode{v: f.v, cov: place.Cov}, false), func(w sight.Line) bool {
+	agreeing := s.agreeingSights(&mode{state: f.state, cov: place.Cov}, false)
+	f.sights = slices.DeleteFunc(agreeing, func(w sight.Line) bool {
 		t, ok := s.trackOf(&w)
 		return !ok || !landed(t)
 	})
-	if len(f.sights) == 0 || !s.settle(&f) {
+	if len(f.sights) == 0 || !s.converge(&f) {
 		return nil
 	}
-	const witnesses = 2 // a radar and the microphones
+	const witnesses = 2 // the radar, and the microphones that heard the impact
 	o := s.shot(&found{
-		fit: f, score: float64(witnesses * s.p.NationCap), cluster: &cluster{}, modes: []mode{{weight: 1, v: f.v, cov: f.cov}},
+		fit: f, score: float64(witnesses * s.p.NationCap), cluster: &cluster{},
+		modes: []mode{{weight: 1, state: f.state, cov: f.cov}},
 	})
 	o.Trace()
 	return o

@@ -1,18 +1,18 @@
 package sound
 
-// Most shots are heard by many, and nearly all of what they heard agrees. Then whoever is left out, the others need not
-// search for it: they start where it was found. Another event would take its place only if nearly as many of their
-// sensors could have heard that. Where there are few other arrivals, it would share so many with the shot that it is at
-// the same place, or at its mirror image, which modesOf looks for in any case.
+// A leave-out run can usually skip the grid search, and start at the place where all nations located the shot. A
+// different event could win only if nearly as many sensors had detected it. If there are few other arrivals, such an
+// event shares so many with the shot that it lies at the same place or at its mirror image, which modesOf tests anyway.
 
-// agreed is a shot that was found, fitted to what the scene's nations heard, if that leaves no room for another.
-func (s *scene) agreed(o *Shot) (f found, ok bool) {
+// warmStart fits the scene's arrivals, starting at the best place of o. ok is false if the fit fails, or if enough
+// other arrivals remain for a competing event; the caller must then search the grid.
+func (s *scene) warmStart(o *Shot) (f found, ok bool) {
 	if len(s.picks) <= MinArrivals {
 		return f, false
 	}
 	c := s.largestCluster()
 	g := s.newGrid(c, reviewCells)
-	g.size, g.half = lineUp, lineUp
+	g.cellM, g.halfDiagonalM = pinpointM, pinpointM
 	free := make([]bool, len(s.picks))
 	for p := range free {
 		free[p] = true
@@ -21,22 +21,22 @@ func (s *scene) agreed(o *Shot) (f found, ok bool) {
 	set, _ := g.gather(at[0], at[1], when, free)
 	t, ok := s.refine(&g, at[0], at[1], when, set, free)
 	return found{fit: t.fit, score: t.score, rank: t.rank, cluster: c},
-		ok && len(t.fit.picks)-1-s.heardMore(&t.fit) > MinArrivals
+		ok && len(t.fit.picks)-1-s.sensorsWithOtherArrivals(&t.fit) > MinArrivals
 }
 
-// largestCluster is the one with most arrivals.
+// largestCluster returns the cluster with the most arrivals.
 func (s *scene) largestCluster() (c *cluster) {
 	cs := s.clusters()
 	for i := range cs {
-		if c == nil || s.arrivals(&cs[i]) > s.arrivals(c) {
+		if c == nil || s.countArrivals(&cs[i]) > s.countArrivals(c) {
 			c = &cs[i]
 		}
 	}
 	return c
 }
 
-// heardMore is how many sensors have an arrival that is not of a fit.
-func (s *scene) heardMore(f *fit) (n int) {
+// sensorsWithOtherArrivals returns the number of sensors that have an arrival that f does not use.
+func (s *scene) sensorsWithOtherArrivals(f *fit) (n int) {
 	of := make([]int, len(s.sensors))
 	for _, p := range f.picks {
 		of[s.picks[p].sensor] = 1
@@ -49,8 +49,8 @@ func (s *scene) heardMore(f *fit) (n int) {
 	return n
 }
 
-// arrivals is how many a cluster has.
-func (s *scene) arrivals(c *cluster) (n int) {
+// countArrivals returns the number of arrivals at the sensors of c.
+func (s *scene) countArrivals(c *cluster) (n int) {
 	for _, i := range c.sensors {
 		n += len(s.sensors[i].picks)
 	}

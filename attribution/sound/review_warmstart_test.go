@@ -10,8 +10,8 @@ import (
 	"truceline/internal/fullset"
 )
 
-// TestAgreed catches a shot that some nations, asked whether it stands, place elsewhere than if they had searched for
-// it: beside other shots, false arrivals and echoes, and without any one nation and any two.
+// Would catch a warm start that locates a shot elsewhere than a grid search does. The scenes have other shots, false
+// alarms and echoes, and every one or two nations are left out.
 func TestAgreed(t *testing.T) {
 	fullset.InCI(t)
 	j := testFinder(7)
@@ -39,8 +39,8 @@ func TestAgreed(t *testing.T) {
 					want := q.Find(keep)
 					q.Doubted = base
 					s := q.sceneOf(keep, q.soundsNear(keep))
-					s.someLeftOut = true
-					if _, ok := s.agreed(base); !ok {
+					s.query.goal = leaveOutRun
+					if _, ok := s.warmStart(base); !ok {
 						searched++
 						continue
 					}

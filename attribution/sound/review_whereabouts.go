@@ -10,14 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// Whereabouts is all that some nations alone know of where a shot was, as many points and no one place; nil where
-// they know too little. Of other rounds from there they know it as well (rounds.go).
+// Whereabouts returns the region in which the kept nations' arrivals alone place the shot, as weighted sample points
+// (see Shot.Points). It also uses other rounds from the same place. It returns nil if the arrivals constrain the place
+// too little, and the result of Find if they are enough for an ordinary fit.
 func (q *Review) Whereabouts(keep []bool) *Shot {
 	own := q.ownSounds(keep)
 	switch {
-	case len(own) < fewestAgain:
+	case len(own) < minRoundSensors:
 		return nil
-	case len(own) >= handful: // they tell of one place
+	case len(own) >= minArraySize: // enough arrivals for an ordinary fit
 		return q.Find(keep)
 	}
 	var gate []gated
@@ -27,20 +28,20 @@ func (q *Review) Whereabouts(keep []bool) *Shot {
 		gate = append(gate, q.soundsWith(own, by, &a, keep)...)
 	}
 	s := q.sceneOf(keep, q.withoutBorrowed(gate))
-	s.rounds, s.someLeftOut = len(later)-1, true
-	h := squares{s: s, c: s.largestCluster(), own: make([]bool, len(s.picks)), left: mostLooks}
+	s.overlaidRounds, s.query.goal = len(later)-1, leaveOutRun
+	h := quadtree{s: s, c: s.largestCluster(), own: make([]bool, len(s.picks)), budget: maxEvaluations}
 	for _, m := range q.event.Mixture {
 		h.known = append(h.known, s.frame.Local(m.Position))
 	}
 	for _, i := range h.c.sensors {
 		if len(s.sensors[i].picks) > 0 {
-			h.ears = append(h.ears, &s.sensors[i])
+			h.detecting = append(h.detecting, &s.sensors[i])
 		}
 	}
 	for p := range s.picks {
 		k := &s.picks[p]
 		x, heard := own[s.sensors[k.sensor].station]
-		h.own[p] = heard && !k.again && q.sounds[x].ev == k.ev
+		h.own[p] = heard && !k.otherRound && q.sounds[x].ev == k.ev
 	}
 	f, ok := h.search()
 	if !ok {
@@ -49,10 +50,10 @@ func (q *Review) Whereabouts(keep []bool) *Shot {
 	return s.shotIn(&h, &f)
 }
 
-// ownSounds are the event's own that some nations heard, by station.
+// ownSounds maps each station of the kept nations that heard the event to the index of that arrival in q.sounds.
 func (q *Review) ownSounds(keep []bool) map[int]int {
 	own := map[int]int{}
-	first, last := q.between(q.event.Time.Add(-time.Second), q.event.Time.Add(time.Minute))
+	first, last := q.soundsBetween(q.event.Time.Add(-time.Second), q.event.Time.Add(time.Minute))
 	for i := first; i < last; i++ {
 		v := &q.sounds[i]
 		_, is := slices.BinarySearchFunc(q.event.Members, q.ev[v.ev].Ref, treaty.Ref.Compare)
@@ -63,19 +64,19 @@ func (q *Review) ownSounds(keep []bool) map[int]int {
 	return own
 }
 
-// soundsWith lists the sounds that may be of one shot with one of the event's own, wherever that shot was; of a
-// round so much later only those of sensors that did not hear this one.
+// soundsWith returns the kept nations' sounds that could share a source, at any position, with one of the sounds in
+// own. A nonzero later selects the round with that delay, and only stations that missed the event itself.
 func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []bool) (out []gated) {
-	first, last := q.between(q.event.Time.Add(-time.Minute)+later, q.event.Time.Add(time.Minute)+later)
+	first, last := q.soundsBetween(q.event.Time.Add(-time.Minute)+later, q.event.Time.Add(time.Minute)+later)
 	for i := first; i < last; i++ {
 		v := &q.sounds[i]
 		st := &q.stations[v.station]
 		if _, heard := own[v.station]; !keep[st.nation] || heard && later != 0 || q.event.OfOther(q.ev[v.ev].Ref) {
 			continue
 		}
-		for station, k := range own { // whether there is one does not depend on their order
-			apart := distance(st.ecef, q.stations[station].ecef) / a.c
-			if math.Abs(float64(v.at-later-q.sounds[k].at)/1e9) < apart+num.Mul(float64(3*a.tolerance()), apart)+coda {
+		for station, k := range own { // the result does not depend on the map's order
+			apart := distance(st.ecef, q.stations[station].ecef) / a.speedMps
+			if math.Abs(float64(v.at-later-q.sounds[k].at)/1e9) < apart+num.Mul(float64(3*a.tolerance()), apart)+codaS {
 				out = append(out, gated{i, later})
 				break
 			}
@@ -84,25 +85,25 @@ func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []b
 	return out
 }
 
-// search looks at the squares, and fits a shot from the best one. Each of the event's own arrivals may be another's:
-// so one that does not fit what was found is taken for the first one, too.
-func (h *squares) search() (f fit, ok bool) {
+// search explores the quadtree, and returns a fit from the best square. Any one member of the event may be a false
+// association, so each member that the fits so far do not explain is also tried as the anchor.
+func (h *quadtree) search() (f fit, ok bool) {
 	s := h.s
 	explained := map[int]bool{}
 	top := 0.0
 	for p, own := range h.own {
-		if !own || explained[p] || !slices.Contains(h.ears, &s.sensors[s.picks[p].sensor]) {
+		if !own || explained[p] || !slices.Contains(h.detecting, &s.sensors[s.picks[p].sensor]) {
 			continue
 		}
-		from := len(h.all)
-		h.look(p)
-		if h.tooMany() {
+		from := len(h.leaves)
+		h.explore(p)
+		if h.exhausted() {
 			return f, false
 		}
-		if len(h.all) == from {
+		if len(h.leaves) == from {
 			continue
 		}
-		best := slices.MaxFunc(h.all[from:], func(a, b square) int { return cmp.Compare(a.odds, b.odds) })
+		best := slices.MaxFunc(h.leaves[from:], func(a, b square) int { return cmp.Compare(a.odds, b.odds) })
 		h.moveTo(best.x, best.y)
 		g := h.fitNear(&best)
 		for _, p := range g.picks {
@@ -112,52 +113,54 @@ func (h *squares) search() (f fit, ok bool) {
 			top, f, ok = best.odds, g, true
 		}
 	}
-	h.all = slices.DeleteFunc(h.all, func(q square) bool { return q.odds < float64(unlikely*h.best) })
-	return f, ok && len(h.all) > 0 && s.finish(&f)
+	h.leaves = slices.DeleteFunc(h.leaves, func(q square) bool { return q.odds < float64(pruneRatio*h.best) })
+	return f, ok && len(h.leaves) > 0 && s.estimateCovariance(&f)
 }
 
-// nextTo is how far from the middle of a square its fit may end, metres.
-const nextTo = 200
+// maxFitOffsetM is the farthest that fitNear may move from the centre of a square.
+const maxFitOffsetM = 200
 
-// fitNear is the shot that fits best in a square, or beside it.
-func (h *squares) fitNear(q *square) fit {
+// fitNear returns the best fit within maxFitOffsetM of the centre of q.
+func (h *quadtree) fitNear(q *square) fit {
 	s := h.s
-	f := s.start(h.c, q.x, q.y, h.fit.v[nT])
+	f := s.initialFit(h.c, q.x, q.y, h.fit.state[iTime])
 	var all []int
-	for _, sn := range h.ears {
+	for _, sn := range h.detecting {
 		all = append(all, sn.picks...)
 	}
-	s.choose(&f, all, tukeyCut)
+	s.associate(&f, all, tukeyCut)
 	for range 6 {
-		was := f.v
-		if !s.step(&f, fullWeight, 0.3) || num.Sq(f.v[nX]-q.x)+num.Sq(f.v[nY]-q.y) > num.Sq(nextTo) {
-			f.v = was
+		was := f.state
+		if !s.step(&f, fullWeight, 0.3) ||
+			num.Sq(f.state[iEast]-q.x)+num.Sq(f.state[iNorth]-q.y) > num.Sq(maxFitOffsetM) {
+			f.state = was
 			break
 		}
 	}
-	s.choose(&f, all, tukeyCut)
+	s.associate(&f, all, tukeyCut)
 	return f
 }
 
-// shotIn is the shot that was found in some squares: where it fits best, and as uncertain as they are wide.
-func (s *scene) shotIn(h *squares, f *fit) *Shot {
+// shotIn returns a Shot whose Places are the leaves of h, weighted by their odds. It sets f's position covariance to
+// the leaves' second moment around f.
+func (s *scene) shotIn(h *quadtree, f *fit) *Shot {
 	sum := 0.0
-	for i := range h.all {
-		sum += h.all[i].odds
+	for i := range h.leaves {
+		sum += h.leaves[i].odds
 	}
 	var ee, en, nn float64
 	o := &Shot{s: s}
-	for _, q := range h.all {
-		w, e, n := q.odds/sum, q.x-f.v[nX], q.y-f.v[nY]
+	for _, q := range h.leaves {
+		w, e, n := q.odds/sum, q.x-f.state[iEast], q.y-f.state[iNorth]
 		ee += float64(w * num.Sq(e))
 		en += float64(w * e * n)
 		nn += float64(w * num.Sq(n))
-		v := f.v
-		v[nX], v[nY] = q.x, q.y
-		o.Places = append(o.Places, Place{Weight: w, Time: s.timeAt(v[nT]), Position: s.placeOf(&v)})
+		v := f.state
+		v[iEast], v[iNorth] = q.x, q.y
+		o.Places = append(o.Places, Place{Weight: w, Time: s.timeAt(v[iTime]), Position: s.placeOf(&v)})
 	}
-	f.cov[0][0], f.cov[0][1], f.cov[1][0], f.cov[1][1] = ee+num.Sq(smallest), en, en, nn+num.Sq(smallest)
-	o.found = &found{fit: *f, cluster: h.c, modes: []mode{{weight: 1, v: f.v, cov: f.cov}}}
+	f.cov[0][0], f.cov[0][1], f.cov[1][0], f.cov[1][1] = ee+num.Sq(leafHalfM), en, en, nn+num.Sq(leafHalfM)
+	o.found = &found{fit: *f, cluster: h.c, modes: []mode{{weight: 1, state: f.state, cov: f.cov}}}
 	o.found.score, o.found.rank = s.score(h.c, &o.found.fit)
 	return o
 }

@@ -12,17 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// timeAt converts scene seconds.
+// timeAt converts seconds since the scene's base time to an absolute time.
 func (s *scene) timeAt(t float64) treaty.Time { return s.base + treaty.Time(num.Round(float64(t*1e9))) }
 
-// placeOf converts a fit's place.
-func (s *scene) placeOf(v *[nBase]float64) treaty.Position {
-	return s.frame.Position(ground.Vec{v[nX], v[nY], v[nZ]})
+// placeOf converts the position in a state vector to geodetic coordinates.
+func (s *scene) placeOf(v *[stateDim]float64) treaty.Position {
+	return s.frame.Position(ground.Vec{v[iEast], v[iNorth], v[iUp]})
 }
 
-// turned converts a covariance between the scene's axes and those of a place, east and north there: along a long
-// line they differ by degrees. sense is 1 from the scene's axes, and -1 to them.
-func (s *scene) turned(cov [3][3]float64, at treaty.Position, sense float64) [3][3]float64 {
+// rotateCovariance converts a covariance between the scene's axes and the local east and north axes at a position. On a
+// long front they differ by degrees. sense is 1 to convert from the scene's axes, and -1 to convert to them.
+func (s *scene) rotateCovariance(cov [3][3]float64, at treaty.Position, sense float64) [3][3]float64 {
 	east := s.frame.Local(ground.Shifted(at, 1000, 0, 0)).Sub(s.frame.Local(at))
 	long := num.Norm3(east[0], east[1], 0)
 	if long == 0 {
@@ -37,20 +37,20 @@ func (s *scene) turned(cov [3][3]float64, at treaty.Position, sense float64) [3]
 	return cov
 }
 
-// event makes the public form of a found event, with all that corroborates it.
+// event converts f to an event.Event, and adds its corroborating detections, radar tracks and weapon class.
 func (s *scene) event(f *found) event.Event {
 	top := &f.modes[0]
-	at := s.placeOf(&top.v)
+	at := s.placeOf(&top.state)
 	e := event.Event{
-		Time: s.timeAt(top.v[nT]), TimeSigma: max(1, num.Round(float64(math.Sqrt(top.cov[2][2])*1e9))),
-		Position: at, Covariance: event.RoundCovariance(s.turned(region(f.modes, len(f.fit.picks)), at, 1)),
+		Time: s.timeAt(top.state[iTime]), TimeSigma: max(1, num.Round(float64(math.Sqrt(top.cov[2][2])*1e9))),
+		Position: at, Covariance: event.RoundCovariance(s.rotateCovariance(region(f.modes, len(f.fit.picks)), at, 1)),
 		Score: f.score, Misfit: f.fit.misfit, Impact: f.impact,
 	}
 	for i := range f.modes {
 		m := &f.modes[i]
 		e.Mixture = append(e.Mixture, event.Component{
-			Weight: num.PPM(m.weight), Time: s.timeAt(m.v[nT]), Position: s.placeOf(&m.v),
-			Covariance: event.RoundCovariance(s.turned(m.cov, at, 1)),
+			Weight: num.PPM(m.weight), Time: s.timeAt(m.state[iTime]), Position: s.placeOf(&m.state),
+			Covariance: event.RoundCovariance(s.rotateCovariance(m.cov, at, 1)),
 		})
 	}
 	heardBy := make([]bool, len(s.sensors))
@@ -58,14 +58,14 @@ func (s *scene) event(f *found) event.Event {
 		heardBy[s.picks[p].sensor] = true
 	}
 	e.Members, e.Nations = s.members(f)
-	late := top.v[nT]
+	late := top.state[iTime]
 	for _, i := range f.cluster.sensors {
 		sn := &s.sensors[i]
-		t := s.predict(&top.v, sn, nil)
-		r := float64((t - top.v[nT]) * s.air.c)
-		if r <= sn.reach {
-			late = max(late, t+float64(0.03*(t-top.v[nT]))+0.5)
-			if !heardBy[i] && r < sn.reach/2 {
+		t := s.predict(&top.state, sn, nil)
+		r := float64((t - top.state[iTime]) * s.air.speedMps)
+		if r <= sn.reachM {
+			late = max(late, t+float64(0.03*(t-top.state[iTime]))+0.5)
+			if !heardBy[i] && r < sn.reachM/2 {
 				e.Quiet++
 			}
 		}
@@ -75,34 +75,35 @@ func (s *scene) event(f *found) event.Event {
 			late = max(late, f.fit.sights[i].T)
 		}
 	} else {
-		late = min(late, s.silentFrom(f))
+		late = min(late, s.lastAudibleS(f))
 	}
 	e.LatestArrival = s.timeAt(late)
 	e.MayBeNoise = s.mayBeNoise(f, heardBy, e.Quiet)
-	s.tracked(&e, f)
+	s.addTracks(&e, f)
 	e.Corroborating = event.Refs(s.corroborate(f))
 	cls := s.classify(f)
 	e.ClassGuess = cls.Name()
 	return e
 }
 
-// silentFrom is when nobody will hear an event any more: when its sound has gone half as far again as it was heard, and
-// a little longer. A shot of a rifle is heard for 3 km, and not as far as a gun might be.
-func (s *scene) silentFrom(f *found) float64 {
+// lastAudibleS returns the scene time after which no more arrivals of f are expected: its origin time plus 1.5 times
+// its longest observed travel time, plus 4 s. A rifle is audible for only 3 km, so its event is complete sooner than a
+// gun's.
+func (s *scene) lastAudibleS(f *found) float64 {
 	const farther, atLeast = 1.5, 4
-	t0, last := f.modes[0].v[nT], 0.0
+	t0, last := f.modes[0].state[iTime], 0.0
 	for _, p := range f.fit.picks {
-		last = max(last, s.picks[p].t-t0)
+		last = max(last, s.picks[p].timeS-t0)
 	}
 	return t0 + float64(farther*last) + atLeast
 }
 
-// members are the refs and nations of the detections that a place was computed from: arrivals, or where there are none
-// what else tells of it.
+// members returns the sorted references and nations of the detections from which f was located: its arrivals or, if it
+// has none, its sight lines.
 func (s *scene) members(f *found) (refs []treaty.Ref, nations []treaty.Nation) {
 	add := func(ev int) { refs, nations = append(refs, s.ev[ev].Ref), append(nations, s.ev[ev].Nation) }
 	for _, p := range f.fit.picks {
-		if !s.picks[p].again {
+		if !s.picks[p].otherRound {
 			add(s.picks[p].ev)
 		}
 	}
@@ -116,9 +117,9 @@ func (s *scene) members(f *found) (refs []treaty.Ref, nations []treaty.Nation) {
 	return slices.Compact(refs), slices.Compact(nations)
 }
 
-// tracked fills in what radars saw of an event's shell: their tracks, and for an origin where it comes down, by the
-// track that knows that best.
-func (s *scene) tracked(e *event.Event, f *found) {
+// addTracks sets e.Tracks to the radar tracks that agree with f. For a launch, it sets e.Landing to the most precise
+// point of impact that one of them predicts.
+func (s *scene) addTracks(e *event.Event, f *found) {
 	best := 0.0
 	for i := range s.sights {
 		w := &s.sights[i]
@@ -129,7 +130,8 @@ func (s *scene) tracked(e *event.Event, f *found) {
 		if w.End != sight.Muzzle || i+1 == len(s.sights) {
 			continue
 		}
-		if l := &s.sights[i+1]; l.Evidence == w.Evidence && l.End == sight.Landing && s.frame.Position(l.At).Check() == nil && (e.Landing == nil || l.Spread2() < best) {
+		if l := &s.sights[i+1]; l.Evidence == w.Evidence && l.End == sight.Landing &&
+			s.frame.Position(l.At).Check() == nil && (e.Landing == nil || l.Spread2() < best) {
 			best = l.Spread2()
 			e.Landing = &event.Component{
 				Weight: treaty.Certain, Time: s.timeAt(l.T), Position: s.frame.Position(l.At),

@@ -8,28 +8,29 @@ import (
 	"truceline/treaty"
 )
 
-// Finder finds shots under one accord: what goes off, and is heard, or otherwise told of. It is immutable.
+// Finder detects and locates shots and other blasts under one accord. It is immutable.
 type Finder struct {
 	accord *treaty.Accord
 	p      Params
 	atlas  *ground.Atlas
 }
 
-// New needs constants that Validate finds nothing wrong with.
+// New returns a Finder for an accord. p must have passed Validate.
 func New(a *treaty.Accord, p Params) *Finder { return &Finder{a, p, ground.NewAtlas(a)} }
 
-// Events finds the shots in some evidence.
+// Events returns the events in m, by a full search.
 func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, nil, 0) }
 
+// eventsOf searches a scene for acoustic events, and then for events that only sight lines show.
 func (j *Finder) eventsOf(s *scene) []event.Event {
 	fs := s.searchAll(gridCells, j.p.MaxEvents)
 	out := make([]event.Event, 0, len(fs))
-	var sure []found // noise must not claim the sights of a shot that nobody heard
+	var sure []found // excludes likely noise, which must not claim the sight lines of an unheard shot
 	for i := range fs {
-		if f := &fs[i]; f.before != nil {
-			out = append(out, *f.before)
+		if f := &fs[i]; f.previous != nil {
+			out = append(out, *f.previous)
 		} else {
-			s.place(f)
+			s.locate(f)
 			out = append(out, s.event(f))
 			out[i].MayBeNoise = out[i].MayBeNoise || s.isPartOfLightning(f, fs)
 		}
@@ -39,15 +40,16 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 	}
 	heard := fs
 	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
-		// Other sensors confirm sounds that seemed to be noise. As two events, the shot would be two breaches.
+		// Sight lines that coincide with suspected noise confirm it. As two events, the shot would count as two
+		// breaches.
 		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {
 			out[i].MayBeNoise = false
-		} else if !f.fit.onlyFelt() || !j.offTheLine(s, &f) {
+		} else if !f.fit.onlyFelt() || !j.beyondGunRange(s, &f) {
 			fs, out = append(fs, f), append(out, s.event(&f))
 		}
 	}
 	for i := range fs {
-		if fs[i].before == nil {
+		if fs[i].previous == nil {
 			out[i].OfOthers, out[i].Borrowed = s.ofOthers(fs, i), s.borrowed(fs, i)
 		}
 	}

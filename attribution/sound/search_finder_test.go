@@ -2,5 +2,5 @@ package sound
 
 import "truceline/treaty/treatytest"
 
-// testFinder finds shots under a test accord of n nations.
+// testFinder returns a Finder for a test accord of n nations.
 func testFinder(n int) *Finder { return New(treatytest.Accord(n, nil), DefaultParams()) }

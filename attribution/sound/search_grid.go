@@ -8,23 +8,23 @@ import (
 	"truceline/attribution/num"
 )
 
-// MinArrivals is the fewest sensors that make an event: one more than the unknowns east, north and time.
+// MinArrivals is the fewest sensors that can form an event: one more than the three unknowns east, north and time.
 const MinArrivals = 4
 
-// maxCells bounds one grid; a larger area gets larger cells.
+// maxCells is the most cells in one grid. A larger area gets larger cells.
 const maxCells = 12_000
 
-// candidate is a cell and a time at which many arrivals could be one event.
+// candidate is a grid cell and an origin time on which the arrivals of many sensors agree.
 type candidate struct {
-	bound int // sensors that fit at most
-	cell  int
-	t     float64
+	maxSensors int // upper bound on the number of sensors of an event there
+	cell       int
+	t          float64
 }
 
-// before orders candidates: more sensors first, then time and cell, a total order.
+// before reports whether a should be tried before b: more sensors first, then by time and cell. The order is total.
 func (a *candidate) before(b *candidate) bool {
-	if a.bound != b.bound {
-		return a.bound > b.bound
+	if a.maxSensors != b.maxSensors {
+		return a.maxSensors > b.maxSensors
 	}
 	if a.t != b.t {
 		return a.t < b.t
@@ -32,38 +32,37 @@ func (a *candidate) before(b *candidate) bool {
 	return a.cell < b.cell
 }
 
-// grid covers the ground from which a cluster can hear something.
+// grid divides the ground within range of a cluster into square cells.
 type grid struct {
-	s     *scene
-	c     *cluster
-	half  float64 // half a cell's diagonal
-	size  float64
-	ideal float64 // the size that cells should have, if there were room for as many
-	x0    float64
-	y0    float64
-	cols  int
-	rows  int
-	tolA  float64 // tolerance = tolA*s + tolB*R/c
-	tolB  float64
-	sigma float64
-	width float64 // of a bin of origin times, seconds
-	ears  []ear   // the cluster's sensors that have an unspent arrival
-	set   []int   // of the last gather
+	s               *scene
+	c               *cluster
+	halfDiagonalM   float64 // half the diagonal of a cell
+	cellM           float64
+	idealCellM      float64 // the cell size that would be used without a limit on their number
+	x0              float64
+	y0              float64
+	cols            int
+	rows            int
+	gateSigmas      float64        // tolerance for an arrival's timing error, in sigmas
+	travelTolerance float64        // tolerance for the atmosphere, as a fraction of the travel time
+	sigmaS          float64        // median timing sigma of the cluster's picks
+	binS            float64        // width of a bin of origin times
+	active          []activeSensor // the cluster's sensors that have an unspent arrival
+	set             []int          // scratch buffer that holds the result of the last gather
 }
 
-// ear is what a grid asks a sensor for most: where it stands, and how far it hears.
-type ear struct {
-	x, y, reach float64
-	sensor      *sensor
+// activeSensor is a copy of a sensor's position and reach, stored compactly for the inner loop of gather.
+type activeSensor struct {
+	x, y, reachM float64
+	sensor       *sensor
 }
 
-// newGrid lays cells in which moving from the middle to a corner changes a travel time by no more than its own
-// uncertainty: small cells for a small array, large ones for a line of stations. It lies around those sensors that have
-// arrivals to fit: others of the cluster, silent and far away, would only make its cells larger. Some sensor must have
-// one.
+// newGrid returns a grid of about limit cells or fewer for c. The cell size is proportional to the uncertainty of a
+// travel time, so a small array gets small cells. The grid covers only the surroundings of sensors that have picks,
+// because silent, distant ones would only enlarge the cells. At least one sensor of c must have a pick.
 func (s *scene) newGrid(c *cluster, limit int) grid {
-	g := grid{s: s, c: c, tolA: 3}
-	g.tolB = math.Sqrt(num.Sq(s.air.speedSigma)+num.Sq(s.air.windSigma/s.air.c)) + s.p.Turbulence
+	g := grid{s: s, c: c, gateSigmas: 3}
+	g.travelTolerance = math.Sqrt(num.Sq(s.air.speedSigma)+num.Sq(s.air.windSigmaMps/s.air.speedMps)) + s.p.Turbulence
 	sig := make([][]float64, len(s.nations))
 	lo, hi := ground.Vec{math.Inf(1), math.Inf(1)}, ground.Vec{math.Inf(-1), math.Inf(-1)}
 	for _, i := range c.sensors {
@@ -72,112 +71,115 @@ func (s *scene) newGrid(c *cluster, limit int) grid {
 			continue
 		}
 		if slices.ContainsFunc(sn.picks, s.unspent) {
-			g.ears = append(g.ears, ear{sn.at[0], sn.at[1], sn.reach, sn})
+			g.active = append(g.active, activeSensor{sn.at[0], sn.at[1], sn.reachM, sn})
 		}
 		for k := range 2 {
 			lo[k], hi[k] = min(lo[k], sn.at[k]), max(hi[k], sn.at[k])
 		}
 		for _, p := range sn.picks {
-			sig[sn.nation] = append(sig[sn.nation], s.picks[p].sigma)
+			sig[sn.nation] = append(sig[sn.nation], s.picks[p].sigmaS)
 		}
 	}
-	g.sigma = medianOfNations(sig)
-	margin := float64(0.75 * c.reach)
+	g.sigmaS = medianOfNations(sig)
+	margin := float64(0.75 * c.reachM)
 	all := area{lo[0] - margin, lo[1] - margin, hi[0] + margin, hi[1] + margin}
 	if c.part != nil {
-		all = all.within(c.part)
+		all = all.clampTo(c.part)
 	}
 	g.x0, g.y0 = all.west, all.south
 	w, h := all.east-all.west, all.north-all.south
-	typical := math.Sqrt(num.Mul(c.reach/3, c.reach/3)) / s.air.c
-	g.size = float64(3.6 * s.air.c * (float64(g.tolA*g.sigma) + num.Mul(g.tolB, typical)))
-	g.ideal = g.size
-	g.size = max(g.size, math.Sqrt(num.Mul(w, h)/float64(limit)))
-	g.half = float64(g.size * math.Sqrt2 / 2)
-	g.cols, g.rows = int(w/g.size)+1, int(h/g.size)+1
+	typical := math.Sqrt(num.Mul(c.reachM/3, c.reachM/3)) / s.air.speedMps
+	g.cellM = float64(3.6 * s.air.speedMps * (float64(g.gateSigmas*g.sigmaS) + num.Mul(g.travelTolerance, typical)))
+	g.idealCellM = g.cellM
+	g.cellM = max(g.cellM, math.Sqrt(num.Mul(w, h)/float64(limit)))
+	g.halfDiagonalM = float64(g.cellM * math.Sqrt2 / 2)
+	g.cols, g.rows = int(w/g.cellM)+1, int(h/g.cellM)+1
 	return g
 }
 
-// among is a finer grid, among the sensors and a little beyond, if no more cells than the limit are enough for it: a
-// handful of microphones between houses hears so many echoes that from the middle of a large cell the way to a shot
-// ends beside it.
-func (g *grid) among(limit int) (fine grid, ok bool) {
-	out := float64((0.75 - 0.1) * g.c.reach) // how much less far the grid goes on each side
-	w, h := num.Mul(float64(g.cols), g.size)-float64(2*out), num.Mul(float64(g.rows), g.size)-float64(2*out)
+// fineGrid returns a finer grid over the area between the sensors and slightly beyond. ok is false if that needs more
+// than limit cells, or if the cluster is partitioned. A few microphones among houses hear so many echoes that a fit
+// from the centre of a large cell converges on the wrong ones.
+func (g *grid) fineGrid(limit int) (fine grid, ok bool) {
+	out := float64((0.75 - 0.1) * g.c.reachM) // margin that is removed on each side, in metres
+	w, h := num.Mul(float64(g.cols), g.cellM)-float64(2*out), num.Mul(float64(g.rows), g.cellM)-float64(2*out)
 	fine = *g
-	fine.size, fine.half, fine.set = g.size/finer, g.half/finer, nil
+	fine.cellM, fine.halfDiagonalM, fine.set = g.cellM/fineFactor, g.halfDiagonalM/fineFactor, nil
 	fine.x0, fine.y0 = g.x0+out, g.y0+out
-	fine.cols, fine.rows = int(w/fine.size)+1, int(h/fine.size)+1
+	fine.cols, fine.rows = int(w/fine.cellM)+1, int(h/fine.cellM)+1
 	return fine, g.c.part == nil && int(fine.cols*fine.rows) <= limit
 }
 
-// centre is the middle of a cell, at the height of the ground there.
+// centre returns the east and north coordinates of a cell's centre.
 func (g *grid) centre(cell int) (x, y float64) {
-	return g.x0 + num.Mul(float64(cell%g.cols)+0.5, g.size), g.y0 + num.Mul(float64(cell/g.cols)+0.5, g.size)
+	return g.x0 + num.Mul(float64(cell%g.cols)+0.5, g.cellM), g.y0 + num.Mul(float64(cell/g.cols)+0.5, g.cellM)
 }
 
-// tolerance is how far an arrival may lie from its prediction at the middle of a cell.
+// tolerance returns the largest residual, in seconds, that is allowed against the prediction from a cell's centre, for
+// an arrival with timing error sigma at a distance of r metres.
 func (g *grid) tolerance(sigma, r float64) float64 {
-	return g.half/g.s.air.c + num.Mul(g.tolA, sigma) + num.Mul(g.tolB, r/g.s.air.c)
+	return g.halfDiagonalM/g.s.air.speedMps + num.Mul(g.gateSigmas, sigma) +
+		num.Mul(g.travelTolerance, r/g.s.air.speedMps)
 }
 
-// blockCells is the side of a block, a neighbourhood in place and time. Neighbouring cells mostly hold the same
-// arrivals, so a sweep keeps the best candidate of each block; search sweeps again for what stood in its shadow.
+// blockCells is the side of a block, in cells. Adjacent cells mostly gather the same arrivals, so a sweep keeps only
+// the best candidate of each block and time slot. A later sweep finds the events that this suppressed.
 const blockCells = 2
 
-// voter is a sensor in a sweep: the times of what it may still vote with, and the parts of their tolerances that do not
-// depend on the cell.
+// voter is a sensor in a sweep: its position and squared reach, and its free arrivals with their timing tolerances.
 type voter struct {
-	x, y, reach2 float64
-	t, h         []float64
+	x, y, reach2        float64
+	timesS, tolerancesS []float64
 }
 
-// voters packs what may vote, and says between which times.
+// voters returns the sensors that have free arrivals, and the times of the first and last of those arrivals.
 func (g *grid) voters(free []bool) (vs []voter, first, last float64) {
 	first, last = math.Inf(1), math.Inf(-1)
-	for i := range g.ears {
-		sn := g.ears[i].sensor
-		v := voter{x: sn.at[0], y: sn.at[1], reach2: num.Sq(sn.reach)}
+	for i := range g.active {
+		sn := g.active[i].sensor
+		v := voter{x: sn.at[0], y: sn.at[1], reach2: num.Sq(sn.reachM)}
 		for _, p := range sn.picks {
 			if k := &g.s.picks[p]; free[p] {
-				v.t, v.h = append(v.t, k.t), append(v.h, num.Mul(g.tolA, k.sigma))
-				first, last = min(first, k.t), max(last, k.t)
+				v.timesS, v.tolerancesS =
+					append(v.timesS, k.timeS), append(v.tolerancesS, num.Mul(g.gateSigmas, k.sigmaS))
+				first, last = min(first, k.timeS), max(last, k.timeS)
 			}
 		}
-		if len(v.t) > 0 {
+		if len(v.timesS) > 0 {
 			vs = append(vs, v)
 		}
 	}
 	return vs, first, last
 }
 
-// sweep finds every cell and time with at least need arrivals. The count is an upper bound on the sensors of any event
-// inside the cell: arrivals vote for every origin time that their tolerance allows.
+// sweep returns the cells and origin times on which at least need sensors agree, best first. It is a Hough transform:
+// each arrival votes for every origin time that its tolerance allows. So a candidate's count is an upper bound on the
+// number of sensors of any event in its cell.
 func (g *grid) sweep(need int, free []bool) []candidate {
 	vs, t0, t1 := g.voters(free)
 	if len(vs) < need {
 		return nil
 	}
-	speed := g.s.air.c
-	g.width = max(g.half/speed+float64(3*g.sigma), (t1-t0)/(1<<17))
-	g.width /= 2
-	inv := 1 / g.width
-	t0 -= float64(1.2*g.c.reach)/speed + 1
-	bins := int((t1-t0)/g.width) + 3
-	votes := g.s.votes
+	speed := g.s.air.speedMps
+	g.binS = max(g.halfDiagonalM/speed+float64(3*g.sigmaS), (t1-t0)/(1<<17))
+	g.binS /= 2
+	inv := 1 / g.binS
+	t0 -= float64(1.2*g.c.reachM)/speed + 1
+	bins := int((t1-t0)/g.binS) + 3
+	votes := g.s.scratch.votes
 	votes.reserve(bins + 2)
-	least, most := 0, bins-1 // bins that are voted for
-	if m := g.s.moment; m != nil {
+	least, most := 0, bins-1 // the range of bins that may get votes
+	if m := g.s.query.originTimes; m != nil {
 		least, most = max(least, int(float64((m.from-t0)*inv))), min(most, int(float64((m.to-t0)*inv)))
 	}
 	var out []candidate
-	best := map[uint64]int{} // into out, by block of the current row of blocks
-	span := float64(blockCells * g.size / speed)
-	spans := uint64(float64(float64(bins)*g.width)/span) + 2
-	near := make([]hearer, 0, len(vs))
+	best := map[uint64]int{} // index into out of the best candidate of each block in the current row
+	span := float64(blockCells * g.cellM / speed)
+	spans := uint64(float64(float64(bins)*g.binS)/span) + 2
+	near := make([]voterDistance, 0, len(vs))
 	var peaks []peak
-	own := g.half / speed // of every tolerance: what the cell itself leaves open
-	rows := rowListeners{vs: vs, more: make([]int, g.cols+1)}
+	cellSlackS := g.halfDiagonalM / speed // the part of the tolerance that is due to the cell's size
+	rows := rowVoters{voters: vs, delta: make([]int, g.cols+1)}
 	for cell, col := 0, 0; cell < int(g.cols*g.rows); cell, col = cell+1, col+1 {
 		if cell == 0 || col == g.cols {
 			_, y := g.centre(cell)
@@ -187,15 +189,15 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 				clear(best)
 			}
 		}
-		if rows.heads += rows.more[col]; rows.heads < need {
+		if rows.inRange += rows.delta[col]; rows.inRange < need {
 			continue
 		}
 		x, _ := g.centre(cell)
 		near = near[:0]
 		for _, n := range rows.row {
 			v := &vs[n.voter]
-			if r2 := num.Sq(v.x-x) + n.r; r2 <= v.reach2 {
-				near = append(near, hearer{n.voter, r2})
+			if r2 := num.Sq(v.x-x) + n.d2; r2 <= v.reach2 {
+				near = append(near, voterDistance{n.voter, r2})
 			}
 		}
 		if len(near) < need {
@@ -203,16 +205,17 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		first, last := bins, -1
 		for _, n := range near {
-			travel := math.Sqrt(n.r) / speed
-			lo, hi := votes.cast(&vs[n.voter], travel+t0, own+num.Mul(g.tolB, travel), inv, least, most)
+			travel := math.Sqrt(n.d2) / speed
+			lo, hi := votes.vote(&vs[n.voter], travel+t0, cellSlackS+num.Mul(g.travelTolerance, travel), inv, least,
+				most)
 			first, last = min(first, lo), max(last, hi)
 		}
 		if last < 0 {
 			continue
 		}
-		peaks = votes.count(peaks[:0], first, last, need)
+		peaks = votes.collectPeaks(peaks[:0], first, last, need)
 		for _, p := range peaks {
-			c := candidate{bound: p.votes, cell: cell, t: t0 + num.Mul(float64(p.end)-0.5, g.width)}
+			c := candidate{maxSensors: p.votes, cell: cell, t: t0 + num.Mul(float64(p.end)-0.5, g.binS)}
 			at := uint64(uint64(col/blockCells)*spans) + uint64(int((c.t-t0)/span))
 			if i, ok := best[at]; !ok {
 				best[at] = len(out)
@@ -224,8 +227,8 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	}
 	slices.SortFunc(out, func(a, b candidate) int {
 		switch {
-		case a.bound != b.bound:
-			return b.bound - a.bound
+		case a.maxSensors != b.maxSensors:
+			return b.maxSensors - a.maxSensors
 		case a.t < b.t:
 			return -1
 		case a.t > b.t:
@@ -236,23 +239,23 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	return out
 }
 
-// gather lists, by sensor, the free arrivals that may belong to an event within half a cell of a place and time, and
-// counts the sensors that have one. The list is the caller's until the next call.
+// gather returns the free arrivals that may belong to an event within half a cell of (x, y) at origin time t, grouped
+// by sensor, and the number of those sensors. The slice is valid until the next call.
 func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 	s := g.s
 	set = g.set[:0]
-	cell := g.half / s.air.c
-	for i := range g.ears {
-		e := &g.ears[i]
+	cell := g.halfDiagonalM / s.air.speedMps
+	for i := range g.active {
+		e := &g.active[i]
 		r2 := num.Sq(e.x-x) + num.Sq(e.y-y)
-		if r2 > num.Sq(e.reach) {
+		if r2 > num.Sq(e.reachM) {
 			continue
 		}
 		r := math.Sqrt(r2)
 		sn := e.sensor
-		travel := r / s.air.c
-		want, far := t+travel, num.Mul(g.tolB, travel)
-		widest := cell + num.Mul(g.tolA, sn.sigma) + far + g.width
+		travel := r / s.air.speedMps
+		want, far := t+travel, num.Mul(g.travelTolerance, travel)
+		widest := cell + num.Mul(g.gateSigmas, sn.maxSigmaS) + far + g.binS
 		had := len(set)
 		for k := lowerBound(sn.times, want-widest); k < len(sn.times); k++ {
 			d := sn.times[k] - want
@@ -260,7 +263,7 @@ func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 				break
 			}
 			p := sn.picks[k]
-			h := cell + num.Mul(g.tolA, s.picks[p].sigma) + far + g.width
+			h := cell + num.Mul(g.gateSigmas, s.picks[p].sigmaS) + far + g.binS
 			if free[p] && d >= -h && d <= h {
 				set = append(set, p)
 			}
@@ -273,7 +276,7 @@ func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 	return set, sensors
 }
 
-// lowerBound is the index of the first of rising times that is not below t.
+// lowerBound returns the index of the first element of the ascending times that is at least t.
 func lowerBound(times []float64, t float64) int {
 	lo, hi := 0, len(times)
 	for lo < hi {

@@ -9,8 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Stations stand around an array and hear nothing. Would catch a grid that lies around them too, and has larger cells
-// for it.
+// Would catch a grid that also covers the silent stations around an array, and so has larger cells.
 func TestGridLiesAroundWhoHeard(t *testing.T) {
 	w := worldtest.New(9000, 5, 27, 700, 350)
 	w.Shoot(0, 200, 100, worldtest.Source{Class: treaty.ClassSmallArms, Level: 158, Period: 0.0022, Reach: 1_500}, nil)
@@ -20,7 +19,7 @@ func TestGridLiesAroundWhoHeard(t *testing.T) {
 	w.Weather(15_000)
 	b := testFinder(5).Prepare(event.Sort(w.Evidence)).bundle(nil)
 	s := b.sceneOf(b.Everybody(), nil)
-	all, heard := cluster{reach: 15_000}, cluster{reach: 15_000}
+	all, heard := cluster{reachM: 15_000}, cluster{reachM: 15_000}
 	for i := range s.sensors {
 		all.sensors = append(all.sensors, i)
 		if len(s.sensors[i].picks) > 0 {
@@ -31,8 +30,8 @@ func TestGridLiesAroundWhoHeard(t *testing.T) {
 		t.Fatalf("%d of %d sensors heard the shot", len(heard.sensors), len(all.sensors))
 	}
 	got, want := s.newGrid(&all, gridCells), s.newGrid(&heard, gridCells)
-	if got.size != want.size || got.x0 != want.x0 || got.y0 != want.y0 || got.cols != want.cols ||
+	if got.cellM != want.cellM || got.x0 != want.x0 || got.y0 != want.y0 || got.cols != want.cols ||
 		got.rows != want.rows {
-		t.Errorf("cells of %.0f m among silent stations, %.0f m without", got.size, want.size)
+		t.Errorf("cells of %.0f m among silent stations, %.0f m without", got.cellM, want.cellM)
 	}
 }

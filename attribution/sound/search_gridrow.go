@@ -6,35 +6,35 @@ import (
 	"truceline/attribution/num"
 )
 
-// hearer is a voter and the square of how far it is. It has no pointer, as a sweep writes millions.
-type hearer struct {
+// voterDistance is a voter's index and a squared distance in m². It holds no pointer, because a sweep writes millions.
+type voterDistance struct {
 	voter int
-	r     float64
+	d2    float64
 }
 
-// rowListeners is who may hear the cells of one row of a grid. Most cells are heard by fewer than make an event, and a
-// sweep passes over them without a look at each voter.
-type rowListeners struct {
-	vs    []voter
-	row   []hearer // who may hear some of the row, and how far north or south of it they are
-	more  []int    // by column: how many more may hear it than the one before
-	heads int      // how many may hear the cell at hand: never fewer than do
+// rowVoters tracks the sensors in range of one row of grid cells. Most cells have too few sensors in range for an
+// event, and the running count lets a sweep skip them without testing each sensor.
+type rowVoters struct {
+	voters  []voter
+	row     []voterDistance // the voters in range of the row, with their squared distances from it
+	delta   []int           // by column: the change of inRange from the previous column
+	inRange int             // upper bound on the number of voters in range of the current cell
 }
 
-// enter goes to the row at y.
-func (a *rowListeners) enter(g *grid, y float64) {
-	a.row, a.heads = a.row[:0], 0
-	clear(a.more)
-	for i := range a.vs {
-		v := &a.vs[i]
+// enter resets a for the row of cells whose centres have the north coordinate y.
+func (a *rowVoters) enter(g *grid, y float64) {
+	a.row, a.inRange = a.row[:0], 0
+	clear(a.delta)
+	for i := range a.voters {
+		v := &a.voters[i]
 		r2 := num.Sq(v.y - y)
 		if r2 > v.reach2 {
 			continue
 		}
-		a.row = append(a.row, hearer{i, r2})
+		a.row = append(a.row, voterDistance{i, r2})
 		wide := math.Sqrt(v.reach2 - r2)
-		// A column more on either side, for what rounding may do.
-		a.more[min(max(0, int((v.x-wide-g.x0)/g.size)-1), g.cols)]++
-		a.more[min(max(0, int((v.x+wide-g.x0)/g.size)+2), g.cols)]--
+		// Add one column on each side for rounding errors.
+		a.delta[min(max(0, int((v.x-wide-g.x0)/g.cellM)-1), g.cols)]++
+		a.delta[min(max(0, int((v.x+wide-g.x0)/g.cellM)+2), g.cols)]--
 	}
 }

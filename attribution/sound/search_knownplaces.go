@@ -8,30 +8,29 @@ import (
 	"truceline/attribution/num"
 )
 
-// A sweep looks everywhere, so its cells are large, and from the middle of one the way to a shot that few sensors heard
-// may end beside it. Where a shot was found, or something that may be one, the next is looked for from that very place:
-// there are few moments at which enough arrivals agree there.
+// The grid's cells are large, so a fit that starts at a cell's centre may miss a shot that few sensors heard. Weapons
+// usually fire again from the same place, so the search also starts at the exact places of known events and weak
+// trials. That is cheap, because enough arrivals agree on a given place at only a few origin times.
 
 const (
-	// templates is how many places one round looks at again, and moments how many times at each.
-	templates, moments = 64, 16
-	// lineUp is how far a shot may be from the place of the one before, metres, so that its arrivals are still
-	// gathered.
-	lineUp = 10
+	// maxKnownPlaces limits the places that one pass retries, and maxTimesPerPlace the origin times tried at each.
+	maxKnownPlaces, maxTimesPerPlace = 64, 16
+	// pinpointM is the cell size for a start at a known place: arrivals are gathered for a shot within this distance.
+	pinpointM = 10
 )
 
-// retryKnownPlaces tries the places of the events found, and of the best weak trials, at every other moment at which
-// enough free arrivals agree there. What comes out is a weak trial like others: it counts if others stand by it.
+// retryKnownPlaces starts fits at the places of the known events and of the best weak trials, at every origin time on
+// which enough free arrivals agree. It adds the results to h.weak, so they become events only with enough support.
 func (h *searcher) retryKnownPlaces() {
-	if h.s.assessing() {
+	if h.s.reviewing() {
 		return
 	}
-	places := make([]*fit, 0, len(h.out)+len(h.weak))
-	for i := range h.out {
-		places = append(places, &h.out[i].fit)
+	places := make([]*fit, 0, len(h.events)+len(h.weak))
+	for i := range h.events {
+		places = append(places, &h.events[i].fit)
 	}
 	for i := range h.s.settled {
-		if f := &h.s.settled[i].fit; h.g.c.holds(f) {
+		if f := &h.s.settled[i].fit; h.g.c.contains(f) {
 			places = append(places, f)
 		}
 	}
@@ -44,23 +43,24 @@ func (h *searcher) retryKnownPlaces() {
 		places = append(places, &t.fit)
 	}
 	g := *h.g
-	g.size, g.half, g.set = lineUp, lineUp, nil
+	g.cellM, g.halfDiagonalM, g.set = pinpointM, pinpointM, nil
 	var done []*fit
 	var found []trial
 	for _, f := range places {
-		if len(done) == templates {
+		if len(done) == maxKnownPlaces {
 			break
 		}
 		if slices.ContainsFunc(done, func(o *fit) bool {
-			return num.Sq(o.v[nX]-f.v[nX])+num.Sq(o.v[nY]-f.v[nY]) < num.Sq(lineUp) &&
-				math.Abs(o.v[nT]-f.v[nT]) < repeatTime/2
+			return num.Sq(o.state[iEast]-f.state[iEast])+num.Sq(o.state[iNorth]-f.state[iNorth]) < num.Sq(pinpointM) &&
+				math.Abs(o.state[iTime]-f.state[iTime]) < repeatWindowS/2
 		}) {
 			continue
 		}
 		done = append(done, f)
 		for _, at := range h.agreeingTimes(&g, f) {
-			set, _ := g.gather(f.v[nX], f.v[nY], at, h.free)
-			if t, _ := h.s.refine(&g, f.v[nX], f.v[nY], at, set, h.free); len(t.fit.picks) > 0 && t.score+mostSupport >= h.s.accept {
+			set, _ := g.gather(f.state[iEast], f.state[iNorth], at, h.free)
+			t, _ := h.s.refine(&g, f.state[iEast], f.state[iNorth], at, set, h.free)
+			if len(t.fit.picks) > 0 && t.score+maxSupportNats >= h.s.query.acceptNats {
 				found = append(found, t)
 			}
 		}
@@ -68,8 +68,8 @@ func (h *searcher) retryKnownPlaces() {
 	h.weak = append(h.weak, found[:min(len(found), maxWeak-len(h.weak))]...)
 }
 
-// agreeingTimes lists the moments, the best first, at which something at the place of a fit would have been heard by
-// the sensors that have a free arrival then; two are further apart than a shot from its echo.
+// agreeingTimes returns the origin times at which a shot at f's place would explain free arrivals at MinArrivals or
+// more sensors, those with the most sensors first. The times are at least minIntervalS apart.
 func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 	type instant struct {
 		t      float64
@@ -79,12 +79,12 @@ func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 	var all []instant
 	for _, i := range g.c.sensors {
 		sn := &s.sensors[i]
-		if s.distanceTo(sn, f) > sn.reach {
+		if s.distanceTo(sn, f) > sn.reachM {
 			continue
 		}
-		travel := s.distanceTo(sn, f) / s.air.c
-		end := f.v[nT] + travel + repeatTime
-		for k := lowerBound(sn.times, end-float64(2*repeatTime)); k < len(sn.times) && sn.times[k] < end; k++ {
+		travel := s.distanceTo(sn, f) / s.air.speedMps
+		end := f.state[iTime] + travel + repeatWindowS
+		for k := lowerBound(sn.times, end-float64(2*repeatWindowS)); k < len(sn.times) && sn.times[k] < end; k++ {
 			if h.free[sn.picks[k]] {
 				all = append(all, instant{sn.times[k] - travel, i})
 			}
@@ -99,8 +99,8 @@ func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 		t float64
 	}
 	var out []choice
-	wide := float64(2 * g.tolerance(g.sigma, g.c.reach/8))
-	heard, n := s.bySensor(), 0
+	wide := float64(2 * g.tolerance(g.sigmaS, g.c.reachM/8))
+	heard, n := s.sensorCounts(), 0
 	first := 0
 	for last, a := range all {
 		if heard[a.sensor]++; heard[a.sensor] == 1 {
@@ -115,7 +115,7 @@ func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 		k := len(out) - 1
 		switch {
 		case n < MinArrivals:
-		case k < 0 || c.t-out[k].t >= soonest:
+		case k < 0 || c.t-out[k].t >= minIntervalS:
 			out = append(out, c)
 		case n > out[k].n:
 			out[k] = c
@@ -125,7 +125,7 @@ func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 		heard[a.sensor] = 0
 	}
 	slices.SortStableFunc(out, func(a, b choice) int { return cmp.Compare(b.n, a.n) })
-	ts := make([]float64, min(len(out), moments))
+	ts := make([]float64, min(len(out), maxTimesPerPlace))
 	for i := range ts {
 		ts[i] = out[i].t
 	}

@@ -11,14 +11,15 @@ import (
 	"truceline/treaty"
 )
 
-// A plain recorder makes a hundred false picks an hour, and has no period or class that would keep them out of a fit. So
-// some of them agree by chance several times a minute along 100 km, with each other or with what one liar has made up.
+// A plain recorder makes a hundred false picks an hour, with no period or class that would keep them out of a fit.
+// Along 100 km, such picks agree by chance several times a minute, with each other or with a lying nation's invented
+// ones.
 
-// oneSite is the distance in metres within which two nations' sensors count as one.
-const oneSite = 10
+// sameSiteM is the distance within which two nations' sensors count as one site.
+const sameSiteM = 10
 
-// mayBeNoise reports whether an event may be thunder, or consist of reports that agree by chance. Sensors at one site
-// count once: any three sounds fit some place, and a liar's copies would make six of them.
+// mayBeNoise reports whether an event may be thunder, or a chance association of false alarms. Sensors at one site
+// count once, because any three arrivals fit some place, and a liar's copies would turn them into six.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	if len(f.fit.picks) == 0 {
 		return s.trackedFromOneSite(&f.fit)
@@ -26,28 +27,28 @@ func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	distinct := *f
 	distinct.fit.picks = s.onePerSite(f.fit.picks)
 	sites := len(distinct.fit.picks)
-	return sites < len(f.fit.picks) && sites < confirmable ||
+	return sites < len(f.fit.picks) && sites < minConfirmable ||
 		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
 }
 
-// onePerSite returns the arrivals without those at the site of another nation's microphone that also has one.
+// onePerSite returns picks without duplicates by site: where several nations share a site, only the first one's remain.
 func (s *scene) onePerSite(picks []int) []int {
 	return slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
 		own := &s.sensors[s.picks[p].sensor]
 		return slices.ContainsFunc(picks, func(o int) bool {
 			other := &s.sensors[s.picks[o].sensor]
-			return other.nation < own.nation && distance(own.at, other.at) <= oneSite
+			return other.nation < own.nation && distance(own.at, other.at) <= sameSiteM
 		})
 	})
 }
 
-// rumblePitch is the decimal logarithm of 70,000 microseconds. A distant gun's period is shorter, and that of thunder
-// or a gust nearly always longer.
-const rumblePitch = 4.845
+// rumbleLogPeriod is log10 of 70,000 microseconds. A distant gun's period is shorter, and that of thunder or a gust is
+// nearly always longer.
+const rumbleLogPeriod = 4.845
 
-// isUnrecognized reports whether classifiers recognize no blast in a fit's sounds, and the sounds do not show one
-// either: they are few, fewer than the quiet microphones, or a rumble. The nation that has recognized most of them is
-// left out.
+// isUnrecognized reports whether too few of f's arrivals are classified as a blast, and the arrivals are also weak
+// evidence: they are few, no more than the quiet microphones, or have the period of a rumble. The nation with the most
+// recognized arrivals is ignored, because it may be lying.
 func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 	all, recognized := s.arrivalsByNation(f), s.recognizedByNation(f)
 	most, rest, others := slices.Max(recognized), len(f.picks), 0
@@ -57,17 +58,18 @@ func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 	if others -= most; most > 0 {
 		rest -= all[slices.Index(recognized, most)]
 	}
-	return others < min(rest, event.Backing) && (rest < manyArrivals || quiet >= rest || s.pitch(f) > rumblePitch)
+	return others < min(rest, event.Backing) &&
+		(rest < manyArrivals || quiet >= rest || s.medianLogPeriod(f) > rumbleLogPeriod)
 }
 
-// recognizedByNation returns how many of a fit's arrivals each nation calls fire or an explosion. A classifier errs now
-// and then, so the count is zero where those are less than a third of the arrivals that the nation has analysed.
+// recognizedByNation returns how many of f's arrivals each nation classifies as fire or an explosion. Classifiers make
+// occasional errors, so the count is zero if it is less than a third of the arrivals that the nation analysed.
 func (s *scene) recognizedByNation(f *fit) []int {
 	recognized, analysed := make([]int, len(s.nations)), make([]int, len(s.nations))
 	for _, p := range f.picks {
 		k := &s.picks[p]
 		d, nation := s.ev[k.ev].Detection, s.sensors[k.sensor].nation
-		if k.pitch > 0 || !event.Unclassified(d) {
+		if k.logPeriod > 0 || !event.Unclassified(d) {
 			analysed[nation]++
 		}
 		if !event.Unclassified(d) && !slices.Contains(noBlast[:], d.Class) {
@@ -85,18 +87,19 @@ func (s *scene) recognizedByNation(f *fit) []int {
 // noBlast lists the classes of sounds that are neither fire nor an explosion.
 var noBlast = [...]treaty.EventClass{treaty.ClassOther, treaty.ClassThunder, treaty.ClassVehicle, treaty.ClassUAV}
 
-// isPartOfLightning reports whether an event is one of several rumbles that began at once, at different places of a few
-// kilometres. A lightning's channel is that long, so this holds even if classifiers call its thunder a launch.
+// isPartOfLightning reports whether f is one of three or more rumbles that began at about the same time, a few
+// kilometres apart. A lightning channel is that long, so the test works even if classifiers call its thunder a launch.
 func (s *scene) isPartOfLightning(f *found, all []found) bool {
 	const seconds, fromM, toM, others = 8, 500, 7000, 2
-	if s.pitch(&f.fit) <= rumblePitch {
+	if s.medianLogPeriod(&f.fit) <= rumbleLogPeriod {
 		return false
 	}
 	parts := 0
 	for i := range all {
-		a, b := &f.fit.v, &all[i].fit.v
-		apart := num.Norm3(a[nX]-b[nX], a[nY]-b[nY], 0)
-		if math.Abs(a[nT]-b[nT]) < seconds && apart > fromM && apart < toM && s.pitch(&all[i].fit) > rumblePitch {
+		a, b := &f.fit.state, &all[i].fit.state
+		apart := num.Norm3(a[iEast]-b[iEast], a[iNorth]-b[iNorth], 0)
+		if math.Abs(a[iTime]-b[iTime]) < seconds && apart > fromM && apart < toM &&
+			s.medianLogPeriod(&all[i].fit) > rumbleLogPeriod {
 			parts++
 		}
 	}
@@ -108,28 +111,29 @@ func (s *scene) isPartOfLightning(f *found, all []found) bool {
 func (s *scene) trackedFromOneSite(f *fit) bool {
 	site := func(w sight.Line) ground.Vec { return ground.ECEF(s.ev[w.Evidence].Detection.Pose.Position) }
 	return !slices.ContainsFunc(f.sights, func(w sight.Line) bool {
-		return s.ev[w.Evidence].Detection.Trajectory == nil || distance(site(w), site(f.sights[0])) > oneSite
+		return s.ev[w.Evidence].Detection.Trajectory == nil || distance(site(w), site(f.sights[0])) > sameSiteM
 	})
 }
 
-// skipsNearest reports whether more microphones missed an event than heard it, although they are nearer to it than half
-// of those that did.
+// skipsNearest reports whether the microphones that missed an event, although they are nearer than the median distance
+// of those that heard it, outnumber those that heard it.
 func (s *scene) skipsNearest(f *found, heardBy []bool) bool {
-	ways := make([]float64, 0, len(f.fit.picks))
+	distancesM := make([]float64, 0, len(f.fit.picks))
 	for _, p := range f.fit.picks {
-		ways = append(ways, s.distanceTo(&s.sensors[s.picks[p].sensor], &f.fit))
+		distancesM = append(distancesM, s.distanceTo(&s.sensors[s.picks[p].sensor], &f.fit))
 	}
-	median, skipped := num.Median(ways), 0
+	median, skipped := num.Median(distancesM), 0
 	for _, i := range f.cluster.sensors {
-		if sn := &s.sensors[i]; !heardBy[i] && !sn.gone && s.distanceTo(sn, &f.fit) < min(median, sn.reach) {
+		if sn := &s.sensors[i]; !heardBy[i] && !sn.movedAway && s.distanceTo(sn, &f.fit) < min(median, sn.reachM) {
 			skipped++
 		}
 	}
-	return skipped > len(ways)
+	return skipped > len(distancesM)
 }
 
-// vaguest is the sigma of a place, in metres, beyond which sounds locate nothing. One nation's copies of another's
-// sounds make such events.
-const vaguest = 10_000
+// maxSigmaM is the position error above which an event counts as not located. Such events arise when one nation copies
+// another's arrivals.
+const maxSigmaM = 10_000
 
-func (f *found) isVague() bool { return f.modes[0].cov[0][0]+f.modes[0].cov[1][1] > num.Sq(vaguest) }
+// isVague reports whether the position error of f's best mode exceeds maxSigmaM.
+func (f *found) isVague() bool { return f.modes[0].cov[0][0]+f.modes[0].cov[1][1] > num.Sq(maxSigmaM) }

@@ -7,53 +7,53 @@ import (
 	"truceline/attribution/num"
 )
 
-// One grid over a thousand kilometres would have cells of more than a kilometre, and most shots would be missed. So a
-// cluster that is too large for one is searched in parts, one after the other: each has the places between two bounds,
-// and the sensors that can hear something there.
+// One grid over a thousand kilometres would need cells larger than a kilometre, and would miss most shots. So a large
+// cluster is partitioned along its longer axis, and the parts are searched in order. Each part has a strip of ground,
+// and the sensors within reach of that strip.
 //
-//	part 1 ───────────────┬─ shared ─┐
-//	                      └─ part 2 ─┴──────────┬─ shared ─┐
-//	                                            └─ part 3 ─┴───
+//	part 1 ───────────────┬─ overlap ─┐
+//	                      └─ part 2 ──┴─────────┬─ overlap ─┐
+//	                                            └─ part 3 ──┴───
 //
-// What is found in the shared places belongs to the next part, which finds it again. The part before looks there all the
-// same: else it would take some of those arrivals for a shot in its own places.
+// An event in an overlap belongs to the later part, which finds it again. The earlier part searches the overlap too, or
+// it would mistake that event's arrivals for a shot in its own strip.
 
-// coarsest is how many times their ideal size cells may have before a cluster is divided, and fineEnough how many times
-// they have in its parts.
-const coarsest, fineEnough = 4, 2
+// A cluster is partitioned if its cells would exceed maxCoarseness times their ideal size. The parts get cells of
+// partCoarseness times the ideal size.
+const maxCoarseness, partCoarseness = 4, 2
 
-// mostParts bounds what made-up sensors far away can make a search cost. 1,000 km with 10,000 sensors take 34.
-const mostParts = 100
+// maxParts limits the work that invented, distant sensors can cause. 10,000 sensors along 1,000 km need 34 parts.
+const maxParts = 100
 
-// area is a rectangle on the ground, metres.
+// area is a rectangle in the scene's frame, in metres.
 type area struct{ west, south, east, north float64 }
 
-// within is what of an area lies in another; at least a line of it.
-func (a area) within(o *area) area {
+// clampTo returns the intersection of a and o. If they are disjoint, the result is a line or a point on o's edge.
+func (a area) clampTo(o *area) area {
 	w, s := min(max(a.west, o.west), o.east), min(max(a.south, o.south), o.north)
 	return area{w, s, max(w, min(a.east, o.east)), max(s, min(a.north, o.north))}
 }
 
-// shared is how far beyond its part of a cluster events are looked for, and beside how far before it one may still be
-// found that was left to it: both as a part of the reach.
-const shared, beside = 0.5, 0.1
+// overlapRatio is the width of the overlap between two parts. marginRatio is the distance before a part's start in
+// which it still accepts an event that the previous part left to it. Both are fractions of the cluster's reach.
+const overlapRatio, marginRatio = 0.5, 0.1
 
-// holds reports whether a fit is where events are looked for.
-func (c *cluster) holds(f *fit) bool {
+// contains reports whether f lies in the area that c searches.
+func (c *cluster) contains(f *fit) bool {
 	if c.part == nil {
 		return true
 	}
-	x, y, before := f.v[nX], f.v[nY], float64(beside*c.reach)
+	x, y, before := f.state[iEast], f.state[iNorth], float64(marginRatio*c.reachM)
 	return x > c.part.west-before && x < c.part.east && y > c.part.south-before && y < c.part.north
 }
 
-// leavesToNext reports whether a fit is in the places that a part shares with the next.
+// leavesToNext reports whether f lies in the overlap with the next part.
 func (c *cluster) leavesToNext(f *fit) bool {
-	return c.part != nil && (f.v[nX] >= c.part.east-c.shared || f.v[nY] >= c.part.north-c.shared)
+	return c.part != nil && (f.state[iEast] >= c.part.east-c.overlapM || f.state[iNorth] >= c.part.north-c.overlapM)
 }
 
-// searchPart finds the events of one cluster, or of one part, among the free arrivals. Those of the next part's events
-// are free again.
+// searchPart returns the events of a cluster, or of one part of it, among the free arrivals. It omits the events that
+// belong to the next part, and releases their arrivals.
 func (s *scene) searchPart(c *cluster, free []bool, cells, limit int) []found {
 	before := slices.Clone(free)
 	out := s.search(c, free, cells, limit)
@@ -68,35 +68,37 @@ func (s *scene) searchPart(c *cluster, free []bool, cells, limit int) []found {
 	return out
 }
 
-// divided divides the clusters that are too large for one grid.
-func (s *scene) divided(cs []cluster) (out []cluster) {
+// partitionAll returns the parts of all clusters.
+func (s *scene) partitionAll(cs []cluster) (out []cluster) {
 	for i := range cs {
-		out = append(out, s.parted(&cs[i])...)
+		out = append(out, s.partition(&cs[i])...)
 	}
 	return out
 }
 
-func (s *scene) parted(c *cluster) []cluster {
-	if !s.heard(c) {
+// partition splits c into parts that each fit one grid. It returns c alone if c is small enough, and nil if c has no
+// arrivals.
+func (s *scene) partition(c *cluster) []cluster {
+	if !s.hasArrivals(c) {
 		return nil
 	}
 	g := s.newGrid(c, maxCells)
-	if g.size <= float64(coarsest*g.ideal) {
+	if g.cellM <= float64(maxCoarseness*g.idealCellM) {
 		return []cluster{*c}
 	}
-	side := float64(fineEnough * g.ideal)
-	w, h := num.Mul(float64(g.cols), g.size), num.Mul(float64(g.rows), g.size)
+	side := float64(partCoarseness * g.idealCellM)
+	w, h := num.Mul(float64(g.cols), g.cellM), num.Mul(float64(g.rows), g.cellM)
 	axis, from, long, across := 0, g.x0, w, h
 	if h > w {
 		axis, from, long, across = 1, g.y0, h, w
 	}
-	n := min(int(num.Mul(long, across)/float64(maxCells*num.Sq(side)))+1, mostParts)
+	n := min(int(num.Mul(long, across)/float64(maxCells*num.Sq(side)))+1, maxParts)
 	length := long / float64(n)
 	out := make([]cluster, 0, n)
 	for k := range n {
 		begin := from + num.Mul(float64(k), length)
-		p := cluster{reach: c.reach, shared: float64(shared * c.reach)}
-		end := begin + length + p.shared
+		p := cluster{reachM: c.reachM, overlapM: float64(overlapRatio * c.reachM)}
+		end := begin + length + p.overlapM
 		if k == n-1 {
 			end = math.Inf(1)
 		}
@@ -105,7 +107,7 @@ func (s *scene) parted(c *cluster) []cluster {
 			p.part = &area{math.Inf(-1), begin, math.Inf(1), end}
 		}
 		for _, i := range c.sensors {
-			if at := s.sensors[i].at[axis]; at > begin-float64((1+beside)*c.reach) && at < end+c.reach {
+			if at := s.sensors[i].at[axis]; at > begin-float64((1+marginRatio)*c.reachM) && at < end+c.reachM {
 				p.sensors = append(p.sensors, i)
 			}
 		}

@@ -9,8 +9,8 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// Shots fall just before and beyond where a long line is divided. Would catch a part that takes the next one's arrivals
-// for something in its own.
+// Would catch a part of a partitioned cluster that claims the arrivals of a shot in the next part. The shots lie on
+// both sides of each boundary.
 func TestShotsWherePartsMeet(t *testing.T) {
 	const length, depth = 1_000_000, 5_000
 	prepared := func(shots []float64) (*worldtest.World, *scene, []int) {
@@ -28,12 +28,12 @@ func TestShotsWherePartsMeet(t *testing.T) {
 	w, s, _ := prepared(nil)
 	here := func(x, y float64) ground.Vec { return s.frame.Local(w.Frame.Position(ground.Vec{x, y, 0})) }
 	var shots []float64
-	for _, c := range s.divided(s.clusters()) {
+	for _, c := range s.partitionAll(s.clusters()) {
 		if c.part == nil || math.IsInf(c.part.east, 1) {
 			continue
 		}
-		for _, off := range [...]float64{-600, -50, 50, 700, 1400, c.shared - 50, c.shared + 700} {
-			shots = append(shots, c.part.east-c.shared-here(0, 0)[0]+off)
+		for _, off := range [...]float64{-600, -50, 50, 700, 1400, c.overlapM - 50, c.overlapM + 700} {
+			shots = append(shots, c.part.east-c.overlapM-here(0, 0)[0]+off)
 		}
 	}
 	if len(shots) < 15 {
@@ -45,8 +45,8 @@ func TestShotsWherePartsMeet(t *testing.T) {
 		at, n := here(x, 1000), 0
 		for k := range found {
 			f := &found[k].fit
-			if math.Hypot(f.v[nX]-at[0], f.v[nY]-at[1]) < 1000 &&
-				math.Abs(f.v[nT]+float64(s.base-w.Start)/1e9-float64(40*i)) < 1 {
+			if math.Hypot(f.state[iEast]-at[0], f.state[iNorth]-at[1]) < 1000 &&
+				math.Abs(f.state[iTime]+float64(s.base-w.Start)/1e9-float64(40*i)) < 1 {
 				n = max(n, len(f.picks))
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"truceline/attribution/num"
 )
 
-// bestTrial is the index of the trial with the best rank, the earliest of equals; -1 of none.
+// bestTrial returns the index of the first trial with the highest rank, or -1 if ts is empty.
 func bestTrial(ts []trial) int {
 	best := -1
 	for i := range ts {
@@ -18,18 +18,20 @@ func bestTrial(ts []trial) int {
 	return best
 }
 
-// refine refines one candidate and scores it.
+// refine fits an event to the picks in set, starting at (x, y) and origin time at, then adds other free arrivals that
+// match, and scores the result. It reports whether the score reaches the threshold. An implausible fit gives a zero
+// trial.
 func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial, bool) {
 	c, key := g.c, setKey(set, 0, 0)
-	f := s.start(c, x, y, at)
-	from := max(1.5, g.tolerance(g.sigma, c.reach/3)/float64(tukeyCut*g.sigma))
+	f := s.initialFit(c, x, y, at)
+	from := max(1.5, g.tolerance(g.sigmaS, c.reachM/3)/float64(tukeyCut*g.sigmaS))
 	if !s.anneal(&f, set, from, 10) {
 		return trial{}, false
 	}
-	if !s.anneal(&f, s.reachable(c, &f, free), 1.5, 6) || !s.finish(&f) {
+	if !s.anneal(&f, s.nearbyArrivals(c, &f, free), 1.5, 6) || !s.estimateCovariance(&f) {
 		return trial{}, false
 	}
-	if f.misfit > maxMisfit || s.nationsOf(&f) < 2 || !c.holds(&f) {
+	if f.misfit > maxMisfit || s.countNations(&f) < 2 || !c.contains(&f) {
 		return trial{}, false
 	}
 	if !s.withinReach(&f) {
@@ -37,33 +39,33 @@ func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial
 	}
 	t := trial{fit: f, set: key, first: slices.Min(f.picks), last: slices.Max(f.picks)}
 	t.score, t.rank = s.score(c, &t.fit)
-	return t, t.score >= s.accept
+	return t, t.score >= s.query.acceptNats
 }
 
-// withinReach reports whether all who heard a fit can have heard it from there: as reachable has it, and a little more, for
-// a fit moves.
+// withinReach reports whether f lies within 1.3 times the reach of every sensor that it uses. The factor exceeds that
+// of nearbyArrivals, because a fit moves after association.
 func (s *scene) withinReach(f *fit) bool {
 	return !slices.ContainsFunc(f.picks, func(p int) bool {
 		sn := &s.sensors[s.picks[p].sensor]
-		return s.distanceTo(sn, f) > float64(1.3*sn.reach)
+		return s.distanceTo(sn, f) > float64(1.3*sn.reachM)
 	})
 }
 
-// polish starts again around a trial, nearby and a little earlier: where each sensor heard several echoes, neighbouring
-// starts end on different sets of them, and the likeliest is the direct sound.
+// polish restarts the fit from neighbouring cells and slightly earlier times, and returns the best trial. Where each
+// sensor heard several echoes, different starts converge on different sets of them, and the direct sound ranks highest.
 func (s *scene) polish(g *grid, t trial, free []bool) trial {
-	v := t.fit.v
+	v := t.fit.state
 	tried := []uint64{t.set}
 	for _, early := range [...]float64{0, 0.06, 0.12} {
 		for dx := -1; dx <= 1; dx++ {
 			for dy := -1; dy <= 1; dy++ {
-				x, y := v[nX]+num.Mul(float64(dx), g.size), v[nY]+num.Mul(float64(dy), g.size)
-				at := v[nT] - early
+				x, y := v[iEast]+num.Mul(float64(dx), g.cellM), v[iNorth]+num.Mul(float64(dy), g.cellM)
+				at := v[iTime] - early
 				set, n := g.gather(x, y, at, free)
 				if n < len(t.fit.picks) {
 					continue
 				}
-				if len(set) == n { // nothing to choose: one set has one fit
+				if len(set) == n { // one pick per sensor: the same set would give the same fit
 					key := setKey(set, 0, 0)
 					if slices.Contains(tried, key) {
 						continue
@@ -80,10 +82,11 @@ func (s *scene) polish(g *grid, t trial, free []bool) trial {
 	return t
 }
 
-// maxMisfit is the reduced chi squared beyond which arrivals are not of one place and time, whatever their number.
+// maxMisfit is the reduced chi-squared above which a fit is rejected, however many arrivals it has.
 const maxMisfit = 5
 
-func (s *scene) nationsOf(f *fit) int {
+// countNations returns the number of nations that contribute an arrival to f.
+func (s *scene) countNations(f *fit) int {
 	have := make([]bool, len(s.nations))
 	n := 0
 	for _, p := range f.picks {
@@ -95,24 +98,24 @@ func (s *scene) nationsOf(f *fit) int {
 	return n
 }
 
-// reachable lists the free arrivals near a fit's predictions, at all sensors within reach, that sound like those it
-// has.
-func (s *scene) reachable(c *cluster, f *fit, free []bool) []int {
+// nearbyArrivals returns the free arrivals, at all sensors in range, that lie within ten sigmas of f's predictions and
+// have a period similar to f's.
+func (s *scene) nearbyArrivals(c *cluster, f *fit, free []bool) []int {
 	var set []int
-	pitch := s.pitch(f)
+	logPeriod := s.medianLogPeriod(f)
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
-		if len(sn.picks) == 0 || s.distanceTo(sn, f) > float64(1.2*sn.reach) {
+		if len(sn.picks) == 0 || s.distanceTo(sn, f) > float64(1.2*sn.reachM) {
 			continue
 		}
-		want := s.predict(&f.v, sn, nil)
-		// None of its arrivals is vaguer than this; a millisecond for what rounding may do.
-		widest := float64(10*s.sigmaAt(&pick{sigma: sn.sigma}, want-f.v[nT])) + 0.001
+		want := s.predict(&f.state, sn, nil)
+		// The window uses the sensor's largest sigma, plus 1 ms for rounding errors.
+		widest := float64(10*s.sigmaAt(&pick{sigmaS: sn.maxSigmaS}, want-f.state[iTime])) + 0.001
 		for i := lowerBound(sn.times, want-widest); i < len(sn.times) && sn.times[i] < want+widest; i++ {
 			p := sn.picks[i]
 			k := &s.picks[p]
-			if free[p] && k.offPitch(pitch) < mostOffPitch &&
-				math.Abs(k.t-want) < float64(10*s.sigmaAt(k, want-f.v[nT])) {
+			if free[p] && k.periodDeviation(logPeriod) < maxPeriodDeviation &&
+				math.Abs(k.timeS-want) < float64(10*s.sigmaAt(k, want-f.state[iTime])) {
 				set = append(set, p)
 			}
 		}
@@ -120,7 +123,7 @@ func (s *scene) reachable(c *cluster, f *fit, free []bool) []int {
 	return set
 }
 
-// claimArrivals removes an event's arrivals, and what else came with it, from the free ones.
+// claimArrivals marks f's arrivals, and all other arrivals in their codas, as no longer free.
 func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 	for _, p := range f.picks {
 		free[p] = false
@@ -130,16 +133,16 @@ func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 		if len(sn.picks) == 0 {
 			continue
 		}
-		h := s.hearing(f, sn)
+		h := s.expectArrival(f, sn)
 		for _, p := range sn.picks {
-			if k := &s.picks[p]; h.own(s, k) {
+			if k := &s.picks[p]; h.claims(s, k) {
 				free[p] = false
 			}
 		}
 	}
 }
 
-// setKey identifies a set of picks and the neighbourhood a refinement starts from.
+// setKey returns a hash of a set of picks and of the grid neighbourhood from which a refinement starts.
 func setKey(set []int, row, col int) uint64 {
 	h := uint64(14695981039346656037)
 	add := func(v int) {

@@ -2,41 +2,40 @@ package sound
 
 import "math"
 
-// A search takes what scores best first, and never looks back: where the right place was missed by all starts, some of
-// a shot's arrivals and a few of another's may have become an event, 1 to 3 km off. The second pass
-// gives back the arrivals of an event that explains them badly, and of those beside it, and searches there again in
-// smaller cells, where fewer false arrivals are in the way. So events are split, merged and swap arrivals in one move.
+// The search is greedy. If all starts miss a shot's true place, some of its arrivals and a few of another shot's may
+// form an event 1 to 3 km off. The revision pass releases the arrivals of each doubtful event and its neighbours, and
+// searches there again with smaller cells, which gather fewer false alarms. One such move can split events, merge them,
+// or exchange their arrivals.
 
 const (
-	// revisions is how many rounds a second pass has at most.
-	revisions = 3
-	// finer is how many times smaller its cells are, and around how many of the search's own cells it looks each way.
-	finer, around = 3, 4
-	// reviseTries bounds the refinements for one neighbourhood. reviseLoad bounds all neighbourhoods of a search
-	// together: after so many times the arrivals that there are it ends. Each is looked at in 5 % of the cells of a
-	// search.
+	// maxRevisions is the most passes over the events.
+	maxRevisions = 3
+	// A fine grid's cells are fineFactor times smaller than the search's. A revision covers reviseRadiusCells of the
+	// search's cells in each direction.
+	fineFactor, reviseRadiusCells = 3, 4
+	// reviseTries limits the refinements in one neighbourhood, whose grid has 5 % of the cells of a full search. The
+	// revision ends once it has processed reviseLoad times the scene's number of arrivals.
 	reviseTries, reviseLoad = 200, 8
-	// gain is by how many nats a move must be better.
-	gain = 1
+	// minGainNats is the gain in rank that a revision needs to replace the old events.
+	minGainNats = 1
 )
 
-// revise looks once more at the events that may have been put together wrongly. load is how many arrivals it went
-// through.
+// revise searches again around each event whose association may be wrong. It returns the number of arrivals processed.
 func (h *searcher) revise() (load int) {
 	most := int(reviseLoad * len(h.s.picks))
-	for range revisions {
+	for range maxRevisions {
 		changed := false
-		for i := 0; i < len(h.out); i++ {
+		for i := 0; i < len(h.events); i++ {
 			if load > most {
 				return load
 			}
-			if h.out[i].revised || !h.doubtful(&h.out[i]) {
+			if h.events[i].revised || !h.doubtful(&h.events[i]) {
 				continue
 			}
-			h.out[i].revised = true
-			n, better := h.searchAgain(&h.out[i].fit)
+			h.events[i].revised = true
+			n, better := h.searchAgain(&h.events[i].fit)
 			load += n
-			changed = changed || better // what came out is looked at in the next round, and what it pushed aside here
+			changed = changed || better // new events are examined in the next pass
 		}
 		if !changed {
 			break
@@ -45,8 +44,9 @@ func (h *searcher) revise() (load int) {
 	return load
 }
 
-// doubtful reports whether an event may be none, or another: its arrivals agree badly, or only in odd air, or more than a
-// quarter of the sensors as near as those that heard it did not. Those that other shots from there stand by are sound.
+// doubtful reports whether e may be false or mislocated: its misfit is high, it needs an unlikely atmosphere, or more
+// than a quarter of the sensors as near as its farthest one missed it. An event that other shots support is not
+// doubtful.
 func (h *searcher) doubtful(e *found) bool {
 	f, s := &e.fit, h.s
 	far, near := 0.0, 0
@@ -54,35 +54,36 @@ func (h *searcher) doubtful(e *found) bool {
 		far = max(far, s.distanceTo(&s.sensors[s.picks[p].sensor], f))
 	}
 	for _, i := range h.g.c.sensors {
-		if sn := &s.sensors[i]; s.distanceTo(sn, f) <= min(far, sn.reach) {
+		if sn := &s.sensors[i]; s.distanceTo(sn, f) <= min(far, sn.reachM) {
 			near++
 		}
 	}
-	return (f.misfit > 2 || s.strain(f) > 4 || int(3*near) > int(4*len(f.picks))) && h.support(f) == 0
+	return (f.misfit > 2 || s.priorCost(f) > 4 || int(3*near) > int(4*len(f.picks))) && h.support(f) == 0
 }
 
-// searchAgain searches the neighbourhood of an event again, as if it and those beside it had not been found, and keeps
-// what is better. load is how many arrivals there are.
+// searchAgain releases the arrivals of the events around f, searches there on a fine grid, and keeps the new events if
+// they are better. It returns the number of arrivals processed, and whether it replaced the old events.
 func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	s, g := h.s, *h.g
-	wide := float64(around * g.size)
-	g.size, g.half, g.set = g.size/finer, g.half/finer, nil
-	g.cols, g.rows = int(2*around*finer), int(2*around*finer)
-	g.x0, g.y0 = f.v[nX]-wide, f.v[nY]-wide
-	late := wide / s.air.c
-	from, to := f.v[nT]-late, f.v[nT]+late+float64(1.2*g.c.reach)/s.air.c
+	wide := float64(reviseRadiusCells * g.cellM)
+	g.cellM, g.halfDiagonalM, g.set = g.cellM/fineFactor, g.halfDiagonalM/fineFactor, nil
+	g.cols, g.rows = int(2*reviseRadiusCells*fineFactor), int(2*reviseRadiusCells*fineFactor)
+	g.x0, g.y0 = f.state[iEast]-wide, f.state[iNorth]-wide
+	late := wide / s.air.speedMps
+	from, to := f.state[iTime]-late, f.state[iTime]+late+float64(1.2*g.c.reachM)/s.air.speedMps
 
 	free := make([]bool, len(s.picks))
 	for p := range free {
-		if k := &s.picks[p]; h.free[p] && k.t > from && k.t < to {
+		if k := &s.picks[p]; h.free[p] && k.timeS > from && k.timeS < to {
 			free[p] = true
 			load++
 		}
 	}
 	var old, kept []found
-	for _, e := range h.out {
+	for _, e := range h.events {
 		o := &e.fit
-		if math.Abs(o.v[nX]-f.v[nX]) > wide || math.Abs(o.v[nY]-f.v[nY]) > wide || math.Abs(o.v[nT]-f.v[nT]) > late {
+		if math.Abs(o.state[iEast]-f.state[iEast]) > wide || math.Abs(o.state[iNorth]-f.state[iNorth]) > wide ||
+			math.Abs(o.state[iTime]-f.state[iTime]) > late {
 			kept = append(kept, e)
 			continue
 		}
@@ -95,17 +96,18 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 			load++
 		}
 	}
-	if len(old) == 1 && f.misfit <= 2 { // no more sensors agree anywhere here than do already: nothing to gain
-		if top := g.sweep(MinArrivals+1, free); len(top) == 0 || top[0].bound <= len(f.picks) {
+	// A lone event that fits well can only be improved by a candidate with more sensors.
+	if len(old) == 1 && f.misfit <= 2 {
+		if top := g.sweep(MinArrivals+1, free); len(top) == 0 || top[0].maxSensors <= len(f.picks) {
 			return load, false
 		}
 	}
 	sub := searcher{
-		s: s, g: &g, free: free, need: MinArrivals + 1, limit: min(len(old)+2, h.limit-len(kept)),
+		s: s, g: &g, free: free, minSensors: MinArrivals + 1, limit: min(len(old)+2, h.limit-len(kept)),
 		budget: reviseTries, seen: map[uint64]bool{},
 	}
 	sub.sweepOnce()
-	if !outdoes(sub.out, old) {
+	if !improvesOn(sub.events, old) {
 		return load, false
 	}
 	for _, e := range old {
@@ -113,23 +115,24 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 			h.free[p] = true
 		}
 	}
-	for i := range sub.out {
-		s.claimArrivals(h.g.c, &sub.out[i].fit, h.free)
+	for i := range sub.events {
+		s.claimArrivals(h.g.c, &sub.events[i].fit, h.free)
 	}
-	h.out = append(kept, sub.out...)
+	h.events = append(kept, sub.events...)
 	return load, true
 }
 
-// outdoes reports whether events explain more than others do in their place. Two halves of one event would have the larger
-// sum, as a nation's cap counts for each: so the best must not be worse, and if it is better and no arrival is lost,
-// that is enough.
-func outdoes(now, old []found) bool {
-	best, sum, heard := summed(now)
-	wasBest, wasSum, wasHeard := summed(old)
-	return best > wasBest+gain && heard >= wasHeard || best > wasBest-gain/2.0 && sum > wasSum+gain
+// improvesOn reports whether the events now should replace the events old. Either the best rank rises and no arrival is
+// lost, or the sum of ranks rises and the best barely falls. The sum alone would favour splitting an event in two,
+// because each nation's cap applies to each half.
+func improvesOn(now, old []found) bool {
+	best, sum, heard := rankTotals(now)
+	wasBest, wasSum, wasHeard := rankTotals(old)
+	return best > wasBest+minGainNats && heard >= wasHeard || best > wasBest-minGainNats/2.0 && sum > wasSum+minGainNats
 }
 
-func summed(fs []found) (best, sum float64, heard int) {
+// rankTotals returns the highest rank, the sum of ranks, and the total number of arrivals of fs.
+func rankTotals(fs []found) (best, sum float64, heard int) {
 	for i := range fs {
 		best, sum, heard = max(best, fs[i].rank), sum+fs[i].rank, heard+len(fs[i].fit.picks)
 	}

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// hunting is a search of a world's arrivals that has not begun.
-func hunting(j *Finder, w *worldtest.World) *searcher {
+// newTestSearcher returns a searcher for the first cluster of w, with all arrivals free.
+func newTestSearcher(j *Finder, w *worldtest.World) *searcher {
 	b := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
 	s := b.sceneOf(b.Everybody(), nil)
 	g := s.newGrid(&s.clusters()[0], gridCells)
@@ -20,47 +20,50 @@ func hunting(j *Finder, w *worldtest.World) *searcher {
 		free[p] = true
 	}
 	return &searcher{
-		s: s, g: &g, free: free, need: MinArrivals, limit: 100, budget: 10_000, seen: map[uint64]bool{},
+		s: s, g: &g, free: free, minSensors: MinArrivals, limit: 100, budget: 10_000, seen: map[uint64]bool{},
 	}
 }
 
-// mistake makes an event at a place of each sensor's first arrival for which pick is true, whether they fit or not.
-func (h *searcher) mistake(t *testing.T, x, y, at float64, pick func(ref treaty.Ref) bool) {
+// forceEvent adds an event at the given place and time, whether it fits or not. It uses each sensor's first arrival for
+// which pick is true.
+func (h *searcher) forceEvent(t *testing.T, x, y, at float64, pick func(ref treaty.Ref) bool) {
 	t.Helper()
 	s := h.s
-	f := s.start(h.g.c, x, y, at)
+	f := s.initialFit(h.g.c, x, y, at)
 	for _, i := range h.g.c.sensors {
 		for _, p := range s.sensors[i].picks {
 			if pick(s.ev[s.picks[p].ev].Ref) {
-				f.picks, f.res, f.sig = append(f.picks, p), append(f.res, 0), append(f.sig, s.sigmaAt(&s.picks[p], 10))
+				f.picks, f.residualsS, f.sigmasS =
+					append(f.picks, p), append(f.residualsS, 0), append(f.sigmasS, s.sigmaAt(&s.picks[p], 10))
 				break
 			}
 		}
 	}
-	if !s.finish(&f) {
+	if !s.estimateCovariance(&f) {
 		t.Fatal("no covariance")
 	}
 	e := found{fit: f, cluster: h.g.c}
 	e.score, e.rank = s.score(h.g.c, &f)
 	s.claimArrivals(h.g.c, &f, h.free)
-	h.out = append(h.out, e)
+	h.events = append(h.events, e)
 }
 
-// shotAt says which of the events found is within 500 m and a second of a shot; -1: none.
+// shotAt returns the index of the first event within 500 m and one second of a shot, or -1 if there is none.
 func (h *searcher) shotAt(w *worldtest.World, x, y, at float64) int {
 	v := h.s.frame.Local(w.Frame.Position(ground.Vec{x, y, 0}))
-	for i := range h.out {
-		f := &h.out[i].fit
-		if math.Hypot(f.v[nX]-v[0], f.v[nY]-v[1]) < 500 && math.Abs(f.v[nT]-h.s.seconds(w.Start)-at) < 1 {
+	for i := range h.events {
+		f := &h.events[i].fit
+		if math.Hypot(f.state[iEast]-v[0], f.state[iNorth]-v[1]) < 500 &&
+			math.Abs(f.state[iTime]-h.s.seconds(w.Start)-at) < 1 {
 			return i
 		}
 	}
 	return -1
 }
 
-// TestMixedShots catches an event of two shots' arrivals that stands as it is: one gun fires a second and a half after
-// another, 3 km away, and half of what heard each was taken for one shot between them. Both must come out, and nothing
-// else, in nine scenes of ten.
+// Would catch a revision that fails to split an event made of two shots' arrivals. Two guns fire 1.5 s and 3 km apart,
+// and half of each one's arrivals are forced into one event between them. In nine of ten scenes, the revision must
+// yield exactly the two shots.
 func TestMixedShots(t *testing.T) {
 	j := testFinder(6)
 	n, wrong := worldtest.Scenes(t, 20), 0
@@ -79,18 +82,18 @@ func TestMixedShots(t *testing.T) {
 		for _, e := range w.Evidence[len(first):shots] {
 			second[e.Ref] = true
 		}
-		h := hunting(j, w)
+		h := newTestSearcher(j, w)
 		v := h.s.frame.Local(w.Frame.Position(ground.Vec{0, 1500, 0}))
-		h.mistake(t, v[0], v[1], h.s.seconds(w.Start)+100.7, func(r treaty.Ref) bool {
+		h.forceEvent(t, v[0], v[1], h.s.seconds(w.Start)+100.7, func(r treaty.Ref) bool {
 			return first[r] && r.Index%2 == 0 || second[r] && r.Index%2 == 1
 		})
 		if h.shotAt(w, -1500, 2000, 100) >= 0 && h.shotAt(w, 1500, 1000, 101.5) >= 0 {
 			t.Fatal("the event that was put together wrongly is right")
 		}
 		h.revise()
-		h.out = h.s.dropDuplicates(h.out)
-		if len(h.out) != 2 || h.shotAt(w, -1500, 2000, 100) < 0 || h.shotAt(w, 1500, 1000, 101.5) < 0 {
-			t.Logf("scene %d: %d events, or not where the two shots were", seed, len(h.out))
+		h.events = h.s.dropDuplicates(h.events)
+		if len(h.events) != 2 || h.shotAt(w, -1500, 2000, 100) < 0 || h.shotAt(w, 1500, 1000, 101.5) < 0 {
+			t.Logf("scene %d: %d events, or not where the two shots were", seed, len(h.events))
 			wrong++
 		}
 	}
@@ -99,28 +102,29 @@ func TestMixedShots(t *testing.T) {
 	}
 }
 
-// TestHalvesAreMerged catches one shot that stays two events because every second sensor was counted for another one.
+// Would catch a revision that fails to merge two events that each have half of one shot's arrivals.
 func TestHalvesAreMerged(t *testing.T) {
 	j := testFinder(6)
 	for seed := range worldtest.Scenes(t, 20) {
 		w := worldtest.New(uint64(seed)+400, 6, 24, 16_000, 5_000)
 		w.Weather(15_000)
 		heard := w.Shoot(1000, 2000, 100, worldtest.Howitzer, nil)
-		h := hunting(j, w)
+		h := newTestSearcher(j, w)
 		v := h.s.frame.Local(w.Frame.Position(ground.Vec{1000, 2000, 0}))
 		for half := range uint32(2) {
-			h.mistake(t, v[0], v[1], h.s.seconds(w.Start)+100, func(r treaty.Ref) bool { return r.Index/2%2 == half })
+			h.forceEvent(t, v[0], v[1], h.s.seconds(w.Start)+100,
+				func(r treaty.Ref) bool { return r.Index/2%2 == half })
 		}
 		h.revise()
-		if len(h.out) != 1 || h.shotAt(w, 1000, 2000, 100) < 0 || len(h.out[0].fit.picks) < heard*3/4 {
-			t.Errorf("scene %d: %d events, the first of %d arrivals of %d", seed, len(h.out), len(h.out[0].fit.picks),
-				heard)
+		if len(h.events) != 1 || h.shotAt(w, 1000, 2000, 100) < 0 || len(h.events[0].fit.picks) < heard*3/4 {
+			t.Errorf("scene %d: %d events, the first of %d arrivals of %d", seed, len(h.events),
+				len(h.events[0].fit.picks), heard)
 		}
 	}
 }
 
-// TestRevisionIsBounded catches a second pass that somebody can make long: a nation repeats an arrival a thousand
-// times, a little later each time, amid forty shots that all look doubtful.
+// Would catch a revision whose work a lying nation can inflate. One nation sends a thousand arrivals in quick
+// succession, amid forty shots that all look doubtful.
 func TestRevisionIsBounded(t *testing.T) {
 	w := worldtest.New(7, 6, 24, 16_000, 5_000)
 	w.Weather(15_000)
@@ -132,18 +136,18 @@ func TestRevisionIsBounded(t *testing.T) {
 	for k := range 1000 {
 		w.Arrival(0, 150+0.02*float64(k), treaty.ClassUndetermined, 100, 0.05)
 	}
-	h := hunting(testFinder(6), w)
-	h.s.weak = h.s.accept // no shot stands by another
+	h := newTestSearcher(testFinder(6), w)
+	h.s.query.weakNats = h.s.query.acceptNats // disables support from repeated shots
 	for k := range 40 {
 		of := map[treaty.Ref]bool{}
 		for _, e := range w.Evidence[ends[k]:ends[k+1]] {
 			of[e.Ref] = true
 		}
 		at := h.s.frame.Local(w.Frame.Position(ground.Vec{2500 * (float64(k%8) - 3.5), 0, 0}))
-		h.mistake(t, at[0], at[1], h.s.seconds(w.Start)+110+8*float64(k/8), func(r treaty.Ref) bool { return of[r] })
-		h.out[k].fit.misfit = 3
+		h.forceEvent(t, at[0], at[1], h.s.seconds(w.Start)+110+8*float64(k/8), func(r treaty.Ref) bool { return of[r] })
+		h.events[k].fit.misfit = 3
 	}
 	if load, most := h.revise(), int(reviseLoad+1)*len(h.s.picks); load > most || load < most/2 {
-		t.Errorf("%d events: went through %d arrivals, must be at most %d and not much less", len(h.out), load, most)
+		t.Errorf("%d events: went through %d arrivals, must be at most %d and not much less", len(h.events), load, most)
 	}
 }

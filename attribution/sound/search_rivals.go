@@ -8,27 +8,27 @@ import (
 	"truceline/attribution/num"
 )
 
-// A few arrivals may agree on a place though one of them is false, or another shot's. Any three of them say where they
-// came from, if they are of one sound: from two places at most. So the search starts again from there, and a place that
-// explains some of the arrivals nearly as well is another that the event may have been at.
+// A fit to few arrivals may be wrong because one of them is a false alarm or belongs to another shot. Any three
+// arrivals of one sound determine at most two origins, so the search restarts from the origins of every triple. A
+// result that explains some of the arrivals nearly as well is a rival: an alternative location of the event.
 
 const (
-	// fewArrivals is up to how many are taken three by three: 35 times.
-	fewArrivals = 7
-	// ownShare is how many arrivals two places must have in common to be those of one event.
-	ownShare = MinArrivals - 1
+	// maxTripleArrivals is the most arrivals for which all triples are tried. Seven arrivals have 35 triples.
+	maxTripleArrivals = 7
+	// minSharedArrivals is the number of arrivals that two fits must share to be locations of the same event.
+	minSharedArrivals = MinArrivals - 1
 )
 
-// rivals are the other places that a trial's event may have been at, best first.
+// rivals returns the alternative locations of t's event, best first.
 func (h *searcher) rivals(t *trial) (out []trial) {
 	s, of := h.s, t.fit.picks
-	if len(of) > fewArrivals || s.someLeftOut {
+	if len(of) > maxTripleArrivals || s.query.goal == leaveOutRun {
 		return nil
 	}
 	near := *h.g
-	near.size, near.half, near.set = lineUp, lineUp, nil
+	near.cellM, near.halfDiagonalM, near.set = pinpointM, pinpointM, nil
 	var tried []uint64
-	starts, all := s.starts(h.g.c, of)
+	starts, all := s.tripleStarts(h.g.c, of)
 	for _, o := range starts {
 		for _, g := range [...]*grid{&near, h.g} {
 			set, n := g.gather(o.x, o.y, o.t, h.free)
@@ -46,16 +46,17 @@ func (h *searcher) rivals(t *trial) (out []trial) {
 	slices.SortStableFunc(all, func(a, b trial) int { return cmp.Compare(b.rank, a.rank) })
 	for i := range all {
 		r := &all[i]
-		known := func(o trial) bool { return o.fit.holds(&r.fit) }
-		if len(out) < maxModes-1 && inBoth(of, r.fit.picks) >= ownShare && !known(*t) && !slices.ContainsFunc(out, known) {
+		known := func(o trial) bool { return o.fit.regionContains(&r.fit) }
+		if len(out) < maxModes-1 && countShared(of, r.fit.picks) >= minSharedArrivals && !known(*t) &&
+			!slices.ContainsFunc(out, known) {
 			out = append(out, *r)
 		}
 	}
 	return out
 }
 
-// inBoth is how many arrivals two fits have in common.
-func inBoth(a, b []int) (n int) {
+// countShared returns the number of picks that are in both a and b.
+func countShared(a, b []int) (n int) {
 	for _, p := range a {
 		if slices.Contains(b, p) {
 			n++
@@ -64,25 +65,25 @@ func inBoth(a, b []int) (n int) {
 	return n
 }
 
-// holds reports whether another fit is where this one may be.
-func (f *fit) holds(o *fit) bool {
-	e, n := o.v[nX]-f.v[nX], o.v[nY]-f.v[nY]
+// regionContains reports whether the position of o lies within the 99.9 % error ellipse of f.
+func (f *fit) regionContains(o *fit) bool {
+	e, n := o.state[iEast]-f.state[iEast], o.state[iNorth]-f.state[iNorth]
 	det := num.Mul(f.cov[0][0], f.cov[1][1]) - num.Sq(f.cov[0][1])
 	far := float64(f.cov[1][1]*e*e) - float64(2*f.cov[0][1]*e*n) + float64(f.cov[0][0]*n*n)
 	return far < float64(num.ChiSquared[2]*det)
 }
 
-// starts are where any three of some arrivals came from, if they are of one sound, and any four.
-func (s *scene) starts(c *cluster, picks []int) (out []origin, fours []trial) {
+// tripleStarts returns the origins that solve each triple of picks exactly, and the acceptable fits to each four picks.
+func (s *scene) tripleStarts(c *cluster, picks []int) (out []origin, fours []trial) {
 	for i := range picks {
 		for j := range i {
 			for k := range j {
 				for _, o := range s.originsOf([3]int{picks[i], picks[j], picks[k]}) {
 					out = append(out, o)
 					for _, p := range picks[:k] {
-						f := s.start(c, o.x, o.y, o.t)
-						s.choose(&f, []int{p, picks[k], picks[j], picks[i]}, math.Inf(1))
-						if s.settle(&f) && f.misfit < maxMisfit && s.nationsOf(&f) > 1 && s.withinReach(&f) {
+						f := s.initialFit(c, o.x, o.y, o.t)
+						s.associate(&f, []int{p, picks[k], picks[j], picks[i]}, math.Inf(1))
+						if s.converge(&f) && f.misfit < maxMisfit && s.countNations(&f) > 1 && s.withinReach(&f) {
 							r := trial{fit: f}
 							r.score, r.rank = s.score(c, &r.fit)
 							fours = append(fours, r)
@@ -95,36 +96,39 @@ func (s *scene) starts(c *cluster, picks []int) (out []origin, fours []trial) {
 	return out, fours
 }
 
-// origin is a place and a moment.
+// origin is a source position in metres and an origin time in seconds, in the scene's frame.
 type origin struct{ x, y, t float64 }
 
-// originsOf are the origins from which one sound would have made three arrivals: two at most. In still air that is a
-// quadratic equation for how far the first sensor is from there.
+// originsOf returns the origins, at most two, that explain three times of arrival exactly. In still air the problem
+// reduces to a quadratic equation for the range from the first sensor.
 func (s *scene) originsOf(picks [3]int) (out []origin) {
 	first := &s.picks[picks[0]]
 	at := s.sensors[first.sensor].at
-	var x, y, late, h [3]float64 // of each arrival from the first: metres east, north, and of sound
+	var x, y, late, h [3]float64 // relative to the first arrival, in metres; late is the range difference
 	for i, p := range picks {
 		k := &s.picks[p]
 		v := s.sensors[k.sensor].at.Sub(at)
-		x[i], y[i], late[i] = v[0], v[1], float64((k.t-first.t)*s.air.c)
+		x[i], y[i], late[i] = v[0], v[1], float64((k.timeS-first.timeS)*s.air.speedMps)
 		h[i] = float64((num.Sq(x[i]) + num.Sq(y[i]) - num.Sq(late[i])) / 2)
 	}
 	det := num.Mul(x[1], y[2]) - num.Mul(y[1], x[2])
 	if det == 0 {
 		return nil
 	}
-	// It lies at u + v r, r metres from the first.
+	// The source lies at u + v·r, where r is its range from the first sensor.
 	cross := func(a, b [3]float64) float64 { return (num.Mul(a[1], b[2]) - num.Mul(a[2], b[1])) / det }
 	ux, uy, vx, vy := cross(h, y), cross(x, h), -cross(late, y), -cross(x, late)
 	a, b, c := num.Sq(vx)+num.Sq(vy)-1, num.Mul(ux, vx)+num.Mul(uy, vy), num.Sq(ux)+num.Sq(uy)
 	if a == 0 {
 		return nil
 	}
-	root := math.Sqrt(max(0, num.Sq(b)-num.Mul(a, c))) // arrivals that nearly agree have one place
+	root := math.Sqrt(max(0, num.Sq(b)-num.Mul(a, c))) // clamped, so that a near miss gives one solution
 	for _, r := range [...]float64{(root - b) / a, (-root - b) / a} {
 		if r >= 0 && r+late[1] >= 0 && r+late[2] >= 0 {
-			out = append(out, origin{at[0] + ux + num.Mul(vx, r), at[1] + uy + num.Mul(vy, r), first.t - r/s.air.c})
+			out = append(out, origin{
+				at[0] + ux + num.Mul(vx, r), at[1] + uy + num.Mul(vy, r),
+				first.timeS - r/s.air.speedMps,
+			})
 		}
 	}
 	return out

@@ -9,26 +9,26 @@ import (
 	"truceline/attribution/sight"
 )
 
-// What seismic stations feel is placed by those that say how far off it was. They do not say what it was: an
-// earthquake, a quarry and a shell all shake the ground. So it is an event that accuses nobody, until others hear or
-// see what it was.
+// Seismic events are located from stations that estimate their range to the source. These stations cannot distinguish
+// an earthquake, a quarry blast and a shell. So a seismic event accuses no party unless other sensors classify it.
 
 const (
-	// feltBy is how many stations must have felt an event, or heard it from afar: two leave two places open.
-	feltBy = 3
-	// maxFelt bounds the lines of all nations that a search begins with, and so the fits to a square of that.
-	maxFelt = 24
-	// gunReach is how far guns shoot, metres.
-	gunReach = 40_000.0
+	// minSeismicStations is the fewest seismic or infrasound stations that locate an event: two leave two solutions.
+	minSeismicStations = 3
+	// maxSeismicSeeds limits the seismic lines whose pairs start fits. The number of fits grows with its square.
+	maxSeismicSeeds = 24
+	// gunRangeM is the longest range of artillery.
+	gunRangeM = 40_000.0
 )
 
-// shaken are the places where two stations' distances cross, fitted to all that agrees with them.
-func (s *scene) shaken(free []bool) (out []found) {
+// seismicTrials returns the events found by starting at the intersections of two stations' range circles, and fitting
+// all free sight lines that agree.
+func (s *scene) seismicTrials(free []bool) (out []found) {
 	var felt []*sight.Line
 	of := make([]int, len(s.nations))
-	most := max(2, int(maxFelt/max(1, len(s.nations))))
+	most := max(2, int(maxSeismicSeeds/max(1, len(s.nations))))
 	for i := range s.sights {
-		if w := &s.sights[i]; free[i] && w.Felt() && of[w.Nation] < most && len(felt) < maxFelt {
+		if w := &s.sights[i]; free[i] && w.Felt() && of[w.Nation] < most && len(felt) < maxSeismicSeeds {
 			of[w.Nation]++
 			felt = append(felt, w)
 		}
@@ -41,7 +41,7 @@ func (s *scene) shaken(free []bool) (out []found) {
 			for _, at := range sight.Crossings(a, b) {
 				f := s.startAt(at[0], at[1], a)
 				f.sights = []sight.Line{*a, *b}
-				if !s.settle(&f) {
+				if !s.converge(&f) {
 					continue
 				}
 				if e, ok := s.fitAgreeing(&f, free); ok {
@@ -53,43 +53,45 @@ func (s *scene) shaken(free []bool) (out []found) {
 	return out
 }
 
-// feltWidely reports whether stations enough felt an event, of more than one nation. Arrays that heard it count too.
+// feltWidely reports whether f has arrivals at minSeismicStations or more sites, from at least two nations. Infrasound
+// arrays count too, but at least one site must be seismic.
 func (s *scene) feltWidely(f *fit) bool {
 	var at []*sight.Line
 	nations := map[int]bool{}
 	for i := range f.sights {
-		if w := &f.sights[i]; s.ev[w.Evidence].Detection.Arrival != nil && !slices.ContainsFunc(at, func(o *sight.Line) bool { return o.At == w.At }) {
+		if w := &f.sights[i]; s.ev[w.Evidence].Detection.Arrival != nil &&
+			!slices.ContainsFunc(at, func(o *sight.Line) bool { return o.At == w.At }) {
 			at = append(at, w)
 			nations[w.Nation] = true
 		}
 	}
-	return len(at) >= feltBy && len(nations) > 1 && slices.ContainsFunc(at, (*sight.Line).Felt)
+	return len(at) >= minSeismicStations && len(nations) > 1 && slices.ContainsFunc(at, (*sight.Line).Felt)
 }
 
-// OnlyFelt reports whether nobody heard or saw anything of it, and seismic stations felt the ground shake.
+// OnlyFelt reports whether seismic stations are the only sensors that detected the shot.
 func (o *Shot) OnlyFelt() bool { return o.found.fit.onlyFelt() }
 
 func (f *fit) onlyFelt() bool {
 	return len(f.picks) == 0 && !slices.ContainsFunc(f.sights, func(w sight.Line) bool { return !w.Felt() })
 }
 
-// offTheLine reports whether an event is further from the line than guns on it reach. Most of what shakes a region is:
-// quarries and earthquakes of every day, of which nobody need hear.
-func (j *Finder) offTheLine(s *scene, f *found) bool {
+// beyondGunRange reports whether f is farther from the contact line than gunRangeM, by more than three sigmas. Most
+// seismic events of a region are such everyday quarry blasts and earthquakes, and are not reported.
+func (j *Finder) beyondGunRange(s *scene, f *found) bool {
 	top := &f.modes[0]
-	frame := ground.NewFrame(s.placeOf(&top.v))
-	here := j.atlas.At(&frame, s.timeAt(top.v[nT])).Here()
-	return float64(here.Treaty().LineMm)/1000-float64(3*math.Sqrt(top.cov[0][0]+top.cov[1][1])) > gunReach
+	frame := ground.NewFrame(s.placeOf(&top.state))
+	here := j.atlas.At(&frame, s.timeAt(top.state[iTime])).Here()
+	return float64(here.Treaty().LineMm)/1000-float64(3*math.Sqrt(top.cov[0][0]+top.cov[1][1])) > gunRangeM
 }
 
-// image is the other place where an event may have been that stations in a row felt: beyond the row, as far from all of
-// them.
-func (s *scene) image(e *found) (m mode, ok bool) {
+// mirrorMode returns the mirror image of a seismic event across the axis of its stations, with its weight relative to
+// the event. ok is false if the image fits much worse, or coincides with the event.
+func (s *scene) mirrorMode(e *found) (m mode, ok bool) {
 	f := &e.fit
 	var x, y, n float64
 	for i := range f.sights {
 		if !f.sights[i].Felt() {
-			return m, false // a bearing tells the sides apart
+			return m, false // any other kind of line resolves the ambiguity
 		}
 		x, y, n = x+f.sights[i].At[0], y+f.sights[i].At[1], n+1
 	}
@@ -99,21 +101,24 @@ func (s *scene) image(e *found) (m mode, ok bool) {
 		dx, dy := f.sights[i].At[0]-x, f.sights[i].At[1]-y
 		xx, xy, yy = xx+num.Sq(dx), xy+num.Mul(dx, dy), yy+num.Sq(dy)
 	}
-	ax, ay := principal(xx, xy, yy)
-	px, py := f.v[nX]-x, f.v[nY]-y
+	ax, ay := principalAxis(xx, xy, yy)
+	px, py := f.state[iEast]-x, f.state[iNorth]-y
 	along := num.Mul(px, ax) + num.Mul(py, ay)
 	g := s.startAt(x+num.Mul(along+along, ax)-px, y+num.Mul(along+along, ay)-py, &f.sights[0])
 	g.sights = f.sights
-	apart := func() float64 { return math.Sqrt(num.Sq(g.v[nX]-f.v[nX]) + num.Sq(g.v[nY]-f.v[nY])) }
-	if !s.settle(&g) || apart() < float64(3*math.Sqrt(f.cov[0][0]+f.cov[1][1])) || g.seen-f.seen > float64(2*modeNats) {
+	apart := func() float64 {
+		return math.Sqrt(num.Sq(g.state[iEast]-f.state[iEast]) + num.Sq(g.state[iNorth]-f.state[iNorth]))
+	}
+	if !s.converge(&g) || apart() < float64(3*math.Sqrt(f.cov[0][0]+f.cov[1][1])) ||
+		g.sightCost-f.sightCost > float64(2*modeNats) {
 		return m, false
 	}
-	return mode{weight: min(1, num.Exp(-(g.seen-f.seen)/2)), v: g.v, cov: g.cov}, true
+	return mode{weight: min(1, num.Exp(-(g.sightCost-f.sightCost)/2)), state: g.state, cov: g.cov}, true
 }
 
-// addShared adds to an event's covariance what all stations that felt it are off by together, which no residual shows:
-// how much it moves when the waves are faster by one sigma, and when the S waves come later.
-func (s *scene) addShared(f *fit) {
+// addCommonErrors adds to f.cov the errors that all seismic stations share, which residuals cannot reveal. It refits f
+// with each of sight.SharedErrors, such as a wave speed that is off by one sigma, and adds the resulting shift.
+func (s *scene) addCommonErrors(f *fit) {
 	if !slices.ContainsFunc(f.sights, func(w sight.Line) bool { return w.Felt() }) {
 		return
 	}
@@ -123,10 +128,13 @@ func (s *scene) addShared(f *fit) {
 		for i := range g.sights {
 			off(&g.sights[i])
 		}
-		if !s.settle(&g) {
+		if !s.converge(&g) {
 			continue
 		}
-		d := [3]float64{g.v[nX] - f.v[nX], g.v[nY] - f.v[nY], g.v[nT] - f.v[nT]}
+		d := [3]float64{
+			g.state[iEast] - f.state[iEast], g.state[iNorth] - f.state[iNorth],
+			g.state[iTime] - f.state[iTime],
+		}
 		for a := range d {
 			for b := range d {
 				f.cov[a][b] += num.Mul(d[a], d[b])

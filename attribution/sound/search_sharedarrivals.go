@@ -10,80 +10,85 @@ import (
 	"truceline/treaty"
 )
 
-// A few sounds that were heard far off always fit some place and moment where nobody fired, and a liar who repeats
-// what others heard doubles them. So an arrival that another event explains is not evidence of a second one: not when
-// events are found, and not when one is looked for again.
+// A few distant arrivals always fit some place and time at which no weapon fired, and a nation that copies other
+// nations' arrivals doubles their number. So an arrival that one event explains does not count as evidence of a second
+// event, either in a search or in a review.
 
-// patched reports whether an event is patched together from the sounds of others: they explain three quarters of its
-// arrivals, or leave it arrivals from two places, which fit anywhere. What explains them must be surer than it, or
-// heard without any e nations: a true shot may seem less sure because this event took some of its arrivals. Events that
-// are gone explain nothing.
-func (s *scene) patched(fs []found, gone []bool, i int) bool {
+// isComposite reports whether fs[i] is assembled from the arrivals of other events: they explain three quarters of its
+// arrivals, or leave arrivals at only two sites, which fit anywhere. An explaining event must not be dropped, and must
+// be stronger or have enough arrivals without any e nations. The second case covers a real shot that seems weak because
+// fs[i] took some of its arrivals.
+func (s *scene) isComposite(fs []found, dropped []bool, i int) bool {
 	f := &fs[i]
 	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
 	for k := range fs {
-		if o := &fs[k]; k != i && !gone[k] && s.heardAtOnce(o, f) && (s.surer(o, f) || s.heardWithout(&o.fit, e)) {
+		if o := &fs[k]; k != i && !dropped[k] && s.overlapInTime(o, f) &&
+			(s.stronger(o, f) || s.heardWithout(&o.fit, e)) {
 			left = s.unexplained(left, &o.fit, len(f.fit.picks) < len(o.fit.picks)/2)
 		}
 	}
 	explained := len(f.fit.picks) - len(left)
 	return explained > 0 &&
-		(explained >= sameshot.Bulk(len(f.fit.picks)) || !s.assessing() && s.placesOf(left) < MinArrivals-1)
+		(explained >= sameshot.Bulk(len(f.fit.picks)) || !s.reviewing() && s.countSites(left) < MinArrivals-1)
 }
 
-// heardAtOnce reports whether a sensor may hear two events at the same time.
-func (s *scene) heardAtOnce(f, o *found) bool {
-	return len(f.fit.picks) > 0 && len(o.fit.picks) > 0 && math.Abs(f.fit.v[nT]-o.fit.v[nT]) < s.farthestApart()
+// overlapInTime reports whether the sounds of two acoustic events could reach a sensor at the same time.
+func (s *scene) overlapInTime(f, o *found) bool {
+	return len(f.fit.picks) > 0 && len(o.fit.picks) > 0 &&
+		math.Abs(f.fit.state[iTime]-o.fit.state[iTime]) < s.maxOverlapS()
 }
 
-// surer reports whether an event is surer than another by either measure. The score caps what one nation adds, so that
-// repeated reports count little; the rank still tells events apart that reach the cap.
-func (s *scene) surer(f, than *found) bool {
+// stronger reports whether f has a higher score or a higher rank than another event. The score caps each nation's
+// share, so that copied reports count little; the rank still separates events that reach the cap.
+func (s *scene) stronger(f, than *found) bool {
 	return (f.score > than.score || f.rank > than.rank) && !s.oneAgainstMany(&f.fit, &than.fit)
 }
 
-// oneAgainstMany reports whether f is one nation's word against an event that stands without any one nation. A liar can
-// give its made-up shot any score, so such a shot explains nothing of the other.
+// oneAgainstMany reports whether f depends on a single nation, while other stands without any one nation. A liar can
+// give an invented shot any score, so such an f must not explain away the arrivals of other.
 func (s *scene) oneAgainstMany(f, other *fit) bool {
 	_, dominated := s.dominant(f)
 	return dominated && !s.heardWithout(f, 1) && s.heardWithout(other, 1)
 }
 
-// farthestApart is how far apart the origins of two events may be of which a sensor hears the sounds at once, seconds.
-func (s *scene) farthestApart() float64 { return float64(1.2*s.p.HearingRange)/s.air.c + echoTime }
+// maxOverlapS returns the largest difference between the origin times of two events whose sounds can overlap.
+func (s *scene) maxOverlapS() float64 {
+	return float64(1.2*s.p.HearingRange)/s.air.speedMps + echoTimeS
+}
 
-// unexplained drops the arrivals that are an event's sound, or with echoes also those. It does so even where a sensor
-// heard it further off than it says that it can: the wind may carry it.
+// unexplained deletes from picks the arrivals that the event by explains as its direct sound or, if echoes is true, as
+// its echoes. It ignores the sensors' stated ranges, because the wind may carry a sound farther.
 func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
-	late := coda
+	late := codaS
 	if echoes {
-		late = echoTime
+		late = echoTimeS
 	}
 	return slices.DeleteFunc(picks, func(p int) bool {
 		k := &s.picks[p]
-		h := s.hearing(by, &s.sensors[k.sensor])
+		h := s.expectArrival(by, &s.sensors[k.sensor])
 		return !h.inaudible && h.explains(s, k, late)
 	})
 }
 
-// withoutRow drops the arrivals that a fit could explain from anywhere in its region, if there are several. A shot that
-// has lost a row of arrivals to another event is placed too vaguely to predict them exactly; one or two fit by chance.
-// But a liar can make a vague event of two stray sounds, which explains everything. So without any e nations, the row
-// may be at most three times as long as what the fit has kept.
-func (s *scene) withoutRow(picks []int, by *fit, e int) []int {
+// withoutLostArrivals returns picks without those that the event by could explain from anywhere in its error ellipse. A
+// shot that has lost arrivals to another event is located too poorly to predict them exactly. Nothing is removed if
+// only one or two picks match, which happens by chance. Nor is anything removed if, without any e nations, the matches
+// are more than three times the event's own arrivals: a liar could build a vague event that explains everything.
+func (s *scene) withoutLostArrivals(picks []int, by *fit, e int) []int {
 	var row fit
 	left := slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
 		k := &s.picks[p]
-		var d [nBase]float64
-		at := s.predict(&by.v, &s.sensors[k.sensor], &d)
-		travel := at - by.v[nT]
+		var d [stateDim]float64
+		at := s.predict(&by.state, &s.sensors[k.sensor], &d)
+		travel := at - by.state[iTime]
 		variance := num.Sq(s.sigmaAt(k, travel)) + num.Sq(num.Mul(travel, s.air.tolerance()))
-		for a, x := range wanted {
-			for b, y := range wanted {
+		for a, x := range covAxes {
+			for b, y := range covAxes {
 				variance += float64(d[x] * by.cov[a][b] * d[y])
 			}
 		}
-		fits := num.Mul(travel, s.air.c) < s.p.HearingRange && num.Sq(k.t-at) < num.Mul(num.ChiSquared[1], variance)
+		fits := num.Mul(travel, s.air.speedMps) < s.p.HearingRange &&
+			num.Sq(k.timeS-at) < num.Mul(num.ChiSquared[1], variance)
 		if fits {
 			row.picks = append(row.picks, p)
 		}
@@ -96,8 +101,8 @@ func (s *scene) withoutRow(picks []int, by *fit, e int) []int {
 	return left
 }
 
-// placesOf is at how many places some arrivals were heard: who repeats what others heard there adds none.
-func (s *scene) placesOf(picks []int) int {
+// countSites returns the number of distinct sensor positions among picks. Copies of another nation's arrivals add none.
+func (s *scene) countSites(picks []int) int {
 	var at []ground.Vec
 	for _, p := range picks {
 		if v := s.sensors[s.picks[p].sensor].ecef; !slices.Contains(at, v) {
@@ -107,12 +112,13 @@ func (s *scene) placesOf(picks []int) int {
 	return len(at)
 }
 
-// ofOthers are the arrivals that fit an event and belong to surer ones, except those that its place was computed from.
+// ofOthers returns the sorted references of the arrivals that fit fs[i], are not assigned to it, and are explained by
+// stronger events.
 func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
-	fits := s.fitting(&fs[i])
+	fits := s.candidateArrivals(&fs[i])
 	left := slices.Clone(fits)
 	for k := range fs {
-		if o := &fs[k]; k != i && s.heardAtOnce(o, &fs[i]) && s.surer(o, &fs[i]) {
+		if o := &fs[k]; k != i && s.overlapInTime(o, &fs[i]) && s.stronger(o, &fs[i]) {
 			left = s.unexplained(left, &o.fit, false)
 		}
 	}
@@ -125,8 +131,9 @@ func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
 	return slices.Compact(refs)
 }
 
-// fitting are the arrivals that who looks for an event again may take for its own, besides those that it has. Rising.
-func (s *scene) fitting(f *found) (picks []int) {
+// candidateArrivals returns the arrivals that fit a mode of f but are not assigned to it, in ascending order. A review
+// of f might otherwise associate them.
+func (s *scene) candidateArrivals(f *found) (picks []int) {
 	if len(f.fit.picks) == 0 {
 		return nil
 	}
@@ -136,12 +143,12 @@ func (s *scene) fitting(f *found) (picks []int) {
 			if len(sn.picks) == 0 {
 				break
 			}
-			h := s.hearing(&fit{v: f.modes[m].v}, sn)
+			h := s.expectArrival(&fit{state: f.modes[m].state}, sn)
 			if h.inaudible {
 				continue
 			}
-			slack := float64(2*h.travel*s.air.tolerance()) + float64(10*sn.sigma) + coda
-			for k := lowerBound(sn.times, h.at-slack); k < len(sn.times) && sn.times[k] < h.at+slack; k++ {
+			slack := float64(2*h.travelS*s.air.tolerance()) + float64(10*sn.maxSigmaS) + codaS
+			for k := lowerBound(sn.times, h.timeS-slack); k < len(sn.times) && sn.times[k] < h.timeS+slack; k++ {
 				picks = append(picks, sn.picks[k])
 			}
 		}
@@ -150,10 +157,10 @@ func (s *scene) fitting(f *found) (picks []int) {
 	return slices.DeleteFunc(slices.Compact(picks), func(p int) bool { return slices.Contains(f.fit.picks, p) })
 }
 
-// borrowed returns an event's arrivals that other events explain too, but only if it needs them to be heard without any
-// e nations. A liar can time a made-up shot so that its sound would pass a gun just as that fires: it then has honest
-// witnesses, and may outscore the true shot. So the other event need not be the surer one: it needs arrivals of its own
-// from more than e nations, one of which is honest.
+// borrowed returns the arrivals of fs[i] that other events also explain, but only if fs[i] needs them to stand without
+// any e nations. A liar can time an invented shot so that its wavefront passes a real gun as that fires. The invention
+// then has honest arrivals, and may outscore the real shot. So the other event need not be stronger: it only needs
+// arrivals of its own from more than e nations, one of which is honest.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	f, e := &fs[i], s.resilienceAt(&fs[i].fit)
 	if !s.heardWithout(&f.fit, e) {
@@ -161,9 +168,9 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	}
 	left := fit{picks: slices.Clone(f.fit.picks)}
 	for k := range fs {
-		if o := &fs[k]; k != i && s.heardAtOnce(o, f) {
-			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.nationsOf(&own) > e {
-				left.picks = s.withoutRow(s.unexplained(left.picks, &o.fit, false), &o.fit, e)
+		if o := &fs[k]; k != i && s.overlapInTime(o, f) {
+			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.countNations(&own) > e {
+				left.picks = s.withoutLostArrivals(s.unexplained(left.picks, &o.fit, false), &o.fit, e)
 			}
 		}
 	}

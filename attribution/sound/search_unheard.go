@@ -11,18 +11,20 @@ import (
 	"truceline/treaty"
 )
 
-// Bounds of the search for events that no microphones tell of. Each nation starts a round of it with so many
-// places, and all together with so many directions; 40 nations make 320 places and 780 crossings at most. maxMeets bounds all fits of a
-// call.
+// These limits apply to the search for events that have only sight lines. In each pass, every nation seeds fits with at
+// most seedPlaces reported positions. All nations together supply about seedDirections bearings, and at least one each.
+// So 40 nations give at most 320 positions and 780 intersections. maxSeedFits limits the fits of one search, and
+// maxUnheard its events.
 const (
 	seedPlaces     = 8
 	seedDirections = 24
-	maxMeets       = 2000
+	maxSeedFits    = 2000
 	maxUnheard     = 64
 )
 
-// unheard finds the events that only others than lone microphones tell of: where radars, cameras, direction finders,
-// infrasound arrays or craters of two nations or more agree. What agrees with an event of fs is taken for that one's.
+// unheard returns the events that only sight lines show: places where the radars, cameras, direction finders,
+// infrasound arrays or crater analyses of two or more nations agree. It ignores the lines that agree with an event in
+// fs.
 func (s *scene) unheard(fs []found, limit int) []found {
 	free := make([]bool, len(s.sights))
 	n := 0
@@ -38,12 +40,13 @@ func (s *scene) unheard(fs []found, limit int) []found {
 		return nil
 	}
 	var out []found
-	tried, budget := make([]bool, len(s.sights)), maxMeets
-	trials, seeds := s.shaken(free), s.seeds(free, tried, true)
+	tried, budget := make([]bool, len(s.sights)), maxSeedFits
+	trials, seeds := s.seismicTrials(free), s.seeds(free, tried, true)
 	for len(seeds)+len(trials) > 0 {
 		var fitted []found
 		for _, seed := range seeds {
-			if f, ok := s.fitSeed(seed, free); ok && !slices.ContainsFunc(fs, func(o found) bool { return sameMisplaced(&f, &o) }) {
+			if f, ok := s.fitSeed(seed, free); ok &&
+				!slices.ContainsFunc(fs, func(o found) bool { return duplicatesHeard(&f, &o) }) {
 				fitted = append(fitted, f)
 			}
 		}
@@ -62,8 +65,8 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	return out
 }
 
-// acceptUnheard returns up to limit trials, the best first, and takes their sights out of free. Each further fit
-// lowers budget.
+// acceptUnheard returns up to limit trials, best first, and marks their sight lines as no longer free. Each refit of a
+// remaining trial decrements budget.
 func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *int) (out []found) {
 	for len(out) < limit && len(trials) > 0 {
 		best := 0
@@ -77,10 +80,11 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 		for i := range free {
 			free[i] = free[i] && !s.agrees(&s.sights[i], &f.modes[0], false)
 		}
-		for i := range f.fit.sights { // also one that the end of the fit left behind, or the event would be found again
+		// Also claim the members that no longer agree with the final fit, or the event would be found again.
+		for i := range f.fit.sights {
 			free[f.fit.sights[i].ID] = false
 		}
-		// What is left of those that lost a sight is looked at again, where there is enough of it.
+		// Refit each trial that has lost a sight line, from its remaining lines.
 		kept := trials[:0]
 		for _, t := range trials {
 			left := slices.DeleteFunc(slices.Clone(t.fit.sights), func(w sight.Line) bool { return !free[w.ID] })
@@ -105,32 +109,33 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 	return out
 }
 
-// sameMisplaced reports whether an event of sights is one that microphones heard, placed a little otherwise: one shot must
-// not become two.
-func sameMisplaced(f, heard *found) bool {
+// duplicatesHeard reports whether f, which was located from sight lines, is the same shot as the acoustic event heard,
+// within 500 m, 3 s and five sigmas. One shot must not become two events.
+func duplicatesHeard(f, heard *found) bool {
 	a, b := &f.modes[0], &heard.modes[0]
-	apart := math.Sqrt(num.Sq(a.v[nX]-b.v[nX]) + num.Sq(a.v[nY]-b.v[nY]))
+	apart := math.Sqrt(num.Sq(a.state[iEast]-b.state[iEast]) + num.Sq(a.state[iNorth]-b.state[iNorth]))
 	spread := math.Sqrt(a.cov[0][0] + a.cov[1][1] + b.cov[0][0] + b.cov[1][1])
 	return !heard.impact && apart < 500+float64(5*spread) &&
-		math.Abs(a.v[nT]-b.v[nT]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
+		math.Abs(a.state[iTime]-b.state[iTime]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
 }
 
-// coincides is like sameMisplaced without the allowance for errors, by which vague noise would fit every shot.
+// coincides is like duplicatesHeard without the five sigmas, within which a poorly located noise would match any shot.
 func (f *found) coincides(heard found) bool {
 	const metres, seconds = 500, 3
-	a, b := &f.modes[0].v, &heard.modes[0].v
-	return !heard.impact && num.Norm3(a[nX]-b[nX], a[nY]-b[nY], 0) < metres && math.Abs(a[nT]-b[nT]) < seconds
+	a, b := &f.modes[0].state, &heard.modes[0].state
+	return !heard.impact && num.Norm3(a[iEast]-b[iEast], a[iNorth]-b[iNorth], 0) < metres &&
+		math.Abs(a[iTime]-b[iTime]) < seconds
 }
 
-// maySeed reports whether a search may start from a sight.
+// maySeed reports whether w can start a fit: it must have a time, and indicate fire.
 func (s *scene) maySeed(w *sight.Line) bool {
 	return w.SigmaT != 0 && sight.TellsOfFire(s.ev[w.Evidence].Detection)
 }
 
-// seeds returns the sights that a round of the search starts from: one that names a place and was not tried yet, or with
-// directions also two of different nations whose directions cross. It marks the former as tried.
+// seeds returns the sets of sight lines from which one pass starts fits. Each untried line that reports a position is a
+// seed, and is marked as tried. If directions is true, so is each pair of intersecting bearings from different nations.
 func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) {
-	places, ways := make([]int, len(s.nations)), make([]int, len(s.nations))
+	places, bearings := make([]int, len(s.nations)), make([]int, len(s.nations))
 	most := max(1, int(seedDirections/max(1, len(s.nations))))
 	var lines []sight.Line
 	for i := range s.sights {
@@ -143,7 +148,7 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 				out, tried[i] = append(out, []sight.Line{w}), true
 			}
 		} else if directions && w.GivesDirection() {
-			if ways[w.Nation]++; ways[w.Nation] <= most {
+			if bearings[w.Nation]++; bearings[w.Nation] <= most {
 				lines = append(lines, w)
 			}
 		}
@@ -160,7 +165,7 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 	return out
 }
 
-// fitSeed fits an event to a seed, and then to all that agrees with that.
+// fitSeed fits an event to the lines of a seed, and then to all free sight lines that agree with the result.
 func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	x, y, ok := sight.PlaceOf(seed)
 	if !ok {
@@ -168,48 +173,53 @@ func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	}
 	f := s.startAt(x, y, &seed[0])
 	f.sights = seed
-	if !s.settle(&f) {
+	if !s.converge(&f) {
 		return found{}, false
 	}
 	return s.fitAgreeing(&f, free)
 }
 
-// startAt is a fit at a place, at the time that a sight gives it, as high as what the scene's sights stand on.
+// startAt returns an initial fit at (x, y), with the origin time that w implies and the sight lines' mean height.
 func (s *scene) startAt(x, y float64, w *sight.Line) fit {
-	f := fit{zSigma: 200, halfHeardAt: 1, z0: s.level - (num.Sq(x)+num.Sq(y))/ground.Diameter}
-	f.v = [nBase]float64{x, y, f.z0, w.Origin(ground.Vec{x, y, f.z0}), 0, s.air.wind[0], s.air.wind[1]}
+	f := fit{heightSigmaM: 200, halfRange: 1, heightPriorM: s.sightHeightM - (num.Sq(x)+num.Sq(y))/ground.Diameter}
+	f.state = [stateDim]float64{
+		x, y, f.heightPriorM, w.Origin(ground.Vec{x, y, f.heightPriorM}), 0, s.air.windMps[0],
+		s.air.windMps[1],
+	}
 	return f
 }
 
-// fitAgreeing takes in what agrees with a fit, twice, and scores it. Two nations must be among it.
+// fitAgreeing twice refits f to the free sight lines that agree with it, and scores the result. It reports whether the
+// event is acceptable, which needs at least two nations. A nil free allows all lines.
 func (s *scene) fitAgreeing(f *fit, free []bool) (found, bool) {
 	for range 2 {
-		f.sights = slices.DeleteFunc(s.agreeing(&mode{v: f.v, cov: f.cov}, false), func(w sight.Line) bool {
+		agreeing := s.agreeingSights(&mode{state: f.state, cov: f.cov}, false)
+		f.sights = slices.DeleteFunc(agreeing, func(w sight.Line) bool {
 			return free != nil && !free[w.ID]
 		})
 		for i := range f.sights {
 			f.sights[i].Own()
 		}
-		if len(f.sights) < 2 || !s.settle(f) {
+		if len(f.sights) < 2 || !s.converge(f) {
 			return found{}, false
 		}
 	}
-	s.addShared(f)
-	e := found{fit: *f, cluster: &cluster{}, modes: []mode{{weight: 1, v: f.v, cov: f.cov}}}
+	s.addCommonErrors(f)
+	e := found{fit: *f, cluster: &cluster{}, modes: []mode{{weight: 1, state: f.state, cov: f.cov}}}
 	nations := 0
 	e.score, nations = s.scoreSights(f)
 	e.rank = e.score
-	if m, ok := s.image(&e); ok {
+	if m, ok := s.mirrorMode(&e); ok {
 		sum := 1 + m.weight
 		e.modes[0].weight, m.weight = 1/sum, m.weight/sum
 		e.modes = append(e.modes, m)
 	}
-	return e, nations > 1 && (s.fired(f) || s.feltWidely(f)) && e.score >= s.accept && f.misfit <= maxMisfit &&
-		s.placeOf(&f.v).Check() == nil
+	return e, nations > 1 && (s.twoNationsReportFire(f) || s.feltWidely(f)) && e.score >= s.query.acceptNats &&
+		f.misfit <= maxMisfit && s.placeOf(&f.state).Check() == nil
 }
 
-// fired reports whether two nations' sights, or more, are of a shot, and not of a gun that stands there.
-func (s *scene) fired(f *fit) bool {
+// twoNationsReportFire reports whether at least two nations' sight lines in f show firing, and not merely a weapon.
+func (s *scene) twoNationsReportFire(f *fit) bool {
 	by := -1
 	for i := range f.sights {
 		w := &f.sights[i]
@@ -224,12 +234,12 @@ func (s *scene) fired(f *fit) bool {
 	return false
 }
 
-// scoreSights are the log odds, in nats, that sights are of one event rather than false reports that lie anywhere, as
-// score has them for arrivals: at most NationCap for each nation, with the same prior rate of events.
+// scoreSights returns the log odds, in nats, that f's sight lines show one event rather than uniformly scattered false
+// reports, and the number of their nations. It uses the same NationCap and prior event rate as score.
 func (s *scene) scoreSights(f *fit) (score float64, nations int) {
-	plus := make([]float64, len(s.nations))
+	natsByNation := make([]float64, len(s.nations))
 	has := make([]bool, len(s.nations))
-	at := guessOf(&f.v)
+	at := guessOf(&f.state)
 	var ls [sight.MaxResiduals]sight.Residual
 	for i := range f.sights {
 		w := &f.sights[i]
@@ -237,13 +247,14 @@ func (s *scene) scoreSights(f *fit) (score float64, nations int) {
 			has[w.Nation] = true
 			nations++
 		}
-		plus[w.Nation] += num.Log(0.5)
+		natsByNation[w.Nation] += num.Log(0.5)
 		for k := range w.Residuals(&at, &ls) {
 			l := &ls[k]
-			plus[w.Nation] += num.Log(l.Span/float64(l.Sigma*2.5066282746310002)) - float64(num.Sq(l.R/l.Sigma)/2)
+			natsByNation[w.Nation] += num.Log(l.Span/float64(l.Sigma*2.5066282746310002)) -
+				float64(num.Sq(l.R/l.Sigma)/2)
 		}
 	}
-	for _, p := range plus {
+	for _, p := range natsByNation {
 		score += min(p, s.p.NationCap)
 	}
 	det := max(float64(num.Mul(f.cov[0][0], f.cov[1][1])-num.Sq(f.cov[0][1])), 1e-6)
@@ -251,8 +262,9 @@ func (s *scene) scoreSights(f *fit) (score float64, nations int) {
 	return score + min(0, num.Log(float64(s.p.EventRate*volume))), nations
 }
 
-// findAgain finds an event that no microphones tell of again, among what some nations saw.
-func (s *scene) findAgain(e *event.Event) (found, bool) {
+// refindUnheard locates e again from the scene's sight lines alone. It reports false unless the fit is acceptable and
+// uses one of e's members.
+func (s *scene) refindUnheard(e *event.Event) (found, bool) {
 	if len(s.sights) < 2 {
 		return found{}, false
 	}

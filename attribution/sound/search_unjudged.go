@@ -8,33 +8,34 @@ import (
 
 // Unjudged is the evidence that a search could not turn into events. Both lists are in evidence order.
 type Unjudged struct {
-	// Dropped was never examined, because the search reached one of its limits.
+	// Dropped lists the detections that were never examined, because the search reached one of its limits.
 	Dropped []*event.Evidence
-	// Unexplained are the arrivals that belong to no event, without echoes. An incremental search lists only those that
-	// it examined.
+	// Unexplained lists the arrivals that belong to no event, except likely echoes. An incremental search lists only
+	// those that it examined.
 	Unexplained []*event.Evidence
 }
 
-// leftovers collects a search's Unjudged, as indexes into the scene's evidence. All copies of a scene share it.
+// leftovers collects a search's Unjudged, as indices into the scene's evidence.
 type leftovers struct{ dropped, unexplained []int }
 
-// drop notes evidence that a limit keeps from being examined. An assessment notes nothing.
+// drop records that a limit prevented the examination of s.ev[evidence]. It does nothing in a review.
 func (s *scene) drop(evidence int) {
-	if s.left != nil {
-		s.left.dropped = append(s.left.dropped, evidence)
+	if s.query.goal == findEvents {
+		s.leftovers.dropped = append(s.leftovers.dropped, evidence)
 	}
 }
 
-// dropSights notes the evidence behind sight lines as dropped.
+// dropSights records the detections behind f's sight lines as dropped.
 func (s *scene) dropSights(f *fit) {
 	for i := range f.sights {
 		s.drop(f.sights[i].Evidence)
 	}
 }
 
-// noteUnexplained notes the arrivals that are still free after a search; full means that it stopped at MaxEvents.
+// noteUnexplained records the arrivals that are still free after a search: as dropped if full is true, which means that
+// the search stopped at MaxEvents, and otherwise as unexplained.
 func (s *scene) noteUnexplained(free []bool, full bool) {
-	if s.left == nil {
+	if s.query.goal != findEvents {
 		return
 	}
 	for p := range free {
@@ -42,19 +43,19 @@ func (s *scene) noteUnexplained(free []bool, full bool) {
 		case !free[p]:
 		case full:
 			s.drop(k.ev)
-		case !k.follows:
-			s.left.unexplained = append(s.left.unexplained, k.ev)
+		case !k.likelyEcho:
+			s.leftovers.unexplained = append(s.leftovers.unexplained, k.ev)
 		}
 	}
 }
 
-// noteOutOfBudget notes the free arrivals of all remaining candidates as dropped. If one nation has most of them, and
-// the search without that nation came to its end, the other nations lost nothing: only the arrivals of that nation are
-// noted. unfinished says, by nation, whether the search without it ran out of budget too.
+// noteOutOfBudget records the free arrivals of all unrefined candidates as dropped. If one nation has most of them, and
+// the search without that nation finished, the others lost nothing, so only that nation's arrivals are recorded.
+// unfinished is true for each nation whose leave-one-out search also ran out of budget.
 func (h *searcher) noteOutOfBudget(unfinished []bool) {
 	s := h.s
 	waiting, by, all := make([]bool, len(s.picks)), make([]int, len(s.nations)), 0
-	for _, c := range h.g.sweep(h.need, h.free) {
+	for _, c := range h.g.sweep(h.minSensors, h.free) {
 		x, y := h.g.centre(c.cell)
 		set, _ := h.g.gather(x, y, c.t, h.free)
 		for _, p := range set {
@@ -74,7 +75,7 @@ func (h *searcher) noteOutOfBudget(unfinished []bool) {
 	}
 }
 
-// unjudged returns the collected leftovers.
+// unjudged returns the dropped and unexplained evidence that the search has recorded.
 func (s *scene) unjudged() Unjudged {
 	list := func(indexes []int) (out []*event.Evidence) {
 		slices.Sort(indexes)
@@ -83,5 +84,5 @@ func (s *scene) unjudged() Unjudged {
 		}
 		return out
 	}
-	return Unjudged{list(s.left.dropped), list(s.left.unexplained)}
+	return Unjudged{list(s.leftovers.dropped), list(s.leftovers.unexplained)}
 }

@@ -5,30 +5,31 @@ import (
 	"math/bits"
 )
 
-// ballot counts votes by bin of origin time. It keeps only where the count changes, and which bins those are: most bins
-// of most cells are empty. Counting leaves it as empty as it was.
-type ballot struct {
-	change []int16
-	marks  []uint64
+// accumulator is a histogram of sensors' votes over bins of origin time, for one grid cell. Most bins are empty, so it
+// stores only the differences between adjacent bins. collectPeaks resets it.
+type accumulator struct {
+	change []int16  // by bin: its votes minus those of the previous bin
+	marks  []uint64 // bitset of the bins in which change may be nonzero
 }
 
-// reserve makes room for so many bins.
-func (b *ballot) reserve(bins int) {
+// reserve grows the accumulator to at least the given number of bins.
+func (b *accumulator) reserve(bins int) {
 	if len(b.change) < bins {
 		b.change, b.marks = make([]int16, bins), make([]uint64, bins/64+1)
 	}
 }
 
-// cast gives a sensor's vote to each bin from least to most in which one of its arrivals may have set out. shift is
-// when a sound arrives that set out as bin 0 began, slack what widens each arrival's tolerance, perSecond how many bins
-// a second has. It returns the first and the last bin that got a vote; the last is -1 if none did.
-func (b *ballot) cast(v *voter, shift, slack, perSecond float64, least, most int) (first, last int) {
-	change, marks, hs := b.change, b.marks, v.h[:len(v.t)]
+// vote adds a sensor's vote to each bin in [least, most] that could be the origin time of one of its arrivals. shift is
+// the time of arrival of a sound emitted at the start of bin 0, slack is added to each arrival's tolerance (both in
+// seconds), and perSecond is the number of bins per second. It returns the first and last bins that got a vote; last is
+// -1 if none did.
+func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, most int) (first, last int) {
+	change, marks, hs := b.change, b.marks, v.tolerancesS[:len(v.timesS)]
 	first, last = math.MaxInt, -1
-	for k, t := range v.t {
+	for k, t := range v.timesS {
 		at, h := t-shift, slack+hs[k]
 		lo, hi := int(float64((at-h)*perSecond)), int(float64((at+h)*perSecond))
-		lo, hi = max(lo, last+1, least), min(hi, most) // it has one vote a bin
+		lo, hi = max(lo, last+1, least), min(hi, most) // at most one vote per sensor and bin
 		if lo > hi {
 			continue
 		}
@@ -41,25 +42,26 @@ func (b *ballot) cast(v *voter, shift, slack, perSecond float64, least, most int
 	return first, last
 }
 
-// peak is some bins with more votes than those before and after them; end is the bin after them.
+// peak is a local maximum of the vote histogram. end is the first bin after the maximum.
 type peak struct{ end, votes int }
 
-// count appends the peaks that have at least need votes. All votes lie in the bins from first to last.
-func (b *ballot) count(peaks []peak, first, last, need int) []peak {
+// collectPeaks appends the peaks with at least need votes, and resets the accumulator. All votes must lie in the bins
+// from first to last.
+func (b *accumulator) collectPeaks(peaks []peak, first, last, need int) []peak {
 	changes, marks := b.change, b.marks
-	votes, before := 0, 1 // before: the last change
+	votes, lastChange := 0, 1
 	for w := first >> 6; w <= (last+1)>>6; w++ {
 		for m := marks[w]; m != 0; m &= m - 1 {
 			bin := w<<6 | bits.TrailingZeros64(m)
 			change := int(changes[bin])
 			changes[bin] = 0
-			// Enough votes, they fall, and they rose before: three signs in one test, as a processor cannot foresee any
-			// of them, but seldom do all hold.
-			if (need-1-votes)&change&-before < 0 {
+			// This tests votes >= need && change < 0 && lastChange > 0 by the sign bits. One branch that is rarely
+			// taken is faster than three unpredictable ones.
+			if (need-1-votes)&change&-lastChange < 0 {
 				peaks = append(peaks, peak{bin, votes})
 			}
 			if votes += change; change != 0 {
-				before = change
+				lastChange = change
 			}
 		}
 		marks[w] = 0

@@ -12,7 +12,8 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// slowSpacing is spacing as it reads in words: the largest distance to the third neighbour without any e nations.
+// slowSpacing is the reference implementation of spacing: the largest distance to the third neighbour, over all ways to
+// leave out e nations.
 func slowSpacing(s *scene, i, e int) (most float64) {
 	for without := range nationSet(1) << len(s.nations) {
 		var ds []float64
@@ -33,7 +34,7 @@ func slowSpacing(s *scene, i, e int) (most float64) {
 	return most
 }
 
-// slowClusters is clusters as it reads in words, without a thought for what it costs.
+// slowClusters is the reference implementation of clusters, which compares all pairs of sensors.
 func slowClusters(s *scene, near []float64) (out [][]int) {
 	n := len(s.sensors)
 	group := make([]int, n)
@@ -57,8 +58,8 @@ func slowClusters(s *scene, near []float64) (out [][]int) {
 	return out
 }
 
-// TestClusters catches a neighbour passed over: sensors in towns, in rows, and two at one place, of all nations and
-// with one left out.
+// Would catch a neighbour that the spatial index misses. The sensors form groups of varied density, some share a
+// position, and each scene is tested with all nations and without one.
 func TestClusters(t *testing.T) {
 	several, compared := 0, 0
 	for seed := range uint64(600) {
@@ -107,40 +108,40 @@ func TestClusters(t *testing.T) {
 	}
 }
 
-// TestGallery catches a cell that a sweep passes over though enough may hear it.
+// Would catch a cell that a sweep skips although enough sensors are in range of it.
 func TestGallery(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 12))
 	passed, cells := 0, 0
 	for range 300 {
 		g := &grid{
-			x0: -1e4 * r.Float64(), y0: -1e4 * r.Float64(), size: 50 + 900*r.Float64(), cols: 1 + r.IntN(60),
+			x0: -1e4 * r.Float64(), y0: -1e4 * r.Float64(), cellM: 50 + 900*r.Float64(), cols: 1 + r.IntN(60),
 			rows: 1 + r.IntN(20),
 		}
-		a := rowListeners{more: make([]int, g.cols+1)}
+		a := rowVoters{delta: make([]int, g.cols+1)}
 		for range 1 + r.IntN(15) {
 			reach := 500 + 15_000*r.Float64()
 			if r.IntN(3) == 0 {
-				reach = g.size * float64(r.IntN(9)) // right on the middle of a cell
+				reach = g.cellM * float64(r.IntN(9)) // the range ends exactly at a cell's centre
 			}
 			x, y := g.centre(r.IntN(g.cols * g.rows))
-			a.vs = append(a.vs, voter{x: x, y: y, reach2: num.Sq(reach)})
+			a.voters = append(a.voters, voter{x: x, y: y, reach2: num.Sq(reach)})
 		}
 		for cell := range g.cols * g.rows {
 			x, y := g.centre(cell)
 			if cell%g.cols == 0 {
 				a.enter(g, y)
 			}
-			a.heads += a.more[cell%g.cols]
+			a.inRange += a.delta[cell%g.cols]
 			n := 0
-			for _, v := range a.vs {
+			for _, v := range a.voters {
 				if num.Sq(v.x-x)+num.Sq(v.y-y) <= v.reach2 {
 					n++
 				}
 			}
-			if a.heads < n {
-				t.Fatalf("cell %d of %+v: %d hear it, at most %d expected", cell, g, n, a.heads)
+			if a.inRange < n {
+				t.Fatalf("cell %d of %+v: %d hear it, at most %d expected", cell, g, n, a.inRange)
 			}
-			if cells++; a.heads < MinArrivals {
+			if cells++; a.inRange < MinArrivals {
 				passed++
 			}
 		}
@@ -150,7 +151,7 @@ func TestGallery(t *testing.T) {
 	}
 }
 
-// TestReachable catches an arrival that a fit could use and is not shown.
+// Would catch a matching arrival that the binary search in nearbyArrivals misses.
 func TestReachable(t *testing.T) {
 	j := testFinder(6)
 	w := worldtest.New(13, 6, 18, 16_000, 5_000)
@@ -170,20 +171,21 @@ func TestReachable(t *testing.T) {
 	}
 	seen := 0
 	for range 300 {
-		f := s.start(c, (w.Rand.Float64()-0.5)*16_000, w.Rand.Float64()*8000, 300*w.Rand.Float64())
+		f := s.initialFit(c, (w.Rand.Float64()-0.5)*16_000, w.Rand.Float64()*8000, 300*w.Rand.Float64())
 		var want []int
 		for _, i := range c.sensors {
 			sn := &s.sensors[i]
-			at := s.predict(&f.v, sn, nil)
+			at := s.predict(&f.state, sn, nil)
 			for _, p := range sn.picks {
 				k := &s.picks[p]
-				if s.distanceTo(sn, &f) <= 1.2*sn.reach && free[p] && math.Abs(k.t-at) < 10*s.sigmaAt(k, at-f.v[nT]) {
+				if s.distanceTo(sn, &f) <= 1.2*sn.reachM && free[p] &&
+					math.Abs(k.timeS-at) < 10*s.sigmaAt(k, at-f.state[iTime]) {
 					want = append(want, p)
 				}
 			}
 		}
 		seen += len(want)
-		if got := s.reachable(c, &f, free); !slices.Equal(got, want) {
+		if got := s.nearbyArrivals(c, &f, free); !slices.Equal(got, want) {
 			t.Fatalf("%v, want %v", got, want)
 		}
 	}
@@ -192,17 +194,17 @@ func TestReachable(t *testing.T) {
 	}
 }
 
-// TestHopeless catches an arrival that a square passes over though it would count there.
+// Would catch an arrival that belowEvenOdds rejects although its odds are 1 or more.
 func TestHopeless(t *testing.T) {
 	r := rand.New(rand.NewPCG(13, 13))
 	passed, below := 0, 0
 	for range 100_000 {
 		others, v, off := math.Pow(10, 4*r.Float64()-3), math.Pow(10, 6*r.Float64()-6), math.Pow(10, 5*r.Float64()-3)
-		odds := 1 / (others * math.Sqrt(2*math.Pi*v) * math.Pow(1+off*off/(tail*v), 3))
+		odds := 1 / (others * math.Sqrt(2*math.Pi*v) * math.Pow(1+off*off/(tailDof*v), 3))
 		if odds < 1 {
 			below++
 		}
-		if hopeless(others, v, off) {
+		if belowEvenOdds(others, v, off) {
 			if passed++; odds >= 1 {
 				t.Fatalf("%g others a second, variance %g, %g s off: the odds are %g", others, v, off, odds)
 			}
