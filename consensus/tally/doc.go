@@ -10,7 +10,7 @@
 //     could be copied (count.go).
 //   - Ledger time, and the place, time and likelihood of a verdict with a quorum, lie within the honest nations' values
 //     (median.go).
-//   - Only a finding of q nations on the same event supersedes a finding (verdict.go, attest.go).
+//   - Only a finding of q nations on the same event supersedes a finding (verdict.go, attestations.go).
 //   - No nation can evict another's seals or notices, or use its quota. Omitting records for less than Policy.SealWait
 //     makes no seal late (seals.go, notices.go).
 //   - A nation's BREACH on a detection counts in one case at a time, and each case has one standing verdict
