@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// One nation, or all, floods a machine with all that its seat can sign: votes for every round and height, wishes,
-// statuses, cosignatures of made-up sizes. Memory must stay within the bounds that the machine's constants state.
+// One nation, or all, floods a machine with signed votes for every round and height, wishes, statuses, and cosignatures
+// of invented sizes. Would catch memory that exceeds the machine's stated bounds.
 func TestFloodIsBounded(t *testing.T) {
 	for _, flooders := range []int{1, 3} {
 		w, err := newWorld(4, time.Second, true)
@@ -32,7 +32,7 @@ func TestFloodIsBounded(t *testing.T) {
 						}, Sig: treaty.VoteSig{Nation: k}}})
 					}
 					step(Message{From: k, Status: &treaty.Status{Height: h, Frontier: c}})
-					if h != 1 || flooders == 1 { // q nations may open rounds; that is not a flood
+					if h != 1 || flooders == 1 { // q nations may legitimately open rounds
 						step(Message{From: k, Wish: &SignedWish{Wish: treaty.Wish{Height: h, Round: i + 1}, From: k}})
 					}
 				}
@@ -45,8 +45,8 @@ func TestFloodIsBounded(t *testing.T) {
 		got, most := m.Sizes(), Sizes{
 			Statuses: n, VoteRounds: 2 * rounds, Votes: 2 * rounds * n, Wishes: n, Opening: n, Early: maxNextHeight * n,
 			Later:    n,
-			Answered: n, Suspects: n, CosignedSizes: keepSizes * flooders, Cosignatures: keepSizes * flooders,
-			Roots: keepSizes + 1, Heard: n,
+			Answered: n, Suspects: n, CosignedSizes: maxKeptSizes * flooders, Cosignatures: maxKeptSizes * flooders,
+			Roots: maxKeptSizes + 1, Heard: n,
 		}
 		for _, x := range []struct {
 			name      string
@@ -76,7 +76,7 @@ func TestFloodIsBounded(t *testing.T) {
 	}
 }
 
-// One nation's made-up cosignatures must not keep the others' from adding up, however many it sends in between.
+// Would catch one nation's invented cosignatures keeping the others' from reaching a quorum.
 func TestCosignatureFloodDoesNotCensor(t *testing.T) {
 	w, err := newWorld(4, time.Second, true)
 	if err != nil {
@@ -87,7 +87,7 @@ func TestCosignatureFloodDoesNotCensor(t *testing.T) {
 	s.applied = 1
 	next := uint64(1000)
 	flood := func() {
-		for range 4 * keepSizes {
+		for range 4 * maxKeptSizes {
 			next++
 			s.m.Step(0, Message{From: liar, Cosignature: &treaty.Cosignature{Nation: liar, Size: next}})
 		}
@@ -109,8 +109,8 @@ func TestCosignatureFloodDoesNotCensor(t *testing.T) {
 	}
 }
 
-// A liar passes on what an honest nation has said at the next height, again and again, before this node is there. The
-// rest of what that nation says must find its place: without its vote nothing is certified until it repeats it.
+// A Byzantine nation repeatedly replays an honest nation's message for the next height. Would catch replays that fill
+// the buffer, and so displace that nation's vote and delay the certificate.
 func TestRepeatsCrowdOutNoVote(t *testing.T) {
 	w, err := newWorld(4, time.Second, true)
 	if err != nil {

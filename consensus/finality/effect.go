@@ -6,33 +6,33 @@ import (
 	"truceline/treaty"
 )
 
-// Effect is something the driver must do, in the order given. Exactly one field is set.
+// Effect is an action that the driver must perform, in the order returned. Exactly one field is set.
 type Effect struct {
-	// Persist must be durable before any later effect is carried out: write before you speak.
+	// Persist is the state to store. It must be durable before the driver performs any later effect.
 	Persist *State
-	// Say must be signed and sent. A vote or wish of our own is also stepped back into the machine, after it is
-	// durable.
+	// Say is a message to sign and send. The driver also passes this nation's own votes and wishes back to Step, once
+	// they are durable.
 	Say *Say
-	// Certified is a new certificate. The driver makes it durable together with the ledger up to its checkpoint and
-	// with the record of what will be cosigned, then calls Settled; until then the machine works on no further height.
-	// When the ledger does not hold the prefix, the driver fetches it first.
+	// Certified is a new commit certificate. The driver stores it together with the ledger up to its checkpoint and a
+	// record of the checkpoint to cosign, and then calls Settled. Until then the machine starts no further height. If
+	// the ledger lacks the certified entries, the driver fetches them first.
 	Certified *treaty.Certificate
-	// Cosigned is q cosignatures of one certified checkpoint.
+	// Cosigned holds q cosignatures of one certified checkpoint, which is therefore FINAL.
 	Cosigned []*treaty.Cosignature
-	// Equivocation is two signed votes of one nation for one height, round and step.
+	// Equivocation is the proof that a nation signed two different votes for one height, round and step.
 	Equivocation *Equivocation
 }
 
-// Say is one thing to sign and send; exactly one of the statements is set. To is empty for everybody.
+// Say is an outgoing message. Exactly one field other than To is set. An empty To addresses all nations.
 type Say struct {
 	To          treaty.Nation
 	Status      *treaty.Status
 	Proposal    *treaty.Proposal
 	Vote        *treaty.Vote
 	Wish        *treaty.Wish
-	Certificate *treaty.Certificate   // passed on, not signed
-	Cosignature *treaty.Cosignature   // our own, made by the driver, sent again
-	Cosigned    []*treaty.Cosignature // q of one checkpoint, passed on
+	Certificate *treaty.Certificate   // forwarded as it is, without signing
+	Cosignature *treaty.Cosignature   // this nation's own, which the driver has already signed
+	Cosigned    []*treaty.Cosignature // q cosignatures of one checkpoint, forwarded as they are
 }
 
 // Equivocation is evidence that a nation voted twice.
@@ -41,30 +41,30 @@ type Equivocation struct {
 	A, B   Vote
 }
 
-// State is what a nation must remember across a crash, so that it never says two different things. It is one record,
-// replaced atomically and synced.
+// State is the voting state that must survive a crash, so that the nation never contradicts its own votes. It is stored
+// as one record, which is replaced atomically and synced.
 type State struct {
 	Height uint64 `cbor:"1,keyasint"`
 	// Round is the highest round this nation has entered or wished for; it votes in no earlier one.
 	Round uint64 `cbor:"2,keyasint"`
-	// Prepared and Committed are its last votes at this height.
+	// Prepared and Committed are the nation's last prepare and commit votes at this height.
 	Prepared  *Cast `cbor:"3,keyasint,omitempty"`
 	Committed *Cast `cbor:"4,keyasint,omitempty"`
-	// Lock is the highest prepare certificate it has seen at this height.
+	// Lock is the highest prepare certificate on which the nation has committed at this height.
 	Lock *treaty.Certificate `cbor:"5,keyasint,omitempty"`
 }
 
-// Cast is a vote given.
+// Cast is a vote that this nation has cast.
 type Cast struct {
 	Round      uint64            `cbor:"1,keyasint"`
 	Checkpoint treaty.Checkpoint `cbor:"2,keyasint"`
 	Prepared   treaty.Hash       `cbor:"3,keyasint,omitzero"`
 }
 
-// Encode is the state's stored form.
+// Encode returns the stored form of the state.
 func (s *State) Encode() []byte { return treaty.Encode(s) }
 
-// DecodeState reads a stored state back. An error means the store cannot be trusted: the node must not vote.
+// DecodeState decodes a stored state. After an error the store cannot be trusted, and the node must not vote.
 func DecodeState(b []byte) (*State, error) {
 	s := new(State)
 	if err := treaty.Decode(b, treaty.MaxCertificate+1024, s); err != nil {

@@ -15,8 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// The histories in testdata play the protocol message by message, so that a reader can follow what each rule is for,
-// and a rule that changes shows up as a changed history. Real keys, real bytes. Read testdata/README for the language.
+// TestHistories plays the scripts in testdata message by message, with real keys and encodings. They show the purpose
+// of each rule, and a changed rule changes their output. testdata/README describes the language.
 func TestHistories(t *testing.T) {
 	datadriven.Walk(t, filepath.Join("testdata", "histories"), func(t *testing.T, path string) {
 		h := &history{}
@@ -45,7 +45,7 @@ type history struct {
 	timeout time.Duration
 	quiet   bool
 	out     strings.Builder
-	wishes  []SignedWish // every wish ever said, for liars to build proposals and locks from
+	wishes  []SignedWish // all wishes so far, from which Byzantine nations build proposals and locks
 	certs   []*treaty.Certificate
 	commits map[string][]string
 }
@@ -171,7 +171,7 @@ func (h *history) do(f []string) error {
 	return nil
 }
 
-// match takes the letters that a pattern names off the wire. "p0->p1,p2 prepare", "*->*".
+// match removes and returns the messages in transit that match a pattern, such as "p0->p1,p2 prepare" or "*->*".
 func (h *history) match(f []string) ([]letter, error) {
 	from, to, ok := strings.Cut(f[1], "->")
 	if !ok {
@@ -219,7 +219,7 @@ func (h *history) deliver(f []string, kv map[string]string) error {
 	return nil
 }
 
-// run delivers everything, but what nations in cut= say or hear, until the wire is empty.
+// run delivers messages until none is in transit, except those from or to the nations in cut=.
 func (h *history) run(kv map[string]string) error {
 	var cut []*seat
 	if kv["cut"] != "" {
@@ -244,7 +244,7 @@ func (h *history) run(kv map[string]string) error {
 	return nil
 }
 
-// shorten puts labels where nations stand.
+// shorten returns an error's text with the nations' codes replaced by their labels.
 func (h *history) shorten(err error) string {
 	s := err.Error()
 	for _, n := range h.w.nodes {
@@ -253,7 +253,9 @@ func (h *history) shorten(err error) string {
 	return s
 }
 
-// lie lets a liar say anything: lie p3 prepare|commit|propose|wish|status|cosign to=p0,p1 height= round= entry= fork=1
+// lie sends an arbitrary message from a Byzantine nation. The script line is:
+//
+//	lie p3 prepare|commit|propose|wish|status|cosign to=p0,p1 height= round= entry= fork=1
 func (h *history) lie(f []string, kv map[string]string) error {
 	who, err := h.seats(f[1])
 	if err != nil {
@@ -294,7 +296,7 @@ func (h *history) lie(f []string, kv map[string]string) error {
 				}
 			}
 		}
-		if kv["forge"] != "" { // a wish that its signer never said
+		if kv["forge"] != "" { // a forged wish, which its alleged signer never made
 			s, err := h.seats(kv["forge"])
 			if err != nil {
 				return err
@@ -337,8 +339,7 @@ func (h *history) lie(f []string, kv map[string]string) error {
 	return nil
 }
 
-// signAs signs a wish with the liar's key and puts another nation's signature bytes on nothing: the header names the
-// liar's victim only if keys were stolen, so the bytes of the victim's own signature are what a forger can bend.
+// signAs forges a wish in the victim's name. The Byzantine nation lacks the victim's key, so the signature is invalid.
 func (h *history) signAs(liar *seat, w *treaty.Wish, victim *seat) ([]byte, []byte, error) {
 	raw, err := h.w.fix.Signers[victim.nation].Sign(treaty.TypeWish, treaty.Encode(w))
 	if err != nil {
@@ -352,8 +353,8 @@ func (h *history) signAs(liar *seat, w *treaty.Wish, victim *seat) ([]byte, []by
 	return raw, other, nil
 }
 
-// lock is a prepare certificate for a liar's wish: one seen (lock=ROUND), or bent: short of a signature, of another
-// height.
+// lock returns a prepare certificate for a Byzantine wish: a real one (lock=ROUND), or one that lacks a signature or is
+// for another height.
 func (h *history) lock(kv map[string]string, c treaty.Checkpoint) *treaty.Certificate {
 	for _, seen := range h.certs {
 		if seen.Round == uint64(number(kv["lock"])) {

@@ -10,34 +10,35 @@ import (
 	"truceline/treaty"
 )
 
-// View is what the machine asks about this node's ledger and pool, read only.
+// View gives the machine read-only access to this node's ledger and pool of records.
 type View interface {
-	// Frontier is everything applied.
+	// Frontier returns the checkpoint of all applied entries.
 	Frontier() treaty.Checkpoint
-	// Boundaries are the checkpoints above the certified one that this node could agree to, rising in size.
+	// Boundaries returns the checkpoints above the certified one that this node could agree to, in ascending size.
 	Boundaries() []treaty.Checkpoint
 	// Holds reports whether exactly this checkpoint was applied.
 	Holds(treaty.Checkpoint) bool
-	// Objection says why this node will not prepare a checkpoint that it holds, such as a record left out for too long;
-	// empty when there is none.
+	// Objection returns the reason why this node refuses to prepare a checkpoint that it holds, or "". An example is a
+	// record that has been left out for too long.
 	Objection(treaty.Checkpoint) string
 }
 
-// Config is what a machine needs. All fields are required but Connected, State and Last.
+// Config configures a Machine. All fields except Connected, State and Last are required.
 type Config struct {
 	Net  *treaty.Network
 	Self treaty.Nation
 	View View
-	// Timeout is how long round 0 may take before this nation wishes for the next; it doubles with every round.
+	// Timeout is how long round 0 may take before this nation wishes for round 1. See roundTimeout for later rounds.
 	Timeout time.Duration
-	// Connected reports whether this node has a connection to a nation; nil: to all.
+	// Connected reports whether this node has a connection to a nation. If it is nil, all nations count as connected.
 	Connected func(treaty.Nation) bool
-	// State is what was persisted before, nil on the first start. Last is the last certificate made durable.
+	// State is the last persisted voting state, and Last is the last settled certificate. Both are nil on the first
+	// start.
 	State *State
 	Last  *treaty.Certificate
 }
 
-// Validate reports all problems.
+// Validate returns all problems of the configuration as one error.
 func (c Config) Validate() error {
 	var errs []error
 	if c.Net == nil || c.View == nil {
@@ -51,55 +52,57 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// maxRoundsAhead bounds how many rounds beyond ours votes are kept for; a nation further behind learns by wishes.
+// maxRoundsAhead is the number of rounds beyond the current one for which votes are stored. A nation that is further
+// behind catches up through wishes.
 const maxRoundsAhead = 16
 
-// maxNextHeight bounds the messages of the next height kept for one nation: a status, a proposal, two votes, a prepare
-// certificate and a wish.
+// maxNextHeight is the number of messages for the next height that are buffered per sender: a status, a proposal, two
+// votes, a prepare certificate and a wish.
 const maxNextHeight = 6
 
-// Machine is one nation's part in finality. It is not safe for concurrent use: one goroutine owns it.
+// Machine is one nation's state machine for finality. It is not safe for concurrent use.
 type Machine struct {
 	cfg   Config
-	state State // what is durable, or will be by the effects returned
+	state State // durable once the driver has performed the returned effects
 
-	last     *treaty.Certificate // last certificate settled
-	pending  *treaty.Certificate // certificate handed to the driver, not yet settled
-	round    uint64              // round we are in; state.Round is higher while we wish for more
-	deadline time.Duration       // of this round; 0: no timer runs
+	last     *treaty.Certificate // the last settled certificate
+	pending  *treaty.Certificate // a certificate that the driver has not yet settled
+	round    uint64              // the current round; state.Round is higher while wishing for a later one
+	deadline time.Duration       // when the current round times out; 0 if no timer runs
 	resendAt time.Duration
-	leader   treaty.Nation // of the order, as far as we know
+	leader   treaty.Nation // the Raft leader, as far as this node knows
 
 	statuses  map[treaty.Nation]treaty.Status
-	proposal  *Proposal           // this round's, once accepted in form
-	proposed  bool                // we have proposed in this round
-	collector treaty.Nation       // who gets our votes of this round and our cosignature; empty: everybody
-	prepared  *treaty.Certificate // q prepares of this round, as its proposer has passed them on
+	proposal  *Proposal           // the current round's justified proposal, or nil
+	proposed  bool                // this nation has proposed in the current round
+	collector treaty.Nation       // recipient of this round's votes and cosignature; empty for all
+	prepared  *treaty.Certificate // this round's prepare certificate, if a peer has forwarded one
 	votes     map[voteKey]map[treaty.Nation]Vote
-	wishes    map[treaty.Nation]SignedWish // highest of each nation at this height
-	// those for exactly state.Round, whatever later one their signers wish for too
+	wishes    map[treaty.Nation]SignedWish // each nation's highest wish at this height
+	// roundWishes holds the wishes for exactly state.Round, even if their signers have since wished for a later round.
 	roundWishes map[treaty.Nation]SignedWish
-	// the q wishes that opened this round: kept, or a later wish of one nation takes the proposal's proof away
-	openingWishes []SignedWish
-	heightSeen    map[treaty.Nation]uint64        // highest height each nation was seen at
-	nextHeight    map[treaty.Nation][]Message     // messages of the next height, from nations that settled before us
-	suspects      map[treaty.Nation]bool          // proposers that let a round pass; cleared by any message of theirs
-	lastHelped    map[treaty.Nation]time.Duration // when we last answered a nation that is behind
+	// openingWishes holds the q wishes that opened the current round. They are kept separately, so that a nation's
+	// later wish cannot remove part of the proposal's justification.
+	openingWishes    []SignedWish
+	heightSeen       map[treaty.Nation]uint64        // the highest height seen from each nation
+	nextHeight       map[treaty.Nation][]Message     // buffered messages from nations that are one height ahead
+	suspects         map[treaty.Nation]bool          // proposers that missed their turn and have been silent since
+	lastCatchUpReply map[treaty.Nation]time.Duration // when each lagging nation was last answered
 
-	cosigs         map[uint64]map[treaty.Nation]*treaty.Cosignature // by size
-	ownCosignature *treaty.Cosignature                              // our latest
+	cosigs         map[uint64]map[treaty.Nation]*treaty.Cosignature // by checkpoint size, then by signer
+	ownCosignature *treaty.Cosignature                              // this nation's latest cosignature
 	unanswered     unansweredCosignature
-	// q of size cosigned, if we have seen them since the start
+	// latestCosigned holds the cosignatures of the largest cosigned checkpoint. It is nil after a restart.
 	latestCosigned []*treaty.Cosignature
-	// the latest size whose cosignatures come to us, to be passed on
-	collects uint64
-	cosigned uint64                 // largest size with q cosignatures
-	roots    map[uint64]treaty.Hash // certified roots by size, the latest few
-	// size of each nation's latest cosignature that we did not need
+	// collectingSize is the size of the latest checkpoint for which this nation is the collector of cosignatures.
+	collectingSize uint64
+	cosigned       uint64                 // the largest checkpoint size with q cosignatures
+	roots          map[uint64]treaty.Hash // the roots of the latest certified checkpoints, by size
+	// lateCosignature holds, for each nation, the size of its latest cosignature that arrived after the quorum.
 	lateCosignature map[treaty.Nation]uint64
 
-	proposers   []treaty.Nation // proposers of height proposersOf, in order: asked for several times with every message
-	proposersOf uint64
+	proposers       []treaty.Nation // cached order of proposers at proposersHeight
+	proposersHeight uint64
 
 	muted bool // see Mute
 
@@ -112,7 +115,7 @@ type voteKey struct {
 	step  treaty.Step
 }
 
-// New makes a machine. now is any monotonic reading; all others are compared with it.
+// New returns a machine for the height after cfg.Last. now and all later times are readings of one monotonic clock.
 func New(cfg Config, now time.Duration) (*Machine, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -120,8 +123,8 @@ func New(cfg Config, now time.Duration) (*Machine, error) {
 	m := &Machine{
 		cfg: cfg, last: cfg.Last, now: now,
 		heightSeen: map[treaty.Nation]uint64{}, suspects: map[treaty.Nation]bool{},
-		lastHelped: map[treaty.Nation]time.Duration{},
-		cosigs:     map[uint64]map[treaty.Nation]*treaty.Cosignature{}, roots: map[uint64]treaty.Hash{},
+		lastCatchUpReply: map[treaty.Nation]time.Duration{},
+		cosigs:           map[uint64]map[treaty.Nation]*treaty.Cosignature{}, roots: map[uint64]treaty.Hash{},
 		lateCosignature: map[treaty.Nation]uint64{},
 	}
 	height := uint64(1)
@@ -133,29 +136,31 @@ func New(cfg Config, now time.Duration) (*Machine, error) {
 	return m, nil
 }
 
-// Mute makes the machine say nothing that binds its nation, at any height, until it is called with false. It goes on
-// learning certificates from the others.
+// Mute disables or enables proposals, votes and new wishes at all heights. A muted machine still learns certificates
+// from the other nations.
 func (m *Machine) Mute(on bool) {
 	m.muted = on
-	// they were counted and not acted on; their signers repeat them
+	// Discard the wishes, because a muted machine counts them without acting. Their signers will repeat them.
 	m.wishes, m.roundWishes = map[treaty.Nation]SignedWish{}, map[treaty.Nation]SignedWish{}
 }
 
-// Muted reports whether the machine must say nothing that binds its nation: it was told so, or its last vote was at a
-// later height than this, because its ledger was cut back and the others' certificates have yet to lead it there again.
+// Muted reports whether the machine must not propose, vote or wish. That is so after Mute(true), and while its last
+// stored vote is for a later height, as after its ledger was truncated.
 func (m *Machine) Muted() bool {
 	return m.muted || m.cfg.State != nil && m.cfg.State.Height > m.state.Height
 }
 
-// beginHeight forgets everything about the height before, and takes up what was persisted of this one before the start.
+// beginHeight resets the state of the previous height. If the state loaded at startup is for this height, it is
+// restored.
 func (m *Machine) beginHeight(height uint64) {
 	m.state = State{Height: height}
 	m.round, m.deadline, m.resendAt = 0, 0, 0
 	if s := m.cfg.State; s != nil && s.Height == height {
 		m.state = *s
 		m.round = s.Round
-		if voted := s.Prepared != nil && s.Prepared.Round == s.Round || s.Committed != nil && s.Committed.Round == s.Round; !voted && s.Round > 0 {
-			m.round-- // we had only wished for it: wish again until q nations do
+		voted := s.Prepared != nil && s.Prepared.Round == s.Round || s.Committed != nil && s.Committed.Round == s.Round
+		if !voted && s.Round > 0 {
+			m.round-- // the round was only wished for, so keep wishing until q nations do
 		}
 	}
 	m.statuses = map[treaty.Nation]treaty.Status{}
@@ -165,20 +170,20 @@ func (m *Machine) beginHeight(height uint64) {
 	m.nextHeight = map[treaty.Nation][]Message{}
 }
 
-// WantsCosignature reports whether a cosignature needs its signature checked: once q are collected, one more only shows
-// that its sender may lack ours, and then Late is enough.
+// WantsCosignature reports whether a cosignature of this size is still needed, and so must be verified. Otherwise the
+// caller passes it to Late unverified: it only shows that its sender may lack cosignatures.
 func (m *Machine) WantsCosignature(size uint64) bool { return size > m.cosigned }
 
-// Height is the height being agreed on.
+// Height returns the height on which the nations are agreeing.
 func (m *Machine) Height() uint64 { return m.state.Height }
 
-// Round is the round of that height.
+// Round returns the current round of the current height.
 func (m *Machine) Round() uint64 { return m.round }
 
-// Last is the last settled certificate, nil at the start.
+// Last returns the last settled certificate, or nil.
 func (m *Machine) Last() *treaty.Certificate { return m.last }
 
-// Deadline is when Tick wants to be called, and whether at all.
+// Deadline returns the time at which Tick must next be called. The second result is false if no timer runs.
 func (m *Machine) Deadline() (time.Duration, bool) {
 	d := m.deadline
 	if m.resendAt != 0 && (d == 0 || m.resendAt < d) {
@@ -190,28 +195,28 @@ func (m *Machine) Deadline() (time.Duration, bool) {
 	return d, d != 0
 }
 
-// Lead tells the machine who leads the order; empty: nobody, as far as this node knows.
+// Lead sets the current Raft leader. leader is empty if this node knows of none.
 func (m *Machine) Lead(now time.Duration, leader treaty.Nation) []Effect {
 	m.now, m.leader = now, leader
 	m.applyRules()
 	return m.takeEffects()
 }
 
-// Proposer is who proposes in a round. In round 0 it is the leader of the order, who learns first what is ordered,
-// unless the height before took more than one round. All other turns are a permutation of the roster keyed by accord
-// and height, so that everybody's comes and nobody can choose when. Nodes may disagree for a moment about who leads:
-// that costs a round.
+// Proposer returns the proposer of a round. In round 0 it is the Raft leader, which learns the order first, unless the
+// previous height took more than one round. Other rounds follow a permutation of the roster that depends only on accord
+// and height, so every nation gets a turn and none can choose when. A brief disagreement about the Raft leader costs
+// one round.
 func (m *Machine) Proposer(height, round uint64) treaty.Nation {
 	if round == 0 && m.leader != "" && (m.last == nil || m.last.Round == 0) {
 		return m.leader
 	}
-	if height != m.proposersOf || m.proposers == nil {
-		m.proposers, m.proposersOf = m.permutation(height), height
+	if height != m.proposersHeight || m.proposers == nil {
+		m.proposers, m.proposersHeight = m.permutation(height), height
 	}
 	return m.proposers[round%uint64(len(m.proposers))]
 }
 
-// permutation is the order of proposers at a height.
+// permutation returns the order of proposers at a height.
 func (m *Machine) permutation(height uint64) []treaty.Nation {
 	type ranked struct {
 		h treaty.Hash
@@ -230,11 +235,13 @@ func (m *Machine) permutation(height uint64) []treaty.Nation {
 	return turns
 }
 
-// Wants reports whether a message at this place could still matter: a cheap question before its signature is checked.
+// Wants reports whether a message at place p could still have an effect. It is cheap, so call it before verifying the
+// message's signature.
 func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 	switch {
 	case p.Height < m.state.Height:
-		return p.Type == treaty.TypeStatus || p.Type == treaty.TypeWish // somebody is behind, and may be helped
+		// the sender is behind, and may need a certificate
+		return p.Type == treaty.TypeStatus || p.Type == treaty.TypeWish
 	case p.Height == m.state.Height+1:
 		return len(m.nextHeight[from]) < maxNextHeight
 	case p.Height > m.state.Height:
@@ -244,13 +251,13 @@ func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 			return false
 		}
 		if c := m.state.Committed; c != nil && p.Step == treaty.StepPrepare && p.Round <= c.Round {
-			return false // we have seen q of them
+			return false // this nation has already seen q prepares
 		}
 		if _, have := m.votes[voteKey{p.Round, p.Step}][from]; have {
-			return true // a second one may be evidence
+			return true // a second vote may prove equivocation
 		}
 		return p.Step == treaty.StepCommit || p.Round >= m.round
-	case p.Type == treaty.TypeProposal: // the dearest message of all: it carries wishes, and these carry certificates
+	case p.Type == treaty.TypeProposal: // costly to verify: it carries wishes, which carry certificates
 		return p.Round >= m.round && p.Round <= m.round+maxRoundsAhead && from == m.Proposer(p.Height, p.Round) &&
 			(p.Round > m.round || m.proposal == nil)
 	}
@@ -263,8 +270,8 @@ func (m *Machine) takeEffects() []Effect {
 	return out
 }
 
-func (m *Machine) say(s Say)               { m.out = append(m.out, Effect{Say: &s}) }
-func (m *Machine) sayAll(s Say)            { s.To = ""; m.say(s) }
+func (m *Machine) send(s Say)              { m.out = append(m.out, Effect{Say: &s}) }
+func (m *Machine) broadcast(s Say)         { s.To = ""; m.send(s) }
 func (m *Machine) persist()                { s := m.state; m.out = append(m.out, Effect{Persist: &s}) }
 func (m *Machine) certifiedSize() uint64   { return m.certified().Size }
 func (m *Machine) quorum(n int) bool       { return n >= m.cfg.Net.Q }

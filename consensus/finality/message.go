@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// Message is one verified message of the protocol. Exactly one field beside From is set. A certificate and a
-// cosignature prove themselves, so From is then only who passed it on.
+// Message is a verified protocol message. Exactly one field other than From is set. Certificates and cosignatures carry
+// their own signatures, so for them From is only the forwarding nation.
 type Message struct {
 	From        treaty.Nation
 	Status      *treaty.Status
@@ -16,11 +16,11 @@ type Message struct {
 	Wish        *SignedWish
 	Certificate *treaty.Certificate
 	Cosignature *treaty.Cosignature
-	Cosigned    []*treaty.Cosignature // what somebody has collected for one checkpoint
+	Cosigned    []*treaty.Cosignature // cosignatures of one checkpoint, gathered by a collector
 }
 
-// repeats reports whether a message says nothing that another one of its signer has not said. Anybody can send again what
-// a nation has signed; two votes of one step that differ are evidence, and no repeat.
+// repeats reports whether msg adds nothing to o, an earlier message of the same signer and height. Any peer can replay
+// signed messages. Two different votes of one step are not repeats, because they prove equivocation.
 func (msg Message) repeats(o Message) bool {
 	switch {
 	case msg.Status != nil:
@@ -37,26 +37,27 @@ func (msg Message) repeats(o Message) bool {
 	return false
 }
 
-// Proposal is a proposal with its wishes opened.
+// Proposal is a proposal together with its parsed wishes.
 type Proposal struct {
 	treaty.Proposal
-	Opened []SignedWish // one for each of Wishes
+	Opened []SignedWish // the parsed form of each element of Wishes
 }
 
-// Vote is a vote with the signature that will stand in a certificate.
+// Vote is a vote together with its signature, in the form that a certificate needs.
 type Vote struct {
 	treaty.Vote
 	Sig treaty.VoteSig
 }
 
-// SignedWish is a wish with the signed bytes that a proposal carries.
+// SignedWish is a wish together with its signer and its signed bytes, which a proposal can include.
 type SignedWish struct {
 	treaty.Wish
 	From treaty.Nation
 	Raw  []byte
 }
 
-// Place is where a message belongs, read before its signature is checked so that what is not wanted costs little.
+// Place is a message's type and position in the protocol. It is read before the signature is verified, so that unwanted
+// messages are cheap to drop.
 type Place struct {
 	Type   treaty.ContentType
 	Height uint64
@@ -71,7 +72,7 @@ type Opened struct {
 	msg    Message
 }
 
-// Vote is the vote that it is, nil if it is something else.
+// Vote returns the message's vote, or nil if the message is not a vote.
 func (o *Opened) Vote() *treaty.Vote {
 	if o.msg.Vote == nil {
 		return nil
@@ -79,7 +80,7 @@ func (o *Opened) Vote() *treaty.Vote {
 	return &o.msg.Vote.Vote
 }
 
-// Parse reads a signed message strictly, bounded, without checking signatures.
+// Parse decodes a signed message strictly, within the size limits. It does not verify signatures.
 func Parse(raw []byte) (*Opened, error) {
 	s, err := treaty.ParseSigned(raw, treaty.MaxVote)
 	if err != nil {
@@ -127,20 +128,21 @@ func Parse(raw []byte) (*Opened, error) {
 
 func parseWish(s *treaty.Signed) (*SignedWish, error) {
 	if s.Header.Type != treaty.TypeWish {
-		return nil, fmt.Errorf("%w: %q where a wish must be", treaty.ErrMalformed, s.Header.Type)
+		return nil, fmt.Errorf("%w: expected a wish, got %q", treaty.ErrMalformed, s.Header.Type)
 	}
 	w := &SignedWish{From: s.Header.Claims.Issuer, Raw: s.Raw}
 	if err := treaty.Decode(s.Payload, treaty.MaxVote, &w.Wish); err != nil {
 		return nil, err
 	}
 	if w.Height == 0 || w.Round == 0 {
-		return nil, fmt.Errorf("%w: wish for height %d, round %d", treaty.ErrMalformed, w.Height, w.Round)
+		return nil, fmt.Errorf("%w: wish for height %d, round %d: both must be at least 1", treaty.ErrMalformed,
+			w.Height, w.Round)
 	}
 	return w, nil
 }
 
-// Finish completes a parsed message whose own signature was found good (Network.Verify or VerifyAll): it checks the
-// certificates and wishes inside.
+// Finish verifies the certificates and wishes inside a parsed message, and returns the message. The caller must have
+// verified the message's own signature with Network.Verify or VerifyAll.
 func (o *Opened) Finish(net *treaty.Network) (Message, error) {
 	switch {
 	case o.msg.Wish != nil:
@@ -154,8 +156,8 @@ func (o *Opened) Finish(net *treaty.Network) (Message, error) {
 	return o.msg, nil
 }
 
-// open parses and verifies the wishes inside a proposal: one of a nation, their signatures in one batch, and each
-// certificate that several of them carry once.
+// open parses and verifies the wishes inside a proposal, and allows one per nation. It verifies their signatures in one
+// batch, and each distinct certificate once.
 func (p *Proposal) open(net *treaty.Network) error {
 	var signed []*treaty.Signed
 	wished := map[treaty.Nation]bool{}
@@ -198,7 +200,8 @@ func (p *Proposal) open(net *treaty.Network) error {
 	return nil
 }
 
-// checkPrepared refuses a prepare certificate that does not belong in this wish; its signatures are not checked.
+// checkPrepared returns an error unless the wish's lock, if it has one, is a prepare certificate of the same height and
+// an earlier round. It does not verify signatures.
 func (w *SignedWish) checkPrepared() error {
 	c := w.Prepared
 	if c == nil {
@@ -211,7 +214,7 @@ func (w *SignedWish) checkPrepared() error {
 	return nil
 }
 
-// Open parses and verifies one message: for single messages and tests; the driver batches.
+// Open parses and verifies a single message. To verify signatures in batches, use Parse and Finish.
 func Open(net *treaty.Network, raw []byte) (Message, error) {
 	o, err := Parse(raw)
 	if err != nil {

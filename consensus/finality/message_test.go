@@ -21,7 +21,7 @@ func signed(t testing.TB, fix *treatytest.Fixture, i int, typ treaty.ContentType
 	return raw
 }
 
-// prepareCertificate is one that holds: q real prepares.
+// prepareCertificate returns a valid certificate of q signed prepares.
 func prepareCertificate(
 	t testing.TB, fix *treatytest.Fixture, height, round uint64, c treaty.Checkpoint,
 ) *treaty.Certificate {
@@ -38,8 +38,8 @@ func prepareCertificate(
 	return cert
 }
 
-// Every message that is malformed, or whose inside does not hold, must be refused with an error that says which kind of
-// wrong it is. Catches a check dropped from Parse, Finish or checkWish.
+// Every malformed message, and every message with invalid contents, must be refused with the right kind of error. Would
+// catch a check dropped from Parse, Finish or checkPrepared.
 func TestOpenRefuses(t *testing.T) {
 	fix := treatytest.New(4)
 	c := point(2, false)
@@ -142,7 +142,7 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-// Wishes of another height hold by themselves; the machine must not take a proposal that rests on them.
+// Would catch a machine that accepts a proposal justified by valid wishes for another height.
 func TestProposalWithWishesOfAnotherHeight(t *testing.T) {
 	w, err := newWorld(4, time.Second, false)
 	if err != nil {
@@ -166,10 +166,10 @@ func TestProposalWithWishesOfAnotherHeight(t *testing.T) {
 	}
 }
 
-// What a nation voted must come back exactly, and nothing but what was written may be taken for it: a node that cannot
-// read its votes must not vote. Catches a lenient decoder.
+// Would catch a voting state that does not decode exactly, and a lenient decoder. A node that cannot read its votes
+// must not vote.
 func TestStateIsStrict(t *testing.T) {
-	fix := treatytest.New(40) // the largest certificate there is
+	fix := treatytest.New(40) // 40 nations give the largest certificate
 	c := point(2, false)
 	s := &State{
 		Height: 1, Round: 5, Prepared: &Cast{Round: 4, Checkpoint: c},
@@ -200,7 +200,7 @@ func TestStateIsStrict(t *testing.T) {
 	}
 }
 
-// A node whose store was rolled back behind its own votes must not vote before it is there again.
+// Would catch a node that votes after its store was rolled back, before it has regained the height of its last vote.
 func TestNewRefusesRolledBackStore(t *testing.T) {
 	fix := treatytest.New(4)
 	cfg := Config{
@@ -233,8 +233,8 @@ func TestNewRefusesRolledBackStore(t *testing.T) {
 	}
 }
 
-// In every height each nation proposes once in n rounds, and over many heights each comes first about equally often.
-// Catches an order by name, by leader, or one that some nation could bend.
+// At each height every nation proposes once in n rounds, and over many heights each comes first about equally often.
+// Would catch an order that depends on names or on the leader, or that a nation could influence.
 func TestProposersTakeTurns(t *testing.T) {
 	for _, n := range []int{4, 7, 35} {
 		m := &Machine{cfg: Config{Net: treatytest.New(n).Net}}
@@ -264,7 +264,8 @@ func TestProposersTakeTurns(t *testing.T) {
 	}
 }
 
-// FuzzOpen gives Parse and Finish any bytes: they must not panic, and what they take must be what was signed.
+// FuzzOpen passes arbitrary bytes to Parse and Finish. Would catch a panic, and an accepted message that was not
+// signed.
 func FuzzOpen(f *testing.F) {
 	fix := treatytest.New(4)
 	c := point(2, false)
@@ -299,7 +300,7 @@ func FuzzOpen(f *testing.F) {
 	})
 }
 
-// FuzzDecodeState gives the vote store any bytes: what is taken must encode to the same bytes again.
+// FuzzDecodeState passes arbitrary bytes to DecodeState. An accepted state must encode to the same bytes.
 func FuzzDecodeState(f *testing.F) {
 	f.Add((&State{Height: 1, Round: 2, Prepared: &Cast{Checkpoint: point(1, false)}}).Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {

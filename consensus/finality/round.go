@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// startHeight begins a height when there is something to agree on: a timer, and a status to the proposer.
+// startHeight starts the height's first timer, once there are uncertified entries or this nation is past round 0.
 func (m *Machine) startHeight() {
 	if m.deadline != 0 {
 		return
@@ -18,11 +18,11 @@ func (m *Machine) startHeight() {
 	m.enterRound(m.round)
 }
 
-// roundTimeout is how long a round may take: it doubles with every round up to 16 times the first, which must exceed
-// what a full exchange takes on the slowest link the operators accept ("When it moves on" in doc.go).
+// roundTimeout returns how long a round may take. It doubles with each round, up to 16 times Config.Timeout. That
+// maximum must exceed a full exchange on the slowest supported link (see "Progress" in docs/developers/finality.md).
 func (m *Machine) roundTimeout(round uint64) time.Duration { return m.cfg.Timeout << min(round, 4) }
 
-// enterRound starts a round's timer and, from round 1 on, reports to its proposer.
+// enterRound starts a round's timer. From round 1 on it also sends this nation's status to the proposer.
 func (m *Machine) enterRound(round uint64) {
 	if round != m.round {
 		m.forgetProposal()
@@ -30,7 +30,7 @@ func (m *Machine) enterRound(round uint64) {
 	m.round = round
 	d := m.roundTimeout(round)
 	if p := m.proposer(); m.suspects[p] || p != m.cfg.Self && m.cfg.Connected != nil && !m.cfg.Connected(p) {
-		d = m.cfg.Timeout / 8 // it let its last turn pass, or is not there: do not wait as long
+		d = m.cfg.Timeout / 8 // the proposer missed its last turn or is disconnected, so wait less
 	}
 	m.deadline = m.now + d
 	m.resendAt = m.now + m.cfg.Timeout/2
@@ -49,11 +49,11 @@ func (m *Machine) sendStatus(to treaty.Nation) {
 		m.statuses[to] = s
 		return
 	}
-	m.say(Say{To: to, Status: &s})
+	m.send(Say{To: to, Status: &s})
 }
 
-// giveUp wishes for the next round.
-func (m *Machine) giveUp() {
+// abandonRound wishes for the next round after a timeout. It marks the proposer as suspect if no proposal arrived.
+func (m *Machine) abandonRound() {
 	if p := m.proposer(); p != m.cfg.Self && m.proposal == nil {
 		m.suspects[p] = true
 	}
@@ -61,7 +61,7 @@ func (m *Machine) giveUp() {
 	m.deadline = m.now + m.roundTimeout(m.state.Round)
 }
 
-// wishFor promises to vote in no round below r and tells everybody, with the highest prepare certificate we know.
+// wishFor persists the promise not to vote in any round below r, and broadcasts the wish with this nation's lock (R3).
 func (m *Machine) wishFor(r uint64) {
 	if r > m.state.Round {
 		m.state.Round = r
@@ -73,34 +73,34 @@ func (m *Machine) wishFor(r uint64) {
 			}
 		}
 	}
-	m.sayAll(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
+	m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
 }
 
-// wishAgain says a wish for a round that the others may still have to enter, one that this nation has entered itself or
-// has wished beyond. It takes nothing back: a vote in a round below stays as forbidden as it was.
-func (m *Machine) wishAgain(to treaty.Nation, r uint64) {
+// resendWish sends a wish for a round r that this nation has already entered or wished beyond, so that others can still
+// enter r. It leaves the state unchanged, so votes in rounds below state.Round remain forbidden.
+func (m *Machine) resendWish(to treaty.Nation, r uint64) {
 	if lock := m.state.Lock; lock == nil || lock.Round < r {
-		m.say(Say{To: to, Wish: &treaty.Wish{Height: m.state.Height, Round: r, Prepared: lock}})
+		m.send(Say{To: to, Wish: &treaty.Wish{Height: m.state.Height, Round: r, Prepared: lock}})
 	}
 }
 
-// wishBelow answers nations that wish for a round above ours and below the one that we wish for: theirs opens only with
-// q wishes for exactly it, ours perhaps among them.
-func (m *Machine) wishBelow() {
+// answerLowerWishes sends a matching wish to each nation that wishes for a round between the current one and
+// state.Round. A round opens only with q wishes for exactly that round, so this nation's wish may be needed.
+func (m *Machine) answerLowerWishes() {
 	for _, n := range m.cfg.Net.Nations() {
 		if w, ok := m.wishes[n]; ok && n != m.cfg.Self && w.Round > m.round && w.Round < m.state.Round {
-			m.wishAgain(n, w.Round)
+			m.resendWish(n, w.Round)
 		}
 	}
 }
 
-// repeatLost repeats what may have been lost: streams break, peers restart.
-func (m *Machine) repeatLost() {
+// retransmit resends the messages that a broken stream or a restarted peer may have lost.
+func (m *Machine) retransmit() {
 	m.resendAt = m.now + m.cfg.Timeout/2
 	if m.deadline == 0 {
-		if m.leftBehind() && m.pending == nil { // the answer to our last question may have been lost
+		if m.leftBehind() && m.pending == nil { // the reply to the last status may have been lost
 			s := treaty.Status{Height: m.state.Height, Frontier: m.cfg.View.Frontier(), Certified: m.certified()}
-			m.sayAll(Say{Status: &s})
+			m.broadcast(Say{Status: &s})
 		} else {
 			m.resendAt = 0
 		}
@@ -110,31 +110,31 @@ func (m *Machine) repeatLost() {
 		return
 	}
 	s := treaty.Status{Height: m.state.Height, Frontier: m.cfg.View.Frontier(), Certified: m.certified()}
-	m.sayAll(Say{Status: &s}) // perhaps the others have gone on without us: whoever has tells us
+	m.broadcast(Say{Status: &s}) // a nation at a later height replies with its certificate
 	if m.wishing() {
-		m.sayAll(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
-		m.wishBelow()
+		m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
+		m.answerLowerWishes()
 	}
-	if m.round > 0 { // somebody may have missed the wishes that opened this round
-		m.wishAgain("", m.round)
+	if m.round > 0 { // a peer may have missed the wishes that opened this round
+		m.resendWish("", m.round)
 	}
 	if m.wishing() {
 		return
 	}
 	if m.proposed && m.proposal != nil {
 		p := m.proposal.Proposal
-		m.sayAll(Say{Proposal: &p})
+		m.broadcast(Say{Proposal: &p})
 	}
-	m.collector = "" // it may be keeping our votes to itself
+	m.collector = "" // the collector may be withholding votes, so send them to all
 	if p := m.state.Prepared; p != nil && p.Round == m.round {
-		m.sayVote(treaty.StepPrepare, p)
+		m.sendVote(treaty.StepPrepare, p)
 	}
 	if c := m.state.Committed; c != nil {
-		m.sayVote(treaty.StepCommit, c)
+		m.sendVote(treaty.StepCommit, c)
 	}
 }
 
-// onWish counts a wish: joined at f+1, acted on at q.
+// onWish counts a wish. This nation joins a round's wishers at f+1 wishes, and enters the round at q.
 func (m *Machine) onWish(w SignedWish) {
 	if w.Height != m.state.Height || w.Round <= m.round {
 		return
@@ -168,7 +168,7 @@ func (m *Machine) onWish(w SignedWish) {
 	}
 }
 
-// wishedBy is the highest round that at least k nations wish for or beyond.
+// wishedBy returns the highest round r such that at least k nations wish for r or a later round, or 0.
 func (m *Machine) wishedBy(k int) uint64 {
 	var rs []uint64
 	for _, w := range m.wishes {

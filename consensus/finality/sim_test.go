@@ -13,8 +13,8 @@ import (
 
 var seeds = flag.Uint64("seeds", 8, "how many seeds TestSimulation draws")
 
-// simNode is one nation in the simulator: the real machine, a disk that keeps what was persisted, a ledger that is a
-// prefix of what everybody will apply.
+// simNode is one simulated nation: the real machine, a disk with its persisted state, and a prefix of the common
+// ledger.
 type simNode struct {
 	nation  treaty.Nation
 	m       *Machine
@@ -24,11 +24,11 @@ type simNode struct {
 	noted   uint64 // size of the cosigned checkpoint stored
 	applied int
 	liar    bool
-	silent  bool // a liar that says nothing
-	forked  bool // holds another order than the honest one
+	silent  bool // a Byzantine nation that sends nothing
+	forked  bool // the nation's Raft log differs from the honest one
 }
 
-// sim is a whole network in virtual time with a seeded, lossy, reordering wire.
+// sim is a network in virtual time, whose seeded transport loses and reorders messages.
 type sim struct {
 	t     *testing.T
 	rng   *rand.Rand
@@ -36,13 +36,13 @@ type sim struct {
 	nodes map[treaty.Nation]*simNode
 	wire  []delivery
 	now   time.Duration
-	certs map[uint64]treaty.Checkpoint // by height: what any honest node saw certified
-	sizes map[uint64]treaty.Hash       // by size: roots honest nations cosigned
+	certs map[uint64]treaty.Checkpoint // the checkpoints that honest nodes saw certified, by height
+	sizes map[uint64]treaty.Hash       // the roots that honest nations cosigned, by size
 	loss  float64
-	cuts  map[[2]treaty.Nation]time.Duration                   // until when nothing gets from one nation to another
-	tells func(from *simNode, to treaty.Nation, say *Say) bool // what nations say to whom; nil: all
+	cuts  map[[2]treaty.Nation]time.Duration                   // when the outage of each directed link ends
+	tells func(from *simNode, to treaty.Nation, say *Say) bool // filters outgoing messages; nil passes all
 
-	// What every reader would check again is checked once: signing and verifying were nine tenths of the time.
+	// Signatures and their verification are cached, because they would take nine tenths of the test's time.
 	signatures map[string][]byte
 	read       map[string]readOnce
 	verified   map[treaty.Hash]bool
@@ -53,10 +53,10 @@ type delivery struct {
 	at   time.Duration
 	to   treaty.Nation
 	raw  []byte
-	self *Message // passed on without signing
+	self *Message // forwarded without signing
 }
 
-// point is the checkpoint after k entries of the common order, or of a forked one.
+// point returns the checkpoint after k entries of the common Raft log, or of a forked one.
 func point(k int, forked bool) treaty.Checkpoint {
 	return treaty.Checkpoint{
 		Size: uint64(3 * k), Root: treaty.HashOf(fmt.Appendf(nil, "%d %v", k, forked && k > 5)), Index: uint64(k),
@@ -117,7 +117,7 @@ func (s *sim) sign(n *simNode, say *Say) []byte {
 	return raw
 }
 
-// signed signs a statement, or gives back what was signed before: signatures are the same every time.
+// signed signs a statement. It caches the result, because signatures are deterministic.
 func (s *sim) signed(n treaty.Nation, say *Say) ([]byte, error) {
 	var t treaty.ContentType
 	var v any
@@ -143,7 +143,7 @@ func (s *sim) signed(n treaty.Nation, say *Say) ([]byte, error) {
 	return raw, err
 }
 
-// opened is Open, once for each message instead of once for each reader.
+// opened is like Open, but verifies each message once for all receivers.
 func (s *sim) opened(raw []byte) (Message, error) {
 	o, ok := s.read[string(raw)]
 	if !ok {
@@ -217,7 +217,7 @@ func (s *sim) say(n *simNode, say *Say) {
 	}
 }
 
-// lie tells some nations something else: another root in a vote or proposal, or no lock in a wish.
+// lie returns a falsified message: a vote or proposal with another root, or a wish without its lock.
 func (s *sim) lie(n *simNode, say *Say, honest []byte) []byte {
 	other := treaty.HashOf([]byte{byte(s.rng.IntN(3))})
 	switch {
@@ -251,9 +251,9 @@ func (s *sim) settle(n *simNode, c *treaty.Certificate) {
 	}
 	s.certs[c.Height] = c.Checkpoint
 	n.last = c
-	n.applied = max(n.applied, int(c.Checkpoint.Index)) // what it lacks it fetches
+	n.applied = max(n.applied, int(c.Checkpoint.Index)) // the node fetches the entries that it lacks
 	if !n.Holds(c.Checkpoint) {
-		n.forked = false // its tentative layer is thrown away
+		n.forked = false // the node discards its tentative entries
 	}
 	k := fmt.Sprint(n.nation, c.Checkpoint)
 	cosig := s.cosigned[k]
@@ -279,7 +279,7 @@ func (s *sim) check(n *simNode, list []*treaty.Cosignature) {
 	n.noted = list[0].Size
 }
 
-// run lets virtual time pass in steps of 10 ms.
+// run advances virtual time in steps of 10 ms.
 func (s *sim) run(d time.Duration, each func()) {
 	for end := s.now + d; s.now < end; {
 		s.now += 10 * time.Millisecond
@@ -296,7 +296,7 @@ func (s *sim) run(d time.Duration, each func()) {
 			if msg == nil {
 				o, err := s.opened(w.raw)
 				if err != nil {
-					continue // a liar's message that no honest node can read
+					continue // a Byzantine message that honest nodes refuse
 				}
 				msg = &o
 			}
@@ -314,12 +314,12 @@ func (s *sim) run(d time.Duration, each func()) {
 	}
 }
 
-// Whatever f liars, losses, crashes and a forked order do, no two certificates of one height and no two cosigned roots
-// of one size may exist; and once the wire heals, everybody catches up.
+// Runs with f Byzantine nations, losses, crashes and a forked Raft log. Would catch two certificates for one height,
+// two cosigned roots for one size, and a node that does not catch up once the network heals.
 func TestSimulation(t *testing.T) {
 	draws := *seeds
 	if testing.Short() {
-		draws = min(draws, 2) // one honest, one with liars
+		draws = min(draws, 2) // one run without and one with Byzantine nations
 	}
 	for seed := range draws {
 		for _, n := range []int{4, 5, 6, 7} {
@@ -327,10 +327,10 @@ func TestSimulation(t *testing.T) {
 				t.Parallel()
 				s := newSim(t, n, seed, treaty.Faulty(n)*int(seed%2))
 				s.loss = 0.3 * s.rng.Float64()
-				for _, x := range s.nodes { // f silent: every honest one is needed
+				for _, x := range s.nodes { // with f silent nations, every honest one is needed
 					x.silent = x.liar && seed%4 == 3
 				}
-				if seed%3 == 0 { // an order that forked: one nation holds another suffix
+				if seed%3 == 0 { // fork the Raft log: one nation holds another suffix
 					s.nodes[s.fix.Net.Nations()[n-1]].forked = true
 				}
 				target := 0
@@ -344,10 +344,10 @@ func TestSimulation(t *testing.T) {
 							x.applied++
 							s.do(x, x.m.Advance(s.now))
 						}
-						if s.rng.IntN(3000) == 0 { // power cut: what was not persisted is gone
+						if s.rng.IntN(3000) == 0 { // power cut: all state that was not persisted is lost
 							s.start(x)
 						}
-						if s.rng.IntN(500) == 0 { // somebody is not heard for a while, by one or by all
+						if s.rng.IntN(500) == 0 { // cut a nation's link to one peer, or to all, for a while
 							to, until := s.fix.Net.Nations()[s.rng.IntN(n)],
 								s.now+time.Duration(s.rng.Int64N(int64(8*time.Second)))
 							for _, each := range s.fix.Net.Nations() {
@@ -379,9 +379,9 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// The leader of the order proposes in round 0 and collects the votes. However it misuses that, and f-1 other liars
-// their turns, what is ordered becomes final within f+2 rounds. Catches a vote, a certificate or a cosignature that
-// depends on the good will of who collects.
+// The Raft leader proposes in round 0 and collects the votes. Even if it and f-1 other Byzantine proposers abuse their
+// turns, ordered entries must become FINAL within f+2 rounds. Would catch a vote, certificate or cosignature that
+// depends on an honest collector.
 func TestLyingLeader(t *testing.T) {
 	for name, tells := range map[string]func(s *sim, to int, say *Say) bool{
 		"says nothing":     func(*sim, int, *Say) bool { return false },

@@ -7,28 +7,28 @@ import (
 	"truceline/treaty"
 )
 
-// Advance tells the machine that the ledger has applied more: there may be something to agree on.
+// Advance notifies the machine that the ledger has applied more entries.
 func (m *Machine) Advance(now time.Duration) []Effect {
 	m.now = now
 	m.applyRules()
 	return m.takeEffects()
 }
 
-// Tick tells the machine that time has passed.
+// Tick runs the timers that have expired by now.
 func (m *Machine) Tick(now time.Duration) []Effect {
 	m.now = now
 	if m.deadline != 0 && now >= m.deadline && m.pending == nil && !m.Muted() {
-		m.giveUp()
+		m.abandonRound()
 	}
 	m.repeatCosignature()
 	if m.resendAt != 0 && now >= m.resendAt {
-		m.repeatLost()
+		m.retransmit()
 	}
 	m.applyRules()
 	return m.takeEffects()
 }
 
-// Step takes one verified message in.
+// Step processes one verified message.
 func (m *Machine) Step(now time.Duration, msg Message) []Effect {
 	m.now = now
 	if msg.From != m.cfg.Self {
@@ -39,8 +39,9 @@ func (m *Machine) Step(now time.Duration, msg Message) []Effect {
 	return m.takeEffects()
 }
 
-// Enquire tells the machine that records have waited long. If no round runs, the leader may be keeping this node out of
-// the order, so it sends its status to all: a nation at a later height answers with its certificate.
+// Enquire notifies the machine that records have waited too long. If no round is in progress, the Raft leader may be
+// withholding entries from this node. The machine then broadcasts its status, and any nation at a later height replies
+// with its certificate.
 func (m *Machine) Enquire(now time.Duration) []Effect {
 	m.now = now
 	if m.deadline == 0 && m.pending == nil && !m.Muted() {
@@ -49,7 +50,7 @@ func (m *Machine) Enquire(now time.Duration) []Effect {
 	return m.takeEffects()
 }
 
-// heightOf is the height a message is about, 0 for one that matters at any.
+// heightOf returns the height of a message, or 0 for commit certificates and cosignatures, which apply at any height.
 func heightOf(msg Message) uint64 {
 	switch {
 	case msg.Status != nil:
@@ -68,13 +69,13 @@ func heightOf(msg Message) uint64 {
 
 func (m *Machine) dispatch(msg Message) {
 	switch h := heightOf(msg); {
-	case h == m.state.Height+1: // its sender settled this height a moment before us
+	case h == m.state.Height+1: // the sender settled the current height first, so buffer its message
 		if kept := m.nextHeight[msg.From]; len(kept) < maxNextHeight && !slices.ContainsFunc(kept, msg.repeats) {
 			m.nextHeight[msg.From] = append(kept, msg)
 		}
 		return
 	case h > m.state.Height:
-		m.onLater(msg.From, h)
+		m.onLaterHeight(msg.From, h)
 		return
 	case h != 0 && h < m.state.Height:
 		if msg.Status != nil || msg.Wish != nil {
@@ -104,8 +105,8 @@ func (m *Machine) dispatch(msg Message) {
 	}
 }
 
-// Settled tells the machine that a certificate handed out by Certified is durable, together with this nation's
-// cosignature of it (nil when it was already superseded). The next height begins.
+// Settled notifies the machine that the certificate from an Effect.Certified is durable, and starts the next height.
+// mine is this nation's durable cosignature of the checkpoint, or nil if there is none.
 func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty.Cosignature) []Effect {
 	m.now = now
 	if m.last != nil && c.Height <= m.last.Height {
@@ -118,14 +119,14 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 	m.roots[c.Checkpoint.Size] = c.Checkpoint.Root
 	early := m.nextHeight
 	next := c.Height == m.state.Height
-	var to treaty.Nation // who collects the cosignatures
+	var to treaty.Nation // the collector of the cosignatures; empty for all nations
 	if next && c.Round == 0 {
 		if to = m.collector; m.proposed {
-			m.collects = c.Checkpoint.Size
+			m.collectingSize = c.Checkpoint.Size
 		}
 	}
 	m.beginHeight(c.Height + 1)
-	m.forgetOld()
+	m.pruneCosignatures()
 	if next {
 		for _, n := range m.cfg.Net.Nations() {
 			for _, msg := range early[n] {
@@ -139,7 +140,7 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 			to = ""
 		}
 		if to != m.cfg.Self {
-			m.say(Say{To: to, Cosignature: mine})
+			m.send(Say{To: to, Cosignature: mine})
 		}
 		m.onCosignature(mine)
 	}
@@ -147,21 +148,21 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 	return m.takeEffects()
 }
 
-// CosignedLate takes this nation's cosignature of the last certified checkpoint where its key did not answer when that
-// was settled.
+// CosignedLate supplies this nation's cosignature of the last certified checkpoint, if the signing key was unavailable
+// when Settled was called.
 func (m *Machine) CosignedLate(now time.Duration, mine *treaty.Cosignature) []Effect {
 	m.now = now
 	if m.last == nil || mine.Size != m.last.Checkpoint.Size {
 		return nil
 	}
 	m.noteOwnCosignature(mine)
-	m.sayAll(Say{Cosignature: mine})
+	m.broadcast(Say{Cosignature: mine})
 	m.onCosignature(mine)
 	return m.takeEffects()
 }
 
-// applyRules does everything that has become possible. It is called after every input and ends, because each step
-// happens at most once a round.
+// applyRules takes every protocol step that has become possible. It runs after each input. Each step happens at most
+// once per round.
 func (m *Machine) applyRules() {
 	if m.pending != nil {
 		return
@@ -177,45 +178,45 @@ func (m *Machine) applyRules() {
 	m.certify()
 }
 
-func (m *Machine) sayVote(step treaty.Step, c *Cast) {
-	m.say(Say{To: m.collector, Vote: &treaty.Vote{
+func (m *Machine) sendVote(step treaty.Step, c *Cast) {
+	m.send(Say{To: m.collector, Vote: &treaty.Vote{
 		Height: m.state.Height, Round: c.Round, Step: step, Checkpoint: c.Checkpoint, Prepared: c.Prepared,
 	}})
 }
 
-// onStatus remembers how far a nation is.
+// onStatus records a nation's status for the current height.
 func (m *Machine) onStatus(from treaty.Nation, s treaty.Status) {
 	if s.Height == m.state.Height {
 		m.statuses[from] = s
 	}
 }
 
-// mayHelp limits the rate of answers to a nation that is behind. It counts an answer if it returns true.
-func (m *Machine) mayHelp(to treaty.Nation) bool {
-	if at, ok := m.lastHelped[to]; ok && m.now-at < m.cfg.Timeout/4 {
+// allowCatchUpReply limits the rate of replies to a nation that is behind. It counts a reply if it returns true.
+func (m *Machine) allowCatchUpReply(to treaty.Nation) bool {
+	if at, ok := m.lastCatchUpReply[to]; ok && m.now-at < m.cfg.Timeout/4 {
 		return false
 	}
-	m.lastHelped[to] = m.now
+	m.lastCatchUpReply[to] = m.now
 	return true
 }
 
-// sendCertificate sends our certificate to a nation that still works on a height we have settled.
+// sendCertificate sends the last certificate and its cosignatures to a nation that is still at a settled height.
 func (m *Machine) sendCertificate(from treaty.Nation) {
-	if !m.mayHelp(from) || m.last == nil {
+	if !m.allowCatchUpReply(from) || m.last == nil {
 		return
 	}
-	m.say(Say{To: from, Certificate: m.last})
+	m.send(Say{To: from, Certificate: m.last})
 	switch {
 	case len(m.latestCosigned) > 0 && m.cosigned == m.last.Checkpoint.Size:
-		m.say(Say{To: from, Cosigned: m.latestCosigned})
+		m.send(Say{To: from, Cosigned: m.latestCosigned})
 	case m.ownCosignature != nil:
-		m.say(Say{To: from, Cosignature: m.ownCosignature})
+		m.send(Say{To: from, Cosignature: m.ownCosignature})
 	}
 }
 
-// onLater notes that a nation is at least two heights beyond ours. At f+1 one honest nation is, so we ask for the
-// certificate we lack.
-func (m *Machine) onLater(from treaty.Nation, height uint64) {
+// onLaterHeight records that a nation is at least two heights ahead. Once f+1 nations are, one of them is honest, so
+// this nation sends its status to request the missing certificate.
+func (m *Machine) onLaterHeight(from treaty.Nation, height uint64) {
 	if height <= m.heightSeen[from] {
 		return
 	}
@@ -228,7 +229,7 @@ func (m *Machine) onLater(from treaty.Nation, height uint64) {
 	}
 }
 
-// leftBehind reports whether f+1 nations, so an honest one, are at least two heights beyond ours.
+// leftBehind reports whether f+1 nations, and so at least one honest nation, are two or more heights ahead.
 func (m *Machine) leftBehind() bool {
 	ahead := 0
 	for _, h := range m.heightSeen {
@@ -239,12 +240,12 @@ func (m *Machine) leftBehind() bool {
 	return ahead > m.cfg.Net.F
 }
 
-// onProposal keeps this round's proposal if it comes from the proposer and carries its justification.
+// onProposal stores the current round's proposal if it comes from the proposer and is justified.
 func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 	if p.Height != m.state.Height {
 		return
 	}
-	for i := range p.Opened { // the wishes inside count as heard
+	for i := range p.Opened { // the enclosed wishes count as if received directly
 		m.onWish(p.Opened[i])
 	}
 	if p.Round != m.round || m.wishing() || m.proposal != nil || from != m.proposer() || !m.justified(p) {
@@ -256,7 +257,8 @@ func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 	}
 }
 
-// justified checks that a proposal may name what it names (see the package comment).
+// justified reports whether a proposal extends the certified ledger and satisfies R4. After round 0 it must carry q
+// wishes for its round, and name the checkpoint of the highest lock among them, if there is one.
 func (m *Machine) justified(p *Proposal) bool {
 	if p.Checkpoint.Size <= m.certifiedSize() {
 		return false
@@ -274,12 +276,12 @@ func (m *Machine) justified(p *Proposal) bool {
 	if !m.quorum(len(from)) {
 		return false
 	}
-	high := highest(p.Opened)
+	high := highestLock(p.Opened)
 	return high == nil || high.Checkpoint == p.Checkpoint
 }
 
-// highest is the prepare certificate of the highest round among wishes, nil when there is none.
-func highest(ws []SignedWish) (high *treaty.Certificate) {
+// highestLock returns the prepare certificate with the highest round among the wishes, or nil.
+func highestLock(ws []SignedWish) (high *treaty.Certificate) {
 	for _, w := range ws {
 		if w.Prepared != nil && (high == nil || w.Prepared.Round > high.Round) {
 			high = w.Prepared
@@ -288,7 +290,7 @@ func highest(ws []SignedWish) (high *treaty.Certificate) {
 	return high
 }
 
-// onVote counts a vote, once a nation, round and step; a second, different one is evidence.
+// onVote counts one vote per nation, round and step. It reports a second, different vote as an equivocation.
 func (m *Machine) onVote(from treaty.Nation, v Vote) {
 	if v.Height != m.state.Height || v.Round > m.round+maxRoundsAhead {
 		return
@@ -308,8 +310,8 @@ func (m *Machine) onVote(from treaty.Nation, v Vote) {
 	byNation[from] = v
 }
 
-// onPrepared takes q prepares that a proposer has collected: as votes, and as a whole, because one of their signers may
-// have told us something else.
+// onPrepared processes a forwarded prepare certificate. It counts the individual votes, and also stores the whole
+// certificate, because one of its signers may have sent this node a different vote.
 func (m *Machine) onPrepared(c *treaty.Certificate) {
 	if c.Round == m.round {
 		m.prepared = c
@@ -320,7 +322,7 @@ func (m *Machine) onPrepared(c *treaty.Certificate) {
 	}
 }
 
-// onCertificate takes a verified certificate from anyone: it overrides whatever this node holds tentatively.
+// onCertificate accepts a verified commit certificate from any sender. It overrides this node's tentative order.
 func (m *Machine) onCertificate(c *treaty.Certificate) {
 	if c.Step != treaty.StepCommit || c.Height < m.state.Height || m.pending != nil && m.pending.Height >= c.Height {
 		return

@@ -6,13 +6,13 @@ import (
 	"truceline/treaty"
 )
 
-// unansweredCosignature tracks this nation's cosignatures that no cosigned checkpoint covers yet. Its timer outlives
-// heights, or a collector could keep the cosignatures to itself by beginning a new height every half round.
+// unansweredCosignature tracks this nation's cosignatures that no FINAL checkpoint covers yet. Its timer runs across
+// heights. Otherwise a collector could withhold the cosignatures for ever by starting a new height every half round.
 type unansweredCosignature struct {
 	oldest   *treaty.Cosignature // nil if there is none
 	repeatAt time.Duration
-	// overdue means that oldest has waited half a round. New cosignatures then bypass the collector, since a quorum
-	// must cosign the same size, and the nations' timers expire at different heights.
+	// overdue is true once oldest has waited half a round. New cosignatures then go to all nations instead of the
+	// collector, because a quorum must cosign the same size and the nations' timers expire at different heights.
 	overdue bool
 	// latestAt is when the latest cosignature was made.
 	latestAt time.Duration
@@ -43,8 +43,8 @@ func (m *Machine) repeatCosignature() {
 		return
 	}
 	u.overdue, u.repeatAt = true, m.now+m.cfg.Timeout/2
-	m.sayAll(Say{Cosignature: u.oldest})
+	m.broadcast(Say{Cosignature: u.oldest})
 	if m.ownCosignature != u.oldest {
-		m.sayAll(Say{Cosignature: m.ownCosignature})
+		m.broadcast(Say{Cosignature: m.ownCosignature})
 	}
 }

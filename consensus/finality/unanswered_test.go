@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// The leader begins a height every 300 ms, and passes the cosignatures on to nobody, or to one nation only. Would catch
-// a timer that every height restarts, and nations that each broadcast the cosignature of another size.
+// The leader starts a height every 300 ms, and forwards the cosignatures to one nation or to none. Would catch a timer
+// that every height restarts, and nations that each broadcast the cosignature of a different size.
 func TestKeptCosignatures(t *testing.T) {
 	const pace = 300 * time.Millisecond
 	for _, favoured := range []int{0, 1} {

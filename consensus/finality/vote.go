@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// propose names a checkpoint when it is our turn: what the highest prepare certificate of the wishes names, or the
-// largest boundary that q statuses reach.
+// propose broadcasts a proposal if this nation is the round's proposer. It proposes the checkpoint of the highest lock
+// in the opening wishes, or else the result of chooseCheckpoint.
 func (m *Machine) propose() {
 	if m.proposed || m.wishing() || m.deadline == 0 || m.proposer() != m.cfg.Self {
 		return
@@ -18,14 +18,14 @@ func (m *Machine) propose() {
 	var opened []SignedWish
 	if m.round > 0 {
 		if !m.quorum(len(m.openingWishes)) {
-			return // we came back to this round after a restart, without the wishes that opened it
+			return // a restart has lost the wishes that opened this round
 		}
 		opened = m.openingWishes
 		for _, w := range opened {
 			p.Wishes = append(p.Wishes, w.Raw)
 		}
 	}
-	if high := highest(opened); high != nil {
+	if high := highestLock(opened); high != nil {
 		p.Checkpoint = high.Checkpoint
 	} else if c, ok := m.chooseCheckpoint(); ok {
 		p.Checkpoint = c
@@ -37,13 +37,13 @@ func (m *Machine) propose() {
 	if m.round == 0 {
 		m.collector = m.cfg.Self
 	}
-	m.sayAll(Say{Proposal: &p})
+	m.broadcast(Say{Proposal: &p})
 }
 
-// chooseCheckpoint picks the checkpoint of a round that is bound to none. Round 0 is optimistic: everything this node
-// has applied, which the others have applied too or will in a moment, unless the order has forked. Later rounds ask
-// first: the largest boundary of ours that q nations have reached, stepping back towards the certified point by halves,
-// because what q nations share of a forked order is some shorter prefix.
+// chooseCheckpoint returns the checkpoint to propose in a round that no lock binds. Round 0 optimistically proposes all
+// applied entries, which the others also have unless the Raft log has forked. Later rounds consider only the boundaries
+// that q statuses reach, and halve that range with each round, because q nations share only a shorter prefix of a
+// forked log.
 func (m *Machine) chooseCheckpoint() (treaty.Checkpoint, bool) {
 	reach := m.cfg.View.Frontier().Size
 	if m.round > 0 {
@@ -66,7 +66,8 @@ func (m *Machine) chooseCheckpoint() (treaty.Checkpoint, bool) {
 	return bs[(n-1)>>min(m.round, 32)], true
 }
 
-// reachedByQuorum is the largest size that the statuses of q nations reach.
+// reachedByQuorum returns the largest ledger size that q nations report in their statuses. The second result is false
+// with fewer than q statuses.
 func (m *Machine) reachedByQuorum() (uint64, bool) {
 	m.sendStatus(m.cfg.Self)
 	var sizes []uint64
@@ -80,10 +81,11 @@ func (m *Machine) reachedByQuorum() (uint64, bool) {
 	return sizes[m.cfg.Net.Q-1], true
 }
 
-// prepare votes for this round's proposal when this node has applied exactly that prefix and has no objection. One that
-// q nations prepared in an earlier round, and that is bound to be certified if any is, it need not have applied: f+1
-// honest ones have, and keep it. Nor is there anything to object to: nothing else can become final. Else a lock on what
-// went with a forked order, or on what somebody came to object to, would end finality for good.
+// prepare votes for the round's proposal if this node has applied exactly that prefix and has no objection to it.
+//
+// Both conditions are waived if a lock binds the proposal. At least f+1 honest nations hold its entries, and it may be
+// the only checkpoint that can still be certified. Without the waiver, a lock on entries from a forked log, or on a
+// checkpoint that nations object to later, would halt finality for ever.
 func (m *Machine) prepare() {
 	p := m.proposal
 	if p == nil || m.wishing() {
@@ -92,17 +94,17 @@ func (m *Machine) prepare() {
 	if c := m.state.Prepared; c != nil && c.Round >= m.round {
 		return
 	}
-	if highest(p.Opened) == nil && (!m.cfg.View.Holds(p.Checkpoint) || m.cfg.View.Objection(p.Checkpoint) != "") {
+	if highestLock(p.Opened) == nil && (!m.cfg.View.Holds(p.Checkpoint) || m.cfg.View.Objection(p.Checkpoint) != "") {
 		return
 	}
 	m.state.Prepared = &Cast{Round: m.round, Checkpoint: p.Checkpoint}
 	m.state.Round = m.round
 	m.persist()
-	m.sayVote(treaty.StepPrepare, m.state.Prepared)
+	m.sendVote(treaty.StepPrepare, m.state.Prepared)
 }
 
-// commit locks and votes again once q nations have prepared in this round. After a wish for a later round it does not:
-// the wish said that we would not.
+// commit locks the round's prepare certificate and votes to commit, once q nations have prepared (R2). It does nothing
+// after this nation has wished for a later round (R3).
 func (m *Machine) commit() {
 	if m.wishing() {
 		return
@@ -117,15 +119,15 @@ func (m *Machine) commit() {
 	if cert == nil {
 		return
 	}
-	m.passOn(cert)
+	m.forwardCollected(cert)
 	m.state.Lock = cert
 	m.state.Round = m.round
 	m.state.Committed = &Cast{Round: m.round, Checkpoint: cert.Checkpoint, Prepared: cert.Digest()}
 	m.persist()
-	m.sayVote(treaty.StepCommit, m.state.Committed)
+	m.sendVote(treaty.StepCommit, m.state.Committed)
 }
 
-// certify makes the certificate once q commits of one round stand, whichever round that is.
+// certify builds the commit certificate once any one round has q commits for the same checkpoint.
 func (m *Machine) certify() {
 	var rounds []uint64
 	for k := range m.votes {
@@ -136,21 +138,21 @@ func (m *Machine) certify() {
 	slices.Sort(rounds)
 	for _, r := range rounds {
 		if cert := m.certificateOf(voteKey{r, treaty.StepCommit}); cert != nil {
-			m.passOn(cert)
+			m.forwardCollected(cert)
 			m.onCertificate(cert)
 			return
 		}
 	}
 }
 
-// passOn gives everybody what this nation has collected as the proposer of round 0.
-func (m *Machine) passOn(c *treaty.Certificate) {
+// forwardCollected broadcasts a certificate if this nation built it as the collector of round 0.
+func (m *Machine) forwardCollected(c *treaty.Certificate) {
 	if c.Round == 0 && m.round == 0 && m.proposed {
-		m.sayAll(Say{Certificate: c})
+		m.broadcast(Say{Certificate: c})
 	}
 }
 
-// certificateOf makes a certificate of the votes at k when q of them name one checkpoint.
+// certificateOf returns a certificate of the votes for round and step k, or nil unless q of them name one checkpoint.
 func (m *Machine) certificateOf(k voteKey) *treaty.Certificate {
 	byNation := m.votes[k]
 	if !m.quorum(len(byNation)) {
@@ -176,12 +178,12 @@ func (m *Machine) certificateOf(k voteKey) *treaty.Certificate {
 	return nil
 }
 
-// keepSizes is how many cosignatures are kept of one nation, and how many certified roots: nations settle at different
-// times.
-const keepSizes = 64
+// maxKeptSizes bounds the cosignatures stored per nation, and the number of certified roots. Several are needed because
+// nations settle at different times.
+const maxKeptSizes = 64
 
-// onCosignature collects cosignatures of certified checkpoints. One for a size this node has not certified yet is
-// kept, within bounds; one for another root than the certified one is no use to anybody and is dropped.
+// onCosignature collects a cosignature. It stores one for a size that this node has not yet certified, up to
+// maxKeptSizes per nation. It drops one whose root differs from the certified root.
 func (m *Machine) onCosignature(c *treaty.Cosignature) {
 	if c.Size <= m.cosigned {
 		m.onLateCosignature(c.Nation, c.Size)
@@ -192,7 +194,7 @@ func (m *Machine) onCosignature(c *treaty.Cosignature) {
 	}
 	byNation := m.cosigs[c.Size]
 	if byNation[c.Nation] == nil {
-		m.makeRoom(c.Nation)
+		m.evictCosignature(c.Nation)
 		byNation = m.cosigs[c.Size]
 	}
 	if byNation == nil {
@@ -203,32 +205,33 @@ func (m *Machine) onCosignature(c *treaty.Cosignature) {
 	m.tryCosigned(c.Size)
 }
 
-// makeRoom drops a nation's oldest cosignature when it has too many: its own only, or one nation that makes up sizes
-// could keep everybody else's from ever adding up.
-func (m *Machine) makeRoom(n treaty.Nation) {
+// evictCosignature drops nation n's smallest cosignature if n has reached maxKeptSizes. The limit is per nation, so
+// that a flood of invented sizes cannot evict the cosignatures of others.
+func (m *Machine) evictCosignature(n treaty.Nation) {
 	held := map[uint64]bool{}
 	for size, byNation := range m.cosigs {
 		if byNation[n] != nil {
 			held[size] = true
 		}
 	}
-	if len(held) < keepSizes {
+	if len(held) < maxKeptSizes {
 		return
 	}
-	size := oldest(held)
+	size := lowestKey(held)
 	if delete(m.cosigs[size], n); len(m.cosigs[size]) == 0 {
 		delete(m.cosigs, size)
 	}
 }
 
-// Late takes note of a cosignature, unchecked, that this node has no use for.
+// Late reports an unverified cosignature that WantsCosignature has declined. Its sender may need help to catch up.
 func (m *Machine) Late(now time.Duration, from treaty.Nation, size uint64) []Effect {
 	m.now = now
 	m.onLateCosignature(from, size)
 	return m.takeEffects()
 }
 
-// onLateCosignature helps a nation that repeats its cosignature, because it lacks ours.
+// onLateCosignature replies to a nation that repeats an unneeded cosignature, which shows that it lacks a quorum of
+// them.
 func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	if from == m.cfg.Self || m.ownCosignature == nil {
 		return
@@ -239,12 +242,13 @@ func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	case !repeated:
 	case m.ownCosignature.Size <= m.cosigned:
 		m.sendCertificate(from)
-	case len(m.latestCosigned) > 0 && m.mayHelp(from): // a collector can keep this node one height behind for ever
-		m.say(Say{To: from, Cosigned: m.latestCosigned})
+	// The collector can keep this node one height behind for ever, so send the latest quorum that it has.
+	case len(m.latestCosigned) > 0 && m.allowCatchUpReply(from):
+		m.send(Say{To: from, Cosigned: m.latestCosigned})
 	}
 }
 
-// tryCosigned hands out q cosignatures of a size this node has certified.
+// tryCosigned emits Effect.Cosigned if this node has certified the given size and holds q cosignatures of it.
 func (m *Machine) tryCosigned(size uint64) {
 	root, known := m.roots[size]
 	if !known || size <= m.cosigned {
@@ -261,44 +265,45 @@ func (m *Machine) tryCosigned(size uint64) {
 	}
 	m.cosigned, m.latestCosigned = size, list
 	m.updateUnanswered()
-	if size == m.collects {
-		m.sayAll(Say{Cosigned: list})
+	if size == m.collectingSize {
+		m.broadcast(Say{Cosigned: list})
 	}
 	m.out = append(m.out, Effect{Cosigned: list})
-	m.forgetOld()
+	m.pruneCosignatures()
 }
 
-// Cosigned is the largest size this node has seen q cosignatures of.
+// Cosigned returns the largest checkpoint size for which this node has seen q cosignatures.
 func (m *Machine) Cosigned() uint64 { return m.cosigned }
 
-// RestoreCosigned tells the machine, at its start, how far the stored cosigned checkpoint goes.
+// RestoreCosigned sets, at startup, the size of the stored FINAL checkpoint and this nation's latest cosignature.
 func (m *Machine) RestoreCosigned(size uint64, mine *treaty.Cosignature) {
 	m.cosigned = max(m.cosigned, size)
 	m.noteOwnCosignature(mine)
 }
 
-func (m *Machine) forgetOld() {
+func (m *Machine) pruneCosignatures() {
 	for size := range m.cosigs {
 		if size <= m.cosigned {
 			delete(m.cosigs, size)
 		}
 	}
-	for len(m.roots) > keepSizes {
-		delete(m.roots, oldest(m.roots))
+	for len(m.roots) > maxKeptSizes {
+		delete(m.roots, lowestKey(m.roots))
 	}
 	if m.last != nil {
 		m.tryCosignedLatest()
 	}
 }
 
-// tryCosignedLatest looks again at the newest certified size: cosignatures may have come before the certificate.
+// tryCosignedLatest retries the latest certified size, because its cosignatures may have arrived before its
+// certificate.
 func (m *Machine) tryCosignedLatest() {
 	if s := m.last.Checkpoint.Size; s > m.cosigned && len(m.cosigs[s]) > 0 {
 		m.tryCosigned(s)
 	}
 }
 
-func oldest[V any](byNumber map[uint64]V) uint64 {
+func lowestKey[V any](byNumber map[uint64]V) uint64 {
 	first := true
 	var low uint64
 	for k := range byNumber {

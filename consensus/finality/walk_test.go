@@ -17,8 +17,8 @@ var walks = flag.Uint64("walks", 2000, "how many random walks TestWalks makes")
 var onlyAgreement = flag.Bool("agreement", false,
 	"TestWalks looks for two certifiable checkpoints of one height only, not for broken rules")
 
-// walk is one random run of four nations, one of them a liar that says whatever might hurt: every message order, loss,
-// repeat, crash and clock is the dice's. book is what the honest said, kept apart from the machines.
+// walk is one random run of four nations, one of them Byzantine. Message order, losses, repeats, crashes and timers are
+// all random. Its book records the honest nations' statements independently of the machines.
 type walk struct {
 	*world
 	rng  *rand.Rand
@@ -36,7 +36,7 @@ func newWalk(seed uint64) (*walk, error) {
 	x.liar.liar = true
 	w.note = x.book.note
 	for _, s := range w.nodes {
-		s.applied = max(0, 2-x.rng.IntN(5)/2) // some lag
+		s.applied = max(0, 2-x.rng.IntN(5)/2) // some nations lag behind
 		if !s.liar {
 			if err := w.carry(s, s.m.Advance(0)); err != nil {
 				return nil, err
@@ -46,10 +46,10 @@ func newWalk(seed uint64) (*walk, error) {
 	return x, nil
 }
 
-// step does one thing of those that may happen.
+// step performs one random event.
 func (x *walk) step() error {
 	switch k := x.rng.IntN(100); {
-	case k < 62 && len(x.wire) > 0: // some message arrives, or is lost, or arrives and will again
+	case k < 62 && len(x.wire) > 0: // deliver, lose or duplicate a message
 		i := x.rng.IntN(len(x.wire))
 		l := x.wire[i]
 		if x.rng.IntN(12) != 0 {
@@ -60,7 +60,7 @@ func (x *walk) step() error {
 		}
 		x.book.arrives(l)
 		return x.arrive(l)
-	case k < 70: // one nation's clock rings early, late, whenever
+	case k < 70: // fire one nation's timer at an arbitrary time
 		s := x.nodes[x.rng.IntN(4)]
 		at, ok := s.m.Deadline()
 		if !ok || s.liar {
@@ -88,7 +88,8 @@ func (x *walk) step() error {
 	return x.lie()
 }
 
-// lie sends one nation one lie. The liar aims at what the others are at: that is where lies hurt.
+// lie sends one false message to one nation. It targets the honest nations' current height and round, where it can do
+// most harm.
 func (x *walk) lie() error {
 	to := x.nodes[x.rng.IntN(4)]
 	if to == x.liar {
@@ -115,7 +116,7 @@ func (x *walk) lie() error {
 			Height: height, Round: round, Step: treaty.StepCommit, Checkpoint: c,
 			Prepared: treaty.HashOf([]byte("made up")),
 		}
-	case 3, 4: // with any lock it could have been shown, or none
+	case 3, 4: // a wish with any available lock, or none
 		say.Wish = &treaty.Wish{Height: height, Round: to.m.state.Round}
 		if round == to.m.Round() && to.m.state.Round == round {
 			say.Wish.Round++
@@ -146,7 +147,7 @@ func (x *walk) lie() error {
 	return nil
 }
 
-// propose makes a proposal of wishes that the liar saw or made, chosen to suit it.
+// propose builds a Byzantine proposal from a favourable choice of real and invented wishes.
 func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.Proposal {
 	round := m.state.Round
 	if m.Proposer(height, round) != x.liar.nation {
@@ -171,7 +172,7 @@ func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.P
 	x.rng.Shuffle(len(mine), func(i, j int) { mine[i], mine[j] = mine[j], mine[i] })
 	want := 3
 	if x.rng.IntN(3) == 0 {
-		want = 1 + x.rng.IntN(2) // too few
+		want = 1 + x.rng.IntN(2) // fewer wishes than a quorum
 	}
 	for _, w := range mine {
 		if len(opened) < want && !slices.ContainsFunc(opened, func(o SignedWish) bool { return o.From == w.From }) {
@@ -179,15 +180,15 @@ func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.P
 			p.Wishes = append(p.Wishes, w.Raw)
 		}
 	}
-	if high := highest(opened); high != nil && x.rng.IntN(4) != 0 {
+	if high := highestLock(opened); high != nil && x.rng.IntN(4) != 0 {
 		p.Checkpoint = high.Checkpoint
 	}
 	return p
 }
 
-// However one liar of four lies and whatever order messages take, the honest keep R1 to R5 of doc.go, as checked by
-// a book that knows nothing of the machines' insides; no two checkpoints of one height can gather q commits, even with
-// every commit the liar might add; and nobody honest is shown to have voted twice. Catches a rule lost or weakened.
+// Would catch a lost or weakened rule. With one Byzantine nation of four and any message order, the honest nations must
+// keep R1 to R5 of docs/developers/finality.md, as an independent record checks. No two checkpoints of one height may
+// gather q commits, even with the Byzantine nation's, and no honest nation may be reported for voting twice.
 func TestWalks(t *testing.T) {
 	n := *walks
 	if testing.Short() {
@@ -221,14 +222,14 @@ type place struct {
 	step          treaty.Step
 }
 
-// book is an independent, slow record of what was said, and the rules of doc.go read off it.
+// book is a slow, independent record of all statements, against which R1 to R5 are checked.
 type book struct {
 	w         *world
-	votes     map[place]map[treaty.Nation]treaty.Checkpoint // honest votes, first said
+	votes     map[place]map[treaty.Nation]treaty.Checkpoint // the first vote of each honest nation
 	written   map[treaty.Nation]State                       // last state each nation made durable
 	wished    map[treaty.Nation]map[uint64]uint64           // highest wish by height
 	shown     map[treaty.Nation][]*treaty.Proposal          // proposals that reached a nation, or that it made
-	preps     []*treaty.Certificate                         // prepare certificates that honest nations made
+	preps     []*treaty.Certificate                         // the prepare certificates that honest nations built
 	certified map[uint64]treaty.Checkpoint
 	wrong     []error
 }
@@ -272,7 +273,7 @@ func (b *book) note(s *seat, e Effect) {
 	}
 }
 
-// count is how many honest nations voted so; the liar may always add its own.
+// count returns the number of honest nations that voted for c at a place. The Byzantine nation can always add its vote.
 func (b *book) count(at place, c treaty.Checkpoint) (n int) {
 	for _, v := range b.votes[at] {
 		if v == c {
@@ -356,7 +357,7 @@ func (b *book) vote(s *seat, v *treaty.Vote) {
 	b.agreed(v)
 }
 
-// allows is R4 for one proposal.
+// allows reports whether proposal p justifies vote v under R4.
 func (b *book) allows(p *treaty.Proposal, v *treaty.Vote) bool {
 	from := map[treaty.Nation]bool{}
 	var high *treaty.Certificate
@@ -374,7 +375,7 @@ func (b *book) allows(p *treaty.Proposal, v *treaty.Vote) bool {
 		(high == nil || high.Checkpoint == v.Checkpoint)
 }
 
-// agreed looks whether two checkpoints of a height could be certified, seen or not, with the liar's help.
+// agreed checks that no two checkpoints of a height could be certified, even with the Byzantine nation's votes.
 func (b *book) agreed(v *treaty.Vote) {
 	able := map[treaty.Checkpoint]uint64{}
 	for at, by := range b.votes {
@@ -389,7 +390,7 @@ func (b *book) agreed(v *treaty.Vote) {
 	}
 }
 
-// locks are the prepare certificates of rounds below one that the liar may carry in a wish.
+// locks returns the prepare certificates of earlier rounds that the Byzantine nation could put in a wish.
 func (b *book) locks(height, below uint64) (out []*treaty.Certificate) {
 	for _, c := range b.preps {
 		if c.Height == height && c.Round < below {

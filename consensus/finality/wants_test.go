@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// A proposal is the dearest message there is: it carries q wishes and their certificates. Only the one whose turn it is
-// may cost us that, once a round. Catches a flood of proposals from anybody, for any round.
+// A proposal is costly to verify, because it carries q wishes and their certificates. Would catch a machine that wants
+// proposals from a nation other than the proposer, or more than one per round.
 func TestWantsProposals(t *testing.T) {
 	w, err := newWorld(4, time.Second, true)
 	if err != nil {

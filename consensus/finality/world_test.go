@@ -10,20 +10,19 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// world is a network of real machines whose messages wait until a test delivers them, one by one. Its keys are real
-// when sealed is false; otherwise signatures are taken to be perfect (only a nation's own seat can make them), which is
-// what a model check of many thousand runs needs.
+// world is a network of real machines whose messages wait until a test delivers them. Messages are really signed unless
+// sealed is true. Then signatures are assumed unforgeable and skipped, which makes thousands of runs affordable.
 type world struct {
 	fix    *treatytest.Fixture
 	sealed bool
 	now    time.Duration
 	nodes  []*seat // in the order in which they propose at height 1: p0, p1, ...
 	wire   []letter
-	wishes map[string]SignedWish // signed wishes by their bytes, sealed worlds only
+	wishes map[string]SignedWish // the wishes by their raw bytes; used only if sealed is true
 	note   func(n *seat, e Effect)
 }
 
-// seat is one nation: its machine, its disk, its ledger (a prefix of what all will apply, or of a fork).
+// seat is one nation: its machine, its disk, and its prefix of the common ledger or of a fork.
 type seat struct {
 	nation  treaty.Nation
 	label   string
@@ -34,17 +33,17 @@ type seat struct {
 	noted   uint64
 	applied int
 	forked  bool
-	objects int // to checkpoints at or beyond this entry; 0: to none
+	objects int // the nation objects to checkpoints from this entry on; 0 for no objection
 	liar    bool
-	seen    []Message // what reached a liar
+	seen    []Message // the messages that a Byzantine nation has received
 }
 
-// letter is a message on its way.
+// letter is a message in transit.
 type letter struct {
 	from, to *seat
 	kind     string
 	msg      Message
-	raw      []byte // opened on arrival when set
+	raw      []byte // if set, the receiver parses and verifies these bytes
 }
 
 func newWorld(n int, timeout time.Duration, sealed bool) (*world, error) {
@@ -86,7 +85,7 @@ func (s *seat) Objection(c treaty.Checkpoint) string {
 	return ""
 }
 
-// named is an entry's name: e3, e3' in the forked order, or the hash of what is neither.
+// named returns a checkpoint's label: e3 in the common order, e3' in the forked one, and otherwise its hash.
 func named(c treaty.Checkpoint) string {
 	for _, forked := range []bool{false, true} {
 		if c == point(int(c.Index), forked) {
@@ -100,7 +99,7 @@ func (w *world) seat(n treaty.Nation) *seat {
 	return w.nodes[slices.IndexFunc(w.nodes, func(s *seat) bool { return s.nation == n })]
 }
 
-// seal makes a statement of a nation into a message, signed for real unless signatures are taken to be perfect.
+// seal turns a nation's statement into a message. It signs the message unless w.sealed is true.
 func (w *world) seal(s *seat, say Say) (Message, []byte, error) {
 	switch {
 	case say.Certificate != nil:
@@ -148,7 +147,7 @@ func kindOf(s Say) string {
 	return "cosignature"
 }
 
-// post puts a statement on the wire.
+// post sends a statement into the network.
 func (w *world) post(s *seat, say Say) (letter, error) {
 	msg, raw, err := w.seal(s, say)
 	l := letter{from: s, kind: kindOf(say), msg: msg, raw: raw}
@@ -161,7 +160,7 @@ func (w *world) post(s *seat, say Say) (letter, error) {
 	return l, err
 }
 
-// arrive gives a letter to its reader. An error is a message that the reader refuses before its machine sees it.
+// arrive delivers a message. It returns an error if the receiver refuses the message before its machine sees it.
 func (w *world) arrive(l letter) error {
 	msg := l.msg
 	if l.raw != nil {
@@ -177,7 +176,7 @@ func (w *world) arrive(l letter) error {
 	return w.carry(l.to, l.to.m.Step(w.now, msg))
 }
 
-// carry does what the driver in node/finalize does.
+// carry performs the effects, as the driver in node/finalize does.
 func (w *world) carry(s *seat, effects []Effect) error {
 	for _, e := range effects {
 		w.note(s, e)
@@ -243,7 +242,7 @@ func (w *world) settle(s *seat, c *treaty.Certificate) error {
 	return w.carry(s, s.m.Settled(w.now, c, s.mine))
 }
 
-// tick lets time pass and rings every clock that is due.
+// tick advances the time, and fires every timer that is due.
 func (w *world) tick(d time.Duration) error {
 	w.now += d
 	for _, s := range w.nodes {
@@ -256,7 +255,7 @@ func (w *world) tick(d time.Duration) error {
 	return nil
 }
 
-// labels names signers.
+// labels returns the labels of a certificate's signers.
 func (w *world) labels(c *treaty.Certificate) string {
 	var out []string
 	for _, s := range c.Sigs {

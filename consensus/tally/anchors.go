@@ -8,10 +8,10 @@ import (
 	"truceline/treaty"
 )
 
-// anchorVotes are the nations' latest anchors of one earlier accord.
+// anchorVotes holds each nation's latest anchor (the size and root of the log) of one earlier accord.
 type anchorVotes struct {
 	Epoch uint32          `cbor:"1,keyasint"`
-	Filed []treaty.Anchor `cbor:"2,keyasint"` // in roster order; zero: none
+	Filed []treaty.Anchor `cbor:"2,keyasint"` // in roster order; zero if the nation has filed none
 	// Agreed is the size of the last anchor that a quorum filed.
 	Agreed uint64 `cbor:"3,keyasint"`
 }
@@ -20,8 +20,7 @@ func (s *State) findAnchors(epoch uint32) (int, bool) {
 	return slices.BinarySearchFunc(s.anchors, epoch, func(v anchorVotes, e uint32) int { return cmp.Compare(v.Epoch, e) })
 }
 
-// maxAnchored is how many of the most recent earlier accords can be anchored. It bounds the state, whatever epoch an
-// accord names.
+// maxAnchored is the number of most recent earlier accords that can be anchored. It bounds the state for any epoch.
 const maxAnchored = 256
 
 // takeAnchor counts a nation's anchor, and derives an entry when a quorum agrees on a larger tree than before.

@@ -6,61 +6,65 @@ import (
 	"truceline/treaty"
 )
 
-// Result is what became of one record.
+// Result is the outcome of applying one record.
 type Result struct {
-	// Taken says that the record is a leaf of the ledger, with or without effect.
+	// Taken is true if the record becomes a leaf of the ledger, with or without effect.
 	Taken bool
-	// Duplicate says that its number was taken before: nothing to do, and no leaf.
+	// Duplicate is true if the record's sequence number was already used. The record is ignored.
 	Duplicate bool
-	// Refused says why it is not a leaf although it is not a duplicate. With RefusedGap it may come again later.
+	// Refused is the reason why a record that is not a duplicate does not become a leaf. After RefusedGap the record
+	// may be applied again later.
 	Refused string
-	// Rejected says why it is a leaf without effect (beyond its author's numbering, time and chain of seals). Empty: it
-	// has effect.
+	// Rejected is the reason why a taken record has no effect, or "". A rejected record still advances its author's
+	// sequence number, time and chain of seals.
 	Rejected string
-	// About is the incident that stands in the way of a rejected one: where RejectedSameEvent, the incident to attest
-	// to instead; where RejectedOtherEvent, the first of the case; where RejectedSecondBreach, the one this nation has
-	// attested to. For a repeated misbehaviour or notice, the record that had it first.
+	// About identifies the cause of a rejection:
+	//  - for RejectedSameEvent, the incident to attest to instead;
+	//  - for RejectedOtherEvent, the first incident of the case;
+	//  - for RejectedSecondBreach, the incident on which the nation has already attested a BREACH;
+	//  - for a repeated misbehaviour or notice, the first record that reported it.
 	About treaty.Hash
-	// Derived are the ledger entries that follow from it, in order: bytes of treaty.Network.VerdictEntry,
-	// ConsultationEntry, SuccessorEntry, AnchoredEntry, InquiryEntry, StatementEntry and HourlyCountEntry.
+	// Derived lists the ledger entries that the record causes, in order. They are encoded by treaty.Network's
+	// VerdictEntry, ConsultationEntry, SuccessorEntry, AnchoredEntry, InquiryEntry, StatementEntry and
+	// HourlyCountEntry.
 	Derived [][]byte
 }
 
-// Why a record is refused: it is not a leaf.
+// Values of Result.Refused. A refused record does not enter the ledger.
 const (
-	RefusedGap       = "GAP"        // its number is not the next of its author
-	RefusedMalformed = "MALFORMED"  // not valid under the accord (treaty.Network.Admit)
-	RefusedStranger  = "NOT_MEMBER" // another accord or epoch, or an author outside the roster
+	RefusedGap       = "GAP"        // the sequence number is not the author's next
+	RefusedMalformed = "MALFORMED"  // the record is invalid under the accord (treaty.Network.Admit)
+	RefusedStranger  = "NOT_MEMBER" // wrong accord or epoch, or the author is not in the roster
 )
 
-// Why a record is taken without effect.
+// Values of Result.Rejected. A rejected record enters the ledger, but has no effect.
 const (
-	RejectedSealOrder    = "SEAL_ORDER"    // not a later window than the author's last seal
-	RejectedSealEarly    = "SEAL_EARLY"    // signed before the window's end
-	RejectedSealChain    = "SEAL_CHAIN"    // does not name the author's last seal
-	RejectedSealAhead    = "SEAL_AHEAD"    // its window ends too far beyond ledger time: look at the clock
-	RejectedUnknownSeal  = "UNKNOWN_SEAL"  // cites a seal that is unknown, empty or beyond the horizon
-	RejectedUnknownIndex = "UNKNOWN_INDEX" // cites a detection that its seal does not have
-	// an incident on the same detections is there: attest to it, or amend it
+	RejectedSealOrder    = "SEAL_ORDER"    // the window is not later than that of the author's last seal
+	RejectedSealEarly    = "SEAL_EARLY"    // the seal was signed before its window ended
+	RejectedSealChain    = "SEAL_CHAIN"    // Prev is not the author's last seal
+	RejectedSealAhead    = "SEAL_AHEAD"    // the window ends too far beyond ledger time: check the clock
+	RejectedUnknownSeal  = "UNKNOWN_SEAL"  // a cited seal is unknown, empty or beyond the horizon
+	RejectedUnknownIndex = "UNKNOWN_INDEX" // a cited detection is not in its seal
+	// RejectedSameEvent means that an incident on the same detections exists. Attest to it, or amend it.
 	RejectedSameEvent = "SAME_EVENT"
-	// attests to, or amends, an incident that is unknown or beyond the horizon
+	// RejectedUnknownIncident means that the attested or amended incident is unknown or beyond the horizon.
 	RejectedUnknownIncident = "UNKNOWN_INCIDENT"
-	RejectedNotDecided      = "NOT_DECIDED" // amends an incident without a verdict
-	RejectedOtherEvent      = "OTHER_EVENT" // is not about the event of the case that it amends
-	RejectedQuota           = "QUOTA"       // the author has too much in memory, or too many remarks
-	// the same attestation or notice, or a misbehaviour that is proven, again
+	RejectedNotDecided      = "NOT_DECIDED" // the amended incident has no verdict yet
+	RejectedOtherEvent      = "OTHER_EVENT" // the amendment is about another event than its case
+	RejectedQuota           = "QUOTA"       // the author has used up a quota of memory or remarks
+	// RejectedRepeated means that the record repeats an earlier one, such as an attestation, notice or misbehaviour.
 	RejectedRepeated      = "REPEATED"
 	RejectedContradiction = "CONTRADICTION"  // a second, different attestation to the same incident
-	RejectedSecondBreach  = "SECOND_BREACH"  // its detections carry this nation's BREACH in another case
-	RejectedUnproven      = "UNPROVEN"       // its statements do not convict the accused
-	RejectedUnknownParty  = "UNKNOWN_PARTY"  // a BREACH by nobody of the accord
-	RejectedUnknownClause = "UNKNOWN_CLAUSE" // a BREACH of a clause that is not in force at that time
-	// a notice for a time beyond the horizon: no act of then is judged any more
+	RejectedSecondBreach  = "SECOND_BREACH"  // the detections back the nation's BREACH in another case
+	RejectedUnproven      = "UNPROVEN"       // the statements do not prove the misbehaviour
+	RejectedUnknownParty  = "UNKNOWN_PARTY"  // the accused is not a party to the accord
+	RejectedUnknownClause = "UNKNOWN_CLAUSE" // the clause is not in force at the time of the act
+	// RejectedNoticeOver means that the notice ended beyond the horizon, so it covers no act that can still be judged.
 	RejectedNoticeOver = "NOTICE_OVER"
 )
 
-// Apply takes the next record of the order. The caller has verified its signature for this network. A record that is
-// not taken changes nothing.
+// Apply applies the next ordered record, whose signature the caller has verified for this network. A record that is not
+// taken leaves the state unchanged.
 func (s *State) Apply(r *treaty.Record) Result {
 	switch err := s.net.Admit(r); {
 	case errors.Is(err, treaty.ErrWrongAccord), errors.Is(err, treaty.ErrUnknownNation):
@@ -84,9 +88,10 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.startLedgerTime(now)
 	}
 	res := Result{Taken: true}
-	inTime := s.net.Accord.Policy.RoundsBind() // what comes with a deadline's end comes after it
-	if inTime {
-		s.letConsult(before, now, &res)
+	// From rules 1 on deadlines apply before the record, so an answer that moves ledger time past a deadline is late.
+	deadlinesFirst := s.net.Accord.Policy.RoundsBind()
+	if deadlinesFirst {
+		s.advanceConsultations(before, now, &res)
 	}
 	s.advanceInquiries(before, now, &res)
 	switch {
@@ -125,8 +130,8 @@ func (s *State) Apply(r *treaty.Record) Result {
 	s.closeWindows(now)
 	if now > before {
 		s.decideExpired(now, &res)
-		if !inTime {
-			s.letConsult(before, now, &res)
+		if !deadlinesFirst {
+			s.advanceConsultations(before, now, &res)
 		}
 		s.prune(now)
 	}
@@ -150,8 +155,8 @@ func (s *State) decideExpired(now treaty.Time, res *Result) {
 	}
 }
 
-// prune forgets what lies beyond the horizon: seals by their window's end, notices by theirs, cases by their last
-// verdict, passages by how long they may fly.
+// prune drops the state that is beyond the horizon. Seals and notices age from their end, cases from their last
+// verdict, and passages from the end of their possible flight.
 func (s *State) prune(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for i := range s.nations {
@@ -165,11 +170,11 @@ func (s *State) prune(now treaty.Time) {
 		n.dropNotices(s.oldestNoticeEnd(now))
 	}
 	s.dropPassages(now)
-	for len(s.closing) > 0 && s.closing[0].at.Add(p.Horizon()) < now {
-		c := s.closing[0]
-		s.closing[0] = decidedCase{}
-		s.closing = s.closing[1:]
-		// Else a later entry follows, or an equal one came before.
+	for len(s.pruneQueue) > 0 && s.pruneQueue[0].at.Add(p.Horizon()) < now {
+		c := s.pruneQueue[0]
+		s.pruneQueue[0] = decidedCase{}
+		s.pruneQueue = s.pruneQueue[1:]
+		// Skip the entry if the case has a later verdict or an undecided incident, or was already dropped.
 		if c.eventCase.LastAt == c.at && c.eventCase.pending() == 0 && s.incidents[c.eventCase.Incidents[0].ID] != nil {
 			s.dropCase(c.eventCase)
 		}

@@ -6,11 +6,12 @@ import (
 	"truceline/treaty"
 )
 
-// attestation is what counts of a nation's attestation. It never changes: another takes its place when it is withdrawn.
+// attestation is the part of a nation's attestation that the tally counts. It is immutable: withdrawing it stores a
+// changed copy.
 type attestation struct {
 	Nation   treaty.Nation `cbor:"1,keyasint"`
 	Record   treaty.Hash   `cbor:"2,keyasint"`
-	Content  treaty.Hash   `cbor:"3,keyasint"` // of the assessment: to tell a repetition from a contradiction
+	Content  treaty.Hash   `cbor:"3,keyasint"` // hash of the assessment, to detect a contradiction
 	At       treaty.Time   `cbor:"4,keyasint"` // ledger time when it was taken
 	Reviewed bool          `cbor:"5,keyasint,omitempty"`
 
@@ -25,33 +26,33 @@ type attestation struct {
 	Resilience uint32            `cbor:"14,keyasint"`
 	Modalities set               `cbor:"15,keyasint"`
 	Reasons    set               `cbor:"16,keyasint"`
-	// Sealed are the nations of whose seals, none late, it cites a detection: evidence that could not be copied.
-	// It is worked out when the attestation is taken, because the seals are forgotten before the incident is.
+	// Sealed is the set of nations from whose timely seals the attestation cites a detection. Such evidence cannot have
+	// been copied. The set is stored because the seals are pruned before the incident.
 	Sealed set `cbor:"17,keyasint"`
-	// Cited is how many detections it cites. Which, is in the record, and for a BREACH in seal.citations.
+	// Cited is the number of cited detections. The record lists them, and for a BREACH so does seal.citations.
 	Cited uint32 `cbor:"18,keyasint"`
-	// Withdrawn: the nation has called the BREACH in another case since, and here it counts no more.
+	// Withdrawn is true if the nation has since attested the BREACH in another case, so this vote no longer counts.
 	Withdrawn bool `cbor:"19,keyasint,omitempty"`
-	// Flight is absent before rules 2.
+	// Flight describes a passage or strike. It is absent before rules 2.
 	Flight *treaty.Flight `cbor:"20,keyasint,omitempty"`
-	// RadiusM is that of its 95 % region. It is absent under an accord without a public log.
+	// RadiusM is the radius of the position's 95 % confidence region. It is absent without a public log.
 	RadiusM uint32 `cbor:"21,keyasint,omitempty"`
-	// Ground is the party that surely holds the place. It is absent before rules 3.
+	// Ground is the party that certainly controls the position. It is absent before rules 3.
 	Ground treaty.Party `cbor:"22,keyasint,omitempty"`
 }
 
-// keptCites is how many detections an attestation makes everybody remember for its author's sake. What is cited without
-// a BREACH is not kept, and was chosen by whoever proposed the incident.
-func (a *attestation) keptCites() int {
+// storedCitations returns the number of citations that the attestation charges to its author's quota. Only a BREACH is
+// charged: the citations of other findings are not stored, and the incident's proposer chose them.
+func (a *attestation) storedCitations() int {
 	if a.Finding != treaty.Breach {
 		return 0
 	}
 	return int(a.Cited)
 }
 
-// takeAttestation counts an attestation and what follows from it. A finding on an amending incident must be about the
-// event of the case: else an amendment that cites another event besides would put that event's verdict in the place of
-// this one's.
+// takeAttestation counts nation i's attestation, and derives a verdict if one follows. A finding on an amendment must
+// be about the event of the case. Otherwise an amendment that also cites a second event could replace the case's
+// verdict with that event's.
 func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *Result) {
 	n, b := &s.nations[i], r.Attestation
 	a := &b.Assessment
@@ -74,7 +75,7 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		}
 		return
 	}
-	if a.Finding != treaty.Inconclusive && s.judgesWithdrawn(c, a) {
+	if a.Finding != treaty.Inconclusive && s.concernsClosedAct(c, a) {
 		res.Rejected, res.About = RejectedWithdrawn, c.ID
 		return
 	}
@@ -95,11 +96,11 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 			res.Rejected = RejectedQuota
 			return
 		}
-		if o := s.secondBreach(i, c, a.Cites); o != nil {
+		if o := s.findBindingBreach(i, c, a.Cites); o != nil {
 			res.Rejected, res.About = RejectedSecondBreach, o.ID
 			return
 		}
-		s.withdraw(i, c, a.Cites)
+		s.withdrawOtherBreaches(i, c, a.Cites)
 	}
 	e := &attestation{
 		Nation: r.Nation, Record: r.ID, Content: content, At: now, Reviewed: b.Reviewed,
@@ -125,12 +126,12 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 			}
 		}
 	}
-	n.cited += e.keptCites()
+	n.cited += e.storedCitations()
 	c.Attestations = slices.Insert(c.Attestations, at, e)
 	s.decide(c, now, false, res)
 }
 
-// checkAccusation says why a BREACH names nobody or nothing that can be found under the accord.
+// checkAccusation returns a rejection reason unless a BREACH names a party of the accord and a clause in force.
 func (s *State) checkAccusation(a *treaty.Assessment) (rejected string) {
 	if !slices.ContainsFunc(s.net.Accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == a.Party }) {
 		return RejectedUnknownParty
@@ -142,7 +143,7 @@ func (s *State) checkAccusation(a *treaty.Assessment) (rejected string) {
 	return ""
 }
 
-// clause finds a node of the clause tree, nil if there is none.
+// clause returns the accord's clause with the given id, or nil.
 func (s *State) clause(id treaty.ClauseID) *treaty.Clause {
 	for i := range s.net.Accord.Clauses {
 		if k := &s.net.Accord.Clauses[i]; k.ID == id {

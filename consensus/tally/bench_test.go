@@ -11,7 +11,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// bench applies records made by make, round the roster, and prints records a second.
+// bench applies the records that make returns for each nation in turn, and reports records per second.
 func bench(b *testing.B, n int, make func(k *book, i int, nation treaty.Nation, at treaty.Time) *treaty.Record) {
 	net := treatytest.New(n).Net
 	s, k := tally.New(net), newBook(net)
@@ -30,7 +30,7 @@ func bench(b *testing.B, n int, make func(k *book, i int, nation treaty.Nation, 
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "records/s")
 }
 
-// What the ledger carries most of: go test -bench Apply ./consensus/tally
+// BenchmarkApply measures the most frequent records. Run it with: go test -bench Apply ./consensus/tally
 func BenchmarkApply(b *testing.B) {
 	text := strings.Repeat("x", 128)
 	for _, n := range []int{4, 7, 35} {
@@ -53,7 +53,7 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// A whole event: n seals, one incident, q attestations that cite one detection of each seal, one verdict.
+// BenchmarkEvent measures a whole event: n seals, one incident, q attestations that cite each seal, and one verdict.
 func BenchmarkEvent(b *testing.B) {
 	for _, n := range []int{4, 7, 35} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
@@ -91,7 +91,8 @@ func BenchmarkEvent(b *testing.B) {
 	}
 }
 
-// What a certificate pays for: the state of a night with an event every 10 seconds, everybody sealing every window.
+// BenchmarkState measures storing the state of a night with an event every 10 seconds, in which all nations seal every
+// window.
 func BenchmarkState(b *testing.B) {
 	for _, n := range []int{7, 35} {
 		net := treatytest.New(n).Net

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// book writes unsigned records, numbered as each nation would.
+// book builds unsigned records with consecutive sequence numbers for each nation.
 type book struct {
 	net *treaty.Network
 	seq map[treaty.Nation]uint64
@@ -63,8 +63,8 @@ func must(t testing.TB, s *tally.State, r *treaty.Record, rejected string) tally
 	return res
 }
 
-// A nation that seals windows far ahead, or proposes without end, must not make everybody's state grow without end; and
-// it must not keep others from being heard.
+// Would catch a state that grows without bound, or other nations' records being crowded out, when one nation seals
+// windows far ahead or floods the tally with incidents.
 func TestBounds(t *testing.T) {
 	net := treatytest.NewWith(4, func(a *treaty.Accord) {
 		a.Policy.HorizonNs = int64(10 * time.Minute)
@@ -75,7 +75,7 @@ func TestBounds(t *testing.T) {
 		must(t, s, b.record(k, start, &treaty.Remark{Text: "here"}), "")
 	}
 	var prev, first treaty.Hash
-	for i := range 5_000 { // of the past: what is beyond the horizon goes when ledger time moves, or there are too many
+	for i := range 5_000 { // past windows, which the horizon or the limit on seals must prune
 		r := b.record("AUT", start.Add(24*time.Hour),
 			&treaty.Seal{
 				Window: w - 4_950 + treaty.Window(i), Digest: digestOf(i), Count: treaty.MaxDetections,
@@ -93,7 +93,8 @@ func TestBounds(t *testing.T) {
 	if n := len(s.Encode()); n > 4_000+kept*100 {
 		t.Errorf("the state of %d seals has %d bytes", kept, n)
 	}
-	// One detection, over and over: the same event, until it is decided; then amendments, eight in all.
+	// Proposing one detection repeatedly is the same event until it is decided. Then amendments are allowed, up to
+	// eight incidents in all.
 	cite := func(i int) treaty.Cites { return treaty.NewCites([]treaty.Ref{{Seal: prev, Index: uint32(i)}}) }
 	for i := range tally.MaxProposals {
 		must(t, s, b.record("AUT", start.Add(24*time.Hour),
@@ -110,7 +111,7 @@ func TestBounds(t *testing.T) {
 		Time: start, Class: treaty.ClassOther, Cites: treaty.NewCites([]treaty.Ref{{Seal: own.ID}}),
 	})
 	must(t, s, mine, "")
-	// All expire, are forgotten, and the quota is there again.
+	// Once all incidents have expired and are pruned, the quota is free again.
 	for _, d := range []time.Duration{3 * time.Minute, 20 * time.Minute} {
 		verdicts := 0
 		for _, k := range net.Nations()[1:] {
@@ -135,7 +136,7 @@ func digestOf(i int) treaty.Hash {
 	return treaty.HashOf(binary.BigEndian.AppendUint64([]byte("digest"), uint64(i)))
 }
 
-// One nation may not bring the same detection before the others more than MaxUses times, however it is dressed up.
+// Would catch a nation that proposes the same detection more than MaxUses times, in any combination.
 func TestUses(t *testing.T) {
 	net := nets[0]
 	s, b := tally.New(net), newBook(net)
@@ -160,7 +161,7 @@ func TestUses(t *testing.T) {
 		&treaty.Incident{Time: start, Class: treaty.ClassOther, Cites: cites}), "")
 }
 
-// A state of another network, or one with a part that does not fit, must not be loaded.
+// Would catch a Decode that accepts another network's state, or an inconsistent one.
 func TestDecodeRefuses(t *testing.T) {
 	s := tally.New(nets[0])
 	b := s.Encode()
@@ -177,7 +178,8 @@ func TestDecodeRefuses(t *testing.T) {
 	}
 }
 
-// A nation may make the others remember MaxCited citations and no more; what it cites without effect is not counted.
+// Would catch a nation that stores more than MaxCited citations, and a quota that is charged for citations without
+// effect.
 func TestCited(t *testing.T) {
 	net := nets[0]
 	s, b := tally.New(net), newBook(net)
@@ -189,7 +191,7 @@ func TestCited(t *testing.T) {
 	for i := range treaty.MaxCites {
 		all[0].Indexes = append(all[0].Indexes, uint32(i))
 	}
-	// A detection carries one BREACH of a nation, so each of these cites a seal of its own.
+	// A detection supports only one BREACH per nation, so each attestation cites its own seal.
 	var prev treaty.Hash
 	breach := func(id treaty.Hash, i int) *treaty.Attestation {
 		k := w - 1_100 + treaty.Window(i)
@@ -204,7 +206,7 @@ func TestCited(t *testing.T) {
 	for i := range tally.MaxCited/treaty.MaxCites + 1 {
 		in := b.record("BEL", at, &treaty.Incident{Time: start, Class: treaty.ClassOther, Cites: one(i)})
 		must(t, s, in, "")
-		// cost nothing
+		// Findings other than BREACH use no quota.
 		for k, f := range map[treaty.Nation]treaty.Finding{"CZE": treaty.NoBreach, "DNK": treaty.Inconclusive} {
 			a := b.breach(in.ID, all)
 			a.Assessment.Finding, a.Assessment.Party, a.Assessment.Clause = f, "", ""
@@ -221,7 +223,7 @@ func TestCited(t *testing.T) {
 	must(t, s, b.record("CZE", at, &treaty.Incident{Time: start, Class: treaty.ClassOther, Cites: one(4_000)}), "")
 }
 
-// What another network's, another epoch's or another nation's key has signed must not enter, nor what has no one body.
+// Would catch a tally that takes a record of another network, epoch or non-member, or one without exactly one body.
 func TestRefuses(t *testing.T) {
 	net := nets[0]
 	for name, c := range map[string]struct {
@@ -258,8 +260,7 @@ func TestRefuses(t *testing.T) {
 	}
 }
 
-// What is beyond the horizon must not stand in the way of what comes after it, though a seal that cannot expire yet
-// still holds its traces.
+// Would catch a pruned incident that blocks a new one, through citations that remain in a seal within the horizon.
 func TestForgottenIsFree(t *testing.T) {
 	net := treatytest.NewWith(4, func(a *treaty.Accord) {
 		a.Policy.DeadlineNs, a.Policy.HorizonNs = int64(10*time.Second), int64(10*time.Second)
@@ -293,7 +294,7 @@ func TestForgottenIsFree(t *testing.T) {
 		}
 		must(t, s, b.record("AUT", far, b.breach(in.ID, cites)), want)
 		for _, k := range net.Nations()[1:] {
-			if a := b.breach(in.ID, cites); i == 0 { // a finding, so that it binds
+			if a := b.breach(in.ID, cites); i == 0 { // reach a finding, so that the BREACH is binding
 				a.Assessment.Finding, a.Assessment.Party, a.Assessment.Clause = treaty.NoBreach, "", ""
 				must(t, s, b.record(k, start, a), "")
 			}
@@ -311,7 +312,7 @@ func TestForgottenIsFree(t *testing.T) {
 	must(t, s, b.record("AUT", far, b.breach(in.ID, cites)), "")
 }
 
-// A stored state whose parts do not fit each other must not be loaded.
+// Would catch a Decode that accepts BREACH citations which contradict the rest of the state.
 func TestDecodeChecksBreaches(t *testing.T) {
 	net := nets[0]
 	s, b := tally.New(net), newBook(net)

@@ -66,7 +66,7 @@ func (s *State) checkIncident(c *incident) error {
 			!a.Confidence.Valid() || a.Likelihood > treaty.Certain || a.Time <= 0 || a.At < 0 ||
 			a.Sealed>>uint(s.net.N) != 0 || a.Flight != nil && a.Flight.Check() != nil ||
 			a.Ground != "" && s.net.Accord.Party(a.Ground) < 0 ||
-			!namedAll[treaty.Modality](a.Modalities) || !namedAll[treaty.Reason](a.Reasons) {
+			!allValid[treaty.Modality](a.Modalities) || !allValid[treaty.Reason](a.Reasons) {
 			return bad
 		}
 		last = i
@@ -75,7 +75,7 @@ func (s *State) checkIncident(c *incident) error {
 }
 
 // namedAll reports whether a set holds valid values only.
-func namedAll[T interface {
+func allValid[T interface {
 	~uint8
 	Valid() bool
 }](x set) bool {

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// seal is a taken seal with detections. Empty seals have their effect on the author's chain and are not kept: nothing
-// in them can be cited.
+// seal is an accepted seal with at least one detection. An empty seal only extends its author's chain, and is not
+// stored because it cannot be cited.
 type seal struct {
 	id, digest treaty.Hash
 	nation     int
@@ -18,51 +18,51 @@ type seal struct {
 	count      uint32
 	late       bool
 	at         treaty.Time // ledger time before it was applied
-	// citations are those of each of its detections, in ledger order. They go when the seal goes: what can no longer be
-	// cited need not be remembered.
+	// citations maps the index of a detection to its citations, in ledger order. They are pruned with the seal.
 	citations map[uint32][]citation
 }
 
-// citation is what one incident, and the BREACH attestations to it, say about one detection.
+// citation records how one incident, and the BREACH attestations to it, cite one detection.
 type citation struct {
 	incident *incident
-	proposed bool // the incident cites it
-	breachBy set  // the nations whose counted BREACH on that incident cites it
+	proposed bool // the incident itself cites the detection
+	breachBy set  // the nations whose counted BREACH on the incident cites the detection
 }
 
-// citationBy finds or makes the citation of a detection by an incident. Making one sweeps out those of forgotten
-// incidents, so that the list is never longer than what is kept.
+// citationBy returns the citation of a detection by incident c, and creates it if necessary. Creating one also removes
+// the citations of pruned incidents, which bounds the list.
 func (e *seal) citationBy(index uint32, c *incident) *citation {
 	if e.citations == nil {
 		e.citations = map[uint32][]citation{}
 	}
-	us := e.citations[index]
+	cits := e.citations[index]
 	find := func() (int, bool) {
-		return slices.BinarySearchFunc(us, c.Order, func(u citation, o uint64) int {
-			return cmp.Compare(u.incident.Order, o)
+		return slices.BinarySearchFunc(cits, c.Order, func(cit citation, o uint64) int {
+			return cmp.Compare(cit.incident.Order, o)
 		})
 	}
 	i, found := find()
 	if !found {
-		us = slices.DeleteFunc(us, func(u citation) bool { return u.incident.forgotten })
+		cits = slices.DeleteFunc(cits, func(cit citation) bool { return cit.incident.pruned })
 		i, _ = find()
-		us = slices.Insert(us, i, citation{incident: c})
-		e.citations[index] = us
+		cits = slices.Insert(cits, i, citation{incident: c})
+		e.citations[index] = cits
 	}
-	return &us[i]
+	return &cits[i]
 }
 
-// citedIndexes lists the detections that are cited, rising.
+// citedIndexes returns the indexes of the cited detections, in ascending order.
 func (e *seal) citedIndexes() []uint32 {
 	return slices.Sorted(maps.Keys(e.citations))
 }
 
-// citedTooOften reports whether a nation has proposed one of these detections, or amended this case, too often.
+// citedTooOften reports whether a nation already has MaxUses incidents that cite one of the detections, or MaxUses
+// incidents in the amended case.
 func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *incident) bool {
 	for r := range cites.All() {
 		k := 0
-		for _, u := range s.seals[r.Seal].citations[r.Index] {
-			if u.proposed && !u.incident.forgotten && u.incident.Proposer == by {
+		for _, cit := range s.seals[r.Seal].citations[r.Index] {
+			if cit.proposed && !cit.incident.pruned && cit.incident.Proposer == by {
 				k++
 			}
 		}
@@ -82,14 +82,16 @@ func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *inci
 	return k >= MaxUses
 }
 
-// sameEvent finds the earliest kept first incident of another case whose detections are, more than half of them, in
-// cites: proposing them again would have one event judged twice. The share is of the earlier incident's detections, and
-// more than half of them, so that an incident stands in the way of one event at most: a liar cannot block the proposals
-// of many events by an incident that cites something of each, or all of each. Only a case's first incident stands in
-// the way: it says what the case is about, and what amends it may lump in anything besides. Where a BREACH stands that
-// rests on something else, it does not: what may not amend a case may be proposed as one. An amendment is barred by a
-// finding alone: of two cases over which the votes were split, either may be taken up again, and nobody can put an
-// incident before it.
+// sameEvent returns the earliest incident that blocks a proposal of cites because the event would be judged twice, or
+// nil. An incident of another case blocks it under these conditions:
+//
+//   - It is the first of its case. The first incident defines the event, whereas an amendment may cite anything else.
+//   - cites contains more than half of its detections. So an incident blocks at most one event, and a Byzantine nation
+//     cannot block many events with one incident that cites detections of each.
+//   - If a BREACH stands in its case, cites shares that BREACH's evidence. So a proposal that is too different to amend
+//     a case can open a new one.
+//   - If the proposal is an amendment, the blocking case has a finding. So either of two cases with split votes can be
+//     reopened, and a new incident cannot pre-empt that.
 func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident) {
 	shared := map[*incident]int{}
 	for r := range cites.All() {
@@ -97,14 +99,14 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 		if e == nil {
 			continue
 		}
-		for _, u := range e.citations[r.Index] {
-			c := u.incident
-			if !u.proposed || c.forgotten || c.amends != nil ||
+		for _, cit := range e.citations[r.Index] {
+			c := cit.incident
+			if !cit.proposed || c.pruned || c.amends != nil ||
 				amends != nil && (c.inCase == amends.inCase || !c.binds()) {
 				continue
 			}
 			shared[c]++
-			// found is the lowest of a set, so the order of the walk does not matter.
+			// found is the minimum of all candidates, so the order of iteration does not matter.
 			if shared[c] == sameshot.Majority(c.Body.Cites.Len()) && (found == nil || c.Order < found.Order) &&
 				s.sharesGrounds(c.inCase, cites) {
 				found = c
@@ -114,57 +116,56 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 	return found
 }
 
-// binds reports whether a BREACH on an incident keeps its author from calling one on the same detections in another case:
-// once there is a finding. Until then it may go elsewhere (withdraw), or liars who split the votes on one event over
-// two cases, neither of which then has enough, would have suppressed it for good. Under rules 2 a finding binds
-// after its withdrawal too.
+// binds reports whether a BREACH attested to c bars its author from attesting one on the same detections in another
+// case. That is so once c's case has a finding, and under rules 2 also after the finding's withdrawal. Until then a
+// nation may move its vote. Otherwise Byzantine nations could suppress an event by splitting the votes over two cases.
 func (c *incident) binds() bool {
 	k := c.inCase
-	return !c.forgotten && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
+	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
 }
 
-// secondBreach finds an incident of another case on which this nation's BREACH cites one of these detections, and binds
-// it. Within a case only one verdict stands, so there a nation may say again what it said.
-func (s *State) secondBreach(nation int, c *incident, cites treaty.Cites) *incident {
+// findBindingBreach returns an incident of another case on which the nation has a binding BREACH that cites one of the
+// detections, or nil. Within c's own case the nation may repeat its BREACH, because only one verdict stands there.
+func (s *State) findBindingBreach(nation int, c *incident, cites treaty.Cites) *incident {
 	for r := range cites.All() {
-		for _, u := range s.seals[r.Seal].citations[r.Index] {
-			if u.breachBy.has(nation) && u.incident.inCase != c.inCase && u.incident.binds() {
-				return u.incident
+		for _, cit := range s.seals[r.Seal].citations[r.Index] {
+			if cit.breachBy.has(nation) && cit.incident.inCase != c.inCase && cit.incident.binds() {
+				return cit.incident
 			}
 		}
 	}
 	return nil
 }
 
-// withdraw takes a nation's BREACH on these detections back in all other cases, where none binds it: it counts for one
-// case at a time, so two that each have q nations share an honest one that found two events. The detections forget it,
-// so that what is remembered of each does not grow with every time that a nation changes its mind.
-func (s *State) withdraw(nation int, c *incident, cites treaty.Cites) {
+// withdrawOtherBreaches withdraws the nation's BREACH on these detections from all cases but c's. The caller has
+// checked that none of them is binding. A BREACH thus counts in one case at a time, and two cases both reach a quorum
+// only if an honest nation found two events. Unused citations are deleted, so moving a vote repeatedly costs no memory.
+func (s *State) withdrawOtherBreaches(nation int, c *incident, cites treaty.Cites) {
 	for r := range cites.All() {
 		e := s.seals[r.Seal]
 		for i := range e.citations[r.Index] {
-			u := &e.citations[r.Index][i]
-			if !u.breachBy.has(nation) || u.incident.inCase == c.inCase {
+			cit := &e.citations[r.Index][i]
+			if !cit.breachBy.has(nation) || cit.incident.inCase == c.inCase {
 				continue
 			}
-			u.breachBy.remove(nation)
-			for k, a := range u.incident.Attestations {
+			cit.breachBy.remove(nation)
+			for k, a := range cit.incident.Attestations {
 				if s.net.Index(a.Nation) == nation && !a.Withdrawn {
 					b := *a
 					b.Withdrawn = true
-					u.incident.Attestations[k] = &b
+					cit.incident.Attestations[k] = &b
 				}
 			}
 		}
 		if len(e.citations[r.Index]) > 0 {
-			e.citations[r.Index] = slices.DeleteFunc(e.citations[r.Index], func(u citation) bool {
-				return !u.proposed && u.breachBy == 0
+			e.citations[r.Index] = slices.DeleteFunc(e.citations[r.Index], func(cit citation) bool {
+				return !cit.proposed && cit.breachBy == 0
 			})
 		}
 	}
 }
 
-// addCitations notes what a kept incident cites.
+// addCitations indexes the detections that incident c cites, and charges them to its proposer's quota.
 func (s *State) addCitations(c *incident) {
 	n := &s.nations[s.net.Index(c.Proposer)]
 	n.proposals++
@@ -178,17 +179,17 @@ func (s *State) addCitations(c *incident) {
 	}
 }
 
-// dropCase drops a case. Its citations stay behind, marked as forgotten, until the detection is cited again or its seal
-// dropped.
+// dropCase removes a case and releases its quotas. Its incidents are marked as pruned, and their citations remain until
+// the detection is cited again or its seal is dropped.
 func (s *State) dropCase(k *eventCase) {
 	for _, c := range k.Incidents {
 		n := &s.nations[s.net.Index(c.Proposer)]
 		n.proposals--
 		n.cited -= c.Body.Cites.Len()
 		for _, a := range c.Attestations {
-			s.nations[s.net.Index(a.Nation)].cited -= a.keptCites()
+			s.nations[s.net.Index(a.Nation)].cited -= a.storedCitations()
 		}
-		c.forgotten = true
+		c.pruned = true
 		delete(s.incidents, c.ID)
 	}
 	if s.consult != nil {

@@ -5,13 +5,13 @@ import (
 	"truceline/treaty"
 )
 
-// Why a record about a consultation is taken without effect.
+// Rejection reasons for the records of a consultation.
 const (
 	RejectedUnknownConsultation = consult.RejectedUnknownConsultation
 	RejectedOldAnswer           = consult.RejectedOldAnswer
 	RejectedNumberAhead         = consult.RejectedNumberAhead
 	RejectedVoidKey             = consult.RejectedVoidKey
-	// not signed with a government key of the accord, or not for this accord
+	// RejectedNotGovernment means that an answer is not signed with a government's key, or is for another accord.
 	RejectedNotGovernment = "NOT_GOVERNMENT"
 )
 
@@ -33,24 +33,24 @@ func (s *State) takeDelivery(r *treaty.Record, now treaty.Time, res *Result) {
 	res.Derived, res.Rejected = append(res.Derived, entries...), rejected
 }
 
-// letConsult tells consultations that ledger time has gone on.
-func (s *State) letConsult(before, now treaty.Time, res *Result) {
+// advanceConsultations applies the progress of ledger time to the consultations.
+func (s *State) advanceConsultations(before, now treaty.Time, res *Result) {
 	if s.consult != nil && now > before {
-		res.Derived = append(res.Derived, s.consult.Advance(before, now, func() int { return s.listening(now) })...)
+		res.Derived = append(res.Derived, s.consult.Advance(before, now, func() int { return s.countListening(now) })...)
 	}
 }
 
-// listening is how many nations listen.
-func (s *State) listening(now treaty.Time) (n int) {
+// countListening returns the number of nations that have sealed recently (see isListening).
+func (s *State) countListening(now treaty.Time) (n int) {
 	for i := range s.nations {
-		if s.listens(i, now) {
+		if s.isListening(i, now) {
 			n++
 		}
 	}
 	return n
 }
 
-// Consultation is the one that stands about a party, if there is one: the id of the entry that began it.
+// Consultation returns the id of the entry that opened the current consultation about a party, if there is one.
 func (s *State) Consultation(party treaty.Party) (opened treaty.Hash, ok bool) {
 	if s.consult == nil {
 		return treaty.Hash{}, false
@@ -70,8 +70,8 @@ func (s *State) AnswerDeadline() treaty.Time {
 	return s.LedgerTime().Add(left)
 }
 
-// RefusesAnswer says why a government's answer would have no effect now; empty: it would. spare: it is signed with the
-// spare key.
+// RefusesAnswer returns the reason why a government's answer would be rejected now, or "". spare is true if the answer
+// is signed with the government's spare key.
 func (s *State) RefusesAnswer(nation treaty.Nation, a *treaty.Answer, spare bool) (why string) {
 	if i := s.net.Index(nation); s.consult != nil && i >= 0 {
 		_, why = s.consult.Refuses(s.LedgerTime(), i, a, spare)
@@ -80,8 +80,8 @@ func (s *State) RefusesAnswer(nation treaty.Nation, a *treaty.Answer, spare bool
 	return RejectedUnknownConsultation
 }
 
-// LastAnswer is the number of a government's latest answer in a consultation, 0 if there is none, and whether that
-// consultation stands.
+// LastAnswer returns the number of a government's latest answer in a consultation, or 0. stands is false if the
+// consultation is closed or unknown.
 func (s *State) LastAnswer(consultation treaty.Hash, nation treaty.Nation) (number uint64, stands bool) {
 	if i := s.net.Index(nation); s.consult != nil && i >= 0 {
 		return s.consult.LastAnswer(consultation, i)
@@ -89,7 +89,7 @@ func (s *State) LastAnswer(consultation treaty.Hash, nation treaty.Nation) (numb
 	return 0, false
 }
 
-// Foresee are the consultation entries that would follow if a verdict were the next one. It changes nothing.
+// Foresee returns the consultation entries that would follow if v were the next verdict. It does not change the state.
 func (s *State) Foresee(v *treaty.Verdict) (entries [][]byte) {
 	if s.consult == nil {
 		return nil

@@ -10,9 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A nation that heard nothing, waits for the others to reveal and seals a copy must gain nothing by it: whatever the
-// size of the network and the number of nations that heard the event, outcome, independent nations and e are the same
-// with its copy as without.
+// A nation that detected nothing waits for the others to reveal, and seals a copy. Would catch a copy that changes the
+// outcome, the independent nations or e, for any number of nations and witnesses.
 func TestCopycat(t *testing.T) {
 	breaches := 0
 	for n := 4; n <= 7; n++ {
@@ -21,7 +20,7 @@ func TestCopycat(t *testing.T) {
 			if without != with {
 				t.Errorf("n=%d, %d heard it:\nwithout the copy %s\nwith it          %s", n, heard, without, with)
 			}
-			// The test must be able to fail: sealed in time, the copy counts.
+			// Control: a copy that is sealed in time does count, so the test can fail.
 			if inTime := copycat(t, n, heard, true, 0); inTime == with {
 				t.Errorf("n=%d, %d heard it: a seal in time makes no difference either: %s", n, heard, with)
 			}
@@ -35,8 +34,8 @@ func TestCopycat(t *testing.T) {
 	}
 }
 
-// copycat is the verdict of a network of n of which the first nations heard an event and the last one copies, after a
-// delay of 5 s if not said otherwise.
+// copycat returns the verdict of n nations, of which the first heard detect an event. If copies is true, the last
+// nation seals a copy after delay, which defaults to 5 s.
 func copycat(t *testing.T, n, heard int, copies bool, delay ...time.Duration) string {
 	net := treatytest.NewWith(n, func(a *treaty.Accord) { a.Policy.OneModalityNations = 2 }).Net
 	s, b := tally.New(net), newBook(net)

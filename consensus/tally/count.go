@@ -8,34 +8,34 @@ import (
 	"truceline/treaty"
 )
 
-// outcome is what a set of attestations to one incident comes to.
+// outcome is the result of counting the attestations to one incident.
 type outcome struct {
-	// finding is zero while no finding is carried.
+	// finding is the finding that carries, or zero if none does yet.
 	finding treaty.Finding
-	// quorum says that q nations attest one finding (and, for BREACH, one party), whether or not it is carried.
+	// quorum is true if q nations attest the same finding and party, even if the finding does not carry.
 	quorum bool
-	// agreeing are the attestations that carry the outcome or, without one, those of the finding with a quorum, if any.
+	// agreeing holds the attestations of that quorum, if there is one.
 	agreeing []*attestation
 	party    treaty.Party
 	clause   treaty.ClauseID
 	support
-	// failed is why a quorum for BREACH does not carry.
+	// failed is the set of treaty.Reason values for which a quorum's BREACH does not carry.
 	failed set
 }
 
-// support is what a group of attestations rests on.
+// support summarizes the evidence behind a group of attestations.
 type support struct {
-	// independent are the nations of whose seals, none late, at least f+1 of the group cite a detection: so at least
-	// one honest nation found that nation's evidence good, and it was committed to before it could be copied.
-	// Where the accord names watchers, only they and their neighbours can be independent.
+	// independent is the set of nations whose timely seals are cited by at least f+1 of the group. At least one honest
+	// nation thus accepted their evidence, which was sealed before it could be copied. If the accord names watchers,
+	// only the watchers and their neighbours can be independent.
 	independent set
-	// modalities are those that at least f+1 of the group name.
+	// modalities is the set of sensor modalities that at least f+1 of the group name.
 	modalities set
 	// resilience is e: the finding must stay the same without any e contributors.
 	resilience int
 }
 
-// countVotes counts attestations, one a nation.
+// countVotes counts the attestations to one incident. all has at most one from each nation.
 func (s *State) countVotes(all []*attestation) outcome {
 	for _, p := range s.net.Accord.Parties {
 		if g := withFinding(all, treaty.Breach, p.Code); len(g) >= s.net.Q {
@@ -50,12 +50,12 @@ func (s *State) countVotes(all []*attestation) outcome {
 	return outcome{}
 }
 
-// countBreach reports whether a quorum's BREACH by one party carries:
+// countBreach counts a quorum g that attests a BREACH by party p. The BREACH carries if:
 //
 //   - at least e+1 nations, and never fewer than 2, contribute independent evidence;
-//   - of at least 2 modalities, or from as many nations as the accord wants for one;
+//   - the evidence has at least 2 modalities, or comes from Policy.OneModalityNations nations;
 //   - at least q of the group tested that their finding stays the same without any e contributors;
-//   - at least q of the group name one clause, or clauses below one.
+//   - at least q of the group name one clause or its subclauses.
 func (s *State) countBreach(g []*attestation, p treaty.Party) outcome {
 	c := outcome{quorum: true, agreeing: g, party: p, support: s.supportOf(g)}
 	nations, modalities := bits.OnesCount64(uint64(c.independent)), bits.OnesCount64(uint64(c.modalities))
@@ -83,7 +83,7 @@ func (s *State) countBreach(g []*attestation, p treaty.Party) outcome {
 	return c
 }
 
-// withFinding is the attestations with one finding and party, in roster order, without those withdrawn.
+// withFinding returns the attestations that have finding f and party p and are not withdrawn, in roster order.
 func withFinding(all []*attestation, f treaty.Finding, p treaty.Party) (g []*attestation) {
 	for _, a := range all {
 		if a.Finding == f && a.Party == p && !a.Withdrawn {
@@ -109,7 +109,8 @@ func (s *State) supportOf(g []*attestation) support {
 	return e
 }
 
-// watchOf returns the watch at a group's median place and time, which are those of its verdict.
+// watchOf returns the watch (the watchers and their fault bound) at a group's median place and time, which its verdict
+// also uses.
 func (s *State) watchOf(g []*attestation) treaty.Watch {
 	if len(g) == 0 || !s.net.Watches.Any() {
 		return treaty.Watch{}
@@ -117,8 +118,8 @@ func (s *State) watchOf(g []*attestation) treaty.Watch {
 	return s.net.Watches.At(medianPosition(g), medianOf(g, func(a *attestation) treaty.Time { return a.Time }))
 }
 
-// commonClause is the deepest node of the clause tree that q attestations name, or name something below; "" if they
-// have none in common. Nodes of one depth have no votes in common, so at most one of them has q.
+// commonClause returns the deepest clause that q attestations name, directly or through a subclause, or "". Clauses of
+// equal depth share no votes, so at most one of them has q.
 func (s *State) commonClause(g []*attestation) (best treaty.ClauseID) {
 	votes, depth := map[treaty.ClauseID]int{}, -1
 	for _, a := range g {
@@ -126,7 +127,7 @@ func (s *State) commonClause(g []*attestation) (best treaty.ClauseID) {
 			votes[id]++
 		}
 	}
-	for i := range s.net.Accord.Clauses { // rising ids
+	for i := range s.net.Accord.Clauses { // in ascending order of id
 		id := s.net.Accord.Clauses[i].ID
 		if d := strings.Count(string(id), "."); votes[id] >= s.net.Q && d > depth {
 			best, depth = id, d
@@ -135,12 +136,12 @@ func (s *State) commonClause(g []*attestation) (best treaty.ClauseID) {
 	return best
 }
 
-// reasonsOf are the reasons that at least f+1 of a group name.
+// reasonsOf returns the reasons that at least f+1 attestations of a group name.
 func (s *State) reasonsOf(g []*attestation) set {
 	return namedByAtLeast(g, s.net.F+1, func(a *attestation) set { return a.Reasons })
 }
 
-// nationsOf names the members of a set of roster indexes.
+// nationsOf converts a set of roster indexes to a list of nations.
 func (s *State) nationsOf(x set) []treaty.Nation {
 	ms, ns := s.net.Members(), []treaty.Nation{}
 	for _, i := range x.members() {
@@ -151,7 +152,7 @@ func (s *State) nationsOf(x set) []treaty.Nation {
 	return ns
 }
 
-// listOfSet makes a list of numbered values from a set.
+// listOfSet converts a set to a list of enumeration values, in ascending order.
 func listOfSet[T ~uint8](x set) []T {
 	out := []T{}
 	for _, i := range x.members() {
@@ -160,7 +161,7 @@ func listOfSet[T ~uint8](x set) []T {
 	return out
 }
 
-// nationsOfAttestations is who has a counted attestation in a group.
+// nationsOfAttestations returns the authors of a group of attestations, sorted.
 func nationsOfAttestations(g []*attestation) []treaty.Nation {
 	ns := []treaty.Nation{}
 	for _, a := range g {

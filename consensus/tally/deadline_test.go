@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an answer that affirms although the record that brings it also brings the deadline's end.
+// Would catch an answer that counts although its own record moves ledger time past the deadline.
 func TestAnswerWithTheDeadlineIsLate(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.ConsultingNewest(a)
@@ -60,7 +60,7 @@ func TestAnswerWithTheDeadlineIsLate(t *testing.T) {
 	affirm("AUT", time.Second)
 	affirm("BEL", 30*time.Second)
 	say("AUT", 30*time.Second, &treaty.Remark{Text: "Here."})
-	affirm("CZE", 30*time.Second) // now three clocks say so, and that is the ledger's time
+	affirm("CZE", 30*time.Second) // the third nation to sign this time, which makes it ledger time
 	want := []treaty.ConsultationEvent{
 		treaty.EventAsked, treaty.EventAnswer, treaty.EventAnswer, treaty.EventFirst, treaty.EventFull,
 		treaty.EventAnswer,

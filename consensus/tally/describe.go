@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Describe prints the state for people: tests compare it, and an operator can read it. name turns an id into a word;
-// nil prints the first 12 characters.
+// Describe returns the state as text, for tests and operators. name formats an id; if it is nil, ids are shortened to
+// 12 characters.
 func (s *State) Describe(name func(treaty.Hash) string) string {
 	if name == nil {
 		name = treaty.Hash.Short

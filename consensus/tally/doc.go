@@ -4,7 +4,22 @@
 // derive the same entries. The tally reads no clock, uses integers only, does not depend on map order, and never panics
 // on a record.
 //
-// With at most f Byzantine nations (treaty.Faulty) it guarantees:
+// # Terms
+//
+// docs/reference/glossary.md defines n, f, q, e, seal, incident, attestation, finding and horizon. In addition:
+//
+//   - A record is taken if it becomes a leaf of the ledger, and refused if not. A taken record without effect is
+//     rejected.
+//   - A case is the first incident about an event together with the incidents that amend it.
+//   - A verdict stands until another supersedes it.
+//   - A finding carries if it has a quorum and meets the conditions in count.go.
+//   - A window is closed once its batches may be revealed. A seal is timely if it was ordered before that, and late
+//     otherwise.
+//   - "Under rules N" includes all later rules.
+//
+// # Guarantees
+//
+// With at most f Byzantine nations (treaty.Faulty):
 //
 //   - A BREACH or NO_BREACH needs q attestations. A BREACH also needs evidence that enough nations sealed before it
 //     could be copied (count.go).
@@ -21,10 +36,12 @@
 //     final (withdrawals.go), and remarks have a quota (remarks.go).
 //   - Under rules 2, a strike is a BREACH only by the party of its passage, and each passage has one strike
 //     (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it came.
-//   - Under rules 3, f nations can neither open, block nor decide an inquiry, and one nation's files accuse nobody
-//     (inquiries.go, determinations.go, sources.go, hearings.go, inquiryverdict.go).
+//   - Under rules 3, f nations can neither open, block nor decide an inquiry, and one nation's files cannot prove a
+//     breach (package inquiry).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or a witness's name, and entries
 //     are released at whole minutes (publication.go).
+//
+// # Limits
 //
 // The caller verifies each record's signature. The tally never sees detections, so the attesting nations must judge
 // whether a cited one is plausible. In particular it cannot recognize a copied detection that was sealed on time in a

@@ -11,29 +11,29 @@ import (
 	"truceline/treaty"
 )
 
-// MaxState bounds an encoded state. With the default policy, 40 nations that all seal every window and 10,000 events
-// of 35 nations stay below it.
+// MaxState is the maximum size of an encoded state, in bytes. Under the default policy it is enough for 40 nations that
+// seal every window, and 10,000 events that 35 nations attest.
 const MaxState = 1 << 30
 
-// stateWire is the stored form of a State. Seals are packed, because they are many and every certificate stores them.
-type stateWire struct {
-	Version uint64       `cbor:"1,keyasint"`
-	Accord  treaty.Hash  `cbor:"2,keyasint"`
-	Epoch   uint32       `cbor:"3,keyasint"`
-	Order   uint64       `cbor:"4,keyasint"`
-	Nations []nationWire `cbor:"5,keyasint"` // in roster order
-	Closed  uint64       `cbor:"6,keyasint"` // every window below it is closed for everybody
+// storedState is the encoded form of a State. Seals are packed into rows, because they are numerous.
+type storedState struct {
+	Version uint64         `cbor:"1,keyasint"`
+	Accord  treaty.Hash    `cbor:"2,keyasint"`
+	Epoch   uint32         `cbor:"3,keyasint"`
+	Order   uint64         `cbor:"4,keyasint"`
+	Nations []storedNation `cbor:"5,keyasint"` // in roster order
+	Closed  uint64         `cbor:"6,keyasint"` // the first window that is not closed
 	// Consult is absent under an accord without consultations.
 	Consult *consult.State `cbor:"7,keyasint,omitempty"`
-	// Succession is absent while nobody supports a successor.
+	// Succession is absent while no nation supports a successor accord.
 	Succession *succession.State `cbor:"8,keyasint,omitempty"`
 	// Hourly is absent under rules without hourly counts.
-	Hourly *hourly `cbor:"9,keyasint,omitempty"`
-	// Withdrawals is absent while every nation stands by all findings.
+	Hourly *hourlyCounter `cbor:"9,keyasint,omitempty"`
+	// Withdrawals is absent while no nation has withdrawn a finding.
 	Withdrawals []withdrawal `cbor:"10,keyasint,omitempty"`
 	// Passages is absent before rules 2.
 	Passages treaty.Passages `cbor:"11,keyasint,omitempty"`
-	// Anchors is absent while nobody has filed one.
+	// Anchors is absent while no nation has filed an anchor.
 	Anchors []anchorVotes `cbor:"12,keyasint,omitempty"`
 	// Public is absent under an accord without a public log.
 	Public *publication `cbor:"13,keyasint,omitempty"`
@@ -42,20 +42,21 @@ type stateWire struct {
 	Ended     []endedInquiry `cbor:"15,keyasint,omitempty"`
 }
 
-type nationWire struct {
-	Seq            uint64        `cbor:"1,keyasint"`
-	Time           treaty.Time   `cbor:"2,keyasint"`
-	LastSeal       treaty.Hash   `cbor:"3,keyasint"`
-	LastWindow     treaty.Window `cbor:"4,keyasint"`
-	Seals          []byte        `cbor:"5,keyasint"` // rows of sealSize bytes, windows rising
-	Breaches       []byte        `cbor:"6,keyasint"` // rows of breachSize bytes, rising
-	Cases          []*eventCase  `cbor:"7,keyasint"`
-	Contradictions uint64        `cbor:"8,keyasint"`
-	Last           Contradiction `cbor:"9,keyasint"`
-	// Misbehaviour is absent while there is none.
-	Misbehaviour []Misbehaviour `cbor:"10,keyasint,omitempty"`
-	Named        treaty.Hash    `cbor:"11,keyasint"`
-	// Notices is absent while there are none: a state from before there were notices reads as what it is.
+// storedNation is the encoded form of a nation.
+type storedNation struct {
+	Seq               uint64        `cbor:"1,keyasint"`
+	Time              treaty.Time   `cbor:"2,keyasint"`
+	LastSeal          treaty.Hash   `cbor:"3,keyasint"`
+	LastWindow        treaty.Window `cbor:"4,keyasint"`
+	Seals             []byte        `cbor:"5,keyasint"` // rows of sealSize bytes, sorted by window
+	Breaches          []byte        `cbor:"6,keyasint"` // rows of breachSize bytes, sorted
+	Cases             []*eventCase  `cbor:"7,keyasint"`
+	Contradictions    uint64        `cbor:"8,keyasint"`
+	LastContradiction Contradiction `cbor:"9,keyasint"`
+	// Misbehaviour is absent while none is proven against the nation.
+	Misbehaviour    []Misbehaviour `cbor:"10,keyasint,omitempty"`
+	LastOrderedSeal treaty.Hash    `cbor:"11,keyasint"`
+	// Notices is absent while the nation has none, so states that predate notices still decode.
 	Notices []filing `cbor:"12,keyasint,omitempty"`
 	// Remarks is absent before rules 2.
 	Remarks uint32 `cbor:"13,keyasint,omitempty"`
@@ -64,22 +65,23 @@ type nationWire struct {
 }
 
 const (
-	// stateVersion 3 counts by other rules than 2 and 1 did (which BREACH binds its author, what may supersede one), so
-	// a state of theirs is refused: its flags would differ from those of a node that counted from the first entry on.
+	// stateVersion is the version of the state under rules 0. Versions 1 and 2 are refused: they had other rules for
+	// binding and superseding a BREACH, so their state would differ from a replay of the ledger.
 	stateVersion = 3
-	// sealSize is id 32, digest 32, window 8, count 4, ledger time 8, late 1.
+	// sealSize is the size of a packed seal: id (32 bytes), digest (32), window (8), count (4), ledger time (8), late
+	// (1).
 	sealSize = 85
-	// breachSize is the seal's place in its nation's list 4, index 4, incident's order 8, nations 8: which nations'
-	// BREACH on which incident cites a detection.
+	// breachSize is the size of a packed BREACH citation: position of the seal in its nation's list (4 bytes), index of
+	// the detection (4), Order of the incident (8), set of accusing nations (8).
 	breachSize = 24
 )
 
-// versionOf is the version of the tally's state under an accord: every set of rules has its own.
+// versionOf returns the version of the stored state under an accord. Each set of rules has its own.
 func versionOf(net *treaty.Network) uint64 { return stateVersion + uint64(net.Accord.Policy.Rules) }
 
-// Encode is the state's one encoding: equal states have equal bytes, and nothing else does.
+// Encode returns the canonical encoding of the state. Two states have equal bytes if and only if they are equal.
 func (s *State) Encode() []byte {
-	w := stateWire{
+	w := storedState{
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
 		Passages: s.passages, Anchors: s.anchors, Public: s.public, Inquiries: s.inquiries, Ended: s.ended,
@@ -93,14 +95,14 @@ func (s *State) Encode() []byte {
 		var breaches []byte
 		for j, e := range n.seals {
 			for _, x := range e.citedIndexes() {
-				for _, u := range e.citations[x] {
-					if u.breachBy == 0 || u.incident.forgotten {
+				for _, cit := range e.citations[x] {
+					if cit.breachBy == 0 || cit.incident.pruned {
 						continue
 					}
 					breaches = binary.BigEndian.AppendUint32(breaches, uint32(j))
 					breaches = binary.BigEndian.AppendUint32(breaches, x)
-					breaches = binary.BigEndian.AppendUint64(breaches, u.incident.Order)
-					breaches = binary.BigEndian.AppendUint64(breaches, uint64(u.breachBy))
+					breaches = binary.BigEndian.AppendUint64(breaches, cit.incident.Order)
+					breaches = binary.BigEndian.AppendUint64(breaches, uint64(cit.breachBy))
 				}
 			}
 			rows = append(rows, e.id[:]...)
@@ -114,24 +116,24 @@ func (s *State) Encode() []byte {
 			}
 			rows = append(rows, late)
 		}
-		w.Nations = append(w.Nations, nationWire{
+		w.Nations = append(w.Nations, storedNation{
 			Seq: n.lastSeq, Time: n.lastTime, LastSeal: n.lastSeal, LastWindow: n.lastWindow, Seals: rows,
 			Breaches: breaches,
-			Cases:    n.cases, Contradictions: n.contradictions, Last: n.lastContradiction,
-			Misbehaviour: n.misbehaviour, Named: n.lastOrderedSeal, Notices: n.notices, Remarks: n.remarks,
+			Cases:    n.cases, Contradictions: n.contradictions, LastContradiction: n.lastContradiction,
+			Misbehaviour: n.misbehaviour, LastOrderedSeal: n.lastOrderedSeal, Notices: n.notices, Remarks: n.remarks,
 			Waited: n.waited,
 		})
 	}
 	return treaty.Encode(w)
 }
 
-// Equal reports whether two states are the same. It is as costly as encoding both.
+// Equal reports whether two states are the same. It encodes both, so it is slow.
 func (s *State) Equal(o *State) bool { return bytes.Equal(s.Encode(), o.Encode()) }
 
 // Decode reads what Encode wrote under the same network, and nothing else. It checks that the parts fit each other, so
 // that no bytes make a State that could panic; whether it is the right state is for the certificate to say.
 func Decode(net *treaty.Network, b []byte) (*State, error) {
-	var w stateWire
+	var w storedState
 	if err := treaty.Decode(b, MaxState, &w); err != nil {
 		return nil, fmt.Errorf("tally state: %w", err)
 	}
@@ -187,7 +189,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	}
 	for i, m := range w.Nations {
 		if m.LastWindow > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) ||
-			m.Named.IsZero() && !m.LastSeal.IsZero() {
+			m.LastOrderedSeal.IsZero() && !m.LastSeal.IsZero() {
 			return nil, fmt.Errorf("%w: tally state: last seals of nation %d", treaty.ErrMalformed, i)
 		}
 		if m.Time < 0 || m.Time > maxTime {
@@ -195,8 +197,8 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 		}
 		s.nations[i] = nation{
 			lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
-			contradictions: m.Contradictions, lastContradiction: m.Last,
-			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.Named, notices: m.Notices, remarks: m.Remarks,
+			contradictions: m.Contradictions, lastContradiction: m.LastContradiction,
+			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.LastOrderedSeal, notices: m.Notices, remarks: m.Remarks,
 			waited: m.Waited,
 		}
 		if m.Waited < 0 || m.Waited > maxTime || m.Waited > 0 && !net.Accord.Policy.SealsReportWait() {
@@ -218,7 +220,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	if err := s.checkCases(); err != nil {
 		return nil, err
 	}
-	s.index()
+	s.rebuildIndexes()
 	byOrder := map[uint64]*incident{}
 	for _, c := range s.incidents {
 		byOrder[c.Order] = c

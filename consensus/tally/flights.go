@@ -9,11 +9,11 @@ import (
 	"truceline/treaty"
 )
 
-// Under rules 2 a verdict can describe a passage or a strike. The tally keeps the passages for as long as they may bear
-// on another verdict, so that all nations weigh the same ones, also after a restart.
+// Under rules 2 a verdict can describe a passage or a strike. The tally stores each passage for as long as it can
+// affect another verdict, so that all nations consider the same passages, also after a restart.
 
-// flightOf returns what a group of attestations says about a flight, or nil. More than f of them must agree on its act,
-// direction and passage, so at least one honest nation has found it.
+// flightOf returns the flight that a group of attestations describes, or nil. More than f of them must agree on its
+// act, direction and passage, so at least one honest nation has found it.
 func (s *State) flightOf(group []*attestation) *treaty.Flight {
 	var agreeing []*attestation
 	for _, a := range group {
@@ -37,8 +37,8 @@ func sameFlight(a, b *treaty.Flight) bool {
 	return b != nil && a.Act == b.Act && a.CameFrom == b.CameFrom && a.Towards == b.Towards && a.Passage == b.Passage
 }
 
-// kindOf returns the kind that most attestations name, if more than f do. Otherwise liars could call a scout a missile,
-// which cannot come home.
+// kindOf returns the most frequent kind of flight in the group if more than f name it, and FlightUnknown otherwise. The
+// threshold keeps Byzantine nations from relabelling a scout drone, which can return home, as a missile.
 func (s *State) kindOf(group []*attestation) treaty.FlightKind {
 	kind, votes := mostNamed(group, func(a *attestation) treaty.FlightKind { return a.Flight.Kind }), 0
 	for _, a := range group {
@@ -52,7 +52,8 @@ func (s *State) kindOf(group []*attestation) treaty.FlightKind {
 	return kind
 }
 
-// pathOf returns the median of each point of the paths, if most of the group have one.
+// pathOf returns the pointwise median of the group's flight paths. It returns nil unless more than f attestations, and
+// more than half of the group, have a path.
 func (s *State) pathOf(group []*attestation) (path []treaty.Position) {
 	drawn := slices.DeleteFunc(slices.Clone(group), func(a *attestation) bool { return len(a.Flight.Path) == 0 })
 	if len(drawn) <= max(s.net.F, len(group)/2) {
@@ -68,7 +69,7 @@ func (s *State) pathOf(group []*attestation) (path []treaty.Position) {
 	return path
 }
 
-// candidatesOf returns the candidates that more than f attestations name.
+// candidatesOf returns the candidate passages that more than f attestations name.
 func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	var named []treaty.Hash
 	for _, a := range group {
@@ -84,15 +85,17 @@ func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	return candidates[:min(len(candidates), treaty.MaxCitedPassages)]
 }
 
-// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage cannot carry. A passage carries one
-// strike: two blasts can be assessed before either has a verdict, so the nations cannot see to this themselves.
-// A measured strike needs a passage that is a breach by its party. A presumed one needs no verdict on its passage, but
-// must come from its party's ground and break a clause that says `by: origin`.
-func (s *State) strikeLacksPassage(k *eventCase, n *outcome) bool {
-	if s.clause(n.clause).Act != treaty.ActStrike {
+// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage does not support. A passage
+// supports only one strike. The tally must enforce this, because nations can assess two blasts before either has a
+// verdict.
+//
+// A measured strike needs a passage that is a breach by the same party. A presumed strike needs no verdict on its
+// passage, but must come from the party's ground and break a clause with `by: origin`.
+func (s *State) strikeLacksPassage(k *eventCase, count *outcome) bool {
+	if s.clause(count.clause).Act != treaty.ActStrike {
 		return false
 	}
-	f := s.flightOf(n.agreeing)
+	f := s.flightOf(count.agreeing)
 	if f == nil {
 		return true
 	}
@@ -104,23 +107,23 @@ func (s *State) strikeLacksPassage(k *eventCase, n *outcome) bool {
 	case !p.Strike.IsZero() && p.Strike != k.Current:
 		return true
 	case s.net.Accord.Policy.BasisOf(treaty.Breach, f) == treaty.BasisPresumed:
-		return f.CameFrom != n.party || !s.net.Accord.BlamesOrigin(n.clause)
+		return f.CameFrom != count.party || !s.net.Accord.BlamesOrigin(count.clause)
 	}
-	return !p.Breach || p.CameFrom != n.party
+	return !p.Breach || p.CameFrom != count.party
 }
 
-// strikeSpan is longer than the time between a passage and any strike that nodes join to it.
+// strikeSpan exceeds the longest time between a passage and a strike that nodes link to it.
 const strikeSpan = 10 * time.Minute
 
-// dropPassages forgets the passages that can bear on no act that can still be judged.
+// dropPassages drops the passages that are too old to affect any act within the horizon, or dated too far ahead.
 func (s *State) dropPassages(now treaty.Time) {
 	oldest := s.oldestNoticeEnd(now)
 	s.passages = slices.DeleteFunc(s.passages, func(p treaty.Passage) bool {
-		return p.Time < oldest && p.Time.Add(s.passageLife(p.Kind)) < oldest || p.Time > now.Add(farAhead)
+		return p.Time < oldest && p.Time.Add(s.passageLife(p.Kind)) < oldest || p.Time > now.Add(maxPassageLead)
 	})
 }
 
-// passageLife returns how long a passage bears on later acts.
+// passageLife returns how long a passage can affect the verdicts on later acts.
 func (s *State) passageLife(k treaty.FlightKind) time.Duration {
 	if s.net.Accord.Policy.PresumesStrikes() {
 		return strikeSpan
@@ -128,11 +131,11 @@ func (s *State) passageLife(k treaty.FlightKind) time.Duration {
 	return s.net.Accord.Endurance(k)
 }
 
-// farAhead is how far beyond ledger time no honest nation dates a passage. One that liars have dated so would never
-// expire.
-const farAhead = treaty.LongestFlight
+// maxPassageLead is the furthest that a passage may be dated beyond ledger time. Honest nations never exceed it, and
+// without it a falsely dated passage would never expire.
+const maxPassageLead = treaty.LongestFlight
 
-// Passages returns the passages that a strike at a time may have made.
+// Passages returns the stored passages that could belong to a strike at time t.
 func (s *State) Passages(t treaty.Time) (near treaty.Passages) {
 	for _, p := range s.passages {
 		if p.Time >= t.Add(-strikeSpan) && p.Time <= t.Add(strikeSpan) {
@@ -142,7 +145,7 @@ func (s *State) Passages(t treaty.Time) (near treaty.Passages) {
 	return near
 }
 
-// checkPassages checks a stored list.
+// checkPassages validates the passages of a decoded state.
 func (s *State) checkPassages(list treaty.Passages) error {
 	for _, p := range list {
 		if !s.net.Accord.Policy.JudgesFlights() || !p.Kind.Valid() || p.Verdict.IsZero() || p.Position.Check() != nil {
@@ -152,7 +155,8 @@ func (s *State) checkPassages(list treaty.Passages) error {
 	return nil
 }
 
-// flightText returns the sentences of a summary about a flight, each with a space before it.
+// flightText returns the sentences about a flight for a verdict's summary, each with a leading space. The text is
+// signed.
 func (s *State) flightText(v *treaty.Verdict) string {
 	var b strings.Builder
 	f := v.Flight

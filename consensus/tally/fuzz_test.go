@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Any records in any order: no panic; two instances, and one that is written and read at any place, hold the same bytes
-// and derive the same; what is not taken changes nothing; all that is derived can be read.
+// FuzzApply applies arbitrary records. Would catch a panic, a difference between instances that are cloned or reloaded
+// at any point, a refused record that changes the state, and a derived entry that cannot be parsed.
 func FuzzApply(f *testing.F) {
 	for i := range 8 {
 		rng := rand.NewChaCha8([32]byte{byte(i)})
@@ -73,7 +73,7 @@ func FuzzApply(f *testing.F) {
 	})
 }
 
-// countOf counts from the beginning, as a reader does who has all ids.
+// countOf computes the running count of ids from scratch, as a reader of the ledger would.
 func countOf(ids []treaty.Hash) treaty.RunningCount {
 	var hash treaty.Hash
 	for _, id := range ids {
@@ -82,7 +82,7 @@ func countOf(ids []treaty.Hash) treaty.RunningCount {
 	return treaty.RunningCount{Count: uint64(len(ids)), Hash: hash}
 }
 
-// Bytes that are not a state are refused; bytes that are accepted are their own encoding and make a state that works.
+// Would catch a Decode that accepts non-canonical bytes, or returns a state that panics when it is used.
 func FuzzDecode(f *testing.F) {
 	net := nets[0]
 	for i := range 4 {

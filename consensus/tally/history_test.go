@@ -17,7 +17,7 @@ import (
 // start is second 0 of every history: a multiple of the window.
 var start = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 
-// history drives one tally by a small language; testdata/README says the words.
+// history drives one tally with the script language that testdata/README describes.
 type history struct {
 	*treatytest.Fixture
 	state   *tally.State
@@ -30,10 +30,10 @@ type history struct {
 	stamp   map[treaty.Nation]treaty.Time
 	records map[string]*treaty.Record
 	verdict int
-	// verdicts are all so far, by name: V1, V2 ...
+	// verdicts holds all verdicts so far, by their names V1, V2 and so on.
 	verdicts map[string]*treaty.Verdict
-	earlier  map[string][]byte // ledger entries of the network before: P1, P2 ...
-	latest   treaty.Hash       // consultation
+	earlier  map[string][]byte // the predecessor accord's entries, by their names P1, P2 and so on
+	latest   treaty.Hash       // the id of the latest consultation
 }
 
 func newHistory(n int, change func(*treaty.Accord)) *history {
@@ -45,7 +45,7 @@ func newHistory(n int, change func(*treaty.Accord)) *history {
 	}
 }
 
-// inherit names the verdicts of the network before.
+// inherit makes the verdicts of the predecessor accord's history available by name.
 func (h *history) inherit(before *history) {
 	h.earlier = map[string][]byte{}
 	for name, v := range before.verdicts {
@@ -54,7 +54,7 @@ func (h *history) inherit(before *history) {
 	}
 }
 
-// Histories hold the rules of the package comment to what they give, in words a person can check.
+// TestHistories checks the guarantees of the package comment against the readable scripts in testdata/histories.
 func TestHistories(t *testing.T) {
 	datadriven.Walk(t, "testdata/histories", func(t *testing.T, path string) {
 		var h *history
@@ -168,8 +168,8 @@ func (h *history) name(id treaty.Hash) string {
 	return id.Short()
 }
 
-// checkReplays: records applied again over any later state change nothing; a second instance, one that is written and
-// read between any two records, one cloned, and one that sees only the leaves all end with the same bytes.
+// checkReplays checks that applying the records again changes nothing. It also checks that three more tallies end with
+// the same bytes: one reloaded after every record, one cloned after every record, and one that sees only the leaves.
 func (h *history) checkReplays(t *testing.T) {
 	t.Helper()
 	want := h.state.Encode()

@@ -8,23 +8,23 @@ import (
 	"truceline/treaty"
 )
 
-// hourly counts what the tally derives, and says so in the ledger when an hour of its time begins.
-type hourly struct {
+// hourlyCounter holds the running counts of derived entries, which the tally writes to the ledger once an hour.
+type hourlyCounter struct {
 	Verdicts treaty.RunningCount `cbor:"1,keyasint"`
 	Others   treaty.RunningCount `cbor:"2,keyasint"`
-	// Since is the hour of ledger time that has its count, as the time when it began.
+	// Since is the start of the latest hour of ledger time for which a count was written.
 	Since treaty.Time `cbor:"3,keyasint"`
 }
 
-func newHourly(p treaty.Policy) *hourly {
+func newHourlyCounter(p treaty.Policy) *hourlyCounter {
 	if !p.CountsHourly() {
 		return nil
 	}
-	return new(hourly)
+	return new(hourlyCounter)
 }
 
-// check reports whether a decoded count is one that countDerived can go on from.
-func (h *hourly) check(p treaty.Policy) error {
+// check validates a decoded counter, which may be nil, against the accord's policy.
+func (h *hourlyCounter) check(p treaty.Policy) error {
 	if (h != nil) != p.CountsHourly() {
 		return fmt.Errorf("%w: tally state: an hourly count, or none, against the accord's rules", treaty.ErrMalformed)
 	}
@@ -37,7 +37,8 @@ func (h *hourly) check(p treaty.Policy) error {
 	return errors.Join(h.Verdicts.Check(), h.Others.Check())
 }
 
-// countDerived adds what a record has brought, and the hour's count where the record begins an hour.
+// countDerived counts the entries that a record has derived. If the record starts a new hour of ledger time, it also
+// appends the hourly count and resets the hourly quotas.
 func (s *State) countDerived(now treaty.Time, res *Result) {
 	h := s.hourly
 	if h == nil {
@@ -48,7 +49,7 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 		switch {
 		case treaty.IsVerdict(e):
 			h.Verdicts = h.Verdicts.Add(id)
-		case !treaty.IsStatement(e): // like the records that they stand for, statements are not counted
+		case !treaty.IsStatement(e): // a statement only mirrors a record, and records are not counted
 			h.Others = h.Others.Add(id)
 		}
 	}

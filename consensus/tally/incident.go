@@ -9,40 +9,41 @@ import (
 	"truceline/treaty"
 )
 
-// incident is a kept incident. Exported fields are stored.
+// incident is a proposed incident within the horizon. Its exported fields are stored.
 type incident struct {
 	ID       treaty.Hash     `cbor:"1,keyasint"`
 	Proposer treaty.Nation   `cbor:"2,keyasint"`
-	Order    uint64          `cbor:"3,keyasint"` // its place among all incidents taken, from 1
+	Order    uint64          `cbor:"3,keyasint"` // position among all accepted incidents, from 1
 	Body     treaty.Incident `cbor:"4,keyasint"`
 	At       treaty.Time     `cbor:"5,keyasint"` // ledger time when it was ordered
 	Deadline treaty.Time     `cbor:"6,keyasint"`
-	// Attestations are those that count, one a nation, in roster order.
+	// Attestations holds the counted attestations, at most one per nation, in roster order.
 	Attestations []*attestation `cbor:"7,keyasint"`
-	// Verdict and Outcome are its latest verdict's, zero while undecided.
+	// Verdict and Outcome are the id and outcome of the incident's latest verdict, or zero while it is undecided.
 	Verdict treaty.Hash    `cbor:"8,keyasint,omitzero"`
 	Outcome treaty.Finding `cbor:"9,keyasint,omitempty"`
 
-	inCase    *eventCase
-	amends    *incident // nil when Body.Amends is zero
-	forgotten bool      // beyond the horizon: its citations do not count
+	inCase *eventCase
+	amends *incident // nil when Body.Amends is zero
+	pruned bool      // the case is beyond the horizon, so its citations no longer count
 }
 
 func (c *incident) decided() bool { return c.Outcome != 0 }
 
-// eventCase is all that is proposed and decided about one event: a first incident and those that amend it.
+// eventCase is a case: the first incident about an event, the incidents that amend it, and the standing verdict.
 type eventCase struct {
 	Incidents []*incident `cbor:"1,keyasint"` // in ledger order
-	// Current is the verdict that stands, with its outcome; each verdict names the one it supersedes.
+	// Current and Outcome are the id and outcome of the case's standing verdict.
 	Current treaty.Hash    `cbor:"2,keyasint,omitzero"`
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
 	// LastAt is the ledger time of the case's last verdict.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
-	// Closed, under rules 2, says that Current is a withdrawal or an inquiry's verdict. No incident supersedes it.
+	// Closed is true if Current is a withdrawal or an inquiry's verdict, which no incident can supersede. It is never
+	// set before rules 2.
 	Closed bool `cbor:"5,keyasint,omitempty"`
 }
 
-// pending is how many of a case's incidents are undecided.
+// pending returns the number of undecided incidents in the case.
 func (k *eventCase) pending() (n int) {
 	for _, c := range k.Incidents {
 		if !c.decided() {
@@ -52,17 +53,18 @@ func (k *eventCase) pending() (n int) {
 	return n
 }
 
-// aboutSameEvent reports whether cites are about the event of a case: they name more than half of the detections that it
-// began with, so that an amendment of an amendment cannot lead away from the event either. Once a BREACH stands they
-// must also share what it rests on: the first citations are one nation's choice, and may be a report that fits whatever
-// happens within minutes.
+// aboutSameEvent reports whether cites describe the event of case k. They must contain more than half of the detections
+// of its first incident, so that a chain of amendments cannot drift to another event. Once a BREACH stands they must
+// also share its evidence, because one nation chose the first detections, and may have chosen a vague report that fits
+// any event within minutes.
 func (s *State) aboutSameEvent(k *eventCase, cites treaty.Cites) bool {
 	return k.sharesFirstCites(cites) && s.sharesGrounds(k, cites)
 }
 
-// sharesGrounds reports whether cites share with the BREACH that stands in a case, if one does, detections of more than
-// half of its independent nations, each cited by f+1 of those who called it. However many reports liars have that fit
-// both events, they are fewer nations: a finding stands without e of them.
+// sharesGrounds reports whether cites share the evidence of the BREACH that stands in case k. It is true if no BREACH
+// stands. cites must contain detections of more than half of the BREACH's independent nations, each cited by f+1
+// accusers. Counting nations rather than detections defeats Byzantine nations with many reports that fit two events:
+// they are a minority, because a finding holds without any e nations.
 func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	if k.Outcome != treaty.Breach {
 		return true
@@ -77,8 +79,8 @@ func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 		if e == nil || !grounds.has(e.nation) || shared.has(e.nation) {
 			continue
 		}
-		for _, u := range e.citations[r.Index] {
-			if u.incident == k.Incidents[i] && bits.OnesCount64(uint64(u.breachBy)) > s.net.F {
+		for _, cit := range e.citations[r.Index] {
+			if cit.incident == k.Incidents[i] && bits.OnesCount64(uint64(cit.breachBy)) > s.net.F {
 				shared.add(e.nation)
 			}
 		}
@@ -86,7 +88,7 @@ func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	return 2*bits.OnesCount64(uint64(shared)) > bits.OnesCount64(uint64(grounds))
 }
 
-// sharesFirstCites reports whether cites name more than half of the detections that the case began with.
+// sharesFirstCites reports whether cites contain more than half of the detections of the case's first incident.
 func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
 	first := k.Incidents[0].Body.Cites
 	shared := 0
@@ -111,13 +113,13 @@ func (k *eventCase) clone() *eventCase {
 	d.Incidents = nil
 	for _, c := range k.Incidents {
 		e := *c
-		e.Attestations = slices.Clone(c.Attestations) // an attestation never changes
+		e.Attestations = slices.Clone(c.Attestations) // attestations are immutable, so they can be shared
 		d.Incidents = append(d.Incidents, &e)
 	}
 	return &d
 }
 
-// decidedCase says that a case had its last verdict at a ledger time.
+// decidedCase is an entry of State.pruneQueue: a case, and the ledger time of one of its verdicts.
 type decidedCase struct {
 	*eventCase
 	at treaty.Time
@@ -127,11 +129,11 @@ func sortIncidents(cs []*incident) {
 	slices.SortFunc(cs, func(a, b *incident) int { return cmp.Compare(a.Order, b.Order) })
 }
 
-func sortClosing(cs []decidedCase) {
+func sortByVerdictTime(cs []decidedCase) {
 	slices.SortStableFunc(cs, func(a, b decidedCase) int { return cmp.Compare(a.at, b.at) })
 }
 
-// takeIncident opens an incident.
+// takeIncident opens the incident that nation i proposes, or returns the values for Result.Rejected and Result.About.
 func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected string, about treaty.Hash) {
 	n, b := &s.nations[i], r.Incident
 	var amends *incident
@@ -176,7 +178,7 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 	return "", treaty.Hash{}
 }
 
-// checkCites says why a list cites something that is not sealed.
+// checkCites returns a rejection reason unless every cited detection is in a stored seal.
 func (s *State) checkCites(cites treaty.Cites) (rejected string) {
 	for _, c := range cites {
 		e := s.seals[c.Seal]

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// nation finds one by the first letter of its code.
+// nation returns the nation whose code begins with the letter s.
 func (h *history) nation(s string) (treaty.Nation, error) {
 	for _, k := range h.Net.Nations() {
 		if strings.EqualFold(s, string(k)) || len(s) == 1 && strings.EqualFold(s, string(k[:1])) {
@@ -36,7 +36,7 @@ func (h *history) nationsOf(s string) ([]treaty.Nation, error) {
 	return ks, nil
 }
 
-// args are key=value words.
+// args holds the key=value arguments of a script line.
 type args map[string]string
 
 func (a args) get(key, def string) string {
@@ -54,7 +54,7 @@ func (a args) num(key string, def int64) int64 {
 	return v
 }
 
-// at reads a time in seconds since start, with a fraction.
+// at parses an argument as a time in seconds since start, which may have a fraction.
 func (a args) at(key string, def treaty.Time) treaty.Time {
 	s, ok := a[key]
 	if !ok {
@@ -74,7 +74,7 @@ func seconds(t treaty.Time) string {
 	return strconv.FormatFloat(t.Sub(start).Seconds(), 'f', -1, 64) + "s"
 }
 
-// run does one line and says what came of it.
+// run executes one line of a script, and returns its output.
 func (h *history) run(f []string) (string, error) {
 	a := args{}
 	var words []string
@@ -146,7 +146,7 @@ func (h *history) run(f []string) (string, error) {
 				return nil, err
 			}
 			raw, err := treaty.SignAnswer(h.Net, k, h.Keys[k].Government, x)
-			if a["by"] == "node" { // which is not a government
+			if a["by"] == "node" { // sign with the node's key, which is not a government's
 				raw, err = h.Signers[k].Sign(treaty.TypeAnswer, treaty.Encode(x))
 			}
 			return &treaty.Delivery{Answer: raw}, err
@@ -163,7 +163,7 @@ func (h *history) run(f []string) (string, error) {
 	case "withdraw": // withdraw <nations> <verdict> [as=<verdict>]
 		return h.each(words[1], "withdraw", a, func(treaty.Nation) (treaty.Body, error) {
 			if entry := h.earlier[words[2]]; entry != nil {
-				r, _ := h.Net.Withdrawal(entry, "wrong") // the tally is to refuse what is wrong with it
+				r, _ := h.Net.Withdrawal(entry, "wrong") // the tally must reject an invalid withdrawal itself
 				r.Earlier.Epoch = uint32(a.num("epoch", int64(r.Earlier.Epoch)))
 				r.Withdraws.Party = treaty.Party(a.get("party", string(r.Withdraws.Party)))
 				return r, nil
@@ -193,7 +193,7 @@ func (h *history) run(f []string) (string, error) {
 	return "", fmt.Errorf("unknown word %q", words[0])
 }
 
-// now is a nation's latest time, so that a record does not move it unless told.
+// now returns a nation's latest time, so that a record without at= does not advance it.
 func (h *history) now(k treaty.Nation) treaty.Time {
 	return max(h.stamp[k], start)
 }
@@ -231,7 +231,7 @@ func (h *history) runSeal(words []string, a args) (string, error) {
 	return out, nil
 }
 
-// cites reads "a0:0,a0:1,b0" (no index means 0); "x" is a seal nobody made.
+// cites parses a list such as "a0:0,a0:1,b0". The index defaults to 0, and "x" is a seal that does not exist.
 func (h *history) cites(s string) (treaty.Cites, error) {
 	var refs []treaty.Ref
 	for _, w := range strings.Split(s, ",") {
@@ -327,7 +327,7 @@ func (h *history) runAttest(words []string, a args) (string, error) {
 	return out, nil
 }
 
-// each applies one record of each of some nations.
+// each applies one record for each of the listed nations.
 func (h *history) each(
 	nations, name string, a args, body func(treaty.Nation) (treaty.Body, error),
 ) (out string, err error) {
@@ -371,7 +371,7 @@ func (h *history) runNotice(words []string, a args) (out string, err error) {
 	return out, nil
 }
 
-// apply signs a record, with seq=+2 a number too high, and applies it.
+// apply signs and applies a record. The argument seq=+2 skips a sequence number.
 func (h *history) apply(k treaty.Nation, name string, a args, at treaty.Time, body treaty.Body) (string, error) {
 	seq := h.seq[k] + uint64(a.num("seq", 1))
 	r, err := h.Signers[k].SignRecord(seq, at, body)
@@ -384,7 +384,7 @@ func (h *history) apply(k treaty.Nation, name string, a args, at treaty.Time, bo
 	return h.take(name, r), nil
 }
 
-// take applies a record and prints what came of it; plain success of a tick is not printed.
+// take applies a record and describes the result. It prints nothing for a tick without consequences.
 func (h *history) take(name string, r *treaty.Record) string {
 	res := h.state.Apply(r)
 	h.applied = append(h.applied, r)

@@ -17,8 +17,8 @@ func containsLine(text, begin, end string) bool {
 	return false
 }
 
-// The leader alone holds back the seals of the three of seven nations that heard an event, and orders everybody else's
-// records meanwhile: up to Policy.SealWait that must make nobody late, nor let anybody reveal; beyond it, it does.
+// The leader delays the seals of the three witnesses among seven nations, and orders all other records. Would catch a
+// seal that becomes late, or a window that closes, before Policy.SealWait, and one that does not after it.
 func TestLeaderCannotMakeLate(t *testing.T) {
 	for _, hold := range []time.Duration{
 		0, 3 * time.Second, 5 * time.Second, 20 * time.Second, 30 * time.Second,
@@ -58,18 +58,18 @@ func TestLeaderCannotMakeLate(t *testing.T) {
 	}
 }
 
-// Whatever closes a window, what is sealed for it afterwards is late: else somebody could read a batch and still count.
-// A window that is closed stays closed, also when a nation that was not waited for comes back and seals it.
+// Would catch a seal that counts as timely after its window has closed, which would let a nation copy a revealed batch.
+// Would also catch a window that reopens when a silent nation returns.
 func TestClosedStaysClosed(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()
 	absent := ks[3]
 	i := 0
-	for ; i < 60; i++ { // the last nation falls silent; the others go on
+	for ; i < 60; i++ { // the last nation falls silent, and the others keep sealing
 		for _, k := range ks[:3] {
 			c.seal(k, i, 1, 0, "")
 		}
-		if i > 1 && c.s.Closed() >= c.w+treaty.Window(i)-1 { // waited for no longer: grace alone decides
+		if i > 1 && c.s.Closed() >= c.w+treaty.Window(i)-1 { // windows no longer wait for the silent nation
 			break
 		}
 		p := c.net.Accord.Policy
@@ -83,7 +83,7 @@ func TestClosedStaysClosed(t *testing.T) {
 		t.Errorf("a silent nation is waited for for %s, want %s", silent, want)
 	}
 	closed := c.s.Closed()
-	for _, back := range []treaty.Window{10, 5, 1} { // now it listens again, and has not sealed what comes after
+	for _, back := range []treaty.Window{10, 5, 1} { // the nation returns, but has not sealed the later windows
 		id := c.seal(absent, int(closed-back-c.w), 1, 0, "")
 		if v, _ := c.s.Seal(id); !v.Late {
 			t.Errorf("a seal of a window that was closed %d windows ago counts as independent", back)
@@ -98,7 +98,7 @@ func TestClosedStaysClosed(t *testing.T) {
 	}
 }
 
-// One nation that listens and never seals in time delays the others' batches by SealWait and no longer.
+// Would catch a listening nation that delays the others' batches by more than SealWait, by never sealing in time.
 func TestWaitIsBounded(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// hearing is a tally, the book of its nations and their last seals.
+// hearing is a test fixture: a tally, a builder for its nations' records, and their last seals.
 type hearing struct {
 	*book
 	t    *testing.T
@@ -19,8 +19,8 @@ type hearing struct {
 	last map[treaty.Nation]treaty.Hash
 }
 
-// newHearing opens it with an empty seal of every nation, of the window before the first, and with a policy in which
-// two nations with one modality carry a BREACH.
+// newHearing returns a fixture in which every nation has an empty seal for the window before the first. Under its
+// policy, two nations with one modality suffice for a BREACH.
 func newHearing(t *testing.T, n int) *hearing {
 	net := treatytest.NewWith(n, func(a *treaty.Accord) { a.Policy.OneModalityNations = 2 }).Net
 	c := &hearing{
@@ -33,7 +33,7 @@ func newHearing(t *testing.T, n int) *hearing {
 	return c
 }
 
-// seal seals window i after the first with count detections, signed at its end, for the ledger delay later.
+// seal has nation k seal count detections in the i-th window after the first, delay after that window's end.
 func (c *hearing) seal(k treaty.Nation, i int, count uint32, delay time.Duration, rejected string) treaty.Hash {
 	c.t.Helper()
 	r := c.makeSeal(k, i, count, delay)
@@ -52,7 +52,7 @@ func (c *hearing) makeSeal(k treaty.Nation, i int, count uint32, delay time.Dura
 	return c.record(k, b.Window.End(c.net.Accord.Policy.Window()).Add(delay), b)
 }
 
-// tick moves a nation's time to sec seconds after the start.
+// tick moves the given nations' times to sec seconds after the start.
 func (c *hearing) tick(sec int, ks ...treaty.Nation) {
 	c.t.Helper()
 	for _, k := range ks {
@@ -67,7 +67,7 @@ func (c *hearing) incident(k treaty.Nation, cites treaty.Cites, amends treaty.Ha
 	return r.ID
 }
 
-// notConfirmed is what an honest node answers that finds no such event: it cites what the incident cites.
+// notConfirmed returns the attestation of an honest node that finds no such event. It repeats the incident's citations.
 func (c *hearing) notConfirmed(id treaty.Hash, cites treaty.Cites) *treaty.Attestation {
 	a := c.breach(id, cites)
 	a.Assessment.Finding, a.Assessment.Party, a.Assessment.Clause = treaty.Inconclusive, "", ""
@@ -81,7 +81,7 @@ func (c *hearing) noBreach(id treaty.Hash, cites treaty.Cites) *treaty.Attestati
 	return a
 }
 
-// heard seals window i with two detections for some nations and cites the first of each.
+// heard has each given nation seal two detections in window i, and returns citations of each nation's first.
 func (c *hearing) heard(i int, ks ...treaty.Nation) (cites treaty.Cites) {
 	c.t.Helper()
 	var refs []treaty.Ref
@@ -91,7 +91,7 @@ func (c *hearing) heard(i int, ks ...treaty.Nation) (cites treaty.Cites) {
 	return treaty.NewCites(refs)
 }
 
-// judged is a case with a BREACH by all nations but the last, which the last now wants to be rid of.
+// judged returns a case in which all nations but the last have attested a BREACH. The last nation is the attacker.
 func judged(t *testing.T, n int) (c *hearing, in treaty.Hash, cites treaty.Cites) {
 	c = newHearing(t, n)
 	honest := c.net.Nations()[:n-1]
@@ -111,8 +111,8 @@ func (c *hearing) stands(in treaty.Hash, want treaty.Finding) {
 	}
 }
 
-// One nation amends a BREACH with the same detections when the others have forgotten the evidence, or with so many
-// more that the event cannot be recognised. All that the honest nations can say is that they do not confirm it.
+// One nation amends a BREACH after the others have discarded the evidence, or adds so many detections that the event is
+// unrecognizable. The honest nations can only attest INCONCLUSIVE. Would catch that verdict superseding the BREACH.
 func TestAmendAway(t *testing.T) {
 	for n := 4; n <= 7; n++ {
 		c, in, cites := judged(t, n)
@@ -134,7 +134,7 @@ func TestAmendAway(t *testing.T) {
 		if after, _ := c.s.Incident(in); after.Current != before.Current || after.First != in {
 			t.Errorf("n=%d: another verdict stands", n)
 		}
-		// The honest nations can still change their minds, by a finding.
+		// The honest nations can still supersede the BREACH with a finding.
 		again := c.incident(honest[1], cites, am, "")
 		for _, k := range honest {
 			must(t, c.s, c.record(k, start, c.noBreach(again, cites)), "")
@@ -143,8 +143,8 @@ func TestAmendAway(t *testing.T) {
 	}
 }
 
-// One nation amends a BREACH with detections of another, harmless event, about which everybody rightly says NO_BREACH:
-// with those alone, with half of the event beside them, and by way of an amendment that is about the event.
+// One nation amends a BREACH with the detections of a harmless event, on which all rightly attest NO_BREACH. It cites
+// them alone, with half of the original event, and within a valid amendment. Would catch the BREACH being superseded.
 func TestAmendWithAnotherEvent(t *testing.T) {
 	c, in, cites := judged(t, 7)
 	honest, liar := c.net.Nations()[:6], c.net.Nations()[6]
@@ -168,21 +168,20 @@ func TestAmendWithAnotherEvent(t *testing.T) {
 		must(t, c.s, c.record(k, start, c.noBreach(am, quarry)), tally.RejectedOtherEvent)
 	}
 	c.stands(in, treaty.Breach)
-	// The other event is not lost in it: it has an incident of its own.
+	// The harmless event can still get its own incident.
 	own := c.incident(honest[0], quarry, treaty.Hash{}, "")
 	for _, k := range honest {
 		must(t, c.s, c.record(k, start, c.noBreach(own, quarry)), "")
 	}
 	c.stands(own, treaty.NoBreach)
-	// Nor can two steps lead away: the amendment of an amendment is held against the case's first incident.
+	// Two amendments cannot drift away either, because each is compared with the case's first incident.
 	c.tick(130, c.net.Nations()...)
 	c.incident(liar, quarry, am, tally.RejectedOtherEvent)
 	c.stands(in, treaty.Breach)
 }
 
-// Three of seven nations called a BREACH in time; the other four find it with evidence that came late. All seven must
-// be able to say so on the amendment, also those that have called it before, and also after another amendment in
-// between.
+// Three of seven nations attest a BREACH in time, and four find it with late evidence. Would catch a nation that cannot
+// attest it on the amendment because it did so before, also with another amendment in between.
 func TestReopen(t *testing.T) {
 	c := newHearing(t, 7)
 	ks := c.net.Nations()
@@ -205,7 +204,7 @@ func TestReopen(t *testing.T) {
 	c.stands(in, treaty.Breach)
 	again := c.incident(ks[4], all, am, "")
 	must(t, c.s, c.record(ks[0], start, c.breach(again, all)), "")
-	// In another case the same detections still carry one BREACH of a nation.
+	// In another case, the same detections cannot support a nation's second BREACH.
 	other := c.incident(ks[0], treaty.NewCites(refsOf(early)[:1]), treaty.Hash{}, "")
 	must(t, c.s, c.record(ks[0], start, c.breach(other, early)), tally.RejectedSecondBreach)
 }
@@ -217,8 +216,8 @@ func refsOf(c treaty.Cites) (refs []treaty.Ref) {
 	return refs
 }
 
-// One nation, whose detection everybody cites, seals the windows of the next hours at once to push that seal out of
-// memory: the future is refused, and what may be sealed pushes out nothing within the horizon.
+// A nation whose detection all others cite seals the next hours' windows at once, to evict that seal. Would catch an
+// accepted seal of the far future, and an evicted seal within the horizon.
 func TestSealFlood(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()
@@ -245,8 +244,8 @@ func TestSealFlood(t *testing.T) {
 	c.stands(in, treaty.Breach)
 }
 
-// A nation whose clock was years ahead, before ledger time began or after, is heard again when its clock is right: at
-// once, or as soon as a seal may be ahead.
+// Would catch a nation that stays locked out after correcting a clock that was years ahead, before or after ledger time
+// began. It must be able to seal again at once, or within Policy.SealAhead.
 func TestWrongClock(t *testing.T) {
 	c := newHearing(t, 4)
 	const years = 100_000_000 // windows
@@ -258,7 +257,7 @@ func TestWrongClock(t *testing.T) {
 
 	c = newHearing(t, 4)
 	c.s, c.seq, c.last = tally.New(c.net), map[treaty.Nation]uint64{}, map[treaty.Nation]treaty.Hash{}
-	far := c.seal(k, years, 1, 0, "") // nobody knows better yet
+	far := c.seal(k, years, 1, 0, "") // accepted, because ledger time has not begun
 	for _, o := range c.net.Nations() {
 		if o != k {
 			c.seal(o, 0, 0, 0, "")
@@ -280,8 +279,8 @@ func TestWrongClock(t *testing.T) {
 	}
 }
 
-// A node that seals on before it knows that a seal of its own was rejected loses that one, and not all that follow. A
-// seal that names neither its last nor its last that counts is still refused.
+// Would catch a node that loses all later seals because it kept sealing before it learned of a rejection. A seal that
+// names neither the last ordered nor the last accepted seal must still be rejected.
 func TestChainGoesOn(t *testing.T) {
 	c := newHearing(t, 4)
 	k := c.net.Nations()[0]
@@ -296,8 +295,8 @@ func TestChainGoesOn(t *testing.T) {
 	}
 }
 
-// A liar proposes incident after incident over its own, never revealed detections. Every honest nation answers each
-// with "not confirmed", which cites what the incident cites. That must cost them nothing.
+// A Byzantine nation proposes many incidents on its own unrevealed detections. Honest nations attest "not confirmed" to
+// each, and repeat its citations. Would catch those attestations using up the honest nations' quotas.
 func TestQuotaOfOthers(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()
@@ -317,7 +316,7 @@ func TestQuotaOfOthers(t *testing.T) {
 			}
 			n++
 		}
-		for _, k := range ks[:3] { // everybody's windows go on
+		for _, k := range ks[:3] { // the other nations keep sealing
 			c.seal(k, i+1, 0, 0, "")
 		}
 	}

@@ -7,27 +7,30 @@ import (
 	"truceline/treaty"
 )
 
-// MaxMisbehaviour is how many misbehaviours of one kind are kept of one nation. More are leaves that anybody can check,
-// and change nothing: a nation cannot crowd one kind out with another, nor make everybody remember without end.
+// MaxMisbehaviour is the number of misbehaviours of each kind that are stored per nation. Further proofs still enter
+// the ledger, but have no effect. The limit bounds the state, and applies per kind so that one kind cannot crowd out
+// another.
 const MaxMisbehaviour = 16
 
-// Misbehaviour is a proven contradiction: the first record that proves it, for each nation, kind and place.
+// Misbehaviour is a proof that a nation contradicted itself. Only the first proof is stored for each nation, Kind and
+// About.
 type Misbehaviour struct {
 	Kind   treaty.MisbehaviourKind `cbor:"1,keyasint"`
-	About  treaty.Hash             `cbor:"2,keyasint"` // treaty.Proven.About
-	Record treaty.Hash             `cbor:"3,keyasint"` // the leaf that has the statements
-	By     treaty.Nation           `cbor:"4,keyasint"` // who brought it; its word counts for nothing
+	About  treaty.Hash             `cbor:"2,keyasint"` // the subject of the contradiction (treaty.Proven.About)
+	Record treaty.Hash             `cbor:"3,keyasint"` // the record that contains the conflicting statements
+	By     treaty.Nation           `cbor:"4,keyasint"` // the reporting nation, which need not be trusted
 	At     treaty.Time             `cbor:"5,keyasint"` // ledger time when it was taken
 }
 
-// takeMisbehaviour keeps what a record proves. It checks the statements' signatures itself: nobody has before.
+// takeMisbehaviour verifies and stores a proof of misbehaviour. It checks the signatures of the enclosed statements,
+// because the caller of Apply has verified only the record's own.
 func (s *State) takeMisbehaviour(r *treaty.Record, now treaty.Time) (rejected string, about treaty.Hash) {
 	b := r.Misbehaviour
 	p, err := s.net.CheckMisbehaviour(b)
 	if err != nil {
 		return RejectedUnproven, treaty.Hash{}
 	}
-	n := &s.nations[s.net.Index(b.Accused)] // a member: its signatures verify
+	n := &s.nations[s.net.Index(b.Accused)] // the accused is a member, since its signatures verified
 	kept := 0
 	for _, m := range n.misbehaviour {
 		if m.Kind != b.Kind {
@@ -46,7 +49,7 @@ func (s *State) takeMisbehaviour(r *treaty.Record, now treaty.Time) (rejected st
 	return "", treaty.Hash{}
 }
 
-// Misbehaviour is what is proven against a nation, in ledger order.
+// Misbehaviour returns the proven misbehaviours of a nation, in ledger order.
 func (s *State) Misbehaviour(k treaty.Nation) []Misbehaviour {
 	if i := s.net.Index(k); i >= 0 {
 		return slices.Clone(s.nations[i].misbehaviour)
@@ -54,7 +57,7 @@ func (s *State) Misbehaviour(k treaty.Nation) []Misbehaviour {
 	return nil
 }
 
-// checkMisbehaviour checks a stored list.
+// checkMisbehaviour validates one nation's misbehaviours in a decoded state.
 func (s *State) checkMisbehaviour(list []Misbehaviour) error {
 	type place struct {
 		kind  treaty.MisbehaviourKind

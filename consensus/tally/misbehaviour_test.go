@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// court is a tally that records are brought to, each nation's under its own numbers.
+// court is a test fixture: a tally, and each nation's sequence number for its reports.
 type court struct {
 	t   *testing.T
 	f   *treatytest.Fixture
@@ -23,7 +23,7 @@ func newCourt(t *testing.T) *court {
 	return &court{t, f, tally.New(f.Net), map[treaty.Nation]uint64{}}
 }
 
-// report lets a nation bring two heads of the accused, of one term, that part at index.
+// report has a nation submit two log heads that the accused signed in one term, and that differ at index.
 func (c *court) report(
 	by, accused, signer treaty.Nation, term uint64, index uint64, other string,
 ) (treaty.Hash, tally.Result) {
@@ -97,7 +97,7 @@ func TestMisbehaviourKept(t *testing.T) {
 	if !copied.Equal(c.s) || !stored.Equal(c.s) || stored.Describe(nil) != c.s.Describe(nil) {
 		t.Error("the state does not survive copying or storing")
 	}
-	// What the copy learns, the original does not: they share nothing that changes.
+	// Changing the clone must not change the original.
 	was := c.s
 	c.s = copied
 	c.report("AUT", "CZE", "CZE", 9, 18, "two")

@@ -9,43 +9,43 @@ import (
 	"truceline/treaty"
 )
 
-// filing is a kept notice. It never changes once ledger time has begun.
+// filing is a notice that one nation has filed. It is immutable once ledger time has begun.
 type filing struct {
 	Record treaty.Hash   `cbor:"1,keyasint"`
 	At     treaty.Time   `cbor:"2,keyasint"` // ledger time when it was taken
 	Notice treaty.Notice `cbor:"3,keyasint"`
 }
 
-// takeNotice keeps a notice. What it is worth is for the accord's rules to say (treaty.Docket), which ask for the same
-// one from f+1 nations.
+// takeNotice stores nation i's notice. treaty.Docket decides its effect, and requires the same notice from f+1 nations.
 func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected string, about treaty.Hash) {
 	n, b := &s.nations[i], r.Notice
 	if b.Until < s.oldestNoticeEnd(now) {
 		return RejectedNoticeOver, treaty.Hash{}
 	}
 	if k := slices.IndexFunc(n.notices, func(f filing) bool { return f.Notice == *b }); k >= 0 {
-		return RejectedRepeated, n.notices[k].Record // it counts since the first
+		return RejectedRepeated, n.notices[k].Record // the time of the first filing counts
 	}
-	if len(n.notices) >= treaty.MaxFilings { // more are leaves without effect, and crowd out nobody else's
+	if len(n.notices) >= treaty.MaxFilings { // the quota is per nation, so no nation can crowd out another's notices
 		return RejectedQuota, treaty.Hash{}
 	}
 	at, _ := slices.BinarySearchFunc(n.notices, b.Until, func(f filing, t treaty.Time) int {
-		return cmp.Or(cmp.Compare(f.Notice.Until, t), -1) // behind those that end with it
+		return cmp.Or(cmp.Compare(f.Notice.Until, t), -1) // insert after the notices with the same end
 	})
 	n.notices = slices.Insert(n.notices, at, filing{Record: r.ID, At: now, Notice: *b})
 	return "", treaty.Hash{}
 }
 
-// soundToSeal is more than lies between an act and the last seal of evidence for it that nodes search for it
+// maxActToSeal exceeds the longest time between an act and the last seal that nodes search for its evidence
 // (node/judging/search).
-const soundToSeal = 10 * time.Minute
+const maxActToSeal = 10 * time.Minute
 
-// oldestNoticeEnd is when a notice must end, or later, to be kept: what was sealed can be judged for a horizon.
+// oldestNoticeEnd returns the earliest end time of a notice that is still stored. It is also the time of the oldest act
+// that can still be judged, because seals can be cited for one horizon.
 func (s *State) oldestNoticeEnd(now treaty.Time) treaty.Time {
-	return now.Add(-s.net.Accord.Policy.Horizon() - soundToSeal)
+	return now.Add(-s.net.Accord.Policy.Horizon() - maxActToSeal)
 }
 
-// dropNotices forgets what covers no act that can still be judged.
+// dropNotices drops the nation's notices that ended before from.
 func (n *nation) dropNotices(from treaty.Time) {
 	k := 0
 	for k < len(n.notices) && n.notices[k].Notice.Until < from {
@@ -54,7 +54,8 @@ func (n *nation) dropNotices(from treaty.Time) {
 	n.notices = n.notices[k:]
 }
 
-// Docket is what the nations have filed through a ledger time. It changes no more once ledger time is beyond that.
+// Docket returns the stored notices that were filed up to ledger time through. No filing is added to the result once
+// ledger time has passed through.
 func (s *State) Docket(through treaty.Time) *treaty.Docket {
 	d := &treaty.Docket{Through: through}
 	for i := range s.nations {
@@ -70,7 +71,7 @@ func (s *State) Docket(through treaty.Time) *treaty.Docket {
 	return d
 }
 
-// checkNotices checks a stored list.
+// checkNotices validates one nation's notices in a decoded state.
 func checkNotices(list []filing) error {
 	seen := map[treaty.Notice]bool{}
 	for i := range list {

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// One nation files notices without end. Catches a state that grows with them, one nation's flood that keeps another's
-// notice out, room that never comes back, and a stored list that a liar could have made longer than anybody's.
+// One nation floods the tally with notices. Would catch unbounded growth, a flood that keeps out another nation's
+// notice, a quota that is never released, and a decoded list that exceeds the quota.
 func TestNoticeFlood(t *testing.T) {
 	net := treatytest.New(4).Net
 	s, b := tally.New(net), newBook(net)
@@ -27,7 +27,7 @@ func TestNoticeFlood(t *testing.T) {
 			Until: start.Add(time.Hour + time.Duration(i)),
 		}
 	}
-	for i := range treaty.MaxFilings { // the last to end first, so that each has its place before the others
+	for i := range treaty.MaxFilings { // latest end first, so that each notice is inserted at the front
 		must(t, s, b.record("AUT", start, notice(treaty.MaxFilings-i)), "")
 	}
 	full := s.Encode()

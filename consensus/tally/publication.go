@@ -11,7 +11,7 @@ import (
 // publication is the state of the public log, which consists of all derived entries (treaty.Publish).
 type publication struct {
 	Entries uint64 `cbor:"1,keyasint"`
-	// Published is how many of them were derived before the current minute of ledger time.
+	// Published is the number of entries that were derived before the current minute of ledger time.
 	Published uint64 `cbor:"2,keyasint"`
 	// Statements counts each nation's statements since the last hourly count, in roster order.
 	Statements []uint32 `cbor:"3,keyasint"`
@@ -47,9 +47,9 @@ func (s *State) Published() uint64 {
 	return s.public.Published
 }
 
-// deriveStatement puts the public form of a record with effect before the entries that follow from it. A nation has
-// treaty.MaxRemarks statements an hour, so that it cannot flood the public log. Answers and determinations do not
-// count: the entries of consultations and inquiries name them.
+// deriveStatement inserts the statement (the public form) of an accepted record before the entries that the record
+// derived. Each nation is limited to treaty.MaxRemarks statements an hour, so that it cannot flood the public log.
+// Answers and determinations are exempt, because the entries of consultations and inquiries refer to them.
 func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
 	p, limited := s.public, r.Delivery == nil && r.Determination == nil
 	if p == nil || res.Rejected != "" || limited && p.Statements[i] >= treaty.MaxRemarks {
@@ -63,7 +63,8 @@ func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
 	}
 }
 
-// publish releases all earlier entries if a record has begun a minute, and counts the entries of that record.
+// publish releases all earlier entries to the public log if ledger time has entered a new minute. It then counts the
+// entries in res.
 func (s *State) publish(before, now treaty.Time, res *Result) {
 	p, policy := s.public, &s.net.Accord.Policy
 	if p == nil {
@@ -75,9 +76,10 @@ func (s *State) publish(before, now treaty.Time, res *Result) {
 	p.Entries += uint64(len(res.Derived))
 }
 
-// conceal makes a verdict fit for the public log. It counts the independent nations instead of naming them, and adds
-// what a reader of the ledger would take from incidents and attestations.
-func (s *State) conceal(v *treaty.Verdict, c *incident, group []*attestation) {
+// anonymize prepares a verdict for the public log, if the accord has one. It replaces the names of the independent
+// nations by their number. It adds the uncertainty and the case, because readers of that log cannot see incidents and
+// attestations.
+func (s *State) anonymize(v *treaty.Verdict, c *incident, group []*attestation) {
 	if s.public == nil {
 		return
 	}
@@ -88,10 +90,10 @@ func (s *State) conceal(v *treaty.Verdict, c *incident, group []*attestation) {
 	}
 }
 
-// radiusStepM is the resolution of a published uncertainty. A finer one would tell more of the sensors' geometry.
+// radiusStepM is the resolution of a published uncertainty. A finer one would reveal more of the sensors' geometry.
 const radiusStepM = 10
 
-// radius95 returns the longer half axis of a covariance's 95 % ellipse, in metres, rounded up to radiusStepM.
+// radius95 returns the semi-major axis of a covariance's 95 % ellipse, in metres, rounded up to radiusStepM.
 func radius95(c treaty.Covariance) uint32 {
 	ee, en, nn := big.NewInt(c.EE), big.NewInt(c.EN), big.NewInt(c.NN)
 	// Twice the larger eigenvalue is ee + nn + sqrt((ee-nn)^2 + 4 en^2).

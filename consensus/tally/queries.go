@@ -9,20 +9,22 @@ import (
 	"truceline/treaty"
 )
 
-// SealView is what the tally knows of a seal with detections.
+// SealView describes a stored seal, which has at least one detection.
 type SealView struct {
 	ID     treaty.Hash
 	Nation treaty.Nation
 	Window treaty.Window
 	Count  uint32
 	Digest treaty.Hash
-	// Late: its window was closed for everybody before it came; evidence, but not independent evidence.
+	// Late is true if the seal was ordered after its window had closed. Its detections are evidence, but not
+	// independent.
 	Late bool
-	// OrderedAt is the ledger time before it was applied.
+	// OrderedAt is the ledger time just before the seal was applied.
 	OrderedAt treaty.Time
 }
 
-// Seal finds a seal that can be cited: taken, with detections, within the horizon.
+// Seal returns the seal with the given id if it can be cited: it was accepted, has detections and is within the
+// horizon.
 func (s *State) Seal(id treaty.Hash) (SealView, bool) {
 	e := s.seals[id]
 	if e == nil {
@@ -34,8 +36,8 @@ func (s *State) Seal(id treaty.Hash) (SealView, bool) {
 	}, true
 }
 
-// LastSeal is the record id and window of a nation's last accepted seal: what its next must name as Prev, and lie
-// beyond. Zero and false before its first.
+// LastSeal returns the record id and window of a nation's last accepted seal. The next seal must name that id as Prev,
+// and have a later window. ok is false before the nation's first seal.
 func (s *State) LastSeal(k treaty.Nation) (id treaty.Hash, w treaty.Window, ok bool) {
 	if i := s.net.Index(k); i >= 0 {
 		n := &s.nations[i]
@@ -44,11 +46,11 @@ func (s *State) LastSeal(k treaty.Nation) (id treaty.Hash, w treaty.Window, ok b
 	return treaty.Hash{}, 0, false
 }
 
-// Closed is the first window that is not closed for everybody: what is sealed for an earlier one after this is late. It
-// never goes back. A node reveals a batch only when the FINAL state has its window closed, and its own seal.
+// Closed returns the first window that is not closed. It never decreases, and a new seal for an earlier window is late.
+// A node reveals a batch only when the FINAL state contains its seal and has closed its window.
 func (s *State) Closed() treaty.Window { return s.closedBefore }
 
-// SealAt is a nation's seal of one window that can be cited.
+// SealAt returns the id of a nation's seal for window w, if that seal can be cited.
 func (s *State) SealAt(k treaty.Nation, w treaty.Window) (id treaty.Hash, ok bool) {
 	i := s.net.Index(k)
 	if i < 0 {
@@ -62,7 +64,7 @@ func (s *State) SealAt(k treaty.Nation, w treaty.Window) (id treaty.Hash, ok boo
 	return seals[at].id, true
 }
 
-// SealsBetween are all nations' seals of the windows from first to last that can be cited, by nation and window.
+// SealsBetween returns the citable seals of the windows first to last inclusive, sorted by nation and window.
 func (s *State) SealsBetween(first, last treaty.Window) (out []SealView) {
 	for i := range s.nations {
 		seals := s.nations[i].seals
@@ -77,8 +79,8 @@ func (s *State) SealsBetween(first, last treaty.Window) (out []SealView) {
 	return out
 }
 
-// LatestSeals are the n seals with detections that were ordered last, and all of the same ledger time as the first of
-// them.
+// LatestSeals returns the ids of the n most recently ordered citable seals, newest first. It includes any further seals
+// with the same ledger time as the oldest of these.
 func (s *State) LatestSeals(n int) (ids []treaty.Hash) {
 	all := slices.SortedFunc(maps.Values(s.seals), func(a, b *seal) int {
 		return cmp.Or(cmp.Compare(b.at, a.at), treaty.CompareHash(a.id, b.id))
@@ -92,10 +94,10 @@ func (s *State) LatestSeals(n int) (ids []treaty.Hash) {
 	return ids
 }
 
-// AttestationView is one counted attestation.
+// AttestationView describes a counted attestation.
 type AttestationView struct {
 	Nation     treaty.Nation
-	Record     treaty.Hash // the leaf that has all of it
+	Record     treaty.Hash // the id of the record with the full attestation
 	OrderedAt  treaty.Time
 	Reviewed   bool
 	Finding    treaty.Finding
@@ -107,68 +109,68 @@ type AttestationView struct {
 	Likelihood treaty.PPM
 	Confidence treaty.Confidence
 	Resilience uint32
-	// Sealed are the nations of whose seals, none late, it cites a detection.
+	// Sealed lists the nations from whose timely seals the attestation cites a detection.
 	Sealed []treaty.Nation
-	// Withdrawn: the nation has called the BREACH in another case since.
+	// Withdrawn is true if the nation has since attested the BREACH in another case.
 	Withdrawn bool
 }
 
-// IncidentView is an incident within the horizon.
+// IncidentView describes an incident within the horizon.
 type IncidentView struct {
 	ID        treaty.Hash
 	Proposer  treaty.Nation
-	Incident  treaty.Incident // its cites are shared: do not change
+	Incident  treaty.Incident // shares its Cites with the tally: do not modify them
 	OrderedAt treaty.Time
 	Deadline  treaty.Time
-	// Attestations are those that count, in roster order.
+	// Attestations lists the counted attestations, in roster order.
 	Attestations []AttestationView
-	// Verdict and Outcome are the latest of this incident, zero while it is open.
+	// Verdict and Outcome describe the incident's latest verdict. They are zero while it is open.
 	Verdict treaty.Hash
 	Outcome treaty.Finding
-	// First is the incident that this one amends in the end, itself if it amends none; Current and CurrentOutcome are
-	// the verdict that stands for them all.
+	// First is the first incident of the case, which may be this one. Current and CurrentOutcome describe the case's
+	// standing verdict.
 	First          treaty.Hash
 	Current        treaty.Hash
 	CurrentOutcome treaty.Finding
-	// Undecided is how many incidents of the case wait for their first verdict.
+	// Undecided is the number of incidents in the case that have no verdict yet.
 	Undecided int
 }
 
-// Open reports whether an incident still waits for its first verdict.
+// Open reports whether the incident has no verdict yet.
 func (v *IncidentView) Open() bool { return v.Outcome == 0 }
 
-// Incident finds an incident within the horizon.
+// Incident returns the incident with the given id, if it is within the horizon.
 func (s *State) Incident(id treaty.Hash) (IncidentView, bool) {
 	c := s.incidents[id]
 	if c == nil {
 		return IncidentView{}, false
 	}
-	return s.view(c), true
+	return s.incidentView(c), true
 }
 
-// Incidents are the open ones, in ledger order.
+// Incidents returns the incidents that have no verdict yet, in ledger order.
 func (s *State) Incidents() []IncidentView {
 	var vs []IncidentView
 	for _, c := range s.open {
 		if !c.decided() {
-			vs = append(vs, s.view(c))
+			vs = append(vs, s.incidentView(c))
 		}
 	}
 	return vs
 }
 
-// Kept are all within the horizon, in ledger order.
+// Kept returns all incidents within the horizon, in ledger order.
 func (s *State) Kept() []IncidentView {
 	var vs []IncidentView
 	for _, c := range slices.SortedFunc(maps.Values(s.incidents), func(a, b *incident) int {
 		return cmp.Compare(a.Order, b.Order)
 	}) {
-		vs = append(vs, s.view(c))
+		vs = append(vs, s.incidentView(c))
 	}
 	return vs
 }
 
-// Verdict is an incident's latest verdict: its id (the hash of its ledger entry) and outcome.
+// Verdict returns the id (the hash of the ledger entry) and outcome of an incident's latest verdict.
 func (s *State) Verdict(incident treaty.Hash) (id treaty.Hash, outcome treaty.Finding, ok bool) {
 	if c := s.incidents[incident]; c != nil && c.decided() {
 		return c.Verdict, c.Outcome, true
@@ -182,8 +184,8 @@ func (s *State) Attested(incident treaty.Hash, k treaty.Nation) bool {
 	return c != nil && slices.ContainsFunc(c.Attestations, func(a *attestation) bool { return a.Nation == k })
 }
 
-// SameEvent finds the earliest kept incident that stands in the way of proposing cites: as a new one, or to amend
-// another.
+// SameEvent returns the earliest incident that would cause a proposal of cites to be rejected with RejectedSameEvent.
+// amends is the incident that the proposal amends, or zero.
 func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident treaty.Hash, ok bool) {
 	if c := s.sameEvent(cites, s.incidents[amends]); c != nil {
 		return c.ID, true
@@ -191,30 +193,30 @@ func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident trea
 	return treaty.Hash{}, false
 }
 
-// Knows reports whether an incident is kept.
+// Knows reports whether an incident is within the horizon.
 func (s *State) Knows(incident treaty.Hash) bool { return s.incidents[incident] != nil }
 
-// Binds reports whether a BREACH on an incident keeps its author from calling one on the same detections in another case.
-// What the tally does not know binds nobody.
+// Binds reports whether a BREACH attested to an incident bars its author from attesting one on the same detections in
+// another case. It returns false for an unknown incident.
 func (s *State) Binds(incident treaty.Hash) bool {
 	c := s.incidents[incident]
 	return c != nil && c.binds()
 }
 
-// Concerns reports whether a finding that cites this would be taken on an incident that amends another.
+// Concerns reports whether cites describe the same event as the incident amended, as a finding on an amendment must.
 func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites) bool {
 	c := s.incidents[amended]
 	return c != nil && s.aboutSameEvent(c.inCase, cites)
 }
 
-// Accusers is how many nations have called a BREACH on any of these detections, in whatever case.
+// Accusers returns the number of nations that have attested a BREACH on any of the detections, in any case.
 func (s *State) Accusers(cites treaty.Cites) int {
 	var all set
 	for r := range cites.All() {
 		if e := s.seals[r.Seal]; e != nil {
-			for _, u := range e.citations[r.Index] {
-				if !u.incident.forgotten {
-					all |= u.breachBy
+			for _, cit := range e.citations[r.Index] {
+				if !cit.incident.pruned {
+					all |= cit.breachBy
 				}
 			}
 		}
@@ -222,7 +224,7 @@ func (s *State) Accusers(cites treaty.Cites) int {
 	return bits.OnesCount64(uint64(all))
 }
 
-// Contradictions is how often a nation contradicted itself, and the last time.
+// Contradictions returns the number of a nation's contradictory attestations, and the latest of them.
 func (s *State) Contradictions(k treaty.Nation) (n uint64, last Contradiction) {
 	if i := s.net.Index(k); i >= 0 {
 		return s.nations[i].contradictions, s.nations[i].lastContradiction
@@ -230,7 +232,7 @@ func (s *State) Contradictions(k treaty.Nation) (n uint64, last Contradiction) {
 	return 0, Contradiction{}
 }
 
-func (s *State) view(c *incident) IncidentView {
+func (s *State) incidentView(c *incident) IncidentView {
 	v := IncidentView{
 		ID: c.ID, Proposer: c.Proposer, Incident: c.Body, OrderedAt: c.At, Deadline: c.Deadline, Verdict: c.Verdict,
 		Outcome: c.Outcome, First: c.inCase.Incidents[0].ID, Current: c.inCase.Current,

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// The twin computes in floating point.
+// TestRadius95 compares the integer arithmetic with a floating-point reference.
 func TestRadius95(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 9))
 	for range 2000 {

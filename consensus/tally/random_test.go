@@ -31,8 +31,8 @@ func (s *source) below(n int) int {
 	return int(s.byte()) % n
 }
 
-// generator makes records as a network with liars might: mostly sound, with every kind of mistake among them. They are
-// not signed, because Apply does not look. The ids are made up in order.
+// generator produces the records of a network with Byzantine nations: mostly valid, but with every kind of mistake.
+// They are unsigned, because Apply checks no signature, and have consecutive fake ids.
 type generator struct {
 	source
 	net       *treaty.Network
@@ -62,7 +62,7 @@ func newGenerator(net *treaty.Network, data []byte) *generator {
 	}
 }
 
-// next makes one record. taken must be told what became of it.
+// next returns a new record. The caller must call taken if the tally takes it.
 func (g *generator) next() *treaty.Record {
 	k := g.net.Nations()[g.below(g.net.N)]
 	g.ids++
@@ -74,7 +74,7 @@ func (g *generator) next() *treaty.Record {
 		}},
 	}
 	g.now = g.now.Add(time.Duration(g.below(8)) * 250 * time.Millisecond)
-	switch g.below(64) { // a jump, a liar's clock
+	switch g.below(64) { // occasionally make the time jump, or use a wrong clock
 	case 0:
 		g.now = g.now.Add(time.Duration(g.below(20)) * 10 * time.Minute)
 	case 1:
@@ -158,7 +158,8 @@ func (g *generator) incident(r *treaty.Record) {
 	r.Incident = &treaty.Incident{Time: start, Class: treaty.ClassExplosion, Cites: g.cites()}
 	if g.below(3) == 0 {
 		r.Incident.Amends = g.anyIncident()
-		if in := g.proposed[r.Incident.Amends]; in != nil && g.below(4) > 0 { // the same event, with something more
+		// amend with the same event plus further detections
+		if in := g.proposed[r.Incident.Amends]; in != nil && g.below(4) > 0 {
 			r.Incident.Cites = treaty.NewCites(slices.AppendSeq(slices.Collect(in.Cites.All()), r.Incident.Cites.All()))
 		}
 	}
@@ -174,7 +175,7 @@ func (g *generator) attestation(r *treaty.Record) {
 		Control:    treaty.PartyOdds{A: treaty.Certain}, Cites: g.cites(), Resilience: 1,
 		Modalities: []treaty.Modality{treaty.ModalityAcoustic},
 	}
-	if len(g.seals) > 4 && g.below(4) > 0 { // what everybody has heard
+	if len(g.seals) > 4 && g.below(4) > 0 { // cite detections that all nations share
 		var refs []treaty.Ref
 		for _, s := range g.seals[len(g.seals)-4-g.below(2):] {
 			refs = append(refs, treaty.Ref{Seal: s.id, Index: uint32(g.below(int(s.count)))})
@@ -207,7 +208,7 @@ func (g *generator) attestation(r *treaty.Record) {
 	r.Attestation = &treaty.Attestation{Incident: id, Assessment: a}
 }
 
-// notice is one of few, so that nations file the same.
+// notice returns one of a few notices, so that several nations file the same one.
 func (g *generator) notice() *treaty.Notice {
 	begins := treaty.TimeOf(g.now.Std().Truncate(time.Hour)).Add(time.Duration(g.below(4)-2) * time.Hour)
 	return &treaty.Notice{
@@ -216,7 +217,7 @@ func (g *generator) notice() *treaty.Notice {
 	}
 }
 
-// odd makes what ParseRecord would never let through, and repetitions.
+// odd corrupts r in a way that ParseRecord would refuse, or turns it into a repetition.
 func (g *generator) odd(r *treaty.Record) {
 	r.Remark = &treaty.Remark{Text: "odd"}
 	switch g.below(11) {

@@ -2,8 +2,8 @@ package tally
 
 import "truceline/treaty"
 
-// takeRemark counts a remark that withdraws nothing against its nation's quota. The quota begins again with each hourly
-// count, so that a reader of the ledger can tell which remarks exceed it without running a tally.
+// takeRemark charges a remark other than a withdrawal to nation i's quota. The quota resets at each hourly count, so
+// that a reader of the ledger can identify the excess remarks without running a tally.
 func (s *State) takeRemark(i int) (rejected string) {
 	if !s.net.Accord.Policy.LimitsRemarks() {
 		return ""

@@ -7,9 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// A liar's reports fit whatever is fired within minutes, so that every nation cites them for two events. Its case
-// begins with one of them. Would catch the BREACH on the first event superseded by what is found about the second, and
-// the second event barred from a case of its own.
+// A Byzantine nation's vague reports fit any shot within minutes, so every nation cites them for two events. Its case
+// begins with one of these reports. Would catch a finding on the second event that supersedes the BREACH on the first,
+// and a second event that is denied its own case.
 func TestReportsThatFitEverything(t *testing.T) {
 	for n := 4; n <= 7; n++ {
 		c := newHearing(t, n)
@@ -27,7 +27,7 @@ func TestReportsThatFitEverything(t *testing.T) {
 		}
 		arrivals := refsOf(c.heard(1, honest...))
 		shot, quarry := with(treaty.NewCites(arrivals)), with(c.heard(2, honest...))
-		early := c.incident(liar, quarry, first, "") // nothing stands yet
+		early := c.incident(liar, quarry, first, "") // the case has no verdict yet
 		in := c.incident(liar, shot, first, "")
 		for _, k := range honest {
 			must(t, c.s, c.record(k, start, c.breach(in, shot)), "")
@@ -43,7 +43,7 @@ func TestReportsThatFitEverything(t *testing.T) {
 			must(t, c.s, c.record(k, start, c.noBreach(own, quarry)), "")
 		}
 		c.stands(own, treaty.NoBreach)
-		// The same event may still be judged again, also by those whose view of it is a little different.
+		// The same event can still be judged again, even with slightly different citations.
 		again := c.incident(honest[1],
 			treaty.NewCites(append(append(refsOf(c.heard(3, honest[0])), arrivals[1:]...), reports[0])), in, "")
 		for _, k := range honest {
@@ -53,8 +53,8 @@ func TestReportsThatFitEverything(t *testing.T) {
 	}
 }
 
-// A liar cites the arrivals of the next shot when it calls the BREACH on this one. Would catch that making the two one
-// event.
+// A Byzantine nation cites the next shot's detections in its BREACH on this shot. Would catch a tally that then treats
+// both shots as one event.
 func TestGroundsAreNotOneNations(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()

@@ -2,22 +2,23 @@ package tally
 
 import "truceline/treaty"
 
-// takeSeal takes a seal. It is late when its window was closed before it came: others may have revealed theirs by then.
+// takeSeal applies nation i's seal, or returns a rejection reason. The seal is late if its window is already closed,
+// because other nations may have revealed their batches by then.
 //
-// The chain may go on from the last seal that has effect, or from the last that is a leaf: a node that seals on before
-// it knows that one of its seals was rejected loses that one alone.
+// Prev may name either the nation's last accepted seal or its last ordered one. So a node that keeps sealing before it
+// learns of a rejection loses only the rejected seal.
 func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (rejected string) {
 	n, b, p := &s.nations[i], r.Seal, &s.net.Accord.Policy
-	if waited := min(b.Waited, now); waited > n.waited { // no nation can have seen a later FINAL time than now
+	if waited := min(b.Waited, now); waited > n.waited { // a nation cannot have seen a FINAL time later than now
 		replaceTime(s.waited, n.waited, waited)
 		n.waited = waited
 	}
-	named := n.lastOrderedSeal
+	lastOrdered := n.lastOrderedSeal
 	n.lastOrderedSeal = r.ID
 	if !n.lastSeal.IsZero() && b.Window <= n.lastWindow {
 		return RejectedSealOrder
 	}
-	if b.Prev != n.lastSeal && b.Prev != named {
+	if b.Prev != n.lastSeal && b.Prev != lastOrdered {
 		return RejectedSealChain
 	}
 	if b.Window >= treaty.Window(int64(maxTime)/p.WindowNs) || r.Time < b.Window.End(p.Window()) {
@@ -37,36 +38,36 @@ func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (reje
 	n.seals = append(n.seals, e)
 	s.seals[e.id] = e
 	if len(n.seals) > s.maxSeals() {
-		s.dropSeals(n, 1) // beyond the horizon, or ledger time has not begun
+		s.dropSeals(n, 1) // the oldest seal is beyond the horizon, or ledger time has not begun
 	}
 	return ""
 }
 
-// closeWindows moves on how far windows are closed for everybody: what is sealed for one of these from now on is late,
-// so what was sealed for it may be revealed. A window is closed once ledger time has passed its end plus grace
-// and every listening nation has sealed it or a later one, after which it cannot seal it any more; or, whoever is
-// missing, once ledger time has passed its end plus Policy.SealWait. So a leader that orders a nation's seal late gains
-// nothing before that, and a nation that does not seal delays everybody no longer than that.
+// closeWindows advances closedBefore. The batches of a closed window may be revealed, and any further seal for it is
+// late. A window closes when either:
 //
-// A nation is listening as long as ledger time has not passed its last seal by a heartbeat and SealWait: who sends
-// nothing for so long is not waited for. A window that is closed stays closed, also when such a nation comes back.
+//   - ledger time has passed its end plus the grace period, and every listening nation has sealed it or a later window;
+//   - or ledger time has passed its end plus Policy.SealWait.
 //
-// Under rules 4 both timeouts use waitedUntil instead of ledger time.
+// So a leader cannot make a seal late by delaying it for less than SealWait, and a silent nation delays the others by
+// at most SealWait. A closed window stays closed, even if a silent nation returns.
+//
+// Under rules 4, SealWait and isListening use waitedUntil instead of ledger time.
 func (s *State) closeWindows(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	closed := s.firstWindowOpenAt(now.Add(-p.Grace()))
 	waited := s.waitedUntil(now)
 	for i := range s.nations {
-		if s.listens(i, waited) {
+		if s.isListening(i, waited) {
 			closed = min(closed, s.nations[i].lastWindow+1)
 		}
 	}
 	s.closedBefore = max(s.closedBefore, closed, s.firstWindowOpenAt(waited.Add(-p.SealWait())))
 }
 
-// waitedUntil returns the time by which missing seals time out. Ledger time jumps when a backlog is ordered, and would
-// pass the seals that are ordered last. Under rules 4 a majority must therefore report that it has really waited, and
-// holds no older record.
+// waitedUntil returns the time against which missing seals time out. Before rules 4 that is ledger time, which jumps
+// when a backlog is ordered and can overtake the backlog's last seals. Under rules 4 it is the median of Seal.Waited,
+// so a majority must report that it has really waited and holds no older record.
 func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	if !s.net.Accord.Policy.SealsReportWait() {
 		return now
@@ -74,17 +75,19 @@ func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	return lowerMedian(s.waited)
 }
 
-func (s *State) listens(i int, now treaty.Time) bool {
+// isListening reports whether nation i's last sealed window ended at most a heartbeat plus SealWait before now. Windows
+// do not wait for a nation that has been silent for longer.
+func (s *State) isListening(i int, now treaty.Time) bool {
 	n, p := &s.nations[i], &s.net.Accord.Policy
 	return !n.lastSeal.IsZero() && n.lastWindow.End(p.Window()).Add(p.Heartbeat()+p.SealWait()) >= now
 }
 
-// firstWindowOpenAt is the first window that had not ended before t.
+// firstWindowOpenAt returns the first window that had not ended before t.
 func (s *State) firstWindowOpenAt(t treaty.Time) treaty.Window {
 	return treaty.WindowOf(t-1, s.net.Accord.Policy.Window())
 }
 
-// dropSeals forgets a nation's oldest k seals.
+// dropSeals drops a nation's oldest k seals.
 func (s *State) dropSeals(n *nation, k int) {
 	for j, e := range n.seals[:k] {
 		delete(s.seals, e.id)
@@ -93,15 +96,16 @@ func (s *State) dropSeals(n *nation, k int) {
 	n.seals = n.seals[k:]
 }
 
-// startLedgerTime starts what waits for ledger time to begin to run: the deadlines of what was proposed before, the age
-// of notices, and the bound on windows ahead of it. A nation whose clock was wrong at the founding loses those seals,
-// and seals again soon.
+// startLedgerTime runs once, when ledger time first becomes nonzero. It starts the deadlines of earlier incidents,
+// dates earlier notices, and drops the seals that are too far ahead. So a nation whose clock was wrong at the founding
+// loses those seals, but can soon seal again.
 func (s *State) startLedgerTime(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for _, c := range s.open {
 		c.Deadline = now.Add(p.Deadline())
 	}
-	last := s.firstWindowOpenAt(now.Add(p.SealAhead()+1)) - 1 // at least one: a heartbeat is no shorter than a window
+	// last is never before the current window, because a heartbeat is at least one window long.
+	last := s.firstWindowOpenAt(now.Add(p.SealAhead()+1)) - 1
 	for i := range s.nations {
 		n := &s.nations[i]
 		for k := range n.notices {

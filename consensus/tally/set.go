@@ -1,13 +1,13 @@
 package tally
 
-// set is a small set of numbers below 64: nations by roster index, modalities, reasons.
+// set is a bit set of integers below 64, such as roster indexes, modalities or reasons.
 type set uint64
 
 func (s set) has(i int) bool { return s>>uint(i)&1 == 1 }
 func (s *set) add(i int)     { *s |= 1 << uint(i) }
 func (s *set) remove(i int)  { *s &^= 1 << uint(i) }
 
-// members lists a set in ascending order.
+// members returns the elements in ascending order.
 func (s set) members() (is []int) {
 	for i := range 64 {
 		if s.has(i) {
@@ -17,7 +17,7 @@ func (s set) members() (is []int) {
 	return is
 }
 
-// setOf packs a list of small numbers; the caller has checked that they are below 64.
+// setOf returns the set of vs. The caller has checked that they are below 64.
 func setOf[T ~uint8](vs []T) (s set) {
 	for _, v := range vs {
 		s.add(int(v & 63))
@@ -25,8 +25,8 @@ func setOf[T ~uint8](vs []T) (s set) {
 	return s
 }
 
-// namedByAtLeast is the set of numbers that at least k of the attestations' sets hold. With k = f+1, an honest one
-// names each.
+// namedByAtLeast returns the elements that occur in the sets of at least k attestations. With k = f+1, at least one
+// honest nation names each of them.
 func namedByAtLeast(as []*attestation, k int, of func(*attestation) set) (out set) {
 	var count [64]int
 	for _, a := range as {

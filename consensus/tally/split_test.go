@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// f liars have the honest nations call one BREACH in two cases, some here and some there, so that neither has enough.
-// Would catch votes that are lost for good; a vote that counts twice, with which one event becomes two breaches; and
-// one that leaves a BREACH that stands.
+// f Byzantine nations split the honest nations' votes on one BREACH over two cases, so that neither has a quorum. Would
+// catch votes that are lost for ever, a vote that counts twice and turns one event into two breaches, and a vote that
+// is moved away from a standing BREACH.
 func TestSplitVotes(t *testing.T) {
 	for n := 4; n <= 7; n++ {
 		c := newHearing(t, n)
@@ -37,13 +37,13 @@ func TestSplitVotes(t *testing.T) {
 		am := c.incident(honest[1], cites, first, "")
 		rival := c.incident(liars[0], cites, second, "")
 		for i, k := range honest {
-			if i < c.net.Q-1 { // undecided: it may still go elsewhere, and counts once
+			if i < c.net.Q-1 { // while the case is undecided the vote can move, and counts once
 				must(t, c.s, c.record(k, start, c.breach(rival, cites)), "")
 			}
 			must(t, c.s, c.record(k, start, c.breach(am, cites)), "")
 		}
 		c.stands(first, treaty.Breach)
-		for _, k := range ks { // the liars are free, and too few
+		for _, k := range ks { // the Byzantine nations can still vote, but are too few
 			c.s.Apply(c.record(k, start, c.breach(rival, cites)))
 		}
 		c.tick(130, ks...)
@@ -56,8 +56,8 @@ func TestSplitVotes(t *testing.T) {
 	}
 }
 
-// A nation calls a BREACH late on an incident that came to nothing. Would catch votes counted with it that have gone to
-// another case since.
+// A nation attests a late BREACH to an INCONCLUSIVE incident. Would catch a count that includes votes which have since
+// moved to another case.
 func TestWithdrawnCountsNoMore(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()
@@ -73,7 +73,7 @@ func TestWithdrawnCountsNoMore(t *testing.T) {
 	must(t, c.s, c.record(ks[2], start, c.breach(old, cites)), "")
 	c.stands(old, treaty.Inconclusive)
 	must(t, c.s, c.record(ks[3], start, c.breach(old, cites)), "")
-	c.stands(old, treaty.Breach) // by three that stayed
+	c.stands(old, treaty.Breach) // carried by the three votes that did not move
 	v, _ := c.s.Incident(old)
 	raw := must(t, c.s, c.record(ks[1], start, c.breach(other, cites)), tally.RejectedSecondBreach)
 	if len(raw.Derived) > 0 || !slices.ContainsFunc(v.Attestations, func(a tally.AttestationView) bool {
@@ -83,8 +83,8 @@ func TestWithdrawnCountsNoMore(t *testing.T) {
 	}
 }
 
-// A liar calls a BREACH over the same detections on every incident there is, because nothing binds it before there is a
-// finding. Would catch a tally that remembers each time, and looks through it all whenever somebody cites them.
+// A Byzantine nation attests a BREACH on the same detections to every incident, which it may until there is a finding.
+// Would catch a tally that stores each of these citations, and scans them all whenever the detections are cited.
 func TestChangingOnesMindCostsNobody(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()
@@ -102,10 +102,10 @@ func TestChangingOnesMindCostsNobody(t *testing.T) {
 	}
 }
 
-// Seven nations, two lie. Five honest ones call a BREACH on what six have heard, and one of them was shown a seventh
-// nation's batch. The liars agree, and cite all seven: now the finding must stand without any two, which four have not
-// tested. Would catch that ending it: when all have the batch, an amendment must carry the BREACH, whatever the liars
-// say to that.
+// Of seven nations two are Byzantine. The five honest ones attest a BREACH on six nations' detections, and one of them
+// was also shown the seventh's batch. The Byzantine nations agree and cite all seven. That raises e to two, which four
+// nations have not tested. Would catch a BREACH that is then lost for ever: once all have the batch, an amendment must
+// carry it, however the Byzantine nations vote.
 func TestAgreeingDoesNotUndo(t *testing.T) {
 	c := newHearing(t, 7)
 	ks := c.net.Nations()
@@ -138,8 +138,8 @@ func TestAgreeingDoesNotUndo(t *testing.T) {
 	c.stands(in, treaty.Breach)
 }
 
-// An incident came to nothing, and an honest nation amends it. Would catch a leader that puts a scrap of the same event
-// before each such amendment, and has it refused.
+// An honest nation amends an INCONCLUSIVE incident. Would catch a leader that blocks each such amendment by first
+// ordering an incident on a fragment of the same event.
 func TestNothingPutBeforeAnAmendment(t *testing.T) {
 	c := newHearing(t, 4)
 	ks := c.net.Nations()

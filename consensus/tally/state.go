@@ -8,24 +8,24 @@ import (
 	"truceline/treaty"
 )
 
-// Limits on what one nation can make everybody remember. Beyond them its records are taken and have no effect.
+// Quotas on the memory that one nation can occupy in every node. Records beyond a quota enter the ledger without
+// effect.
 const (
-	// MaxProposals is how many incidents of one nation are kept at once: with a horizon of 2 hours, one every
-	// 1.8 seconds from each nation.
+	// MaxProposals is the number of incidents that are stored per proposer. With a horizon of 2 hours it allows each
+	// nation one incident every 1.8 seconds.
 	MaxProposals = 4_096
-	// MaxCited is how many detections the kept incidents and BREACH attestations of one nation may cite in all: a
-	// BREACH with 100 detections on each of 10,000 incidents. Of other attestations no citations are kept, and what
-	// they answer is not their author's choice: they are one an incident, so at most n times MaxProposals.
+	// MaxCited is the total number of detections that one nation's stored incidents and BREACH attestations may cite.
+	// It allows a BREACH with 100 detections on each of 10,000 incidents. Other attestations store no citations, and
+	// are bounded by the number of incidents: n times MaxProposals.
 	MaxCited = 1 << 20
-	// MaxUses is how many kept incidents of one nation may cite the same detection (the first and its amendments):
-	// it bounds the search for an incident on the same event.
+	// MaxUses is the number of one nation's stored incidents, including amendments, that may cite the same detection.
+	// It bounds the search in sameEvent.
 	MaxUses = 8
-	// maxTime is where signed times are cut off, so that adding a policy's duration cannot overflow: the year 2116.
+	// maxTime (the year 2116) caps signed times, so that adding a duration of the policy cannot overflow.
 	maxTime = treaty.Time(1 << 62)
 )
 
-// State is the tally after some prefix of the ledger. The zero State is of no use: see New and Decode. It is not safe
-// for concurrent use.
+// State is the tally after a prefix of the ledger. Create one with New or Decode. It is not safe for concurrent use.
 type State struct {
 	net            *treaty.Network
 	nations        []nation      // in roster order
@@ -33,68 +33,68 @@ type State struct {
 	waited         []treaty.Time // the nations' latest Seal.Waited, sorted
 	incidentsTaken uint64
 	seals          map[treaty.Hash]*seal
-	closedBefore   treaty.Window  // every window below it is closed for everybody (closeWindows)
+	closedBefore   treaty.Window  // the first window that is not closed (see closeWindows)
 	consult        *consult.State // nil under an accord without consultations
 	succession     *succession.State
-	hourly         *hourly      // nil under rules without hourly counts
-	withdrawals    []withdrawal // by verdict
+	hourly         *hourlyCounter // nil under rules without hourly counts
+	withdrawals    []withdrawal   // sorted by verdict id
 	passages       treaty.Passages
-	anchors        []anchorVotes  // by epoch
+	anchors        []anchorVotes  // sorted by epoch
 	public         *publication   // nil under an accord without a public log
 	inquiries      []*inquiry     // requested or open, in ledger order
 	ended          []endedInquiry // in ledger order
 
-	// What follows is found again from the above by index.
-	incidents map[treaty.Hash]*incident
-	open      []*incident   // by deadline, which is ledger order; decided ones leave when they reach the front
-	closing   []decidedCase // cases by when they can be forgotten
+	// The remaining fields are not stored. rebuildIndexes derives them from the fields above.
+	incidents  map[treaty.Hash]*incident
+	open       []*incident   // sorted by deadline; a decided incident is removed when it reaches the front
+	pruneQueue []decidedCase // cases in the order of their verdicts, for pruning
 }
 
-// nation is what the tally remembers about one guarantor.
+// nation is the tally's state for one member of the roster.
 type nation struct {
 	lastSeq         uint64
 	lastTime        treaty.Time
-	waited          treaty.Time // its highest Seal.Waited; 0 before rules 4
-	lastSeal        treaty.Hash // zero: none yet
+	waited          treaty.Time // the highest Seal.Waited; 0 before rules 4
+	lastSeal        treaty.Hash // the last accepted seal, or zero
 	lastWindow      treaty.Window
-	lastOrderedSeal treaty.Hash  // its last seal in the ledger, with or without effect
-	seals           []*seal      // those that can be cited, windows rising
-	cases           []*eventCase // whose first incident it proposed, in ledger order
-	// contradictions counts this nation's rejected second, different attestations.
+	lastOrderedSeal treaty.Hash  // the last seal in the ledger, whether accepted or rejected
+	seals           []*seal      // the seals that can be cited, sorted by window
+	cases           []*eventCase // the cases that this nation opened, in ledger order
+	// contradictions counts the nation's attestations that contradicted its earlier one to the same incident.
 	contradictions    uint64
 	lastContradiction Contradiction
-	misbehaviour      []Misbehaviour // proven against it, in ledger order
-	notices           []filing       // that it has filed, by when they end, then in ledger order
-	remarks           uint32         // since the last hourly count; 0 under rules that do not limit them
+	misbehaviour      []Misbehaviour // proofs against this nation, in ledger order
+	notices           []filing       // sorted by end time, then in ledger order
+	remarks           uint32         // number since the last hourly count; 0 before rules 2
 
-	proposals int // kept incidents it proposed
-	cited     int // detections that its kept incidents and BREACH attestations cite
+	proposals int // number of stored incidents that this nation proposed
+	cited     int // number of detections that its stored incidents and BREACH attestations cite
 }
 
-// Contradiction is a nation saying two different things about one incident, with the records that prove it.
+// Contradiction identifies two different attestations by one nation to the same incident.
 type Contradiction struct {
 	Incident treaty.Hash `cbor:"1,keyasint" json:"incident"`
 	First    treaty.Hash `cbor:"2,keyasint" json:"first"`
 	Second   treaty.Hash `cbor:"3,keyasint" json:"second"`
 }
 
-// New is the tally of an empty ledger.
+// New returns the tally of an empty ledger.
 func New(net *treaty.Network) *State {
 	s := &State{
 		net: net, nations: make([]nation, net.N), seals: map[treaty.Hash]*seal{},
-		succession: succession.New(net), hourly: newHourly(net.Accord.Policy), public: newPublication(net),
+		succession: succession.New(net), hourly: newHourlyCounter(net.Accord.Policy), public: newPublication(net),
 	}
 	if net.Accord.Answers != nil {
 		s.consult = consult.New(net)
 	}
-	s.index()
+	s.rebuildIndexes()
 	return s
 }
 
-// index rebuilds everything that follows from the nations' entries.
-func (s *State) index() {
+// rebuildIndexes recomputes the lookup tables, queues and quota counters from the stored fields.
+func (s *State) rebuildIndexes() {
 	s.incidents = map[treaty.Hash]*incident{}
-	s.open, s.closing, s.times, s.waited = nil, nil, nil, nil
+	s.open, s.pruneQueue, s.times, s.waited = nil, nil, nil, nil
 	var all []*incident
 	for i := range s.nations {
 		n := &s.nations[i]
@@ -106,7 +106,7 @@ func (s *State) index() {
 				all = append(all, c)
 			}
 			if k.pending() == 0 {
-				s.closing = append(s.closing, decidedCase{k, k.LastAt})
+				s.pruneQueue = append(s.pruneQueue, decidedCase{k, k.LastAt})
 			}
 		}
 	}
@@ -115,23 +115,23 @@ func (s *State) index() {
 	sortIncidents(all)
 	for _, c := range all {
 		s.incidents[c.ID] = c
-		c.amends = s.incidents[c.Body.Amends] // rises in the order: an incident amends an earlier one
+		c.amends = s.incidents[c.Body.Amends] // already indexed, because an incident amends an earlier one
 		s.addCitations(c)
 		if !c.decided() {
 			s.open = append(s.open, c)
 		}
 		for _, a := range c.Attestations {
-			s.nations[s.net.Index(a.Nation)].cited += a.keptCites()
+			s.nations[s.net.Index(a.Nation)].cited += a.storedCitations()
 		}
 	}
-	sortClosing(s.closing)
+	sortByVerdictTime(s.pruneQueue)
 }
 
-// LedgerTime is the lower median over the roster of each nation's latest signed time; 0 until a majority has spoken.
-// It never goes back, because no nation's time does.
+// LedgerTime returns the lower median of the nations' latest signed times, or 0 until a majority has signed a record.
+// It never decreases, because no nation's time does.
 func (s *State) LedgerTime() treaty.Time { return lowerMedian(s.times) }
 
-// LastSeq is the number of the last record taken from a nation, 0 for none or for a stranger.
+// LastSeq returns the sequence number of a nation's last taken record, or 0 if it has none or is not a member.
 func (s *State) LastSeq(k treaty.Nation) uint64 {
 	if i := s.net.Index(k); i >= 0 {
 		return s.nations[i].lastSeq
@@ -139,7 +139,7 @@ func (s *State) LastSeq(k treaty.Nation) uint64 {
 	return 0
 }
 
-// advanceTime takes note of a nation's signed time, which does not count backwards.
+// advanceTime records nation i's signed time t, unless the nation has already signed a later one.
 func (s *State) advanceTime(i int, t treaty.Time) {
 	t = min(t, maxTime)
 	was := s.nations[i].lastTime
@@ -150,14 +150,14 @@ func (s *State) advanceTime(i int, t treaty.Time) {
 	replaceTime(s.times, was, t)
 }
 
-// maxSeals is how many seals of one nation are kept: those of a horizon, and of how far ahead of ledger time a seal may
-// be. With one seal a window, no more than these can lie within the horizon.
+// maxSeals returns the number of seals that are stored per nation: one for each window from the horizon to
+// Policy.SealAhead beyond ledger time.
 func (s *State) maxSeals() int {
 	p := s.net.Accord.Policy
 	return int((p.Horizon()+p.SealAhead())/p.Window()) + 2
 }
 
-// Clone is a copy that shares nothing that changes.
+// Clone returns a copy that shares no mutable data with s.
 func (s *State) Clone() *State {
 	c := &State{
 		net: s.net, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
@@ -187,13 +187,13 @@ func (s *State) Clone() *State {
 		}
 		c.nations[i] = n
 	}
-	c.index()
+	c.rebuildIndexes()
 	for i := range s.nations {
 		for j, e := range s.nations[i].seals {
-			for x, us := range e.citations { // in any order: each goes to its own place
-				for _, u := range us {
-					if u.breachBy != 0 && !u.incident.forgotten {
-						c.nations[i].seals[j].citationBy(x, c.incidents[u.incident.ID]).breachBy = u.breachBy
+			for x, cits := range e.citations { // map order does not matter, because each index has its own list
+				for _, cit := range cits {
+					if cit.breachBy != 0 && !cit.incident.pruned {
+						c.nations[i].seals[j].citationBy(x, c.incidents[cit.incident.ID]).breachBy = cit.breachBy
 					}
 				}
 			}

@@ -5,7 +5,7 @@ import (
 	"truceline/treaty"
 )
 
-// Why a support of a successor is taken without effect, beside RejectedRepeated.
+// Rejection reasons for the support of a successor accord, in addition to RejectedRepeated.
 const (
 	RejectedDecided = succession.RejectedDecided
 	RejectedTooSoon = succession.RejectedTooSoon
@@ -18,11 +18,11 @@ func (s *State) takeSupport(i int, r *treaty.Record, now treaty.Time, res *Resul
 	}
 }
 
-// Succession is which accords the nations support to follow this one, and what is decided: a copy.
+// Succession returns a copy of the nations' supports for a successor accord, and of the decision.
 func (s *State) Succession() *succession.State { return s.succession.Clone() }
 
-// Successor is the accord that is decided on, and when it takes over; zero while none is.
+// Successor returns the decided successor accord and its start time, or zero if none is decided.
 func (s *State) Successor() treaty.Support { return s.succession.Successor }
 
-// TakesOver is when the successor takes over that is decided on; zero while none is.
+// TakesOver returns the time at which the decided successor accord takes over, or zero if none is decided.
 func (s *State) TakesOver() treaty.Time { return s.succession.Successor.From }

@@ -7,8 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// summary says a verdict in plain English, in integers only. Likelihood and confidence never share a sentence (ICD
-// 203, D.6.e.(2)(b)). other is the verdict of the case that goes on to stand, zero if this one does.
+// summary returns the signed English summary of a verdict. It uses only integer arithmetic. Likelihood and confidence
+// never share a sentence (ICD 203, D.6.e.(2)(b)). other is the earlier verdict that still stands in the case, or zero
+// if v stands.
 func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	var b strings.Builder
 	if v.Exercise {
@@ -53,7 +54,7 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	case v.Ground != "" && v.Outcome != treaty.Breach:
 		fmt.Fprintf(&b, " The place is on the ground of %s, which accuses nobody.", s.partyText(v.Ground))
 	}
-	if len(v.Attesters) >= s.net.Q { // else the nations were confident of different things
+	if len(v.Attesters) >= s.net.Q { // without a quorum, the nations' confidences refer to different findings
 		fmt.Fprintf(&b, " Confidence is %s.", v.Confidence)
 	}
 	switch {

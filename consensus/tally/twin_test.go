@@ -18,8 +18,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// twin is the tally again, slow and obvious: it keeps everything for ever and counts from the start every time. It
-// takes the tally's word for which records are taken and rejected, and for nothing else.
+// twin is a slow, simple reference implementation of the tally. It never prunes, and recounts from the start each time.
+// It relies on the real tally only to learn which records are taken and rejected.
 type twin struct {
 	net      *treaty.Network
 	times    map[treaty.Nation]treaty.Time
@@ -28,13 +28,13 @@ type twin struct {
 	said     map[treaty.Hash]map[treaty.Nation]*treaty.Assessment
 	deadline map[treaty.Hash]treaty.Time
 	root     map[treaty.Hash]treaty.Hash
-	stands   map[treaty.Hash]treaty.Hash // by root: the verdict
+	stands   map[treaty.Hash]treaty.Hash // the standing verdict, by the case's first incident
 	outcome  map[treaty.Hash]treaty.Finding
 	sealed   map[treaty.Nation]treaty.Window
 	moments  []timeText
 	decided  map[treaty.Hash]treaty.Finding
 	order    []treaty.Hash
-	filed    []treaty.Filing // with effect, in ledger order
+	filed    []treaty.Filing // the accepted notices, in ledger order
 }
 
 func newTwin(net *treaty.Network) *twin {
@@ -48,8 +48,7 @@ func newTwin(net *treaty.Network) *twin {
 	}
 }
 
-// timeText is the ledger time behind some record, and each nation's last sealed window; nations that never sealed are
-// not in it.
+// timeText is a snapshot after one record: the ledger time, and the last sealed window of each nation that has sealed.
 type timeText struct {
 	now    treaty.Time
 	sealed map[treaty.Nation]treaty.Window
@@ -64,7 +63,7 @@ func (w *twin) closed(k treaty.Window) bool {
 			return false
 		}
 		waits := false
-		for _, last := range m.sealed { // any of them: the order does not matter
+		for _, last := range m.sealed { // map order does not matter here
 			silent := m.now > last.End(p.Window()).Add(p.Heartbeat()).Add(p.SealWait())
 			waits = waits || last < k && !silent
 		}
@@ -72,7 +71,7 @@ func (w *twin) closed(k treaty.Window) bool {
 	})
 }
 
-// remember notes the moment behind a record, if it differs from the last.
+// remember stores a snapshot after a record, if it differs from the previous one.
 func (w *twin) remember() {
 	m := timeText{w.ledgerTime(), maps.Clone(w.sealed)}
 	if n := len(w.moments); n == 0 || w.moments[n-1].now != m.now || !maps.Equal(w.moments[n-1].sealed, m.sealed) {
@@ -80,7 +79,7 @@ func (w *twin) remember() {
 	}
 }
 
-// amends is the verdict that a new one on an incident must supersede, and takes note of it.
+// amends records a new verdict, and returns the verdict that it must supersede.
 func (w *twin) amends(v *treaty.Verdict, id treaty.Hash) (superseded treaty.Hash) {
 	root := w.root[v.Incident]
 	superseded = w.stands[root]
@@ -93,7 +92,7 @@ func (w *twin) amends(v *treaty.Verdict, id treaty.Hash) (superseded treaty.Hash
 	return superseded
 }
 
-// middle is the smallest value that at least half of the values do not exceed.
+// middle returns the lower median: the smallest value that at least half of the values do not exceed.
 func middle(vs []int64) int64 {
 	best, found := int64(0), false
 	for _, v := range vs {
@@ -118,7 +117,7 @@ func (w *twin) ledgerTime() treaty.Time {
 	return treaty.Time(middle(vs))
 }
 
-// notice says what must become of a notice, and takes note of it.
+// notice records a notice, and returns the expected rejection reason, or "".
 func (w *twin) notice(r *treaty.Record, now treaty.Time) (rejected string) {
 	if w.forgotten(r.Notice, now) {
 		return tally.RejectedNoticeOver
@@ -132,12 +131,12 @@ func (w *twin) notice(r *treaty.Record, now treaty.Time) (rejected string) {
 	return ""
 }
 
-// forgotten reports whether a notice is of no use: nothing that lies a horizon and ten minutes back is judged.
+// forgotten reports whether a notice ended more than a horizon and ten minutes ago, and so must be pruned.
 func (w *twin) forgotten(n *treaty.Notice, now treaty.Time) bool {
 	return now.Sub(n.Until) > w.net.Accord.Policy.Horizon()+10*time.Minute
 }
 
-// docket is what was filed through some ledger time and is of use: by nation, by its end, in ledger order.
+// docket returns the unpruned notices filed up to a ledger time, sorted by nation, end time and ledger order.
 func (w *twin) docket(through treaty.Time) (out []treaty.Filing) {
 	for _, f := range w.filed {
 		if f.At <= through && !w.forgotten(&f.Notice, w.ledgerTime()) {
@@ -151,7 +150,7 @@ func (w *twin) docket(through treaty.Time) (out []treaty.Filing) {
 	return out
 }
 
-// take applies a taken record and says which incidents have a new verdict: what, in order.
+// take applies a taken record, and returns descriptions of the expected new verdicts, in order.
 func (w *twin) take(r *treaty.Record, rejected string) (want []string) {
 	p := w.net.Accord.Policy
 	before := w.ledgerTime()
@@ -204,7 +203,7 @@ func (w *twin) take(r *treaty.Record, rejected string) (want []string) {
 	return want
 }
 
-// withdraw lets a nation's BREACH count for one case only, the one of its last.
+// withdraw makes a nation's BREACH count only in the case of its latest attestation.
 func (w *twin) withdraw(k treaty.Nation, last treaty.Hash) {
 	a := w.said[last][k]
 	for _, id := range w.order {
@@ -220,7 +219,7 @@ func (w *twin) withdraw(k treaty.Nation, last treaty.Hash) {
 	}
 }
 
-// judge says what a verdict on an incident must be, if there must be one; without the rules on amending.
+// judge appends the expected verdict on an incident to want, if one is due. It ignores the rules on amendments.
 func (w *twin) judge(want []string, id treaty.Hash, expired bool) []string {
 	outcome, detail := w.count(w.said[id])
 	switch {
@@ -234,7 +233,7 @@ func (w *twin) judge(want []string, id treaty.Hash, expired bool) []string {
 	return append(want, fmt.Sprintf("%s %s%s", id.Short(), outcome, detail))
 }
 
-// count says what attestations come to, one rule after the other.
+// count returns the outcome of the attestations, by applying the rules one at a time.
 func (w *twin) count(said map[treaty.Nation]*treaty.Assessment) (treaty.Finding, string) {
 	for _, f := range []treaty.Finding{treaty.Breach, treaty.NoBreach, treaty.Inconclusive} {
 		for _, p := range []treaty.Party{"", "A", "B"} {
@@ -349,7 +348,8 @@ func (w *twin) clause(agree []*treaty.Assessment) string {
 	return best
 }
 
-// The fast rules (sorted medians, bit sets, votes on ancestors, the queue of deadlines) must say what the slow ones do.
+// Would catch a difference between the optimized tally (sorted medians, bit sets, votes on parent clauses, the queue of
+// deadlines) and the reference implementation.
 func TestTwin(t *testing.T) {
 	fullset.InCI(t)
 	seed := rand.Uint64()
@@ -405,7 +405,7 @@ func TestTwin(t *testing.T) {
 					seen["superseding"]++
 				}
 			}
-			// A late verdict on an incident may be barred by an amending one, which the twin does not know.
+			// An amendment can bar a late verdict on an incident, and the twin does not model that rule.
 			if len(want) == 1 && len(got) == 0 && r.Attestation != nil && barred(s, r.Attestation.Incident) {
 				want = nil
 			}
@@ -424,7 +424,7 @@ func TestTwin(t *testing.T) {
 					seen["NOTICE"]++
 				}
 			}
-			if len(g.made)%500 == 0 { // nothing remembered by the way differs from what is stored
+			if len(g.made)%500 == 0 { // the incrementally updated indexes must match the stored state
 				d, err := tally.Decode(net, s.Encode())
 				if err != nil || d.Describe(nil) != s.Describe(nil) {
 					t.Fatalf("seed %d: decoded: %v", seed, err)
@@ -451,7 +451,7 @@ func TestTwin(t *testing.T) {
 	t.Log(seen)
 }
 
-// barred: the case has a verdict of a quorum, or of another incident, already.
+// barred reports whether the case already has a verdict from a quorum, or on another incident.
 func barred(s *tally.State, id treaty.Hash) bool {
 	v, ok := s.Incident(id)
 	return ok && v.CurrentOutcome != treaty.Inconclusive
@@ -460,7 +460,7 @@ func barred(s *tally.State, id treaty.Hash) bool {
 var nets = []*treaty.Network{
 	treatytest.New(4).Net, treatytest.New(5).Net, treatytest.New(6).Net, treatytest.New(7).Net, treatytest.New(40).Net,
 	treatytest.NewWith(7, func(a *treaty.Accord) { a.Policy.Resilience, a.Policy.OneModalityNations = 2, 2 }).Net,
-	treatytest.NewWith(4, func(a *treaty.Accord) { // incidents are forgotten before the seals of the future
+	treatytest.NewWith(4, func(a *treaty.Accord) { // incidents are pruned before seals that are dated ahead
 		a.Policy.DeadlineNs, a.Policy.HorizonNs = int64(10*time.Second), int64(10*time.Second)
 	}).Net,
 	treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 2 }).Net,

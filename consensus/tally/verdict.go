@@ -6,58 +6,59 @@ import (
 	"truceline/treaty"
 )
 
-// decide counts an incident and derives the verdict that follows, if one does.
+// decide counts the attestations to incident c, and derives a verdict if one follows. expired is true if the incident's
+// deadline has passed.
 //
-// A case (an incident and those that amend it) has one verdict that stands; each new one names the one it supersedes:
+// A case has one standing verdict, and each new one names the verdict that it supersedes:
 //
-//   - INCONCLUSIVE supersedes nothing but INCONCLUSIVE, whoever says so, a quorum of nations too: they say it of every
-//     incident that they cannot confirm, so one nation could undo a BREACH by amending it with what nobody can confirm,
-//     or once its evidence is forgotten. It is recorded, and its summary names the verdict that stands.
-//   - BREACH or NO_BREACH on an incident that had no verdict supersedes whatever stands. A quorum carries it, and each
-//     of that quorum states it of this event (takeAttestation).
-//   - Attestations that come after INCONCLUSIVE may still carry BREACH or NO_BREACH, and supersede that
-//     INCONCLUSIVE, unless an amending incident has been decided by then.
-//   - BREACH and NO_BREACH are superseded by the verdict of an amending incident alone.
+//   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest it to every incident that they cannot
+//     confirm, so one nation could otherwise undo a BREACH by an unconfirmable amendment, or after the evidence has
+//     expired. The verdict is still recorded, and its summary names the standing one.
+//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum, each member of which cites
+//     the case's event (see takeAttestation).
+//   - Attestations that arrive after an INCONCLUSIVE can still carry a BREACH or NO_BREACH that supersedes it, unless
+//     an amendment has reached a finding by then.
+//   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
 //   - Under rules 2 no incident supersedes a withdrawal, or the verdict of an inquiry.
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
-	k, n := c.inCase, s.countVotes(c.Attestations)
-	if n.finding == treaty.Breach && s.strikeLacksPassage(k, &n) {
-		n.finding = 0
-		n.failed.add(int(treaty.ReasonOwnerUnknown))
+	inCase, count := c.inCase, s.countVotes(c.Attestations)
+	if count.finding == treaty.Breach && s.strikeLacksPassage(inCase, &count) {
+		count.finding = 0
+		count.failed.add(int(treaty.ReasonOwnerUnknown))
 	}
-	if k.Closed && s.net.Accord.Inquiries != nil && n.finding != treaty.Inconclusive {
-		n.finding = 0 // the attestations are from before the case was closed
+	if inCase.Closed && s.net.Accord.Inquiries != nil && count.finding != treaty.Inconclusive {
+		count.finding = 0 // the attestations predate the closing of the case
 	}
-	carried := n.finding != 0
+	carried := count.finding != 0
 	if c.decided() {
-		late := n.finding == treaty.Breach || n.finding == treaty.NoBreach
-		if c.Outcome != treaty.Inconclusive || k.Outcome != treaty.Inconclusive || !late {
+		late := count.finding == treaty.Breach || count.finding == treaty.NoBreach
+		if c.Outcome != treaty.Inconclusive || inCase.Outcome != treaty.Inconclusive || !late {
 			return
 		}
 	} else if !carried {
 		if !expired && len(c.Attestations) < s.net.N {
 			return
 		}
-		n.finding = treaty.Inconclusive
+		count.finding = treaty.Inconclusive
 	}
-	v := s.verdict(c, n, now, carried, expired)
-	stands := n.finding != treaty.Inconclusive || k.Outcome == 0 || k.Outcome == treaty.Inconclusive && !k.Closed
-	other := treaty.Hash{} // the verdict that goes on to stand beside this one
+	v := s.buildVerdict(c, count, now, carried, expired)
+	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 || inCase.Outcome == treaty.Inconclusive && !inCase.Closed
+	other := treaty.Hash{} // the earlier verdict, if it remains the standing one
 	if stands {
-		v.Amends = k.Current
-		s.dropWithdrawal(k.Current)
+		v.Amends = inCase.Current
+		s.dropWithdrawal(inCase.Current)
 	} else {
-		other = k.Current
+		other = inCase.Current
 	}
 	v.Summary = s.summary(v, other)
 	entry := s.net.VerdictEntry(v)
 	c.Verdict, c.Outcome = treaty.HashOf(entry), v.Outcome
 	if stands {
-		k.Current, k.Outcome = c.Verdict, v.Outcome
+		inCase.Current, inCase.Outcome = c.Verdict, v.Outcome
 		s.passages = s.passages.With(c.Verdict, v)
 	}
-	k.LastAt = now
-	s.closing = append(s.closing, decidedCase{k, now})
+	inCase.LastAt = now
+	s.pruneQueue = append(s.pruneQueue, decidedCase{inCase, now})
 	res.Derived = append(res.Derived, entry)
 	s.replaceSubject(v.Amends, entry, now, res)
 	if stands && s.consult != nil {
@@ -65,30 +66,31 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	}
 }
 
-// verdict fills in what the count says. carried: a quorum decided; expired: the deadline did.
-func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expired bool) *treaty.Verdict {
+// buildVerdict returns the verdict for a count, without Amends and Summary. carried is true if a quorum decided it, and
+// expired is true if the deadline has passed.
+func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carried, expired bool) *treaty.Verdict {
 	all := c.Attestations
 	v := &treaty.Verdict{
-		Incident: c.ID, Outcome: n.finding, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		Incident: c.ID, Outcome: count.finding, LedgerTime: s.net.Accord.Policy.EntryTime(now),
 		Exercise: s.net.Accord.Exercise, Dissents: []treaty.Dissent{}, Missing: s.net.Missing(nationsOfAttestations(all)),
 	}
-	group := n.agreeing // what the numbers are taken from
-	reasons := n.failed
+	group := count.agreeing // the attestations whose medians the verdict reports
+	reasons := count.failed
 	if carried {
 		v.Attesters = nationsOfAttestations(group)
-		v.Party, v.Clause = n.party, n.clause
+		v.Party, v.Clause = count.party, count.clause
 		reasons |= s.reasonsOf(group)
 	} else {
 		v.Attesters = nationsOfAttestations(withFinding(all, treaty.Inconclusive, ""))
 		group = all
-		if !n.quorum {
-			n.support = s.supportOf(all)
+		if !count.quorum {
+			count.support = s.supportOf(all)
 		}
 		reasons |= s.reasonsOf(all)
 		switch {
 		case expired:
 			reasons.add(int(treaty.ReasonDeadline))
-		case !n.quorum:
+		case !count.quorum:
 			reasons.add(int(treaty.ReasonNoQuorum))
 		}
 	}
@@ -97,10 +99,10 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 			v.Dissents = append(v.Dissents, treaty.Dissent{Nation: a.Nation, Finding: a.Finding, Party: a.Party})
 		}
 	}
-	v.Independent, v.Resilience = s.nationsOf(n.independent), uint32(n.resilience)
-	v.Modalities, v.Reasons = listOfSet[treaty.Modality](n.modalities), listOfSet[treaty.Reason](reasons)
-	s.conceal(v, c, group)
-	if len(group) == 0 { // nobody has said anything: the proposer's estimate is all there is
+	v.Independent, v.Resilience = s.nationsOf(count.independent), uint32(count.resilience)
+	v.Modalities, v.Reasons = listOfSet[treaty.Modality](count.modalities), listOfSet[treaty.Reason](reasons)
+	s.anonymize(v, c, group)
+	if len(group) == 0 { // without attestations, use the proposer's estimate
 		v.Class, v.Time, v.Position, v.Confidence = c.Body.Class, c.Body.Time, c.Body.Position, treaty.ConfidenceLow
 		return v
 	}
@@ -113,7 +115,8 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 	return v
 }
 
-// groundOf returns the party that holds the place if more than f attestations name it, and at most f the other party.
+// groundOf returns the party that controls the place, if more than f attestations name it and at most f name the other
+// party. Otherwise it returns "".
 func (s *State) groundOf(group []*attestation) treaty.Party {
 	votes := map[treaty.Party]int{}
 	for _, a := range group {

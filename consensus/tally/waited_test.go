@@ -77,8 +77,8 @@ func TestBacklogMakesNobodyLate(t *testing.T) {
 	}
 }
 
-// One nation falls silent, and two say that they never wait. Would catch a window that a minority closes or keeps open,
-// and one that closes before the wait is over.
+// One nation falls silent, and two report that they never wait. Would catch a window that a minority closes or keeps
+// open, and one that closes before the wait is over.
 func TestMajorityClosesAWindow(t *testing.T) {
 	c := newWaitingHearing(t)
 	ks := c.net.Nations()

@@ -8,19 +8,19 @@ import (
 	"truceline/treaty"
 )
 
-// A finding that turns out wrong is withdrawn: within hours or after years, once a quorum has signed that it no longer
-// stands by it. The signed remark has the whole verdict, since the tally forgets a case after a while; what a quorum
-// signs, an honest nation has looked up.
+// A wrong finding can be withdrawn at any later time, once a quorum has signed a withdrawal. The signed remark contains
+// the whole verdict, because the tally prunes a case after the horizon. A quorum includes an honest nation, which has
+// checked that the verdict is in the ledger.
 
-// MaxWithdrawals is how many findings one nation can withdraw that the others stand by.
+// MaxWithdrawals is the number of withdrawals without a quorum that one nation may have at a time.
 const MaxWithdrawals = 256
 
-// withdrawal is a finding that nations no longer stand by. Those that a quorum has withdrawn stay, so that none is
-// withdrawn twice.
+// withdrawal records the nations that have withdrawn a finding. It is kept for ever once they are a quorum, so that no
+// finding is withdrawn twice.
 type withdrawal struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	By      set         `cbor:"2,keyasint"`
-	// Act, under rules 2, is what the finding was about, once a quorum has withdrawn it.
+	// Act is the time and place of the finding. It is set under rules 2, once a quorum has withdrawn the finding.
 	Act *closedAct `cbor:"3,keyasint,omitempty"`
 }
 
@@ -37,26 +37,26 @@ func (a *closedAct) is(t treaty.Time, p treaty.Position) bool {
 
 func (w withdrawal) nations() int { return bits.OnesCount64(uint64(w.By)) }
 
-// Why a nation's word that it no longer stands by a verdict has no effect.
+// Rejection reasons for a withdrawal.
 const (
-	RejectedOtherVerdict = "OTHER_VERDICT" // the verdict that it has is not the one that it names
-	RejectedSuperseded   = "SUPERSEDED"    // another verdict stands in its place already
+	RejectedOtherVerdict = "OTHER_VERDICT" // the enclosed verdict does not have the id that the remark names
+	RejectedSuperseded   = "SUPERSEDED"    // another verdict has already superseded it
 )
 
-// RejectedWithdrawn is why, under rules 2, an incident or a finding about an act whose verdict was withdrawn has no
-// effect. It also covers an act that an inquiry has decided.
+// RejectedWithdrawn is the rejection reason, under rules 2, for an incident or finding about an act whose verdict was
+// withdrawn, or that an inquiry has decided.
 const RejectedWithdrawn = "WITHDRAWN"
 
-// actClosed reports whether a withdrawal or an inquiry has closed the act at a time and place. Late evidence can bring
-// other detections, and a case is forgotten after the horizon, so neither tells an act reliably.
+// actClosed reports whether a withdrawal or an inquiry has closed the act at time t and position p. Acts are matched by
+// time and place, because late evidence can bring other detections and cases are pruned after the horizon.
 func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
 	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.is(t, p) }) ||
 		slices.ContainsFunc(s.ended, func(e endedInquiry) bool { return e.Act.is(t, p) || e.SubjectAct.is(t, p) })
 }
 
-// judgesWithdrawn reports whether one more finding on an incident would count toward a verdict on a withdrawn act. It
-// tests the medians that the verdict would have: a liar who completes a quorum may name any place.
-func (s *State) judgesWithdrawn(c *incident, a *treaty.Assessment) bool {
+// concernsClosedAct reports whether assessment a on incident c would count toward a verdict on a closed act. It tests
+// the medians that the verdict would have, because a Byzantine nation that completes a quorum can name any place.
+func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
 	if len(s.withdrawals) == 0 && len(s.ended) == 0 {
 		return false
 	}
@@ -65,7 +65,7 @@ func (s *State) judgesWithdrawn(c *incident, a *treaty.Assessment) bool {
 		s.actClosed(medianOf(g, func(a *attestation) treaty.Time { return a.Time }), medianPosition(g))
 }
 
-// takeWithdrawal counts a nation that no longer stands by a finding.
+// takeWithdrawal counts nation i's withdrawal of a finding. At q withdrawals it derives the superseding verdict.
 func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Result) {
 	old, id := r.Remark.Withdraws, r.Remark.About
 	if s.net.WithdrawnID(r.Remark) != id {
@@ -76,7 +76,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 		res.Rejected, res.About = RejectedSuperseded, by
 		return
 	}
-	var k *eventCase // nil: it is forgotten, or of an earlier accord
+	var k *eventCase // nil if the case was pruned, or belongs to an earlier accord
 	if c := s.incidents[old.Incident]; c != nil {
 		if k = c.inCase; k.Current != id {
 			res.Rejected, res.About = RejectedSuperseded, k.Current
@@ -90,7 +90,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 	case found && s.withdrawals[at].By.has(i):
 		res.Rejected = RejectedRepeated
 		return
-	case s.withdrawing(i) >= MaxWithdrawals:
+	case s.pendingWithdrawals(i) >= MaxWithdrawals:
 		res.Rejected = RejectedQuota
 		return
 	case !found:
@@ -103,8 +103,8 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 	}
 }
 
-// withdrawing is how many findings a nation has withdrawn that still stand.
-func (s *State) withdrawing(nation int) (n int) {
+// pendingWithdrawals returns the number of a nation's withdrawals that have no quorum yet.
+func (s *State) pendingWithdrawals(nation int) (n int) {
 	for _, w := range s.withdrawals {
 		if w.By.has(nation) && w.nations() < s.net.Q {
 			n++
@@ -113,7 +113,8 @@ func (s *State) withdrawing(nation int) (n int) {
 	return n
 }
 
-// withdrawFinding puts a verdict that finds nothing in the place of a finding.
+// withdrawFinding supersedes a finding that a quorum has withdrawn with an INCONCLUSIVE verdict. k is the finding's
+// case, or nil if it is not stored.
 func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, now treaty.Time, res *Result) {
 	old, by, final := r.Withdraws, s.nationsOf(w.By), s.net.Accord.Policy.WithdrawalsAreFinal()
 	v := &treaty.Verdict{
@@ -144,7 +145,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 	}
 }
 
-// withdrawnSummary says it in plain English.
+// withdrawnSummary returns the signed English summary of verdict v, which withdraws old.
 func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 	exercise, what := "", "that it was no breach"
 	if v.Exercise {
@@ -163,20 +164,20 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 		positionText(old.Position), timeText(old.Time))
 }
 
-// dropWithdrawal forgets who no longer stands by a verdict that another one takes the place of.
+// dropWithdrawal discards the withdrawals of a superseded verdict, unless they have a quorum.
 func (s *State) dropWithdrawal(verdict treaty.Hash) {
 	s.withdrawals = slices.DeleteFunc(s.withdrawals, func(w withdrawal) bool {
 		return w.Verdict == verdict && w.nations() < s.net.Q
 	})
 }
 
-// Withdrawal is a finding that nations no longer stand by, and that stands until a quorum says so.
+// Withdrawal lists the nations that have withdrawn a finding. The finding stands until they are a quorum.
 type Withdrawal struct {
 	Verdict treaty.Hash     `json:"verdict"`
 	By      []treaty.Nation `json:"by"`
 }
 
-// Withdrawing are the findings that some nations, and no quorum yet, no longer stand by.
+// Withdrawing returns the findings that some nations, but fewer than a quorum, have withdrawn.
 func (s *State) Withdrawing() (out []Withdrawal) {
 	for _, w := range s.withdrawals {
 		if w.nations() < s.net.Q {
@@ -187,16 +188,16 @@ func (s *State) Withdrawing() (out []Withdrawal) {
 }
 
 // Withdrawn returns the ids of the findings that a quorum has withdrawn, however long ago.
-func (s *State) Withdrawn() (verdicts []treaty.Hash) {
+func (s *State) Withdrawn() (ids []treaty.Hash) {
 	for _, w := range s.withdrawals {
 		if w.nations() >= s.net.Q {
-			verdicts = append(verdicts, w.Verdict)
+			ids = append(ids, w.Verdict)
 		}
 	}
-	return verdicts
+	return ids
 }
 
-// CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other stands in its place.
+// CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other finding has replaced it.
 func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	c := s.incidents[id]
 	if c == nil || c.inCase.Outcome == treaty.Breach || c.inCase.Outcome == treaty.NoBreach {
@@ -208,7 +209,7 @@ func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	})
 }
 
-// checkWithdrawals checks a stored list.
+// checkWithdrawals validates the withdrawals of a decoded state.
 func (s *State) checkWithdrawals(list []withdrawal) error {
 	bad := len(list) > 0 && !s.net.Accord.Policy.WithdrawsVerdicts()
 	for i, w := range list {

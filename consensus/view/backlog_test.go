@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The ledger grows all the time, but some record has waited for minutes. Would catch a leader that stays because it
-// certifies something, one that is blamed for its predecessor's backlog, and one that is blamed for an outage.
+// The ledger keeps growing, but one record has waited for minutes. Would catch a leader that stays in office because it
+// certifies other records, and one that is blamed for its predecessor's backlog or for an outage.
 func TestOldBacklogEndsAView(t *testing.T) {
 	w := newWorld(4)
 	w.run(time.Second)

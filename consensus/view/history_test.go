@@ -15,15 +15,15 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write what the histories lead to")
 
-// TestHistories plays the short texts in testdata/histories: what happens, and behind a line of dashes what the nations
-// say of it. A change there is a change of who leads when.
+// TestHistories plays the scripts in testdata/histories. Each has commands and, after a line of dashes, the expected
+// output. A changed output means that leaders change at other times.
 //
-//	nations 4 AUT           how many there are, and who lies
-//	waits AUT               as leader it leaves a record out; stuck: finality stands still; silent: it says nothing; dead; unfit; apart: cut
-//	                        off from the others, and together
-//	well AUT                nothing of that any more
-//	AUT signs 9 to BEL CZE  a liar's word
-//	run 12s
+//	nations 4 AUT           the number of nations, and the Byzantine ones
+//	waits AUT               as leader, AUT omits a record. Other faults: stuck (finality stalls), silent, dead, unfit,
+//	                        and apart (the listed nations reach only each other)
+//	well AUT                clear AUT's faults
+//	AUT signs 9 to BEL CZE  a Byzantine nation sends a change to view 9
+//	run 12s                 advance the time
 func TestHistories(t *testing.T) {
 	files, err := filepath.Glob("testdata/histories/*.text")
 	if err != nil || len(files) == 0 {

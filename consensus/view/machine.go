@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// Leader is who leads a view; view 0, in which every node starts that knows of no other, has none.
+// Leader returns the leader of a view. View 0, in which a node without a stored proof starts, has no leader.
 func Leader(nations []treaty.Nation, view uint64) treaty.Nation {
 	if view == 0 {
 		return ""
@@ -15,55 +15,55 @@ func Leader(nations []treaty.Nation, view uint64) treaty.Nation {
 	return nations[(view-1)%uint64(len(nations))]
 }
 
-// Config is what a machine needs; all of it.
+// Config configures a Machine. All fields are required.
 type Config struct {
-	// Nations is the roster, in the accord's order; Self is this nation. F and Q are the accord's.
+	// Nations is the roster in the accord's order, and Self is this nation. F is the fault bound, and Q the quorum.
 	Nations []treaty.Nation
 	Self    treaty.Nation
 	F, Q    int
-	// Under one leader, a record may wait for Record to be ordered, and for Finality to become FINAL.
+	// Record and Finality are how long a record may wait under one leader to be ordered, and to become FINAL.
 	Record, Finality time.Duration
-	// Silence is how long a leader may say nothing; one that nobody is connected to, a quarter of it.
+	// Silence is how long a leader may stay silent. A disconnected leader gets a quarter of it.
 	Silence time.Duration
-	// Tenure is how long a view lasts at most.
+	// Tenure is the maximum duration of a view.
 	Tenure time.Duration
-	// Repeat is the pace at which a signature is repeated, and a proof sent to the same nation.
+	// Repeat is the interval between repetitions of a change, and between proofs sent to the same nation.
 	Repeat time.Duration
 }
 
-// Look is what this node sees now.
+// Look is this node's current observation of the leader and the ledger, and the input of Step.
 type Look struct {
-	// Oldest is the record that has waited longest for its place in the order, and Waited for how long; zero: none
-	// waits.
+	// Oldest is the id of the record that has waited longest to be ordered, and Waited is its waiting time. Both are
+	// zero if no record waits.
 	Oldest treaty.Hash
 	Waited time.Duration
-	// Final is the ledger's final size, Unsettled says that there is more than that, and Idle that nothing at all
-	// waits.
+	// Final is the number of FINAL entries. Unsettled is true if the ledger has further entries. Idle is true if no
+	// record waits to be ordered or to become FINAL.
 	Final     uint64
 	Unsettled bool
 	Idle      bool
-	// Backlog is the time since the last moment up to which every record that this node could order is FINAL.
+	// Backlog is the time since the latest moment whose orderable records are all FINAL.
 	Backlog time.Duration
-	// Silent is for how long nothing was heard of the leader, and Gone says that there is no connection to it.
+	// Silent is the time since the leader's last message. Gone is true if there is no connection to the leader.
 	Silent time.Duration
 	Gone   bool
-	// Cut says that too few nations are connected to agree on anything. Behind says that this node lacks what others
-	// have: then it cannot tell what the leader leaves out.
+	// Cut is true if fewer than a quorum of nations are connected. Behind is true if this node lacks entries that
+	// others have, so that it cannot judge whether the leader omits records.
 	Cut, Behind bool
-	// Spent says that the leader has ordered as much as one may in a view.
+	// Spent is true if the leader has ordered the maximum number of entries for one view.
 	Spent bool
-	// Forked says that f+1 nations hold another order of this view than this node.
+	// Forked is true if f+1 nations hold a Raft log of this view that differs from this node's.
 	Forked bool
-	// Unfit says that this nation cannot lead, or that others would wait for it.
+	// Unfit is true if this nation cannot lead, or would slow the others down as their leader.
 	Unfit bool
 	// Certified is the view in which the last certified entry was ordered.
 	Certified uint64
 }
 
-// Reason is why this nation wants another leader.
+// Reason is the cause for which this nation votes to change the leader.
 type Reason string
 
-// The reasons.
+// The reasons for a view change.
 const (
 	RecordLeftOut Reason = "record left out"
 	NoProgress    Reason = "no progress"
@@ -75,28 +75,28 @@ const (
 	LaterView     Reason = "others have a later view"
 )
 
-// Change is a nation's verified signature for a view, with the bytes that prove it.
+// Change is a nation's verified vote for a view, together with its signed bytes.
 type Change struct {
 	Nation treaty.Nation
 	View   uint64
 	Raw    []byte
 }
 
-// Effect is one thing to do, in the order given. Exactly one field is set.
+// Effect is an action that the caller must perform, in the order returned. Exactly one field is set.
 type Effect struct {
-	// Sign: sign a change to this view and send it to everybody.
+	// Sign is a view change to sign and send to all nations.
 	Sign *ViewChange
-	// Enter: follow the leader of this view, after its proof is written down.
+	// Enter is a view whose leader the node must follow, after storing the view's proof.
 	Enter *Entry
-	// Help: send the proof of the present view to a nation that is behind.
+	// Help is a lagging nation to which the proof of the current view must be sent.
 	Help treaty.Nation
 }
 
-// ViewChange is a view to sign for, and why.
+// ViewChange is a request to sign a change to View, with the reason.
 type ViewChange struct {
 	View uint64
 	Why  Reason
-	// Again says that it was said before.
+	// Again is true if the change repeats one that was already sent.
 	Again bool
 }
 
@@ -104,62 +104,62 @@ type ViewChange struct {
 type Entry struct {
 	View   uint64
 	Leader treaty.Nation
-	// Why is this nation's reason, or that others had one.
+	// Why is this nation's reason for the change, or Joined if it only followed the others.
 	Why Reason
-	// Proof is the signatures of q nations for this view or a later one.
+	// Proof holds the changes of q nations to this view or a later one.
 	Proof []Change
 }
 
-// Machine is the state of one nation. Not safe for concurrent use.
+// Machine is one nation's state machine for view changes. It is not safe for concurrent use.
 type Machine struct {
-	cfg    Config
-	now    time.Duration
-	looked time.Duration // when Step was called last
-	view   uint64
-	since  time.Duration // when this view began here
+	cfg       Config
+	now       time.Duration
+	lastStep  time.Duration // when Step was last called
+	view      uint64
+	enteredAt time.Duration // when this node entered the current view
 
-	signed uint64 // the highest view that this nation has signed for
-	why    Reason
-	said   time.Duration
-	heard  map[treaty.Nation]Change // the highest of each nation, this one too
-	helped map[treaty.Nation]time.Duration
+	signed      uint64 // the highest view that this nation has signed for
+	why         Reason
+	lastSentAt  time.Duration
+	changes     map[treaty.Nation]Change // the highest change of each nation, including this one
+	proofSentAt map[treaty.Nation]time.Duration
 
-	oldest treaty.Hash
-	waited time.Duration // for how long it has, under this leader
-	final  uint64        // the final size when it was looked at last
-	stuck  time.Duration // for how long it has stood still, under this leader
-	behind time.Duration // the part of Look.Backlog that has passed under this leader
-	moved  bool          // something became FINAL in this view, or nothing waited
-	barren int           // views in a row in which nothing did
+	oldest      treaty.Hash
+	oldestWait  time.Duration // how long the record oldest has waited under this leader
+	final       uint64        // Look.Final at the last Step
+	stalledFor  time.Duration // how long finality has made no progress under this leader
+	backlog     time.Duration // the part of Look.Backlog that has passed under this leader
+	progressed  bool          // an entry became FINAL in this view, or the ledger was idle
+	failedViews int           // number of consecutive views without progress
 
-	mayResign time.Duration // from when on this nation may ask to go as a leader
+	nextResignAt time.Duration // the earliest time at which this nation may resign as leader again
 }
 
-// maxDoubling bounds how often patience doubles, and maxStep the time that counts between two looks: who was held still
-// for a minute has not seen its leader lie for a minute.
+// maxDoubling bounds how often the timeouts double. maxStep caps the time charged to the leader between two calls of
+// Step, so that a pause of this node is not blamed on the leader.
 const (
 	maxDoubling = 5
 	maxStep     = time.Second
 )
 
-// New makes a machine that begins in the view that a proof on disk shows, or in view 0 without one.
+// New returns a machine in the view that a stored proof establishes, or in view 0 if proof is empty.
 func New(cfg Config, proof []Change) *Machine {
-	m := &Machine{cfg: cfg, heard: map[treaty.Nation]Change{}, helped: map[treaty.Nation]time.Duration{}}
+	m := &Machine{cfg: cfg, changes: map[treaty.Nation]Change{}, proofSentAt: map[treaty.Nation]time.Duration{}}
 	for _, c := range proof {
-		m.heard[c.Nation] = c
+		m.changes[c.Nation] = c
 	}
 	m.view = m.reachedBy(cfg.Q)
-	m.signed = max(m.view, m.heard[cfg.Self].View)
+	m.signed = max(m.view, m.changes[cfg.Self].View)
 	return m
 }
 
-// View is the present view, and Leader who leads it.
+// View returns the current view.
 func (m *Machine) View() uint64 { return m.view }
 
-// Leader is who leads the present view, "" for nobody.
+// Leader returns the leader of the current view, or "" in view 0.
 func (m *Machine) Leader() treaty.Nation { return Leader(m.cfg.Nations, m.view) }
 
-// Why is why this nation has signed for a later view, "" if it has not.
+// Why returns the reason for which this nation has signed a change to a later view, or "" if it has not.
 func (m *Machine) Why() Reason {
 	if m.signed > m.view {
 		return m.why
@@ -167,59 +167,59 @@ func (m *Machine) Why() Reason {
 	return ""
 }
 
-// News reports whether a change says more than its nation has said: if not its signature need not be checked.
-func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.heard[k].View }
+// News reports whether view is higher than nation k's highest known change. If not, the change need not be verified.
+func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.changes[k].View }
 
-// Led is for how long this view has lasted here.
-func (m *Machine) Led() time.Duration { return m.now - m.since }
+// Led returns the time since this node entered the current view.
+func (m *Machine) Led() time.Duration { return m.now - m.enteredAt }
 
-// Backlog returns the part of the last Look.Backlog that is charged to the present leader.
-func (m *Machine) Backlog() time.Duration { return m.behind }
+// Backlog returns the part of the last Look.Backlog that is charged to the current leader.
+func (m *Machine) Backlog() time.Duration { return m.backlog }
 
-// Wanting are the nations that want a later view than the present one.
+// Wanting returns the nations that have signed a change to a view after the current one.
 func (m *Machine) Wanting() (ks []treaty.Nation) {
 	for _, k := range m.cfg.Nations {
-		if m.heard[k].View > m.view {
+		if m.changes[k].View > m.view {
 			ks = append(ks, k)
 		}
 	}
 	return ks
 }
 
-// Proof is the signatures that prove the present view: of q nations.
+// Proof returns the changes of q nations that prove the current view.
 func (m *Machine) Proof() []Change { return m.proofOf(m.view) }
 
-// Step looks again. Call it several times in a Repeat.
+// Step checks observation l against the timeouts, and returns the effects. Call it several times per Config.Repeat.
 func (m *Machine) Step(now time.Duration, l Look) (es []Effect) {
-	passed := min(max(now-m.looked, 0), maxStep)
+	passed := min(max(now-m.lastStep, 0), maxStep)
 	m.now = max(now, m.now)
-	m.looked = m.now
-	m.count(passed, l)
+	m.lastStep = m.now
+	m.chargeLeader(passed, l)
 	if why := m.reason(l); why != "" {
 		es = m.sign(m.view+1, why)
 	}
 	if l.Certified > m.view {
 		es = append(es, m.sign(l.Certified, LaterView)...)
 	}
-	if m.signed > m.view && m.now-m.said >= m.cfg.Repeat {
-		m.said = m.now
+	if m.signed > m.view && m.now-m.lastSentAt >= m.cfg.Repeat {
+		m.lastSentAt = m.now
 		es = append(es, Effect{Sign: &ViewChange{m.signed, m.why, true}})
 	}
 	return es
 }
 
-// Hear takes a verified change, from is who sent it: its signer, or one who passes it on.
+// Hear processes a verified change. from is the sender, which is either the signer or a nation that forwards it.
 func (m *Machine) Hear(now time.Duration, from treaty.Nation, c Change) (es []Effect) {
 	m.now = max(now, m.now)
-	old := m.heard[c.Nation]
+	old := m.changes[c.Nation]
 	if c.View > old.View {
-		m.heard[c.Nation] = c
+		m.changes[c.Nation] = c
 	}
 	if from == c.Nation && (c.View < m.view || c.View == m.view && old.View >= c.View) {
-		return m.Help(now, from) // it says so still: it has not entered
+		return m.Help(now, from) // the signer is voting for a view already reached, so it is behind
 	}
 	if c.Nation == m.Leader() && c.View > m.view {
-		es = m.sign(m.view+1, TenureOver) // it wants to go
+		es = m.sign(m.view+1, TenureOver) // the leader is resigning
 	}
 	if w := m.reachedBy(m.cfg.F + 1); w > m.signed {
 		es = append(es, m.sign(w, Joined)...)
@@ -230,47 +230,48 @@ func (m *Machine) Hear(now time.Duration, from treaty.Nation, c Change) (es []Ef
 	return es
 }
 
-// Help sends a nation that works in an earlier view the proof of the present one, but not without end.
+// Help returns the effect that sends the current view's proof to a lagging nation, at most once per Config.Repeat.
 func (m *Machine) Help(now time.Duration, to treaty.Nation) []Effect {
 	m.now = max(now, m.now)
-	if at, ok := m.helped[to]; m.view == 0 || to == m.cfg.Self || ok && m.now-at < m.cfg.Repeat {
+	if at, ok := m.proofSentAt[to]; m.view == 0 || to == m.cfg.Self || ok && m.now-at < m.cfg.Repeat {
 		return nil
 	}
-	m.helped[to] = m.now
+	m.proofSentAt[to] = m.now
 	return []Effect{{Help: to}}
 }
 
-// sign has this nation sign for a view, if it has not gone as far yet. Its signature comes back by Hear.
+// sign returns the effect that signs a change to view, unless this nation has already signed for it or a later one. The
+// caller passes the signed change back to Hear.
 func (m *Machine) sign(view uint64, why Reason) []Effect {
 	if view <= m.signed || view > treaty.MaxView {
 		return nil
 	}
-	m.signed, m.why, m.said = view, why, m.now
-	if why == CannotLead { // where nobody can lead, views would else change as fast as messages travel
-		m.mayResign = m.now + time.Duration(len(m.cfg.Nations))*m.cfg.Silence
+	m.signed, m.why, m.lastSentAt = view, why, m.now
+	if why == CannotLead { // limit resignations, or views would change continuously when no nation can lead
+		m.nextResignAt = m.now + time.Duration(len(m.cfg.Nations))*m.cfg.Silence
 	}
 	return []Effect{{Sign: &ViewChange{View: view, Why: why}}}
 }
 
-// enter begins a view.
+// enter moves to a view, and resets the time charged to the leader.
 func (m *Machine) enter(view uint64) Effect {
-	if m.barren++; m.moved || m.view == 0 {
-		m.barren = 0
+	if m.failedViews++; m.progressed || m.view == 0 {
+		m.failedViews = 0
 	}
 	why := m.Why()
 	if why == "" {
 		why = Joined
 	}
-	m.view, m.since, m.moved = view, m.now, false
-	m.oldest, m.waited, m.stuck, m.behind = treaty.Hash{}, 0, 0, 0
+	m.view, m.enteredAt, m.progressed = view, m.now, false
+	m.oldest, m.oldestWait, m.stalledFor, m.backlog = treaty.Hash{}, 0, 0, 0
 	m.signed = max(m.signed, view)
 	return Effect{Enter: &Entry{view, m.Leader(), why, m.proofOf(view)}}
 }
 
-// reachedBy is the highest view that at least k nations have signed for, or beyond.
+// reachedBy returns the highest view v such that at least k nations have signed for v or a later view, or 0.
 func (m *Machine) reachedBy(k int) uint64 {
 	var views []uint64
-	for _, c := range m.heard {
+	for _, c := range m.changes {
 		views = append(views, c.View)
 	}
 	if len(views) < k {
@@ -282,49 +283,50 @@ func (m *Machine) reachedBy(k int) uint64 {
 
 func (m *Machine) proofOf(view uint64) (proof []Change) {
 	for _, k := range m.cfg.Nations {
-		if c, ok := m.heard[k]; ok && c.View >= view && len(proof) < m.cfg.Q {
+		if c, ok := m.changes[k]; ok && c.View >= view && len(proof) < m.cfg.Q {
 			proof = append(proof, c)
 		}
 	}
 	return proof
 }
 
-// count charges the time that passed to the leader, as far as this node could see what it does.
-func (m *Machine) count(passed time.Duration, l Look) {
+// chargeLeader adds the elapsed time to the leader's timers. It adds none while this node is cut off or behind.
+func (m *Machine) chargeLeader(passed time.Duration, l Look) {
 	if l.Cut || l.Behind {
 		passed = 0
 	}
-	m.behind = min(m.behind+passed, l.Backlog)
-	m.moved = m.moved || l.Idle || l.Final > m.final
-	if m.stuck += passed; l.Final != m.final || !l.Unsettled {
-		m.final, m.stuck = l.Final, 0
+	m.backlog = min(m.backlog+passed, l.Backlog)
+	m.progressed = m.progressed || l.Idle || l.Final > m.final
+	if m.stalledFor += passed; l.Final != m.final || !l.Unsettled {
+		m.final, m.stalledFor = l.Final, 0
 	}
-	if m.waited += passed; l.Oldest != m.oldest { // it was held, and handed on, while another one waited
-		m.oldest, m.waited = l.Oldest, min(m.waited, l.Waited)
+	// A new oldest record keeps the time for which it has already waited behind the previous one.
+	if m.oldestWait += passed; l.Oldest != m.oldest {
+		m.oldest, m.oldestWait = l.Oldest, min(m.oldestWait, l.Waited)
 	}
 }
 
-// reason is why this nation wants the next view, "" if it does not.
+// reason returns the reason for which this nation wants the next view, or "".
 func (m *Machine) reason(l Look) Reason {
 	silence := m.cfg.Silence
 	if l.Gone {
 		silence /= 4
 	}
-	led := m.now - m.since
+	led := m.now - m.enteredAt
 	switch {
 	case m.view == 0:
 		return LeaderSilent
-	case m.Leader() == m.cfg.Self && l.Unfit && m.now >= m.mayResign:
+	case m.Leader() == m.cfg.Self && l.Unfit && m.now >= m.nextResignAt:
 		return CannotLead
 	case l.Cut:
 		return ""
-	case m.Leader() != m.cfg.Self && min(l.Silent, led) >= m.patience(silence):
+	case m.Leader() != m.cfg.Self && min(l.Silent, led) >= m.withBackoff(silence):
 		return LeaderSilent
 	case l.Forked:
 		return TwoOrders
-	case !l.Oldest.IsZero() && m.waited >= m.patience(m.cfg.Record):
+	case !l.Oldest.IsZero() && m.oldestWait >= m.withBackoff(m.cfg.Record):
 		return RecordLeftOut
-	case max(m.stuck, m.behind) >= m.patience(m.cfg.Finality):
+	case max(m.stalledFor, m.backlog) >= m.withBackoff(m.cfg.Finality):
 		return NoProgress
 	case led >= m.cfg.Tenure || l.Spent:
 		return TenureOver
@@ -332,8 +334,8 @@ func (m *Machine) reason(l Look) Reason {
 	return ""
 }
 
-// patience is what a leader is given now: more than f in a row under whom nothing became FINAL cannot all lie, so it is
-// the network that is slow, and their time doubles.
-func (m *Machine) patience(d time.Duration) time.Duration {
-	return d << min(m.barren/(m.cfg.F+1), maxDoubling)
+// withBackoff returns timeout d, doubled for every f+1 consecutive views without progress. One of f+1 leaders is
+// honest, so the network must be slow.
+func (m *Machine) withBackoff(d time.Duration) time.Duration {
+	return d << min(m.failedViews/(m.cfg.F+1), maxDoubling)
 }

@@ -12,17 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// reached is a state of three honest nations of four; the fourth may sign for anything, to anybody, at any time.
+// reached is a state of the three honest nations of four. The fourth may send any change to any nation at any time.
 type reached struct {
 	machines []*Machine
-	words    []byte // what each has signed for, a bit for each view
+	words    []byte // for each nation, the bit mask of the views that it has signed for
 }
 
 func (r reached) clone() reached {
 	c := reached{words: bytes.Clone(r.words)}
 	for _, m := range r.machines {
 		o := *m
-		o.heard, o.helped = maps.Clone(m.heard), map[treaty.Nation]time.Duration{}
+		o.changes, o.proofSentAt = maps.Clone(m.changes), map[treaty.Nation]time.Duration{}
 		c.machines = append(c.machines, &o)
 	}
 	return c
@@ -33,13 +33,13 @@ func (r reached) key() string {
 	for _, m := range r.machines {
 		k = append(k, byte(m.view), byte(m.signed))
 		for _, n := range m.cfg.Nations {
-			k = append(k, byte(m.heard[n].View))
+			k = append(k, byte(m.changes[n].View))
 		}
 	}
 	return string(k)
 }
 
-// take has a machine carry out what it said. Messages stay where anybody can deliver them again.
+// take performs machine i's effects. Sent changes stay available, so that they can be delivered again.
 func (r reached) take(i int, es []Effect) {
 	for len(es) > 0 {
 		e := es[0]
@@ -52,14 +52,15 @@ func (r reached) take(i int, es []Effect) {
 	}
 }
 
-// deliver gives the last word of each honest nation to all of them, until nothing changes. The liar is silent.
+// deliver sends each honest nation's latest change to all honest nations, until nothing changes. The Byzantine nation
+// is silent.
 func (r reached) deliver() {
 	for more := true; more; {
 		more = false
 		for i, from := range r.machines {
 			c := Change{Nation: from.cfg.Self, View: uint64(bits.Len8(r.words[i]) - 1)}
 			for j, to := range r.machines {
-				if to.heard[c.Nation].View < c.View {
+				if to.changes[c.Nation].View < c.View {
 					r.take(j, to.Hear(0, c.Nation, c))
 					more = true
 				}
@@ -68,8 +69,8 @@ func (r reached) deliver() {
 	}
 }
 
-// search visits every state that any order of messages, losses and repeats leads to. grieved says that honest nations
-// may find reasons to want another leader; nobody goes beyond the last view.
+// search visits every state that reordered, lost and repeated messages can reach, up to view last. If grieved is true,
+// honest nations may also want a new leader on their own.
 func search(t *testing.T, last uint64, grieved bool, check func(reached)) int {
 	w := newWorld(4, "DNK")
 	var first reached
@@ -103,12 +104,12 @@ func search(t *testing.T, last uint64, grieved bool, check func(reached)) int {
 			if grieved {
 				step(func(c reached) { c.take(i, c.machines[i].sign(m.view+1, RecordLeftOut)) })
 			}
-			for v := m.heard["DNK"].View + 1; v <= last; v++ { // the liar's word; what says nothing new changes nothing
+			for v := m.changes["DNK"].View + 1; v <= last; v++ { // only a higher Byzantine change can have an effect
 				step(func(c reached) { c.take(i, c.machines[i].Hear(0, "DNK", Change{Nation: "DNK", View: v})) })
 			}
 			for j, from := range r.machines {
 				for v := range uint64(8) {
-					if i != j && r.words[j]>>v&1 == 1 && v > m.heard[from.cfg.Self].View {
+					if i != j && r.words[j]>>v&1 == 1 && v > m.changes[from.cfg.Self].View {
 						step(func(c reached) {
 							c.take(i, c.machines[i].Hear(0, from.cfg.Self, Change{Nation: from.cfg.Self, View: v}))
 						})
@@ -123,7 +124,7 @@ func search(t *testing.T, last uint64, grieved bool, check func(reached)) int {
 	return len(seen)
 }
 
-// One liar alone must get nobody out of the view of an honest leader, whatever it signs and whoever hears it when.
+// Would catch a single Byzantine nation that ends an honest leader's view, with any changes in any order.
 func TestLiarAloneMovesNobody(t *testing.T) {
 	leads := func(r reached) {
 		for _, m := range r.machines {
@@ -135,13 +136,12 @@ func TestLiarAloneMovesNobody(t *testing.T) {
 	t.Logf("%d states", search(t, 4, false, leads))
 }
 
-// Wherever losses, repeats and a liar have led the honest nations, they must come together in one view once their words
-// arrive: else the order would stand still for good. And in no state may one be in a view that fewer than f+1 of them
-// have signed for.
+// From every reachable state, the honest nations must converge on one view once their changes are delivered. Otherwise
+// ordering would stall for ever. No honest nation may be in a view that fewer than f+1 honest nations have signed for.
 func TestAllComeTogether(t *testing.T) {
 	last := uint64(3)
 	if fullset.On() {
-		last++ // half a minute
+		last++ // this bound takes half a minute
 	}
 	n := search(t, last, true, func(r reached) {
 		for _, m := range r.machines {
@@ -166,8 +166,8 @@ func TestAllComeTogether(t *testing.T) {
 	t.Logf("%d states", n)
 }
 
-// Up to f leaders in a row leave records out, say nothing, or keep finality from its quorum, while the liars sign what
-// they like. Each must cost no more than its time and a change, and honest leaders must then stay.
+// Up to f leaders in a row omit records, stay silent or block finality, while the Byzantine nations sign arbitrary
+// changes. Each may cost only its timeout and one view change, and an honest leader must then stay in office.
 func TestLiarsCostTheirTime(t *testing.T) {
 	for n := 4; n <= 13; n++ {
 		f := treaty.Faulty(n)
@@ -187,7 +187,8 @@ func TestLiarsCostTheirTime(t *testing.T) {
 			}
 			for range 10 * f {
 				for k := range w.liars {
-					if k != w.machines[w.honest()[0]].Leader() { // its own word would end its time
+					// a change from the leader itself would count as a resignation
+					if k != w.machines[w.honest()[0]].Leader() {
 						w.lie(k, uint64(2+w.now/each), w.honest()...)
 					}
 				}

@@ -10,21 +10,21 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// world is several machines, what each sees, and the messages between them. Signatures are not made: a change is its
-// nation's word.
+// world is a network of machines, their observations and the messages between them. Changes are trusted without
+// signatures.
 type world struct {
 	nations  []treaty.Nation
 	liars    map[treaty.Nation]bool
-	machines map[treaty.Nation]*Machine // of the honest
+	machines map[treaty.Nation]*Machine // the honest nations' machines
 	now      time.Duration
 	flying   []message
 	said     strings.Builder
 
-	waits  map[treaty.Nation]bool // a record is left out by these as leaders
-	stuck  map[treaty.Nation]bool // finality stands still under these
-	silent map[treaty.Nation]bool // these say nothing as leaders; the dead are not connected either
+	waits  map[treaty.Nation]bool // nations that omit a record when they lead
+	stuck  map[treaty.Nation]bool // nations under whose lead finality stalls
+	silent map[treaty.Nation]bool // nations that are silent when they lead
 	dead   map[treaty.Nation]bool
-	apart  map[treaty.Nation]bool // these hear each other only
+	apart  map[treaty.Nation]bool // nations that reach only each other
 	unfit  map[treaty.Nation]bool
 	began  map[uint64]time.Duration // when each view was first entered
 	final  uint64
@@ -36,7 +36,7 @@ type message struct {
 	changes  []Change
 }
 
-// The times of the tests: small and round.
+// The timeouts of the tests are short, round numbers.
 const (
 	look   = 100 * time.Millisecond
 	delay  = 50 * time.Millisecond
@@ -85,7 +85,7 @@ func (w *world) reaches(a, b treaty.Nation) bool {
 	return w.apart[a] == w.apart[b] && !w.dead[a] && !w.dead[b]
 }
 
-// look is what a nation sees under the leader that it follows.
+// look returns nation k's observation of its current leader.
 func (w *world) look(k treaty.Nation) (l Look) {
 	m := w.machines[k]
 	leader := m.Leader()
@@ -96,7 +96,7 @@ func (w *world) look(k treaty.Nation) (l Look) {
 		}
 	}
 	l.Cut = up < m.cfg.Q
-	gone := w.machines[leader] != nil && w.machines[leader].View() != m.View() // it leads this view no more
+	gone := w.machines[leader] != nil && w.machines[leader].View() != m.View() // the leader has left this view
 	if l.Gone = !w.reaches(k, leader); l.Gone || gone || w.silent[leader] {
 		l.Silent = time.Hour
 	}
@@ -106,13 +106,13 @@ func (w *world) look(k treaty.Nation) (l Look) {
 		l.Oldest, l.Waited, l.Idle = treaty.Hash{1}, w.now+time.Second, false
 		l.Unsettled = w.stuck[leader]
 	}
-	if w.stuck[leader] { // then nothing that waits is the leader's fault alone
+	if w.stuck[leader] { // with finality stalled, a waiting record is not only the leader's fault
 		l.Oldest, l.Waited = treaty.Hash{}, 0
 	}
 	return l
 }
 
-// run lets time pass.
+// run advances the time by d.
 func (w *world) run(d time.Duration) {
 	for end := w.now + d; w.now < end; {
 		w.now += look / 2
@@ -138,8 +138,8 @@ func (w *world) run(d time.Duration) {
 	}
 }
 
-// beat is a leader's heartbeat: where one works in another view than the other, who is further on sends the proof
-// (raftnet, OtherView).
+// beat simulates a leader's heartbeat. If two nations are in different views, the one that is ahead sends its proof, as
+// with OtherView in raftnet.
 func (w *world) beat(k treaty.Nation) {
 	m := w.machines[k]
 	if m.Leader() != k {
@@ -157,7 +157,7 @@ func (w *world) beat(k treaty.Nation) {
 	}
 }
 
-// leading is who is followed by all that are honest, "" for nobody.
+// leading returns the leader that all honest nations follow, or "".
 func (w *world) leading() (l treaty.Nation) {
 	for _, k := range w.honest() {
 		if m := w.machines[k]; l != "" && m.Leader() != l || m.Leader() == "" || w.silent[m.Leader()] || w.dead[m.Leader()] {
@@ -200,7 +200,7 @@ func (w *world) perform(k treaty.Nation, es []Effect) {
 	}
 }
 
-// lie has a liar sign for a view, to some nations.
+// lie has Byzantine nation k send a change for view to the given nations.
 func (w *world) lie(k treaty.Nation, view uint64, to ...treaty.Nation) {
 	for _, o := range to {
 		w.send(k, o, Change{Nation: k, View: view})

@@ -7,9 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// The real machine, led along random paths of the model, takes every step that it is shown the grounds for, and says
-// nothing that the model does not allow. Catches a model of another protocol than ours, and a machine that forbids too
-// much.
+// Along random paths of the model, the real machine must take every step whose justification it receives, and sign
+// nothing that the model forbids. Would catch a model of a different protocol, and a machine that is too strict.
 func TestMachineFollowsTheModel(t *testing.T) {
 	var sum tally
 	for seed := range walks() {
@@ -25,9 +24,8 @@ func TestMachineFollowsTheModel(t *testing.T) {
 	}
 }
 
-// The same with lies, repeats, restarts and clocks that fit no plan: whatever the machines then say, the model allows,
-// and no state they reach has a conflict. Catches a rule of the machine that is weaker than the model's, so than what
-// was searched.
+// The machines also suffer Byzantine messages, repeats, restarts and random timers. The model must allow all their
+// statements, and no state may have a conflict. Would catch a machine with a weaker rule than the searched model.
 func TestMachineStaysWithinTheModel(t *testing.T) {
 	var sum tally
 	for seed := range 2 * walks() {
@@ -50,7 +48,7 @@ func walks() uint64 {
 	return 400
 }
 
-// known is the schedule that broke an earlier draft, in which the commit carried the cosignature. h1 is 0, h2 1, h3 2.
+// known is a schedule that causes a conflict if a commit carries the cosignature. Nations 0, 1 and 2 are h1, h2 and h3.
 var known = []Step{
 	{Prepare, 0, 0, 0, V1, NoLock}, // round 0 prepares v by h1 h2 m, only h1 commits
 	{Prepare, 1, 0, 0, V1, NoLock},
@@ -60,20 +58,20 @@ var known = []Step{
 	{Prepare, 1, 0, 1, V2, NoLock},
 	{Prepare, 2, 0, 1, V2, NoLock},
 	{Commit, 1, 0, 1, V2, NoLock},
-	{Wish, 0, 0, 2, 0, 0}, // round 2 prepares v by h1 h3 m, the highest certificate shown being of round 0; only h3 commits
+	{Wish, 0, 0, 2, 0, 0}, // round 2 prepares v by h1 h3 m, on a lock of round 0; only h3 commits
 	{Wish, 2, 0, 2, 0, NoLock},
 	{Prepare, 0, 0, 2, V1, NoLock},
 	{Prepare, 2, 0, 2, V1, NoLock},
 	{Commit, 2, 0, 2, V1, NoLock},
-	{Wish, 1, 0, 3, 0, 1}, // round 3 prepares v' by h1 h2 m, the highest shown being of round 1; h1 commits
+	{Wish, 1, 0, 3, 0, 1}, // round 3 prepares v' by h1 h2 m, on a lock of round 1; h1 commits
 	{Wish, 0, 0, 3, 0, 0},
 	{Prepare, 0, 0, 3, V2, NoLock},
 	{Prepare, 1, 0, 3, V2, NoLock},
 	{Commit, 0, 0, 3, V2, NoLock},
 }
 
-// The known schedule is a run of the model; it is a conflict, at its last step and not before, only when commits carry
-// the cosignature; and no shorter run is one. Catches a model that has lost the schedule it was made for.
+// The known schedule must be a run of the model, and a shortest one to a conflict. The conflict must arise at its last
+// step, and only if commits carry the cosignature. Would catch a model that no longer contains this attack.
 func TestKnownSchedule(t *testing.T) {
 	for _, rules := range []Rules{{}, {CosignInCommit: true}} {
 		m, err := New(Bound{Nations: 4, Heights: 1, Rounds: 4, Rules: rules, Order: Free})
@@ -96,14 +94,13 @@ func TestKnownSchedule(t *testing.T) {
 		t.Fatal(err)
 	}
 	if res := m.Search(); len(res.Run) != len(known) {
-		t.Errorf("the shortest run has %d steps, the known one %d: %s", len(res.Run), len(known), m.Story(res.Run))
+		t.Errorf("the shortest run has %d steps, the known one %d: %s", len(res.Run), len(known), m.Trace(res.Run))
 	}
 }
 
-// Real machines led through the known schedule, and through the shortest the search finds, commit both values, three
-// times each with the liar's; but whatever set of these commits is put together, whatever round it claims, no
-// certificate verifies, and nobody honest has cosigned anything. Catches commits that do not bind their round, and a
-// cosignature before its time.
+// On the known schedule, and on the shortest one that the search finds, real machines give each value three commits,
+// counting the Byzantine nation's. No combination of these commits may verify as a certificate of any round, and no
+// honest nation may cosign. Would catch commits that do not bind their round, and a premature cosignature.
 func TestKnownScheduleWithMachines(t *testing.T) {
 	m, err := New(Bound{Nations: 4, Heights: 1, Rounds: 4, Rules: Rules{CosignInCommit: true}})
 	if err != nil {

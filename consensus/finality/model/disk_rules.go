@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// DiskRules weaken the recovery of a node, one rule each. The zero value is the protocol as it is.
+// DiskRules selects seeded bugs in a node's recovery. Each field weakens one rule. The zero value is the real protocol.
 type DiskRules struct {
 	Rules
 	// ShortMargin ends backup mode one height above the highest certificate in the replies, instead of two.
@@ -20,9 +20,9 @@ type DiskRules struct {
 
 // DiskBound is the extent of a search with lost disks.
 type DiskBound struct {
-	Nations int // 4 to 7
-	Heights int // 1 to 4
-	Rounds  int // of the last height, 1 to 4
+	Nations int // number of nations, 4 to 7
+	Heights int // number of heights, 1 to 4
+	Rounds  int // number of rounds at the last height, 1 to 4
 	Disks   int // how many times an honest nation loses its disk
 	Rules   DiskRules
 }
@@ -53,10 +53,10 @@ const maxDiskHeights = 4
 // The model assumes that a node knows when its disk was lost, as after `node restore` or `--from-backup`.
 type DiskModel struct {
 	DiskBound
-	votes *Model // the last height
+	votes *Model // the model of the voting at the last height
 }
 
-// NewDiskModel checks a bound.
+// NewDiskModel returns the model for a bound, and an error if the bound is out of range.
 func NewDiskModel(b DiskBound) (*DiskModel, error) {
 	votes, err := New(Bound{Nations: b.Nations, Heights: 1, Rounds: b.Rounds, Rules: b.Rules.Rules, Order: Free})
 	if b.Heights < 1 || b.Heights > maxDiskHeights {

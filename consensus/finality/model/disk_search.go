@@ -9,8 +9,8 @@ import (
 // DiskResult is the outcome of a search with lost disks.
 type DiskResult struct {
 	States, Steps int
-	// Violation names the assertion that failed, or is empty. Story is a shortest run to it, one step a line.
-	Violation, Story string
+	// Violation names the assertion that failed, or is empty. Trace is a shortest run to it, with one step per line.
+	Violation, Trace string
 	// Resumed counts the states in which a nation has voted at the last height after backup mode. If there is none, the
 	// search has not tested the end of backup mode.
 	Resumed int
@@ -34,7 +34,7 @@ func (m *DiskModel) Search() (res DiskResult) {
 		res.Violation = m.violation(s)
 		return res.Violation == ""
 	})
-	res.Story = m.story(m.graph().replay(path))
+	res.Trace = m.trace(m.graph().replay(path))
 	return res
 }
 
@@ -60,8 +60,8 @@ func (m *DiskModel) violation(s *diskState) string {
 	return ""
 }
 
-// story describes a run with the names of Model.Story.
-func (m *DiskModel) story(run []diskStep) string {
+// trace describes a run in the notation of Model.Trace.
+func (m *DiskModel) trace(run []diskStep) string {
 	var b strings.Builder
 	var s diskState
 	for _, t := range run {
@@ -76,7 +76,7 @@ func (m *DiskModel) describe(s *diskState, t diskStep) string {
 	switch t.action {
 	case signLast:
 		signed, _ := s.statements()
-		return fmt.Sprintf("height %d: %s", m.Heights, m.votes.tell(&signed, t.vote))
+		return fmt.Sprintf("height %d: %s", m.Heights, m.votes.describeStep(&signed, t.vote))
 	case commitLower:
 		return fmt.Sprintf("height %d: %s commits", s.certified+1, name)
 	case store:

@@ -14,11 +14,12 @@ type diskState struct {
 
 // diskNation is the state of one honest nation.
 type diskNation struct {
-	// signed holds all its statements of the last height, as in State. onDisk holds those since it last lost its disk.
+	// signed holds all of the nation's statements at the last height, packed as in State. onDisk holds those made since
+	// it last lost its disk.
 	signed, onDisk uint32
-	entries        Value // the set of values whose entries are in its Raft log, or saved
-	stored         uint8 // the height of its last certificate
-	committed      bool  // it has committed at the height after diskState.certified, if that is not the last
+	entries        Value // the set of values whose entries are in the nation's Raft log, or saved
+	stored         uint8 // the height of the nation's last stored certificate
+	committed      bool  // the nation has committed at height diskState.certified+1, which is below the last height
 	mode           mode
 	replied        uint8 // while asking: the set of peers that have replied
 	highest        uint8 // in backup mode: the highest certified height in the replies
@@ -36,7 +37,7 @@ const (
 
 func (n *diskNation) inBackupMode() bool { return n.mode == asking || n.mode == waiting }
 
-// statements returns all that the nations have signed at the last height, and the part of it that is on their disks.
+// statements returns everything that the nations have signed at the last height, and the part that is on their disks.
 func (s *diskState) statements() (signed, onDisk State) {
 	for i, n := range s.nations {
 		signed.nation[i], onDisk.nation[i] = uint64(n.signed), uint64(n.onDisk)

@@ -19,9 +19,9 @@ const (
 type diskStep struct {
 	action diskAction
 	nation int
-	vote   Step  // of signLast
-	height uint8 // of store
-	peer   int   // of reply: the nation that replies
+	vote   Step  // for signLast: the wish or vote
+	height uint8 // for store: the height of the certificate
+	peer   int   // for reply: the nation that replies
 }
 
 // steps lists the possible next steps, in a fixed order.

@@ -54,7 +54,7 @@ func diskSearches(t *testing.T, file string) {
 		}
 		out := fmt.Sprintf("%d states, %d steps\n", res.States, res.Steps)
 		if res.Violation != "" {
-			return out + res.Story + "VIOLATION: " + res.Violation + "\n"
+			return out + res.Trace + "VIOLATION: " + res.Violation + "\n"
 		}
 		return out + fmt.Sprintf("no violation; a restored nation has voted again in %d states\n", res.Resumed)
 	})
@@ -64,7 +64,7 @@ func diskSearches(t *testing.T, file string) {
 // it: each seeded bug must lead to a violation, whose shortest run is in the file.
 func TestLostDisks(t *testing.T) { diskSearches(t, "disks") }
 
-// The same with wider bounds.
+// TestLostDisksFullBound is TestLostDisks with wider bounds.
 func TestLostDisksFullBound(t *testing.T) {
 	fullset.Only(t, "a minute, and millions of states")
 	if testing.Short() {
@@ -94,8 +94,8 @@ func TestIntactDisksFollowTheModel(t *testing.T) {
 	}
 }
 
-// A search without symmetry must reach the same states up to names. Would catch a renaming that mixes up the peers that
-// have replied, and so hides or invents runs.
+// A search without symmetry reduction must reach the same states, up to renaming. Would catch a renaming that mixes up
+// the peers that have replied, and so hides or invents runs.
 func TestDiskSymmetryLosesNothing(t *testing.T) {
 	m := diskModel(t, DiskBound{Nations: 4, Heights: 2, Rounds: 1, Disks: 1, Rules: DiskRules{ShortMargin: true}})
 	named := m.graph()
@@ -122,7 +122,7 @@ func TestDiskSymmetryLosesNothing(t *testing.T) {
 	}
 }
 
-// hasRenaming reports whether a set holds a state of three honest nations under any names.
+// hasRenaming reports whether set contains s under any permutation of its three honest nations.
 func hasRenaming(set map[diskState]bool, s diskState) bool {
 	for k := range 6 { // alternating exchanges of neighbours pass through all six orders
 		i, j := k%2, k%2+1

@@ -41,7 +41,7 @@ func (g graph[S, T]) walk(visit func(s *S, depth int) bool) (path []S, states, s
 	return nil, len(nodes), steps
 }
 
-// replay returns a run of named nations and values along a path from walk.
+// replay converts a path of canonical states from walk into the steps of a concrete run.
 func (g graph[S, T]) replay(path []S) (run []T) {
 	var s S
 	for k := len(path) - 2; k >= 0; k-- {

@@ -8,8 +8,8 @@ import (
 	"truceline/consensus/finality"
 )
 
-// drive gives a nation's machine exactly the messages that a step of the model rests on. ok is false when the machine
-// has no such way: it gives up one round at a time, or joins a wish.
+// drive gives a nation's machine exactly the messages that justify a step of the model. ok is false if the machine
+// cannot take that step: it abandons only one round at a time, unless it joins others' wishes.
 func (g *stage) drive(t Step) (ok bool, err error) {
 	s, h, r := g.seats[t.Nation], t.Height, t.Round
 	switch t.Kind {
@@ -17,7 +17,7 @@ func (g *stage) drive(t Step) (ok bool, err error) {
 		return g.driveWish(s, t)
 	case Prepare:
 		if r < int(s.m.Round()) {
-			return false, nil // entered a later round with others' wishes, which the model need not note
+			return false, nil // others' wishes moved the machine to a later round, which the model does not track
 		}
 		msg, err := g.fit(t)
 		if err != nil {
@@ -25,7 +25,7 @@ func (g *stage) drive(t Step) (ok bool, err error) {
 		}
 		err = g.hear(s, msg, h, t.Value)
 		own, has := g.proposals[said{0, t.Nation, h, r, 0}]
-		return !has || own == t.Value, err // an honest proposer prepares no other than its own
+		return !has || own == t.Value, err // an honest proposer prepares only its own proposal
 	case Commit:
 		if r < int(s.m.Round()) {
 			return false, nil
@@ -37,7 +37,7 @@ func (g *stage) drive(t Step) (ok bool, err error) {
 	return true, g.votesTo(s, t)
 }
 
-// fit is a proposal that justifies a prepare.
+// fit returns a proposal that justifies the prepare t.
 func (g *stage) fit(t Step) (finality.Message, error) {
 	p := g.m.justified(&g.state, t.Height, t.Round, t.Value)
 	var opened []finality.SignedWish
@@ -58,12 +58,13 @@ func (g *stage) fit(t Step) (finality.Message, error) {
 	return g.propose(t.Height, t.Round, t.Value, opened)
 }
 
-// lead drives all of a run. Steps of one place need not come in the order given: who joins a wish must hear one first.
+// lead drives a whole run. It may reorder steps with the same sort key, because a nation can only join a wish that it
+// has received.
 func (g *stage) lead(run []Step) error {
 	run = slices.Clone(run)
 	for len(run) > 0 {
 		k := 0
-		for ; k < len(run) && g.m.place(run[k]) == g.m.place(run[0]); k++ {
+		for ; k < len(run) && g.m.sortKey(run[k]) == g.m.sortKey(run[0]); k++ {
 			if _, err := g.drive(run[k]); err != nil {
 				return err
 			}
@@ -82,7 +83,7 @@ func (g *stage) lead(run []Step) error {
 func (g *stage) driveWish(s *seat, t Step) (bool, error) {
 	h, r := t.Height, t.Round
 	if at, rings := s.m.Deadline(); rings && r == int(s.m.Round())+1 {
-		for range 64 { // the clock that says things again rings more often than the round's
+		for range 64 { // the retransmission timer fires more often than the round's
 			g.now = max(g.now, at)
 			if err := g.carry(s, s.m.Tick(g.now)); err != nil || g.has(t) {
 				return true, err
@@ -91,7 +92,7 @@ func (g *stage) driveWish(s *seat, t Step) (bool, error) {
 		}
 		return true, nil
 	}
-	for i := range g.m.Honest() { // join: f+1 wishes
+	for i := range g.m.Honest() { // f+1 wishes make the nation join
 		if i != s.number && r > int(s.m.Round())+1 && g.state.get(i, wished(h, r)) != 0 {
 			mine, err := g.liarWish(h, r, NoLock, 0)
 			if err != nil {
@@ -107,7 +108,7 @@ func (g *stage) driveWish(s *seat, t Step) (bool, error) {
 	return false, nil
 }
 
-// enter lets a nation hear q wishes for a round.
+// enter delivers q wishes for a round to a nation.
 func (g *stage) enter(s *seat, h, r int) error {
 	if r == int(s.m.Round()) {
 		return nil
@@ -130,7 +131,7 @@ func (g *stage) enter(s *seat, h, r int) error {
 	return nil
 }
 
-// votesTo lets a nation hear the votes that its commit or settle rests on: the honest ones and the liar's.
+// votesTo delivers the honest and Byzantine votes that a nation needs to commit or settle.
 func (g *stage) votesTo(s *seat, t Step) error {
 	k := Prepare
 	if t.Kind == Settle {
@@ -153,7 +154,7 @@ func (g *stage) votesTo(s *seat, t Step) error {
 	return g.hear(s, msg, t.Height, 0)
 }
 
-// pick draws a step, each kind as often as the others.
+// pick draws an allowed step, with equal probability for each kind.
 func (g *stage) pick(rng *rand.Rand) (Step, bool) {
 	var by [Settle + 1][]Step
 	for _, t := range g.m.Steps(g.state) {
@@ -170,8 +171,7 @@ func (g *stage) pick(rng *rand.Rand) (Step, bool) {
 // tally counts, for each kind of step, how many were asked of the machines and how many they took.
 type tally [Settle + 1]struct{ asked, took int }
 
-// play walks one random path of the model with real machines. With noise the machines also hear and suffer what is on
-// no path.
+// play follows one random path of the model with real machines. If noisy is true, it also injects random events.
 func play(seed uint64, noisy bool, sum *tally) error {
 	rng := rand.New(rand.NewPCG(seed, 3))
 	g, err := newStage(rng.IntN(4))
@@ -203,7 +203,7 @@ func play(seed uint64, noisy bool, sum *tally) error {
 	return g.share()
 }
 
-// share lets everybody hear all cosignatures, among them the liar's for every value.
+// share delivers all cosignatures to all nations, including the Byzantine nation's for every value.
 func (g *stage) share() error {
 	liar := g.seats[g.m.Honest()]
 	all := g.cosigs

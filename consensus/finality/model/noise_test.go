@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// noise lets something happen to somebody that fits no plan, mostly in the round it is in, where it hurts: votes,
-// wishes, proposals and certificates, honest or made up, justified or not, repeated, of other rounds; a clock rings; a
-// nation restarts. The machines may do whatever the model allows.
+// noise injects a random event at one nation, mostly in its current round: a timeout, a restart, or a vote, wish,
+// proposal or certificate. Messages may be forged, unjustified, repeated or for another round. The machines may react
+// in any way that the model allows.
 func (g *stage) noise(rng *rand.Rand) error {
 	s := g.seats[rng.IntN(g.m.Honest())]
 	h, r, v := int(s.m.Height())-1, int(s.m.Round()), values[rng.IntN(2)]
@@ -21,9 +21,9 @@ func (g *stage) noise(rng *rand.Rand) error {
 		r = rng.IntN(g.m.Rounds)
 	}
 	switch k := Prepare + Kind(rng.IntN(2)); rng.IntN(10) {
-	case 0, 1: // all votes for a value, wherever the nation is
+	case 0, 1: // deliver all votes for a value, whatever the nation's round
 		return g.votesTo(s, Step{Kind: k + 1, Nation: s.number, Height: h, Round: r, Value: v})
-	case 2: // a certificate, if there is one, of commits or only of prepares
+	case 2: // deliver a commit or prepare certificate, if one exists
 		c, err := g.certificate(k, h, r, v)
 		if err != nil || len(c.Sigs) < g.m.Quorum() {
 			return err
@@ -43,7 +43,7 @@ func (g *stage) noise(rng *rand.Rand) error {
 		}
 	case 7:
 		return g.start(s)
-	case 8: // what it would propose, if it were its turn and q nations had got there
+	case 8: // give the nation a value that it would propose in its turn
 		s.likes = g.checkpoint(h, v)
 		s.holds = s.likes
 		err := g.carry(s, s.m.Advance(g.now))
@@ -55,12 +55,11 @@ func (g *stage) noise(rng *rand.Rand) error {
 	return nil
 }
 
-// tempt brings a nation into a round and proposes a value that the model forbids there, if there is one, in several
-// ways.
+// tempt moves a nation into a round, and tries several ways to propose a value that the model forbids there.
 func (g *stage) tempt(rng *rand.Rand, s *seat, h int) error {
 	for r := g.m.Rounds - 1; r >= int(s.m.Round()); r-- {
 		for _, v := range values {
-			other := (s.number + 1) % g.m.Honest() // its wish and the liar's are f+1, which the nation joins
+			other := (s.number + 1) % g.m.Honest() // this nation's wish and the Byzantine one make f+1, so s joins
 			if g.m.Allows(&g.state, Step{Prepare, s.number, h, r, v, NoLock}) ||
 				r > 0 && g.state.get(other, wished(h, r)) == 0 {
 				continue
@@ -75,7 +74,7 @@ func (g *stage) tempt(rng *rand.Rand, s *seat, h int) error {
 				}
 				msg, err := g.propose(h, r, v, opened)
 				if errors.Is(err, treaty.ErrMalformed) {
-					continue // refused before any machine saw it: a wish twice, or one of another round
+					continue // Open refused the proposal for a duplicate wish, or one of another round
 				}
 				if err != nil {
 					return err
@@ -90,7 +89,8 @@ func (g *stage) tempt(rng *rand.Rand, s *seat, h int) error {
 	return nil
 }
 
-// late proposes to a nation what it may prepare but does not hold; it gives the round up; then its ledger catches up.
+// late proposes a valid value that the nation has not applied yet. The nation abandons the round, and then its ledger
+// catches up.
 func (g *stage) late(s *seat, t Step) error {
 	next := Step{Wish, t.Nation, t.Height, t.Round + 1, 0, g.m.Lock(&g.state, t.Nation, t.Height, t.Round+1)}
 	if next.Round == g.m.Rounds || !g.m.Allows(&g.state, t) || !g.m.Allows(&g.state, next) {
@@ -112,7 +112,7 @@ func (g *stage) late(s *seat, t Step) error {
 	return err
 }
 
-// someWishes are wishes that may justify a proposal of v, or be too few, or of another round, or one said twice.
+// someWishes returns random wishes for a proposal of v. They may be valid, too few, duplicated or for another round.
 func (g *stage) someWishes(rng *rand.Rand, h, r int, v Value) (opened []finality.SignedWish, err error) {
 	if rng.IntN(4) == 0 && r > 0 {
 		r--

@@ -2,11 +2,11 @@ package model
 
 import "fmt"
 
-// Take is the state after a step, which must be allowed.
+// Take returns the state after step t, which must be allowed in s.
 func (m *Model) Take(s State, t Step) State {
 	i, h, r := t.Nation, t.Height, t.Round
 	if m.Order != Free {
-		s = m.after(s, t)
+		s = m.advancePhase(s, t)
 	}
 	switch t.Kind {
 	case Wish:
@@ -21,19 +21,23 @@ func (m *Model) Take(s State, t Step) State {
 	return s
 }
 
-// after moves a sorted run on to the place of a step.
+// advancePhase moves a sorted run to the sort key of step t, and discards the state that is no longer read.
 //
-// Why sorted runs are enough. Take any run, and in it a step b of nation j followed at once by a step a of nation i
-// whose place is lower. If i is j, the two are of one round, or both are wishes, since a nation's rounds rise but for
-// wishes; and they may be swapped: a wish for a round reads only its signer's commits of lower rounds and forbids no
-// other wish, a prepare reads neither its own wish nor its own commit; and a nation settles a height last. If i is not
-// j: a prepare reads the wishes for its round and the commits and prepares of lower rounds behind the certificates in
-// them, a commit the prepares of its round, a settle the commits of its height. So a reads only what has a lower place
-// than its own, so lower than b's, and does not need b. And what others said can only allow a step, never forbid one,
-// so b is still allowed after a. Swap them; the state after both is the same. Repeat until the run is sorted. A
-// conflict is a state, so each conflict has a sorted run, as long as the first.
-func (m *Model) after(s State, t Step) State {
-	s.phase = m.place(t)
+// Sorted runs find every conflict. Take any run in which step b of nation j is directly followed by step a of nation i
+// with a lower sort key. The two can be swapped:
+//
+//   - If i = j, both steps are in one round or both are wishes, because a nation's other steps have rising rounds and it
+//     settles a height last. A wish reads only its signer's commits of lower rounds, and forbids no other wish. A
+//     prepare reads neither its nation's wish nor its commit.
+//   - If i != j, step a reads only statements with a lower key than its own, so it does not need b. A prepare reads the
+//     wishes for its round and the votes of lower rounds behind their locks. A commit reads the prepares of its round,
+//     and a settle the commits of its height. Other nations' statements can allow a step but never forbid one, so b is
+//     still allowed after a.
+//
+// The swap leaves the final state unchanged, and repeating it sorts the run. A conflict is a property of a state, so
+// every conflict has a sorted run of the same length.
+func (m *Model) advancePhase(s State, t Step) State {
+	s.phase = m.sortKey(t)
 	if m.Order == SortedWhole {
 		return s
 	}
@@ -43,11 +47,12 @@ func (m *Model) after(s State, t Step) State {
 	return m.forget(s, t.Height, t.Round)
 }
 
-// forget drops what nobody reads any more in a sorted run that is in this round; the round after the last settles. Once
-// the run has passed a round's commits, nobody reads again who wished for it, nor who prepared in it, but for whether a
-// prepare certificate can be made, which wishes of later rounds ask. Once it has passed a height, nobody reads that
-// height's commits (but for the cosignatures that they carried, under CosignInCommit), only who settled: a conflict
-// there would have been found.
+// forget discards the state that a sorted run no longer reads once it has reached the given height and round. A round
+// equal to m.Rounds stands for settling.
+//
+// Of a finished round's wishes and prepares, later wishes need only the values that have a prepare certificate. Of a
+// finished height, only the settled values are needed, because a conflict among its commits would already have been
+// found. Under CosignInCommit the commits are kept, since they carry cosignatures.
 func (m *Model) forget(s State, height, round int) State {
 	for h := range height + 1 {
 		past := h < height
@@ -75,7 +80,8 @@ func (m *Model) forget(s State, height, round int) State {
 	return s
 }
 
-// Conflict says what went wrong in a state, "" when nothing did. Whatever the liars could add counts as added.
+// Conflict describes the safety violation in a state, or returns "". It assumes that the Byzantine nations have signed
+// every vote.
 func (m *Model) Conflict(s *State) string {
 	for h := range m.Heights {
 		_, one := m.certifiable(s, h, V1)
@@ -90,7 +96,7 @@ func (m *Model) Conflict(s *State) string {
 	return ""
 }
 
-// cosigned reports whether q cosignatures of a value can be put together.
+// cosigned reports whether q cosignatures of value v exist at height h, counting the Byzantine nations.
 func (m *Model) cosigned(s *State, h int, v Value) bool {
 	n := m.liars
 	for i := range m.honest {
@@ -105,16 +111,15 @@ func (m *Model) cosigned(s *State, h int, v Value) bool {
 	return n >= m.quorum
 }
 
-// Result is what a search found.
+// Result is the outcome of a search.
 type Result struct {
 	States int // canonical states visited
 	Steps  int // steps taken between them
-	Depth  int // longest of the shortest runs to a state, in steps
-	// Conflict is "" when the bound was exhausted and holds none. Else Run is a shortest run to it.
+	Depth  int // the greatest distance of a state from the start, in steps
+	// Conflict describes the conflict found, and Run is a shortest run to it. Conflict is "" if the bound has none.
 	Conflict string
 	Run      []Step
-	// Settled is how many of the states have a nation that settled every height: a search that never gets there shows
-	// nothing.
+	// Settled counts the states in which a nation has settled every height. If it is 0, the search proves nothing.
 	Settled int
 }
 
@@ -134,8 +139,8 @@ func (m *Model) Search() (res Result) {
 	return res
 }
 
-// walk shows each canonical state once, until it is told to stop, and then returns the states that led there, last
-// first.
+// walk calls show for each canonical state. If show returns false, walk stops and returns the path to that state, last
+// state first.
 func (m *Model) walk(show func(s *State, depth int) bool, res *Result) (path []State) {
 	path, res.States, res.Steps = m.graph().walk(show)
 	return path

@@ -12,7 +12,7 @@ import (
 	"truceline/internal/fullset"
 )
 
-// drops are the names of weakened rules in testdata.
+// drops maps the names in testdata to the rules that they weaken.
 var drops = map[string]func(*Rules){
 	"vote-once":       func(r *Rules) { r.VoteTwice = true },
 	"prepare-round":   func(r *Rules) { r.NoPrepareRound = true },
@@ -41,7 +41,7 @@ func boundOf(t *testing.T, d *datadriven.TestData) (b Bound) {
 	return b
 }
 
-// searches plays a file of searches. One marked "long" is left out of short runs.
+// searches runs a file of searches. One marked "long" is left out of short runs.
 func searches(t *testing.T, file string) {
 	datadriven.RunTest(t, filepath.Join("testdata", file), func(t *testing.T, d *datadriven.TestData) string {
 		if d.Cmd != "search" {
@@ -66,17 +66,16 @@ func searches(t *testing.T, file string) {
 			}
 			return b.String()
 		}
-		fmt.Fprintf(&b, "\nCONFLICT after %d steps\n%s", len(res.Run), m.Story(res.Run))
+		fmt.Fprintf(&b, "\nCONFLICT after %d steps\n%s", len(res.Run), m.Trace(res.Run))
 		return b.String()
 	})
 }
 
-// Catches a rule of the protocol that lets two certificates or two cosigned checkpoints conflict, and a model that
-// could not see it: each rule of package finality is dropped in turn and must lead to a conflict, whose shortest run is
-// in the file.
+// Would catch a protocol rule that lets two certificates or two cosigned checkpoints conflict, and a model that could
+// not detect it. Dropping any one rule must lead to a conflict, whose shortest run is in the file.
 func TestSearches(t *testing.T) { searches(t, "searches") }
 
-// The same with wider bounds: every order of steps unsorted, more nations, two liars.
+// TestFullBound is TestSearches with wider bounds: unsorted steps, more nations, and two Byzantine nations.
 func TestFullBound(t *testing.T) {
 	fullset.Only(t, "half a minute and 2 GB")
 	if testing.Short() {
@@ -85,7 +84,7 @@ func TestFullBound(t *testing.T) {
 	searches(t, "full")
 }
 
-// collect is the set of states of a whole walk, conflicts or not.
+// collect returns all reachable states, mapped by as. It does not stop at a conflict.
 func (m *Model) collect(as func(State) State) map[State]bool {
 	set := map[State]bool{}
 	m.walk(func(s *State, _ int) bool {
@@ -95,8 +94,8 @@ func (m *Model) collect(as func(State) State) map[State]bool {
 	return set
 }
 
-// Sorted runs must reach exactly the states that free ones reach, whatever rule is dropped, and forgetting must keep
-// exactly what it keeps of a run that forgot nothing. Catches a step that reads what the reductions assume it does not.
+// Under any dropped rule, sorted runs must reach the same states as free ones, and discarding state early must equal
+// discarding it at the end. Would catch a step that reads state which the reductions assume to be unused.
 func TestReductionsLoseNothing(t *testing.T) {
 	rules := map[string]Rules{"none": {}}
 	for name, drop := range drops {
@@ -111,7 +110,7 @@ func TestReductionsLoseNothing(t *testing.T) {
 		{Nations: 6, Heights: 1, Rounds: 1},
 	} {
 		for name, r := range rules {
-			if r.VoteTwice && b.Heights*b.Rounds > 1 { // minutes
+			if r.VoteTwice && b.Heights*b.Rounds > 1 { // this bound would take minutes
 				continue
 			}
 			b.Rules = r
@@ -151,8 +150,8 @@ func TestReductionsLoseNothing(t *testing.T) {
 	}
 }
 
-// A search that knows no symmetry, every nation and value by its name, must reach the same states up to names, and see
-// a conflict in one exactly when the other does. Catches a permutation that is none.
+// A search without symmetry reduction must reach the same states, up to renaming, and find the same conflicts. Would
+// catch a canonical form that is not a true permutation.
 func TestSymmetryLosesNothing(t *testing.T) {
 	for _, b := range []Bound{
 		{Nations: 4, Heights: 1, Rounds: 1, Order: Free, Rules: Rules{VoteTwice: true}},
@@ -189,7 +188,7 @@ func TestSymmetryLosesNothing(t *testing.T) {
 	}
 }
 
-// The three orders must agree on how long the shortest run to a conflict is. Catches a reduction that hides one.
+// The three orders must agree on the length of the shortest run to a conflict. Would catch a reduction that hides one.
 func TestReductionsHideNoConflict(t *testing.T) {
 	for name, drop := range drops {
 		if name == "cosign-last" || name == "byzantine-quota" {

@@ -11,24 +11,23 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// stage is four nations: three real machines (h1 to h3 of the model) and the liar, with real keys and real bytes,
-// beside a state of the model. Whatever a machine says is looked up in the model, which must allow it; then the model
-// takes the same step.
+// stage runs three real machines (h1 to h3) and one Byzantine nation, with real keys and encodings, beside a state of
+// the model. The model must allow every statement of a machine, and then takes the same step.
 type stage struct {
 	m      *Model
 	state  State
 	fix    *treatytest.Fixture
-	seats  []*seat // the honest ones, by their number in the model; the liar is the last
+	seats  []*seat // indexed by the model's nation numbers; the Byzantine nation is last
 	now    time.Duration
 	wishes map[said]finality.SignedWish
 	votes  map[said]finality.Vote
-	// proposals are the values that machines proposed of themselves.
+	// proposals holds the values that the machines proposed on their own.
 	proposals map[said]Value
 	cosigs    []*treaty.Cosignature
-	parents   [maxHeights + 1]treaty.Checkpoint // what height h extends
+	parents   [maxHeights + 1]treaty.Checkpoint // the checkpoint that each height extends
 }
 
-// seat is one nation. Its ledger is whatever the test lets it hold.
+// seat is one nation. The test sets the contents of its ledger.
 type seat struct {
 	number int
 	nation treaty.Nation
@@ -36,8 +35,8 @@ type seat struct {
 	disk   *finality.State
 	last   *treaty.Certificate
 	mine   *treaty.Cosignature
-	holds  treaty.Checkpoint // what it would prepare now
-	likes  treaty.Checkpoint // what it proposes when free to choose; size 0: nothing
+	holds  treaty.Checkpoint // the checkpoint that the nation would prepare now
+	likes  treaty.Checkpoint // the checkpoint to propose if no lock binds it; size 0 for none
 	tip    treaty.Checkpoint
 }
 
@@ -51,7 +50,7 @@ func (s *seat) Boundaries() []treaty.Checkpoint {
 	return []treaty.Checkpoint{s.likes}
 }
 
-// said is one statement; Lock of the liar's wishes is the round of the certificate it chose.
+// said identifies one statement. For a Byzantine wish, the lock is the round of the certificate that it carries.
 type said struct {
 	kind                       Kind
 	nation, height, round, arg int // arg: the value of a vote, the lock of a wish
@@ -85,7 +84,7 @@ func newStage(liar int) (*stage, error) {
 	return g, nil
 }
 
-// start is a nation's start, or its restart from what it wrote down.
+// start starts a nation's machine, from its persisted state if it has one.
 func (g *stage) start(s *seat) error {
 	m, err := finality.New(finality.Config{
 		Net: g.fix.Net, Self: s.nation, View: s, Timeout: time.Second, State: s.disk, Last: s.last,
@@ -98,7 +97,7 @@ func (g *stage) start(s *seat) error {
 	return g.carry(s, m.Advance(g.now))
 }
 
-// checkpoint is a value of a height that extends what the height before settled.
+// checkpoint returns the checkpoint for value v at height h. It extends the checkpoint settled at the previous height.
 func (g *stage) checkpoint(h int, v Value) treaty.Checkpoint {
 	at := uint64(h + 1)
 	return treaty.Checkpoint{
@@ -116,7 +115,7 @@ func (g *stage) value(h int, c treaty.Checkpoint) (Value, error) {
 	return 0, fmt.Errorf("no value of height %d is %+v", h, c)
 }
 
-// sign makes a real message of a statement and reads it as every receiver does.
+// sign signs a statement, and parses and verifies it as a receiver would.
 func (g *stage) sign(s *seat, t treaty.ContentType, v any) ([]byte, finality.Message, error) {
 	body := treaty.Encode(v)
 	key := statement{g.fix.Net.Digest, s.nation, t, string(body)}
@@ -135,7 +134,7 @@ func (g *stage) sign(s *seat, t treaty.ContentType, v any) ([]byte, finality.Mes
 	return raw, opened, err
 }
 
-// messages holds the message of each statement: all walks say the same few, and signatures would take half their time.
+// messages caches the signed message of each statement, because signing would take half of the tests' time.
 var messages sync.Map
 
 type statement struct {
@@ -150,7 +149,7 @@ type message struct {
 	opened finality.Message
 }
 
-// carry does what the driver in node/finalize does, and holds each statement against the model.
+// carry performs the effects as the driver in node/finalize does, and checks each statement against the model.
 func (g *stage) carry(s *seat, effects []finality.Effect) error {
 	for _, e := range effects {
 		var err error
@@ -181,7 +180,7 @@ func (g *stage) carry(s *seat, effects []finality.Effect) error {
 	return nil
 }
 
-// told hands a status to a proposer that could use it. Statuses are in no rule, so not in the model.
+// told delivers a status to the proposer. The model has no statuses, because no safety rule depends on them.
 func (g *stage) told(s *seat, say *finality.Say) error {
 	_, msg, err := g.sign(s, treaty.TypeStatus, say.Status)
 	if err != nil {
@@ -195,7 +194,7 @@ func (g *stage) told(s *seat, say *finality.Say) error {
 	return nil
 }
 
-// take lets the model follow a machine; a step that the rules do not allow is what this all looks for.
+// take applies a machine's step to the model, and returns an error if the model forbids it.
 func (g *stage) take(t Step) error {
 	if !g.m.Allows(&g.state, t) {
 		return fmt.Errorf("the model does not allow h%d: %+v", t.Nation+1, t)
@@ -207,7 +206,7 @@ func (g *stage) take(t Step) error {
 	return nil
 }
 
-// has reports whether the model has taken a step. A settle counts whatever round's commits it rests on.
+// has reports whether the model has taken step t. It ignores the round of a Settle.
 func (g *stage) has(t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
 	switch t.Kind {
@@ -235,7 +234,7 @@ func (g *stage) voted(s *seat, v *treaty.Vote) error {
 	if err != nil {
 		return err
 	}
-	if !g.has(t) { // else it says the same again
+	if !g.has(t) { // otherwise the machine is only repeating a statement
 		if err := g.take(t); err != nil {
 			return err
 		}
@@ -281,7 +280,7 @@ func (g *stage) certified(s *seat, c *treaty.Certificate) error {
 	g.parents[h+1] = c.Checkpoint
 	s.last, s.likes = c, treaty.Checkpoint{}
 	if h+1 == g.m.Heights {
-		s.tip = c.Checkpoint // nothing to agree on beyond the bound
+		s.tip = c.Checkpoint // leave no entries to agree on beyond the bound
 	}
 	if s.mine, err = g.fix.Net.Cosign(s.nation, g.fix.Keys[s.nation].Cosign, c.Checkpoint, 1_700_000_000); err != nil {
 		return err
@@ -304,7 +303,7 @@ func (g *stage) cosigned(list []*treaty.Cosignature) error {
 	return fmt.Errorf("cosigned without being settled: size %d", list[0].Size)
 }
 
-// liarVote is the liar's vote for anything.
+// liarVote returns the Byzantine nation's vote for any value.
 func (g *stage) liarVote(k Kind, h, r int, v Value) (finality.Message, error) {
 	vote := &treaty.Vote{
 		Height: uint64(h + 1), Round: uint64(r), Step: treaty.StepPrepare,
@@ -317,7 +316,7 @@ func (g *stage) liarVote(k Kind, h, r int, v Value) (finality.Message, error) {
 	return msg, err
 }
 
-// certificate is what the liar makes of the votes of a round: as many honest ones as there are, and its own.
+// certificate builds a certificate from a round's existing honest votes and the Byzantine nation's vote.
 func (g *stage) certificate(k Kind, h, r int, v Value) (*treaty.Certificate, error) {
 	c := &treaty.Certificate{
 		Height: uint64(h + 1), Round: uint64(r), Step: treaty.StepPrepare,
@@ -349,7 +348,7 @@ func bySigner(c *treaty.Certificate) {
 	})
 }
 
-// liarWish is the liar's wish, with a prepare certificate that it can make, or none.
+// liarWish returns the Byzantine nation's wish, with a prepare certificate that it can build, or with none.
 func (g *stage) liarWish(h, r, lock int, v Value) (finality.SignedWish, error) {
 	w := &treaty.Wish{Height: uint64(h + 1), Round: uint64(r)}
 	if lock != NoLock {
@@ -365,12 +364,12 @@ func (g *stage) liarWish(h, r, lock int, v Value) (finality.SignedWish, error) {
 	return *msg.Wish, nil
 }
 
-// wishOf is the wish that an honest nation said for a round.
+// wishOf returns honest nation i's wish for round r of height h.
 func (g *stage) wishOf(i, h, r int) finality.SignedWish {
 	return g.wishes[said{Wish, i, h, r, int(g.state.get(i, wished(h, r))) - 2}]
 }
 
-// propose signs a proposal in the name of the round's proposer, whoever that is: in the model each may be a liar.
+// propose signs a proposal with the key of the round's proposer, because the model treats every proposer as Byzantine.
 func (g *stage) propose(h, r int, v Value, opened []finality.SignedWish) (finality.Message, error) {
 	p := &treaty.Proposal{Height: uint64(h + 1), Round: uint64(r), Checkpoint: g.checkpoint(h, v)}
 	for _, w := range opened {
@@ -382,7 +381,7 @@ func (g *stage) propose(h, r int, v Value, opened []finality.SignedWish) (finali
 	return msg, err
 }
 
-// hear gives a message to a nation, which would prepare one value at this moment, or none.
+// hear delivers a message to a nation whose ledger currently holds the value would, or no value.
 func (g *stage) hear(s *seat, msg finality.Message, h int, would Value) error {
 	s.holds = treaty.Checkpoint{}
 	if would != 0 {

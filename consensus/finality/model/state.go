@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Value is one of the two values of a height.
+// Value is one of the two checkpoints that can be proposed at a height.
 type Value uint8
 
 // The values. V2 conflicts with V1.
@@ -19,16 +19,16 @@ var values = [...]Value{V1, V2}
 // NoLock is the Lock of a wish that carries no prepare certificate.
 const NoLock = -1
 
-// State is what the honest nations have said and settled; what the liars said need not be kept, as they may say
-// anything at any time. It is a comparable value of 56 bytes.
+// State holds the statements and settled values of the honest nations. Byzantine statements are not stored, because
+// those nations can sign anything at any time. State is a comparable value of 56 bytes.
 type State struct {
-	// nation holds, for each honest nation and height, 30 bits: for each round what it prepared (a set of values, 2
-	// bits), what it committed to (2 bits), and its wish (3 bits: 0 unsaid, else 2 + the round of its certificate, 1
-	// for none); then what it settled (2 bits).
+	// nation holds 30 bits for each honest nation and height. Each round has the set of prepared values (2 bits), the
+	// set of committed values (2 bits) and the wish (3 bits: 0 for none, 1 for a wish without a lock, else 2 plus the
+	// lock's round). The last 2 bits are the settled value.
 	nation [maxHonest]uint64
-	// proven holds, for finished rounds that were forgotten, of which values a prepare certificate can be made.
+	// proven holds, for each round that forget has discarded, the set of values with a prepare certificate.
 	proven [maxHeights][maxRounds]uint8
-	// phase is the place in the sorted order of the last step.
+	// phase is the sort key of the last step.
 	phase uint8
 }
 
@@ -37,7 +37,7 @@ const (
 	heightBits = maxRounds*roundBits + 2
 )
 
-// field is a place within a nation's bits.
+// field locates a bit field in State.nation.
 type field struct{ shift, mask uint8 }
 
 func prepared(h, r int) field  { return field{uint8(h*heightBits + r*roundBits), 3} }
@@ -51,7 +51,7 @@ func (s *State) set(i int, f field, v uint8) {
 	s.nation[i] = s.nation[i]&^(uint64(f.mask)<<f.shift) | uint64(v)<<f.shift
 }
 
-// count is how many honest nations have a value in a field that is a set of values.
+// count returns the number of honest nations whose set of values in field f contains v.
 func (m *Model) count(s *State, f field, v Value) (n int) {
 	for i := range m.honest {
 		if s.get(i, f)&uint8(v) != 0 {
@@ -61,7 +61,7 @@ func (m *Model) count(s *State, f field, v Value) (n int) {
 	return n
 }
 
-// round is the highest round a nation has said anything in, at a height.
+// round returns the highest round in which nation i has voted or for which it has wished, at height h.
 func (m *Model) round(s *State, i, h int) int {
 	for r := m.Rounds - 1; r > 0; r-- {
 		if s.get(i, wished(h, r)) != 0 {
@@ -71,7 +71,7 @@ func (m *Model) round(s *State, i, h int) int {
 	return m.voted(s, i, h)
 }
 
-// voted is the highest round a nation has voted in, at a height.
+// voted returns the highest round in which nation i has voted at height h, or 0.
 func (m *Model) voted(s *State, i, h int) int {
 	for r := m.Rounds - 1; r > 0; r-- {
 		if s.get(i, prepared(h, r)) != 0 || s.get(i, committed(h, r)) != 0 {
@@ -81,9 +81,9 @@ func (m *Model) voted(s *State, i, h int) int {
 	return 0
 }
 
-// canonical names a state by the least of those that differ only in which honest nation is which, and which value of a
-// height is which. All honest nations are alike: proposers have no name here (see the package comment). So are the two
-// values of a height: no rule tells them apart. So a state has a conflict before it exactly when its canonical one has.
+// canonical returns the least state that differs from s only by a permutation of the honest nations, or of a height's
+// two values. No rule distinguishes between honest nations (proposers are not modelled) or between values. So a
+// conflict is reachable from s exactly if it is reachable from the canonical state.
 func (m *Model) canonical(s State) State {
 	best := s
 	for swap := range 1 << m.Heights {
@@ -101,14 +101,14 @@ func (m *Model) canonical(s State) State {
 	return best
 }
 
-// Sets of values are two bits; low has the low bit of each of a height's sets.
-const low = 1 | 1<<2 | 1<<roundBits | 1<<(roundBits+2) | 1<<(2*roundBits) | 1<<(2*roundBits+2) |
+// lowBits masks the low bit of each 2-bit set of values within one height.
+const lowBits = 1 | 1<<2 | 1<<roundBits | 1<<(roundBits+2) | 1<<(2*roundBits) | 1<<(2*roundBits+2) |
 	1<<(3*roundBits) | 1<<(3*roundBits+2) | 1<<(maxRounds*roundBits)
 
 func (s *State) swapValues(h int) {
-	const both = uint64(low | low<<1)
+	const both = uint64(lowBits | lowBits<<1)
 	sets := both << (h * heightBits)
-	ones := uint64(low) << (h * heightBits)
+	ones := uint64(lowBits) << (h * heightBits)
 	for i, b := range s.nation {
 		s.nation[i] = b&^sets | b>>1&ones | b&ones<<1
 	}

@@ -1,9 +1,9 @@
 package model
 
-// Kind is what a step does.
+// Kind is the type of a Step.
 type Kind uint8
 
-// The kinds, in the order of a round.
+// The kinds of step, in their order within a round.
 const (
 	Wish Kind = iota
 	Prepare
@@ -13,24 +13,25 @@ const (
 
 func (k Kind) String() string { return [...]string{"wish", "prepare", "commit", "settle"}[k] }
 
-// Step is one thing an honest nation does. Heights, rounds and nations count from 0.
+// Step is one action of an honest nation. Heights, rounds and nations count from 0.
 type Step struct {
 	Kind          Kind
 	Nation        int
-	Height, Round int   // Round of a Settle is that of the commits
-	Value         Value // not of a wish
-	Lock          int   // of a wish: the round of its prepare certificate, or NoLock
+	Height, Round int   // for a Settle, Round is the round of the commits
+	Value         Value // unused for a Wish
+	Lock          int   // for a Wish: the round of its prepare certificate, or NoLock
 }
 
-// place is where a step stands in the sorted order: by height, round, kind; settling ends a height.
-func (m *Model) place(t Step) uint8 {
+// sortKey returns a step's position in the sorted order: by height, then round, then kind. Settle is last in its
+// height.
+func (m *Model) sortKey(t Step) uint8 {
 	if t.Kind == Settle {
 		return uint8(t.Height*(3*m.Rounds+1) + 3*m.Rounds)
 	}
 	return uint8(t.Height*(3*m.Rounds+1) + 3*t.Round + int(t.Kind))
 }
 
-// Steps lists what may happen next, in a fixed order.
+// Steps returns the steps that are allowed in s, in a fixed order.
 func (m *Model) Steps(s State) (out []Step) {
 	add := func(t Step) {
 		if m.Allows(&s, t) {
@@ -63,7 +64,7 @@ func (m *Model) Steps(s State) (out []Step) {
 
 // Allows reports whether the rules let a nation take a step.
 func (m *Model) Allows(s *State, t Step) bool {
-	return (m.Order == Free || m.place(t) >= s.phase) && m.consistent(s, t) && m.supported(s, t)
+	return (m.Order == Free || m.sortKey(t) >= s.phase) && m.consistent(s, t) && m.supported(s, t)
 }
 
 // consistent reports whether a step agrees with its nation's own earlier statements. It reads no other nation's.
@@ -74,7 +75,7 @@ func (m *Model) consistent(s *State, t Step) bool {
 	}
 	switch t.Kind {
 	case Wish:
-		return r > 0 && r >= m.voted(s, i, h) && s.get(i, wished(h, r)) == 0 && m.mayShow(s, t)
+		return r > 0 && r >= m.voted(s, i, h) && s.get(i, wished(h, r)) == 0 && m.mayCarryLock(s, t)
 	case Prepare:
 		return r >= m.round(s, i, h) && m.mayVote(s.get(i, prepared(h, r)), t.Value)
 	case Commit:
@@ -107,15 +108,15 @@ func (m *Model) commits(s *State, t Step) bool {
 	return m.count(s, prepared(t.Height, t.Round), t.Value)+m.liars >= m.quorum
 }
 
-// mayShow reports whether a wish may carry that lock: the highest its signer committed on below the round, no other.
-func (m *Model) mayShow(s *State, t Step) bool {
+// mayCarryLock reports whether wish t carries its signer's true lock: the highest earlier round in which it committed.
+func (m *Model) mayCarryLock(s *State, t Step) bool {
 	if m.Rules.Forgetful {
 		return t.Lock == NoLock || s.get(t.Nation, committed(t.Height, t.Lock)) != 0
 	}
 	return t.Lock == m.Lock(s, t.Nation, t.Height, t.Round)
 }
 
-// Lock is the round of the highest prepare certificate that a nation committed on below a round, or NoLock.
+// Lock returns the highest round under below in which nation i committed at height h, or NoLock.
 func (m *Model) Lock(s *State, i, h, below int) int {
 	for r := below - 1; r >= 0; r-- {
 		if s.get(i, committed(h, r)) != 0 {
@@ -125,12 +126,12 @@ func (m *Model) Lock(s *State, i, h, below int) int {
 	return NoLock
 }
 
-// provable reports whether the liars can show a prepare certificate.
+// provable reports whether the Byzantine nations can present a prepare certificate for value v in round r of height h.
 func (m *Model) provable(s *State, h, r int, v Value) bool {
 	return m.Rules.NoPrepareRound || s.proven[h][r]&uint8(v) != 0 || m.count(s, prepared(h, r), v)+m.liars >= m.quorum
 }
 
-// certifiable reports whether q commits of one round for a value can be put together, and of which round.
+// certifiable returns the first round of height h with q commits for value v, counting the Byzantine nations.
 func (m *Model) certifiable(s *State, h int, v Value) (round int, ok bool) {
 	for r := range m.Rounds {
 		if m.count(s, committed(h, r), v)+m.liars >= m.quorum {
@@ -140,15 +141,15 @@ func (m *Model) certifiable(s *State, h int, v Value) (round int, ok bool) {
 	return 0, false
 }
 
-// Proof is which wishes allow a value in a round.
+// Proof is a set of wishes that justifies proposing a value in a round.
 type Proof struct {
-	High   int   // the highest lock among them, or NoLock
-	Liar   bool  // a liar shows it
-	Wishes []int // honest nations whose wishes are among them; liars make up the rest
+	High   int   // the round of the highest lock in the wishes, or NoLock
+	Liar   bool  // a Byzantine nation's wish carries that lock
+	Wishes []int // the honest signers; Byzantine nations complete the quorum
 }
 
-// justified is rule R4: q wishes for the round, and the value of the highest prepare certificate among them, if there
-// is one. nil when no choice of wishes allows the value.
+// justified applies R4. It returns q wishes for round r whose highest lock, if any, is for value v. It returns nil if
+// no such wishes exist.
 func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 	if r == 0 {
 		return &Proof{High: NoLock}
@@ -163,7 +164,7 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			}
 			if int(w)-2 == high && high != NoLock && s.get(i, committed(h, high))&uint8(v) != 0 && !shows {
 				shows = true
-				p.Wishes = append([]int{i}, p.Wishes...) // first: it must stay among q
+				p.Wishes = append([]int{i}, p.Wishes...) // put it first, so that truncating to q keeps it
 				continue
 			}
 			p.Wishes = append(p.Wishes, i)
@@ -176,11 +177,11 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			need--
 		}
 		if shows && len(p.Wishes)+m.liars >= need {
-			mine := need // as few liars as will do, but one when it must show the certificate
+			honestNeeded := need // use honest wishes where possible, but leave room for a Byzantine lock
 			if p.Liar {
-				mine--
+				honestNeeded--
 			}
-			p.Wishes = p.Wishes[:min(mine, len(p.Wishes))]
+			p.Wishes = p.Wishes[:min(honestNeeded, len(p.Wishes))]
 			return p
 		}
 	}

@@ -5,25 +5,25 @@ import (
 	"strings"
 )
 
-// Story tells a run in words, one step a line, with what each step rests on. h1, h2, ... are honest, m lies (m1, m2
-// when there are two); v and v' are the values of a height.
-func (m *Model) Story(run []Step) string {
+// Trace describes a run in words, with one step and its justification per line. h1, h2, ... are the honest nations, and
+// m (or m1 and m2) the Byzantine ones. v and v' are the values of a height.
+func (m *Model) Trace(run []Step) string {
 	whole := *m
-	whole.Order = Free // any order is one of these, and nothing is forgotten
+	whole.Order = Free // Free allows any run, and discards no state
 	var b strings.Builder
 	s := State{}
 	for _, t := range run {
-		fmt.Fprintf(&b, "%s%s\n", whole.at(t.Height), whole.tell(&s, t))
+		fmt.Fprintf(&b, "%s%s\n", whole.heightPrefix(t.Height), whole.describeStep(&s, t))
 		s = whole.Take(s, t)
 	}
 	if c := whole.Conflict(&s); c != "" {
 		fmt.Fprintf(&b, "%s:\n", c)
-		whole.sum(&b, &s)
+		whole.writeCommits(&b, &s)
 	}
 	return b.String()
 }
 
-func (m *Model) at(h int) string {
+func (m *Model) heightPrefix(h int) string {
 	if m.Heights == 1 {
 		return ""
 	}
@@ -32,8 +32,8 @@ func (m *Model) at(h int) string {
 
 func (v Value) String() string { return [...]string{"", "v", "v'"}[v] }
 
-// who lists honest nations, and as many liars as are needed to make up k.
-func (m *Model) who(honest []int, k int) string {
+// signerNames lists the given honest nations, followed by enough Byzantine ones to make k signers.
+func (m *Model) signerNames(honest []int, k int) string {
 	var names []string
 	for _, i := range honest {
 		names = append(names, fmt.Sprintf("h%d", i+1))
@@ -60,26 +60,26 @@ func (m *Model) holders(s *State, f field, v Value) (out []int) {
 	return out
 }
 
-func (m *Model) tell(s *State, t Step) string {
+func (m *Model) describeStep(s *State, t Step) string {
 	h, r := t.Height, t.Round
 	head := fmt.Sprintf("h%d ", t.Nation+1)
 	switch t.Kind {
 	case Wish:
-		return head + fmt.Sprintf("wishes for round %d, showing %s", r, m.shown(s, t.Nation, h, t.Lock))
+		return head + fmt.Sprintf("wishes for round %d, showing %s", r, m.lockText(s, t.Nation, h, t.Lock))
 	case Prepare:
-		return head + fmt.Sprintf("prepares %s in round %d%s", t.Value, r, m.because(s, t))
+		return head + fmt.Sprintf("prepares %s in round %d%s", t.Value, r, m.justificationText(s, t))
 	case Commit:
 		if m.Rules.NoPrepareRound {
-			return head + fmt.Sprintf("commits %s in round %d%s", t.Value, r, m.because(s, t))
+			return head + fmt.Sprintf("commits %s in round %d%s", t.Value, r, m.justificationText(s, t))
 		}
-		by := m.who(m.holders(s, prepared(h, r), t.Value), m.quorum)
+		by := m.signerNames(m.holders(s, prepared(h, r), t.Value), m.quorum)
 		return head + fmt.Sprintf("commits %s in round %d: prepared by %s", t.Value, r, by)
 	}
-	by := m.who(m.holders(s, committed(h, r), t.Value), m.quorum)
+	by := m.signerNames(m.holders(s, committed(h, r), t.Value), m.quorum)
 	return head + fmt.Sprintf("settles and cosigns %s: committed in round %d by %s", t.Value, r, by)
 }
 
-func (m *Model) shown(s *State, i, h, lock int) string {
+func (m *Model) lockText(s *State, i, h, lock int) string {
 	if lock == NoLock {
 		return "no certificate"
 	}
@@ -91,8 +91,8 @@ func (m *Model) shown(s *State, i, h, lock int) string {
 	return ""
 }
 
-// because says which wishes a proposal showed.
-func (m *Model) because(s *State, t Step) string {
+// justificationText describes the wishes that justify the proposal behind step t.
+func (m *Model) justificationText(s *State, t Step) string {
 	p := m.justified(s, t.Height, t.Round, t.Value)
 	if t.Round == 0 {
 		return ""
@@ -101,7 +101,7 @@ func (m *Model) because(s *State, t Step) string {
 	if m.Rules.FewWishes {
 		need--
 	}
-	out := fmt.Sprintf(": wishes of %s", m.who(p.Wishes, need))
+	out := fmt.Sprintf(": wishes of %s", m.signerNames(p.Wishes, need))
 	switch {
 	case m.Rules.NoLock:
 		return out
@@ -113,8 +113,8 @@ func (m *Model) because(s *State, t Step) string {
 	return out + fmt.Sprintf(" show at most %s of round %d", t.Value, p.High)
 }
 
-// sum says who stands for what in the end.
-func (m *Model) sum(b *strings.Builder, s *State) {
+// writeCommits writes, for each height and value, the nations that have committed to it.
+func (m *Model) writeCommits(b *strings.Builder, s *State) {
 	for h := range m.Heights {
 		for _, v := range values {
 			var by []string
@@ -124,7 +124,7 @@ func (m *Model) sum(b *strings.Builder, s *State) {
 				}
 			}
 			if len(by) > 0 {
-				fmt.Fprintf(b, "  %s%s has commits of %s, and m's\n", m.at(h), v, strings.Join(by, ", "))
+				fmt.Fprintf(b, "  %s%s has commits of %s, and m's\n", m.heightPrefix(h), v, strings.Join(by, ", "))
 			}
 		}
 	}

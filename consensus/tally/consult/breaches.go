@@ -9,19 +9,20 @@ import (
 	"truceline/treaty"
 )
 
-// breach is a BREACH that stands and counts for some trigger.
+// breach is a standing BREACH verdict that counts for at least one trigger.
 type breach struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	Time    treaty.Time `cbor:"2,keyasint"`
 	Party   uint8       `cbor:"3,keyasint"`
-	// Stretch is the place of the stretch of the line in the accord, plus one; 0: in none.
+	// Stretch is 1 plus the index in Accord.Stretches of the act's sector of the line, or 0 if it is in none.
 	Stretch uint8 `cbor:"4,keyasint"`
-	// Triggers are those that it counts for, a bit each.
+	// Triggers is the bit mask of the triggers for which the breach counts.
 	Triggers uint32 `cbor:"5,keyasint"`
-	// Settled says that no verdict can take its place any more.
+	// Settled is true once no incident can supersede the verdict.
 	Settled bool `cbor:"6,keyasint"`
-	// Under rules 4, Proven is the time at which an inquiry found the breach. Late has a bit for each trigger whose
-	// party.Since had passed the act by then, until the breach has counted for that trigger.
+	// Under rules 4, Proven is the time at which an inquiry found the breach. Late is the bit mask of the triggers
+	// whose party.CountsFrom had already passed the act by then. A bit is cleared once the breach has counted for its
+	// trigger.
 	Proven treaty.Time `cbor:"7,keyasint,omitempty"`
 	Late   uint32      `cbor:"8,keyasint,omitempty"`
 }
@@ -30,16 +31,17 @@ func (b breach) compare(o breach) int {
 	return cmp.Or(cmp.Compare(b.Time, o.Time), treaty.CompareHash(b.Verdict, o.Verdict))
 }
 
+// quarterOf returns the number of the quarter-hour that contains t.
 func quarterOf(t treaty.Time) int64 { return int64(t) / int64(treaty.Quarter) }
 
 func startOf(quarter int64) treaty.Time { return treaty.Time(quarter * int64(treaty.Quarter)) }
 
-// Judged takes note of a verdict that stands from now on, in place of the one that it amends.
+// Judged records a new standing verdict, which replaces the verdict that it amends. It returns the resulting entries.
 func (s *State) Judged(now treaty.Time, id treaty.Hash, v *treaty.Verdict) (entries [][]byte) {
 	undone := s.remove(v.Amends)
-	breached, undo := s.breached, s.retractBreach
-	if s.old() {
-		breached, undo = s.breached0, s.retractBreach0
+	breached, undo := s.recordBreach, s.retractBreach
+	if s.isRules0() {
+		breached, undo = s.recordBreach0, s.retractBreach0
 	}
 	if i := s.net.Accord.Party(v.Party); v.Outcome == treaty.Breach && i >= 0 {
 		entries = breached(i, now, id, v, undone != i)
@@ -50,8 +52,8 @@ func (s *State) Judged(now treaty.Time, id treaty.Hash, v *treaty.Verdict) (entr
 	return entries
 }
 
-// counts are the triggers that a breach of a clause counts for, a bit each.
-func (s *State) counts(c treaty.ClauseID) (triggers uint32) {
+// triggerMask returns the bit mask of the triggers for which a breach of clause c counts.
+func (s *State) triggerMask(c treaty.ClauseID) (triggers uint32) {
 	for t := range s.net.Accord.Triggers {
 		if s.net.Accord.Triggers[t].Covers(c) {
 			triggers |= 1 << t
@@ -60,7 +62,8 @@ func (s *State) counts(c treaty.ClauseID) (triggers uint32) {
 	return triggers
 }
 
-// remove takes away the breach of a verdict that stands no more, and says whose it was; -1: there is none.
+// remove deletes the breach of a superseded verdict, and returns the index of its party. It returns -1 if the verdict
+// has no stored breach.
 func (s *State) remove(verdict treaty.Hash) (party int) {
 	k := slices.IndexFunc(s.Breaches, func(b breach) bool { return b.Verdict == verdict })
 	if k < 0 {
@@ -71,10 +74,10 @@ func (s *State) remove(verdict treaty.Hash) (party int) {
 	return party
 }
 
-// insert puts a breach among those that stand, in a stretch of the line as it ran at a time. It counts for no trigger
-// where Triggers is 0, and then is not kept.
+// insert stores and returns a breach by party i. Its stretch is taken from the contact line as it ran at time line. A
+// breach that counts for no trigger is returned but not stored.
 func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Time) breach {
-	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.counts(v.Clause)}
+	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.triggerMask(v.Clause)}
 	if b.Triggers != 0 {
 		b.Stretch = uint8(1 + s.net.Accord.StretchOf(v.Position, line))
 		at, _ := slices.BinarySearchFunc(s.Breaches, b, breach.compare)
@@ -83,15 +86,15 @@ func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Tim
 	return b
 }
 
-// Settled tells that no verdict can take the place of this one any more.
+// Settled records that no incident can supersede a verdict any more.
 func (s *State) Settled(verdict treaty.Hash) {
 	if b := s.find(verdict); b != nil {
 		b.Settled = true
 	}
 }
 
-// against are a party's breaches that count for a trigger, of acts in a span of time.
-func (s *State) against(i, t int, from, until treaty.Time) iter.Seq[*breach] {
+// breachesBy yields party i's breaches that count for trigger t and have a time in [from, until).
+func (s *State) breachesBy(i, t int, from, until treaty.Time) iter.Seq[*breach] {
 	k, _ := slices.BinarySearchFunc(s.Breaches, from, func(b breach, at treaty.Time) int {
 		return cmp.Compare(b.Time, at)
 	})
@@ -104,56 +107,57 @@ func (s *State) against(i, t int, from, until treaty.Time) iter.Seq[*breach] {
 	}
 }
 
-// tallied counts breaches by quarter and by stretch.
-type tallied struct {
+// breachCounter counts the distinct quarter-hours and stretches in a set of breaches.
+type breachCounter struct {
 	quarters, stretches int
-	first               int64                        // quarter of at[0]
-	at                  []uint32                     // breaches by quarter
-	in                  [treaty.MaxStretches + 1]int // and by stretch; [0]: in none
+	first               int64                        // the quarter-hour of byQuarter[0]
+	byQuarter           []uint32                     // number of breaches per quarter-hour
+	byStretch           [treaty.MaxStretches + 1]int // number of breaches per breach.Stretch
 }
 
-// newTally is for breaches in quarters from one to before another.
-func newTally(from, before int64) *tallied {
-	return &tallied{first: from, at: make([]uint32, before-from)}
+// newBreachCounter returns a counter for breaches in the quarter-hours [from, before).
+func newBreachCounter(from, before int64) *breachCounter {
+	return &breachCounter{first: from, byQuarter: make([]uint32, before-from)}
 }
 
-func (c *tallied) add(b *breach) {
-	if c.at[quarterOf(b.Time)-c.first]++; c.at[quarterOf(b.Time)-c.first] == 1 {
+func (c *breachCounter) add(b *breach) {
+	if c.byQuarter[quarterOf(b.Time)-c.first]++; c.byQuarter[quarterOf(b.Time)-c.first] == 1 {
 		c.quarters++
 	}
-	if c.in[b.Stretch]++; c.in[b.Stretch] == 1 && b.Stretch > 0 {
+	if c.byStretch[b.Stretch]++; c.byStretch[b.Stretch] == 1 && b.Stretch > 0 {
 		c.stretches++
 	}
 }
 
-func (c *tallied) remove(b *breach) {
-	if c.at[quarterOf(b.Time)-c.first]--; c.at[quarterOf(b.Time)-c.first] == 0 {
+func (c *breachCounter) remove(b *breach) {
+	if c.byQuarter[quarterOf(b.Time)-c.first]--; c.byQuarter[quarterOf(b.Time)-c.first] == 0 {
 		c.quarters--
 	}
-	if c.in[b.Stretch]--; c.in[b.Stretch] == 0 && b.Stretch > 0 {
+	if c.byStretch[b.Stretch]--; c.byStretch[b.Stretch] == 0 && b.Stretch > 0 {
 		c.stretches--
 	}
 }
 
-// enough reports whether a count meets a trigger.
-func (c *tallied) enough(t *treaty.Trigger) bool {
+// meets reports whether the counted breaches meet trigger t.
+func (c *breachCounter) meets(t *treaty.Trigger) bool {
 	return c.quarters >= int(t.Quarters) && c.stretches >= int(t.Stretches)
 }
 
-// met looks for the earliest span of quarters that has this one in it and meets a trigger; nil: there is none.
-func (s *State) met(i, t int, quarter int64) *treaty.Grounds {
+// findGrounds returns the earliest span of party i's breaches that contains the given quarter-hour and meets trigger t,
+// or nil.
+func (s *State) findGrounds(i, t int, quarter int64) *treaty.Grounds {
 	trigger := &s.net.Accord.Triggers[t]
 	span := int64(trigger.Within() / treaty.Quarter)
-	near := s.against(i, t, max(s.Parties[i].Since[t], startOf(quarter-span+1)), startOf(quarter+span))
-	c := newTally(quarter-span+1, quarter+span)
+	near := s.breachesBy(i, t, max(s.Parties[i].CountsFrom[t], startOf(quarter-span+1)), startOf(quarter+span))
+	c := newBreachCounter(quarter-span+1, quarter+span)
 	for b := range near {
 		c.add(b)
 	}
-	if !c.enough(trigger) {
-		return nil // nor does any span within
+	if !c.meets(trigger) {
+		return nil // no shorter span can meet the trigger either
 	}
 	bs, end := slices.Collect(near), 0
-	c = newTally(quarter-span+1, quarter+span)
+	c = newBreachCounter(quarter-span+1, quarter+span)
 	for begin := range bs {
 		first := quarterOf(bs[begin].Time)
 		if first > quarter {
@@ -162,7 +166,7 @@ func (s *State) met(i, t int, quarter int64) *treaty.Grounds {
 		for ; end < len(bs) && quarterOf(bs[end].Time) < first+span; end++ {
 			c.add(bs[end])
 		}
-		if c.enough(trigger) {
+		if c.meets(trigger) {
 			return s.grounds(trigger, c, bs[begin:end])
 		}
 		c.remove(bs[begin])
@@ -170,13 +174,13 @@ func (s *State) met(i, t int, quarter int64) *treaty.Grounds {
 	return nil
 }
 
-func (s *State) grounds(t *treaty.Trigger, c *tallied, bs []*breach) *treaty.Grounds {
+func (s *State) grounds(t *treaty.Trigger, c *breachCounter, bs []*breach) *treaty.Grounds {
 	g := &treaty.Grounds{
 		Trigger: t.ID, From: startOf(quarterOf(bs[0].Time)), Until: startOf(quarterOf(bs[len(bs)-1].Time) + 1),
 		Quarters: uint32(c.quarters), Count: uint32(len(bs)),
 	}
 	for k := range s.net.Accord.Stretches {
-		if c.in[k+1] > 0 {
+		if c.byStretch[k+1] > 0 {
 			g.Stretches = append(g.Stretches, s.net.Accord.Stretches[k].ID)
 		}
 	}
@@ -188,7 +192,8 @@ func (s *State) grounds(t *treaty.Trigger, c *tallied, bs []*breach) *treaty.Gro
 	return g
 }
 
-// Digest is what treaty.Grounds has of verdicts: the SHA-256 of their ids, rising. It sorts ids.
+// Digest returns the value of treaty.Grounds.Verdicts: the SHA-256 of the ids in ascending order. It sorts ids in
+// place.
 func Digest(ids []treaty.Hash) treaty.Hash {
 	slices.SortFunc(ids, treaty.CompareHash)
 	h := sha256.New()
@@ -198,19 +203,19 @@ func Digest(ids []treaty.Hash) treaty.Hash {
 	return treaty.Hash(h.Sum(nil))
 }
 
-// earliest is the place of the first of some breaches, by time, from which on enough lie within a trigger's time; -1:
-// there is none.
-func earliest(t *treaty.Trigger, bs []*breach) int {
+// firstSpan returns the index of the first breach that starts a span which meets trigger t, or -1. bs is sorted by
+// time.
+func firstSpan(t *treaty.Trigger, bs []*breach) int {
 	if len(bs) == 0 {
 		return -1
 	}
 	span, end := int64(t.Within()/treaty.Quarter), 0
-	c := newTally(quarterOf(bs[0].Time), quarterOf(bs[len(bs)-1].Time)+1)
+	c := newBreachCounter(quarterOf(bs[0].Time), quarterOf(bs[len(bs)-1].Time)+1)
 	for begin, b := range bs {
 		for ; end < len(bs) && quarterOf(bs[end].Time) < quarterOf(b.Time)+span; end++ {
 			c.add(bs[end])
 		}
-		if c.enough(t) {
+		if c.meets(t) {
 			return begin
 		}
 		c.remove(b)
@@ -218,17 +223,18 @@ func earliest(t *treaty.Trigger, bs []*breach) int {
 	return -1
 }
 
-// stands reports whether a trigger that was met is met still; with settled set, whether by breaches that cannot be undone.
-func (s *State) stands(i int, g ground, settled bool) bool {
-	bs := slices.Collect(s.against(i, int(g.Trigger), g.From, g.Until))
+// stillMet reports whether party i's standing breaches still meet the trigger of g. If settled is true, it counts only
+// the breaches that no incident can supersede.
+func (s *State) stillMet(i int, g ground, settled bool) bool {
+	bs := slices.Collect(s.breachesBy(i, int(g.Trigger), g.From, g.Until))
 	if settled {
 		bs = slices.DeleteFunc(bs, func(b *breach) bool { return !b.Settled })
 	}
-	return earliest(&s.net.Accord.Triggers[g.Trigger], bs) >= 0
+	return firstSpan(&s.net.Accord.Triggers[g.Trigger], bs) >= 0
 }
 
-// past is from when on breaches can still meet a trigger together with new ones.
-func (s *State) past(now treaty.Time) treaty.Time {
+// oldestRelevant returns the time of the oldest breach that could still meet a trigger together with a new one.
+func (s *State) oldestRelevant(now treaty.Time) treaty.Time {
 	within := treaty.Quarter
 	for i := range s.net.Accord.Triggers {
 		within = max(within, s.net.Accord.Triggers[i].Within())
@@ -236,20 +242,21 @@ func (s *State) past(now treaty.Time) treaty.Time {
 	return now.Add(-within - treaty.Quarter)
 }
 
-// forget drops breaches that can neither count nor be undone any more.
-func (s *State) forget(now treaty.Time) {
-	old := s.past(now).Add(-s.inquiryMemory())
+// prune drops the settled breaches that can no longer count for a trigger, and that no consultation depends on.
+func (s *State) prune(now treaty.Time) {
+	old := s.oldestRelevant(now).Add(-s.inquiryMemory())
 	for i := range s.Parties {
-		m := s.Parties[i].Matter
-		if m != nil && !s.old() && m.runs() {
-			old = min(old, m.From)
+		m := s.Parties[i].Current
+		if m != nil && !s.isRules0() && m.inRound() {
+			old = min(old, m.KeepFrom)
 		}
 		if m == nil || m.Firm {
 			continue
 		}
-		// A breach may be withdrawn at any time, so under rules 1 it stands for good only when it would be forgotten.
+		// From rules 1 on a breach can be withdrawn at any time, so a ground becomes firm only when it is old enough to
+		// be pruned.
 		if slices.ContainsFunc(m.Grounds, func(g ground) bool {
-			return (s.old() || g.From < old) && s.stands(i, g, true)
+			return (s.isRules0() || g.From < old) && s.stillMet(i, g, true)
 		}) {
 			m.Firm, m.Grounds = true, []ground{}
 		}

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// slowlyMet looks at every span of quarters that begins with a breach by itself.
+// slowlyMet is the reference for findGrounds. It counts separately every span of quarter-hours that begins with a
+// breach.
 func slowlyMet(s *State, i, t int, quarter int64) *treaty.Grounds {
 	trigger := &s.net.Accord.Triggers[t]
 	span := int64(trigger.Within() / treaty.Quarter)
@@ -20,7 +21,7 @@ func slowlyMet(s *State, i, t int, quarter int64) *treaty.Grounds {
 		var bs []breach
 		for _, b := range s.Breaches {
 			q := quarterOf(b.Time)
-			if int(b.Party) != i || b.Triggers&(1<<t) == 0 || b.Time < s.Parties[i].Since[t] || q < from ||
+			if int(b.Party) != i || b.Triggers&(1<<t) == 0 || b.Time < s.Parties[i].CountsFrom[t] || q < from ||
 				q >= from+span {
 				continue
 			}
@@ -39,7 +40,7 @@ func slowlyMet(s *State, i, t int, quarter int64) *treaty.Grounds {
 	return nil
 }
 
-// The sliding count must find what looking at every span finds.
+// Would catch a sliding count that differs from counting each span separately.
 func TestMetAsSlowlyMet(t *testing.T) {
 	for seed := range uint64(2_000) {
 		rng := rand.New(rand.NewPCG(seed, 17))
@@ -50,7 +51,7 @@ func TestMetAsSlowlyMet(t *testing.T) {
 		})
 		s := New(f.Net)
 		began := treatytest.Founded.Add(24 * time.Hour)
-		s.Parties[0].Since[1] = began.Add(time.Duration(rng.IntN(4)) * time.Hour)
+		s.Parties[0].CountsFrom[1] = began.Add(time.Duration(rng.IntN(4)) * time.Hour)
 		for k := range rng.IntN(30) {
 			s.Breaches = append(s.Breaches, breach{
 				Verdict: treaty.HashOf(fmt.Append(nil, k)),
@@ -59,9 +60,9 @@ func TestMetAsSlowlyMet(t *testing.T) {
 			})
 		}
 		slices.SortFunc(s.Breaches, breach.compare)
-		for b := range s.against(0, 1, s.Parties[0].Since[1], maxTime) {
+		for b := range s.breachesBy(0, 1, s.Parties[0].CountsFrom[1], maxTime) {
 			q := quarterOf(b.Time)
-			got, want := s.met(0, 1, q), slowlyMet(s, 0, 1, q)
+			got, want := s.findGrounds(0, 1, q), slowlyMet(s, 0, 1, q)
 			if (got == nil) != (want == nil) ||
 				got != nil && (got.From != want.From || got.Until != want.Until || got.Quarters != want.Quarters ||
 					got.Count != want.Count) {
@@ -71,15 +72,16 @@ func TestMetAsSlowlyMet(t *testing.T) {
 	}
 }
 
-// Trigger "pattern" takes three quarters within two hours, in two stretches. Would catch breaches on both sides of a
-// change of the accord that nobody counts together, and a trigger that either side meets, or not, by itself.
+// Trigger "pattern" needs breaches in three quarter-hours within two hours, in two stretches. Would catch breaches on
+// both sides of a change of accord that are never counted together, and a wrong result for a trigger that one side
+// meets alone.
 func TestMetAcross(t *testing.T) {
 	f := treatytest.NewWith(4, treatytest.Consulting)
 	founded := f.Net.Accord.Founded
 	for _, c := range []struct {
 		name    string
 		minutes []int // after the founding
-		amended int   // place of the one that is taken back, plus one
+		amended int   // 1 plus the index of the superseded breach, or 0
 		since   int
 		want    string
 	}{
@@ -116,8 +118,8 @@ func TestMetAcross(t *testing.T) {
 	}
 }
 
-// A gun fires once, at the stroke of the change, and each ledger finds a time for it on its own side. Catches an act
-// that counts as one in two quarters of an hour, and two guns far apart of which only one counts.
+// A gun fires once, at the moment of the change of accord, and each ledger dates the shot on its own side. Would catch
+// one act that counts in two quarter-hours, and two distant guns that count as one.
 func TestMetAcrossCountsOnce(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
@@ -140,7 +142,7 @@ func TestMetAcrossCountsOnce(t *testing.T) {
 	}
 }
 
-// BenchmarkJudged is one more breach in a month with 5,000 a day. The ledger must not wait for it.
+// BenchmarkJudged measures adding one breach to a month with 5,000 a day. That must not delay the ledger.
 func BenchmarkJudged(b *testing.B) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)

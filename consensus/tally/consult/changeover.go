@@ -7,9 +7,10 @@ import (
 	"truceline/treaty"
 )
 
-// MetAcross names a trigger of an accord that a party's breaches before and after its founding meet together, of acts
-// since a time; empty: there is none. The verdicts are those of the accord before and of this one, in the order in
-// which they became FINAL. Neither ledger counts them all, and an act near the founding may be in both: it counts once.
+// MetAcross returns the id of a trigger that a party's breaches meet only across a change of accord, or "". Neither
+// accord's ledger counts all of those breaches. verdicts yields the verdicts of the predecessor and of net's accord, in
+// the order in which they became FINAL. Acts before since are ignored, and an act that both ledgers have judged counts
+// once.
 func MetAcross(
 	net *treaty.Network, about treaty.Party, since treaty.Time, verdicts iter.Seq2[treaty.Hash, *treaty.Verdict],
 ) (trigger string) {
@@ -19,7 +20,7 @@ func MetAcross(
 		*treaty.Verdict
 	}
 	var stand []standing
-	// late has the acts before the founding that only an inquiry under this accord has proven.
+	// late marks the verdicts on acts before the founding that only an inquiry under this accord has proven.
 	late := map[treaty.Hash]bool{}
 	for id, v := range verdicts {
 		confirms := slices.ContainsFunc(stand, func(x standing) bool { return x.id == v.Amends && !late[x.id] })
@@ -32,18 +33,19 @@ func MetAcross(
 	}
 	for k, v := range stand {
 		if !slices.ContainsFunc(stand[:k], func(x standing) bool { return x.SameAct(v.Verdict) }) {
-			s.insert(i, v.id, v.Verdict, max(v.Time, founded)) // this accord may know no earlier line
+			// the accord may define no contact line before its founding
+			s.insert(i, v.id, v.Verdict, max(v.Time, founded))
 		}
 	}
 	for t := range net.Accord.Triggers {
 		looked := int64(-1)
-		for b := range s.against(i, t, 0, founded.Add(net.Accord.Triggers[t].Within())) {
+		for b := range s.breachesBy(i, t, 0, founded.Add(net.Accord.Triggers[t].Within())) {
 			if quarterOf(b.Time) == looked || b.Time < founded && !late[b.Verdict] {
 				continue
 			}
 			looked = quarterOf(b.Time)
-			if g := s.met(i, t, looked); g != nil {
-				for earlier := range s.against(i, t, g.From, min(founded, g.Until)) {
+			if g := s.findGrounds(i, t, looked); g != nil {
+				for earlier := range s.breachesBy(i, t, g.From, min(founded, g.Until)) {
 					if !late[earlier.Verdict] {
 						return net.Accord.Triggers[t].ID
 					}

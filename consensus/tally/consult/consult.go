@@ -8,21 +8,25 @@
 //	              last      │ │ next          │  └──────────────────┘
 //	              deadline  ▼ │ round         │ too few are left   a breach
 //	                     LAPSED, VOID ◄───────┘             any ── enough close ──► (nothing)
-//	                     (what began it is undone)
+//	                     (VOID: its breaches were superseded)
+//
+// A government affirms if it answers that the guarantee applies. A mandate is its parliament's consent. The grounds of
+// a round are the breaches that met its trigger. In the code, i is the index of a party in the accord, t that of a
+// trigger, and nation that of a nation in the roster.
 //
 // From rules 1 on (rounds.go):
 //
-//   - A round of answers has two deadlines, and its outcome stands at the second. Later answers are kept and marked
-//     late.
+//   - A round of answers has a first and a full deadline, and its outcome is fixed at the full one. Later answers are
+//     stored and marked late.
 //   - A trigger or a request during a round starts the next round when this one ends.
-//   - Each round asks again. If it starts within the first deadline's length after the last round, late answers count
-//     and affirmations carry over. The affirmations of an affirmed consultation always carry over.
+//   - Each round needs new answers. If it starts within the first deadline's length after the last round, late answers
+//     count and affirmations carry over. The affirmations of an affirmed consultation always carry over.
 //   - An affirmation counts while its mandate is given, or if it needs none.
-//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for the
-//     first deadline's length, so that nobody can end the guarantee during an attack.
+//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for a grace
+//     period of the first deadline's length, so that the guarantee cannot be ended during an attack.
 //   - The quiet period runs from the last breach.
 //
-// Under rules 0 (rules0.go) deadlines do not bind.
+// Under rules 0 (rules0.go) answers count even after the deadlines.
 //
 // Up to f nations and governments can neither open, block, affirm nor close a consultation. Time in which the ledger
 // was stalled does not count. An answer cannot be forged or replayed. The thief of a government's key cannot exhaust
@@ -37,159 +41,170 @@ import (
 	"truceline/treaty"
 )
 
-// State is what is known of both parties. Exported fields are stored. It is not safe for concurrent use.
+// State holds the breaches and consultations of both parties. Its exported fields are stored. It is not safe for
+// concurrent use.
 type State struct {
 	net *treaty.Network
-	// Ran is for how long ledger time has run. A step of it longer than seals may be ahead (treaty.Policy.SealAhead)
-	// counts as that long: the ledger stood still, and deadlines stand still with it.
-	Ran time.Duration `cbor:"1,keyasint"`
-	// Breaches are those that stand, by time, then verdict.
+	// Elapsed is the clock for deadlines: the ledger time that has passed, without stalls of the ledger. One step of
+	// ledger time adds at most treaty.Policy.SealAhead.
+	Elapsed time.Duration `cbor:"1,keyasint"`
+	// Breaches holds the standing breaches, sorted by time and then by verdict id.
 	Breaches []breach `cbor:"2,keyasint"`
-	Parties  []party  `cbor:"3,keyasint"` // as in the accord
-	// Spares are the governments that have answered with their spare key, a bit each by place in the roster: their
+	Parties  []party  `cbor:"3,keyasint"` // in the order of Accord.Parties
+	// SpareKeyUsers is the bit mask, by roster index, of the governments that have answered with their spare key. Their
 	// first key is void.
-	Spares uint64 `cbor:"4,keyasint,omitempty"`
+	SpareKeyUsers uint64 `cbor:"4,keyasint,omitempty"`
 }
 
-// party is what is known of one party.
+// party is the consultation state of one party to the ceasefire.
 type party struct {
-	// Since is, for each trigger, from when on acts count for its next round: each counts once.
-	Since []treaty.Time `cbor:"1,keyasint"`
-	// Began is for each trigger, and then for requests, when its latest round began, in Ran plus one; 0: there was
-	// none.
-	Began []time.Duration `cbor:"2,keyasint"`
-	// Asked is for each nation when it asked last for a consultation, the same way.
-	Asked  []time.Duration `cbor:"3,keyasint"`
-	Matter *consultation   `cbor:"4,keyasint,omitempty"` // the consultation that stands
+	// CountsFrom holds, for each trigger, the time from which acts count toward its next round. So each act counts
+	// once.
+	CountsFrom []treaty.Time `cbor:"1,keyasint"`
+	// LastRoundAt holds, for each trigger and lastly for requests, Elapsed+1 at the start of the latest round that it
+	// caused, or 0 if there was none. Only rules 0 use it.
+	LastRoundAt []time.Duration `cbor:"2,keyasint"`
+	// RequestedAt holds, for each nation, Elapsed+1 at its latest request for a consultation, or 0.
+	RequestedAt []time.Duration `cbor:"3,keyasint"`
+	Current     *consultation   `cbor:"4,keyasint,omitempty"` // nil if there is no consultation about the party
 }
 
-// consultation is one about a party: its rounds, and what governments answer.
+// consultation is the state of one consultation: its current round and the governments' answers.
 type consultation struct {
-	Opened treaty.Hash              `cbor:"1,keyasint,omitzero"`
-	State  treaty.ConsultationState `cbor:"2,keyasint"`
-	Round  uint32                   `cbor:"3,keyasint"`
-	Began  time.Duration            `cbor:"4,keyasint"` // the round, in Ran
-	Passed uint8                    `cbor:"5,keyasint"` // deadlines of the round
-	Quiet  time.Duration            `cbor:"6,keyasint"` // so far
-	// Firm says that the matter cannot become void: nations asked, enough have affirmed, or what met a trigger can be
-	// undone no more.
+	Opened     treaty.Hash              `cbor:"1,keyasint,omitzero"`
+	State      treaty.ConsultationState `cbor:"2,keyasint"`
+	Round      uint32                   `cbor:"3,keyasint"`
+	RoundStart time.Duration            `cbor:"4,keyasint"` // a value of State.Elapsed
+	Phase      phase                    `cbor:"5,keyasint"`
+	Quiet      time.Duration            `cbor:"6,keyasint"` // time without a breach so far
+	// Firm is true once the consultation cannot become void: nations requested it, its grounds can no longer be
+	// superseded, or (under rules 0) enough governments have affirmed.
 	Firm    bool     `cbor:"7,keyasint"`
-	Grounds []ground `cbor:"8,keyasint"` // what met triggers, while not firm
-	Answers []answer `cbor:"9,keyasint"` // by nation's place in the roster
-	// What follows is of rules 1. Ended is when the last round ended, in Ran; from From on breaches are kept for the
-	// next.
-	Ended    time.Duration       `cbor:"10,keyasint,omitempty"`
-	From     treaty.Time         `cbor:"11,keyasint,omitempty"`
+	Grounds []ground `cbor:"8,keyasint"` // the triggers that were met; empty once Firm
+	Answers []answer `cbor:"9,keyasint"` // in roster order
+	// The remaining fields are set from rules 1 on. RoundEnd is State.Elapsed at the end of the last round. Breaches
+	// from KeepFrom on are not pruned during a round, so that they can count for the next.
+	RoundEnd time.Duration       `cbor:"10,keyasint,omitempty"`
+	KeepFrom treaty.Time         `cbor:"11,keyasint,omitempty"`
 	Answered treaty.RunningCount `cbor:"12,keyasint,omitzero"` // as in treaty.Consultation
 }
 
-// ground is a trigger that was met, and when the acts were.
+// phase is the progress of a consultation's latest round. Its values are stored.
+type phase uint8
+
+const (
+	beforeFirstDeadline phase = 0
+	beforeFullDeadline  phase = 1
+	roundOver           phase = 2
+)
+
+// ground is a trigger that was met, and the period of the acts that met it.
 type ground struct {
 	Trigger uint8       `cbor:"1,keyasint"`
 	From    treaty.Time `cbor:"2,keyasint"`
 	Until   treaty.Time `cbor:"3,keyasint"`
 }
 
-// answer is a government's latest.
+// answer is a government's latest answer in a consultation.
 type answer struct {
-	Number uint64        `cbor:"1,keyasint"` // 0: none
+	Number uint64        `cbor:"1,keyasint"` // 0 if the government has not answered
 	Stance treaty.Stance `cbor:"2,keyasint"`
 	Record treaty.Hash   `cbor:"3,keyasint"`
-	At     time.Duration `cbor:"4,keyasint"` // in Ran
-	// What follows is of rules 1. Without a stance the government was asked again since.
+	At     time.Duration `cbor:"4,keyasint"` // a value of State.Elapsed; set only under rules 0
+	// The remaining fields are set from rules 1 on. Under those rules a new round can clear all fields but Number.
 	Mandate treaty.Mandate `cbor:"5,keyasint,omitempty"`
 	Until   treaty.Time    `cbor:"6,keyasint,omitempty"`
 	Late    bool           `cbor:"7,keyasint,omitempty"`
-	// Holds is until when, in Ran, an affirmation counts that this answer takes back, and HeldUntil when its mandate
-	// ends.
-	Holds     time.Duration `cbor:"8,keyasint,omitempty"`
-	HeldUntil treaty.Time   `cbor:"9,keyasint,omitempty"`
+	// If the answer retracts an affirmation, that affirmation still counts until State.Elapsed reaches GraceEnd, or
+	// until its mandate expires at GraceMandateEnd.
+	GraceEnd        time.Duration `cbor:"8,keyasint,omitempty"`
+	GraceMandateEnd treaty.Time   `cbor:"9,keyasint,omitempty"`
 }
 
-// maxTime is where times are cut off, as in the tally.
+// maxTime caps times as in package tally, so that adding a duration cannot overflow.
 const maxTime = treaty.Time(1 << 62)
 
-// New is the state of an empty ledger, under an accord with Answers.
+// New returns the state of an empty ledger. net.Accord.Answers must not be nil.
 func New(net *treaty.Network) *State {
 	s := &State{net: net, Breaches: []breach{}}
 	for range net.Accord.Parties {
 		s.Parties = append(s.Parties, party{
-			Since: make([]treaty.Time, len(net.Accord.Triggers)),
-			Began: make([]time.Duration, len(net.Accord.Triggers)+1),
-			Asked: make([]time.Duration, net.N),
+			CountsFrom:  make([]treaty.Time, len(net.Accord.Triggers)),
+			LastRoundAt: make([]time.Duration, len(net.Accord.Triggers)+1),
+			RequestedAt: make([]time.Duration, net.N),
 		})
 	}
 	return s
 }
 
-// old reports whether the accord names no rules.
-func (s *State) old() bool { return !s.net.Accord.Policy.RoundsBind() }
+// isRules0 reports whether the accord has rules 0, under which answers count even after the deadlines.
+func (s *State) isRules0() bool { return !s.net.Accord.Policy.RoundsBind() }
 
-// Advance tells that ledger time has gone on. covering is how many nations listen, and asked only where it matters.
-// What it returns are the ledger entries that follow.
-func (s *State) Advance(before, now treaty.Time, covering func() int) (entries [][]byte) {
-	if before == 0 { // ledger time begins
+// Advance applies the step of ledger time from before to now, and returns the resulting ledger entries. listening
+// returns the number of nations that have sealed recently; it is called only when needed.
+func (s *State) Advance(before, now treaty.Time, listening func() int) (entries [][]byte) {
+	if before == 0 { // ledger time has just begun
 		for i := range s.Parties {
-			if !s.old() {
-				entries = append(entries, s.asked(i, now)...)
+			if !s.isRules0() {
+				entries = append(entries, s.beginRequestedRound(i, now)...)
 			}
 		}
 		return entries
 	}
 	step := min(now.Sub(before), s.net.Accord.Policy.SealAhead())
-	s.Ran += step
+	s.Elapsed += step
 	for i := range s.Parties {
 		switch {
-		case s.Parties[i].Matter == nil:
-		case s.old():
-			entries = append(entries, s.advance0(i, now, step, covering)...)
+		case s.Parties[i].Current == nil:
+		case s.isRules0():
+			entries = append(entries, s.advance0(i, now, step, listening)...)
 		default:
-			entries = append(entries, s.advance(i, now, step, covering)...)
+			entries = append(entries, s.advance(i, now, step, listening)...)
 		}
 	}
 	if quarterOf(before) != quarterOf(now) {
-		s.forget(now)
+		s.prune(now)
 	}
 	return entries
 }
 
-// Ask takes a nation's request for a consultation. With those of f other nations, each no older than the first
-// deadline, it opens one.
+// Ask records a nation's request for a consultation about a party, and returns the resulting entries. A round begins
+// once f+1 nations have requests that are younger than the first deadline.
 func (s *State) Ask(now treaty.Time, nation int, about treaty.Party) (entries [][]byte) {
 	i := s.net.Accord.Party(about)
 	if i < 0 {
 		return nil
 	}
-	s.Parties[i].Asked[nation] = s.Ran + 1
-	if s.old() {
+	s.Parties[i].RequestedAt[nation] = s.Elapsed + 1
+	if s.isRules0() {
 		return s.ask0(i, now)
 	}
-	return s.asked(i, now)
+	return s.beginRequestedRound(i, now)
 }
 
-// enoughAsk reports whether f+1 nations ask for a consultation about a party.
-func (s *State) enoughAsk(p *party) bool {
+// enoughRequests reports whether f+1 nations have recently requested a consultation about party p.
+func (s *State) enoughRequests(p *party) bool {
 	asking := 0
-	for _, at := range p.Asked {
-		if at > 0 && s.Ran-(at-1) < s.net.Accord.Answers.First() {
+	for _, at := range p.RequestedAt {
+		if at > 0 && s.Elapsed-(at-1) < s.net.Accord.Answers.First() {
 			asking++
 		}
 	}
 	return asking > s.net.F
 }
 
-// Why an answer has no effect.
+// Rejection reasons for an answer.
 const (
-	RejectedUnknownConsultation = "UNKNOWN_CONSULTATION" // none of that name stands
-	// the government has answered with this number, or a higher one
+	RejectedUnknownConsultation = "UNKNOWN_CONSULTATION" // the consultation is unknown or closed
+	// RejectedOldAnswer means that the government has already used this answer number, or a higher one.
 	RejectedOldAnswer   = "OLD_ANSWER"
-	RejectedNumberAhead = "NUMBER_AHEAD" // its number is beyond what the time allows
-	// signed with the first key, after the government has used the spare one
+	RejectedNumberAhead = "NUMBER_AHEAD" // the answer number exceeds MaxNumber
+	// RejectedVoidKey means that the answer is signed with the first key, after the government has used its spare key.
 	RejectedVoidKey = "VOID_KEY"
 )
 
-// Answer takes a government's answer, whose signature is good. record is the one that brought it; spare says which key
-// signed it.
+// Answer applies a government's answer, whose signature the caller has verified. record is the id of the record that
+// delivered it, and spare is true if the spare key signed it.
 func (s *State) Answer(
 	now treaty.Time, nation int, a *treaty.Answer, record treaty.Hash, spare bool,
 ) (entries [][]byte, rejected string) {
@@ -197,33 +212,33 @@ func (s *State) Answer(
 	if why != "" {
 		return nil, why
 	}
-	if s.old() {
+	if s.isRules0() {
 		return s.answer0(i, now, nation, a, record), ""
 	}
 	if spare {
-		s.Spares |= 1 << nation
+		s.SpareKeyUsers |= 1 << nation
 	}
 	return s.answer(i, now, nation, a, record), ""
 }
 
-// Refuses says why an answer would have no effect, or else about which party it is.
+// Refuses returns the index of the party that an answer is about, and the reason why it would be rejected, or "".
 func (s *State) Refuses(now treaty.Time, nation int, a *treaty.Answer, spare bool) (about int, why string) {
-	i := slices.IndexFunc(s.Parties, func(p party) bool { return p.Matter != nil && p.Matter.Opened == a.Consultation })
+	i := slices.IndexFunc(s.Parties, func(p party) bool { return p.Current != nil && p.Current.Opened == a.Consultation })
 	switch {
 	case i < 0:
 		return i, RejectedUnknownConsultation
-	case !s.old() && !spare && s.Spares&(1<<nation) != 0:
+	case !s.isRules0() && !spare && s.SpareKeyUsers&(1<<nation) != 0:
 		return i, RejectedVoidKey
-	case a.Number <= s.Parties[i].Matter.Answers[nation].Number:
+	case a.Number <= s.Parties[i].Current.Answers[nation].Number:
 		return i, RejectedOldAnswer
-	case !s.old() && a.Number > s.MaxNumber(now):
+	case !s.isRules0() && a.Number > s.MaxNumber(now):
 		return i, RejectedNumberAhead
 	}
 	return i, ""
 }
 
-// MaxNumber is the highest number that an answer may have: the time in seconds, and a day more. An exercise may have a
-// clock of its own.
+// MaxNumber returns the highest valid answer number: the Unix time, in seconds, of one day after now. An exercise has
+// no limit, because it may run on its own clock.
 func (s *State) MaxNumber(now treaty.Time) uint64 {
 	if s.net.Accord.Exercise {
 		return math.MaxUint64
@@ -231,14 +246,14 @@ func (s *State) MaxNumber(now treaty.Time) uint64 {
 	return uint64(now.Add(24*time.Hour) / treaty.Time(time.Second))
 }
 
-// close ends a consultation: what happened before counts no more.
+// close ends party p's consultation. Earlier acts and requests do not count toward a new one.
 func (s *State) close(p *party, now treaty.Time) {
-	p.Matter = nil
-	for t := range p.Since {
-		p.Since[t] = now
+	p.Current = nil
+	for t := range p.CountsFrom {
+		p.CountsFrom[t] = now
 	}
-	clear(p.Began)
-	clear(p.Asked)
+	clear(p.LastRoundAt)
+	clear(p.RequestedAt)
 	for k := range s.Breaches {
 		if b := &s.Breaches[k]; &s.Parties[b.Party] == p {
 			b.Late = 0
@@ -246,19 +261,19 @@ func (s *State) close(p *party, now treaty.Time) {
 	}
 }
 
-// Standing is the consultation that stands about a party, if there is one.
+// Standing returns the id of the entry that opened the current consultation about a party, if there is one.
 func (s *State) Standing(about treaty.Party) (opened treaty.Hash, ok bool) {
-	if i := s.net.Accord.Party(about); i >= 0 && s.Parties[i].Matter != nil {
-		return s.Parties[i].Matter.Opened, true
+	if i := s.net.Accord.Party(about); i >= 0 && s.Parties[i].Current != nil {
+		return s.Parties[i].Current.Opened, true
 	}
 	return treaty.Hash{}, false
 }
 
-// LastAnswer is the number of a nation's latest answer in a consultation, 0 if there is none, and whether that
-// consultation stands.
+// LastAnswer returns the number of a nation's latest answer in a consultation, or 0. stands is false if the
+// consultation is closed or unknown.
 func (s *State) LastAnswer(consultation treaty.Hash, nation int) (number uint64, stands bool) {
 	for i := range s.Parties {
-		if m := s.Parties[i].Matter; m != nil && m.Opened == consultation {
+		if m := s.Parties[i].Current; m != nil && m.Opened == consultation {
 			return m.Answers[nation].Number, true
 		}
 	}

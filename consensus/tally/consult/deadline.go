@@ -6,15 +6,15 @@ import "time"
 // runs.
 func (s *State) UntilDeadline() (left time.Duration, ok bool) {
 	for i := range s.Parties {
-		m := s.Parties[i].Matter
-		if m == nil || !m.runs() {
+		m := s.Parties[i].Current
+		if m == nil || !m.inRound() {
 			continue
 		}
 		limit := s.net.Accord.Answers.First()
-		if m.Passed > 0 {
+		if m.Phase != beforeFirstDeadline {
 			limit = s.net.Accord.Answers.Full()
 		}
-		if d := limit - (s.Ran - m.Began); !ok || d < left {
+		if d := limit - (s.Elapsed - m.RoundStart); !ok || d < left {
 			left, ok = d, true
 		}
 	}

@@ -7,18 +7,18 @@ import (
 	"truceline/treaty"
 )
 
-// Counted is how many governments stand where in a consultation.
+// Counted is the number of governments with each position in a consultation.
 type Counted struct {
-	Affirm      int `json:"affirm"`      // say that the guarantee applies, and may act
-	Leaving     int `json:"leaving"`     // of these, have taken it back, and count for a while yet
-	Pending     int `json:"pending"`     // would affirm, and wait for their parliaments
-	Conditional int `json:"conditional"` // would affirm on conditions that are not met yet
-	Without     int `json:"without"`     // affirm, and their parliaments have refused, or the mandate has ended
-	Late        int `json:"late"`        // affirm too late for the round
-	Close       int `json:"close"`       // say that the matter is over
+	Affirm      int `json:"affirm"`      // governments whose affirmation counts
+	Leaving     int `json:"leaving"`     // those in Affirm that have retracted, and are in their grace period
+	Pending     int `json:"pending"`     // affirmations that await a parliament's decision
+	Conditional int `json:"conditional"` // affirmations whose conditions are not yet met
+	Without     int `json:"without"`     // affirmations whose mandate was refused or has expired
+	Late        int `json:"late"`        // affirmations that came after the round had ended
+	Close       int `json:"close"`       // governments that want to close the consultation
 }
 
-// Count counts what an entry about a consultation says of each government, at its ledger time.
+// Count counts the governments' stances in a consultation entry whose ledger time is now.
 func Count(stances []treaty.GovernmentStance, now treaty.Time) (n Counted) {
 	for _, a := range stances {
 		if a.Stance == treaty.StanceClose {
@@ -37,14 +37,14 @@ func Count(stances []treaty.GovernmentStance, now treaty.Time) (n Counted) {
 			n.Conditional++
 		case a.Mandate == treaty.MandateRefused, a.Until != 0 && a.Until <= now:
 			n.Without++
-		default: // rules 0 do not ask for the mandate
+		default: // the mandate is given or not needed; rules 0 have no mandates
 			n.Affirm++
 		}
 	}
 	return n
 }
 
-// Words say what was counted, and how many it takes.
+// Words returns the count as an English sentence, with the thresholds for affirming and closing. The text is signed.
 func (n Counted) Words(toAffirm, toClose int) string {
 	some := func(n int, one, many string) string {
 		if n == 1 {
@@ -75,7 +75,7 @@ func (n Counted) Words(toAffirm, toClose int) string {
 	return strings.Join(out, "; ") + "."
 }
 
-// stances are the governments' answers in a round, by nation.
+// stances returns the stances of the governments that have one in the current round, in roster order.
 func (s *State) stances(m *consultation, now treaty.Time) []treaty.GovernmentStance {
 	out := []treaty.GovernmentStance{}
 	for k := range m.Answers {
@@ -86,24 +86,25 @@ func (s *State) stances(m *consultation, now treaty.Time) []treaty.GovernmentSta
 	return out
 }
 
-// stance is one government's answer; without one it has no stance.
+// stance returns one government's answer in the form of a ledger entry. Its Stance is zero if there is no answer.
 func (s *State) stance(m *consultation, nation int, now treaty.Time) treaty.GovernmentStance {
 	a := &m.Answers[nation]
 	g := treaty.GovernmentStance{
 		Nation: s.net.Members()[nation].Nation, Stance: a.Stance, Record: a.Record, Mandate: a.Mandate, Until: a.Until,
 		Late: a.Late,
 	}
-	if s.Ran < a.Holds && (a.HeldUntil == 0 || now < a.HeldUntil) {
-		if g.Holds = now.Add(a.Holds - s.Ran); a.HeldUntil != 0 {
-			g.Holds = min(g.Holds, a.HeldUntil)
+	if s.Elapsed < a.GraceEnd && (a.GraceMandateEnd == 0 || now < a.GraceMandateEnd) {
+		if g.Holds = now.Add(a.GraceEnd - s.Elapsed); a.GraceMandateEnd != 0 {
+			g.Holds = min(g.Holds, a.GraceMandateEnd)
 		}
 	}
 	return g
 }
 
-// entry makes the ledger entry about a party's consultation. c is what there is to say beside its state.
+// entry returns the ledger entry for an event in party i's consultation. The caller sets the event and its details in
+// c, and entry adds the consultation's state.
 func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
-	m := s.Parties[i].Matter
+	m := s.Parties[i].Current
 	c.Opened, c.Party, c.State, c.Round = m.Opened, s.net.Accord.Parties[i].Code, m.State, m.Round
 	c.Answers, c.Silent, c.Answered = s.stances(m, now), []treaty.Nation{}, m.Answered
 	c.LedgerTime, c.Exercise = now, s.net.Accord.Exercise
@@ -112,16 +113,16 @@ func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 			c.Silent = append(c.Silent, n)
 		}
 	}
-	if w := s.net.Accord.Answers; m.runs() && m.State != treaty.ConsultationClosed {
-		if m.Passed == 0 {
-			c.First = now.Add(w.First() - (s.Ran - m.Began))
+	if w := s.net.Accord.Answers; m.inRound() && m.State != treaty.ConsultationClosed {
+		if m.Phase == beforeFirstDeadline {
+			c.First = now.Add(w.First() - (s.Elapsed - m.RoundStart))
 		}
-		c.Full = now.Add(w.Full() - (s.Ran - m.Began))
+		c.Full = now.Add(w.Full() - (s.Elapsed - m.RoundStart))
 	}
 	if c.Summary = s.summary(&c); c.Exercise {
 		c.Summary = "EXERCISE. " + c.Summary
 	}
-	// Each of these times would give away the moment of the verdict that met the trigger.
+	// Round the times for the public log. Exact ones would reveal the moment of the verdict that met the trigger.
 	p := &s.net.Accord.Policy
 	c.LedgerTime, c.First, c.Full = p.EntryTime(now), p.PublicTime(c.First), p.PublicTime(c.Full)
 	for k := range c.Answers {
@@ -130,12 +131,11 @@ func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 	return s.net.ConsultationEntry(&c)
 }
 
-// summary says what has happened, and then how many governments stand where. It is in the ledger's bytes: a change of a
-// word is a change of the rules.
+// summary describes an entry's event and the count of answers. The text is signed: rewording it changes the rules.
 func (s *State) summary(c *treaty.Consultation) string {
 	name, silent := s.partyName(c.Party), "All governments have answered."
 	if n := len(c.Silent); n > 0 {
-		silent = fmt.Sprintf("Silent: %s. Silence is no consent.", count(n, "government"))
+		silent = fmt.Sprintf("Silent: %s. Silence is no consent.", plural(n, "government"))
 	}
 	counted := Count(c.Answers, c.LedgerTime).Words(s.net.ToAffirm(), s.net.ToClose())
 	switch c.Event {
@@ -145,12 +145,12 @@ func (s *State) summary(c *treaty.Consultation) string {
 			where = ", in " + strings.Join(g.Stretches, ", ")
 		}
 		return fmt.Sprintf("Breaches by %s in %s%s meet trigger %s: the governments are asked whether the guarantee applies. %s",
-			name, count(int(g.Quarters), "quarter-hour"), where, g.Trigger, counted)
+			name, plural(int(g.Quarters), "quarter-hour"), where, g.Trigger, counted)
 	case treaty.EventAsked:
 		return fmt.Sprintf("%s ask for a consultation about %s: the governments are asked whether the guarantee applies. %s",
-			count(s.net.F+1, "nation"), name, counted)
+			plural(s.net.F+1, "nation"), name, counted)
 	case treaty.EventAnswer:
-		return s.answered(c) + " " + counted
+		return s.answerText(c) + " " + counted
 	case treaty.EventFirst:
 		return fmt.Sprintf("The first time to answer about %s is over. %s %s", name, counted, silent)
 	case treaty.EventFull:
@@ -179,8 +179,8 @@ func (s *State) summary(c *treaty.Consultation) string {
 	}
 }
 
-// answered is the answer that an entry tells of, in words.
-func (s *State) answered(c *treaty.Consultation) string {
+// answerText returns the sentence that describes the answer c.Answer. The text is signed.
+func (s *State) answerText(c *treaty.Consultation) string {
 	for _, a := range c.Answers {
 		if a.Record != c.Answer {
 			continue
@@ -215,7 +215,7 @@ func (s *State) partyName(code treaty.Party) string {
 	return string(code)
 }
 
-func count(n int, what string) string {
+func plural(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
 	}

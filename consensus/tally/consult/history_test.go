@@ -15,17 +15,17 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// history drives one state by a small language, under the accord of treatytest.Consulting:
+// history drives one state with a script, under the accord of treatytest.Consulting:
 //
-//	pass 2h                       ledger time goes on, a minute at a time; "stands 2h": it stands still, and then goes on
-//	covering 2                    how many nations listen from now on; 4 at the beginning
-//	breach v1 B 1.2 west          a BREACH stands, now; "ago 1h": the act was earlier; "amends v0": in place of that verdict
-//	nobreach v2 amends v1
-//	withdrawn v2 B amends v1      the nations withdraw a breach by B
-//	settled v1                    no verdict can take its place any more
-//	ask AUT B
-//	answer AUT affirm             to the party's consultation that was told of last; "no 1": with that number; "mandate pending", else none
-//	                              is needed; "until 5h": the mandate is given until then; "spare": signed with the spare key
+//	pass 2h                    advance ledger time minute by minute; "stands 2h" advances it in one step, as after a stall
+//	covering 2                 set the number of listening nations, which is 4 at the start
+//	breach v1 B 1.2 west       record a BREACH now; "ago 1h" dates the act earlier; "amends v0" supersedes that verdict
+//	nobreach v2 amends v1      record a NO_BREACH
+//	withdrawn v2 B amends v1   withdraw a breach by B
+//	settled v1                 mark the verdict as one that no incident can supersede
+//	ask AUT B                  request a consultation about B
+//	answer AUT affirm          answer in the latest consultation; "no 1" sets the number, "mandate pending" the mandate,
+//	                           "until 5h" the mandate's end; "spare" signs with the spare key
 type history struct {
 	*treatytest.Fixture
 	state    *consult.State
@@ -43,8 +43,7 @@ func newHistory(n int, change func(*treaty.Accord)) *history {
 	return &history{Fixture: f, state: consult.New(f.Net), now: start, covering: n, names: map[string]treaty.Hash{}}
 }
 
-// after holds the state to what every node relies on: it is the same when it was written and read, and when it was
-// copied.
+// after checks that the state is unchanged by encoding and decoding, and by cloning.
 func (h *history) after(t *testing.T) {
 	t.Helper()
 	b := treaty.Encode(h.state)
@@ -145,7 +144,7 @@ func (h *history) answer(words []string) (entries [][]byte, note string, err err
 	return entries, note, err
 }
 
-// show is an entry in a line or two.
+// show formats an entry in one or two lines.
 func (h *history) show(entry []byte) string {
 	c, err := h.Net.ParseConsultation(entry)
 	if err != nil {
@@ -167,8 +166,8 @@ func (h *history) show(entry []byte) string {
 	return out
 }
 
-// Histories hold the rules of the package comment to what they lead to, in words that a person can check. -rewrite
-// accepts a change.
+// TestHistories checks the rules of the package comment against the readable scripts in testdata. -rewrite accepts a
+// change.
 func TestHistories(t *testing.T) {
 	for dir, change := range map[string]func(*treaty.Accord){"testdata/histories": treatytest.Consulting, "testdata/rounds": treatytest.ConsultingNewest} {
 		playAll(t, dir, change)
@@ -198,8 +197,8 @@ func playAll(t *testing.T, dir string, change func(*treaty.Accord)) {
 	})
 }
 
-// A breach must count for one round of a trigger alone, however long the trigger looks back. Else one act would ask the
-// governments again and again.
+// Would catch a breach that counts for more than one round of a trigger, so that one act is put to the governments
+// repeatedly.
 func TestBreachCountsOnce(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)

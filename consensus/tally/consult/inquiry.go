@@ -8,14 +8,14 @@ import (
 )
 
 // Counts reports whether a breach of a clause counts for any trigger.
-func (s *State) Counts(c treaty.ClauseID) bool { return s.counts(c) != 0 }
+func (s *State) Counts(c treaty.ClauseID) bool { return s.triggerMask(c) != 0 }
 
 // Determined records the verdict of an inquiry. subject is the verdict that it supersedes, or nil. counted is the
 // verdict by which the same breach was already counted, or zero.
 func (s *State) Determined(
 	now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash,
 ) (entries [][]byte) {
-	defer s.Settled(id) // no incident can amend it
+	defer s.Settled(id) // no incident can amend an inquiry's verdict
 	late := s.passedTriggers(v)
 	earlier := s.find(counted)
 	if earlier != nil {
@@ -25,7 +25,7 @@ func (s *State) Determined(
 	case subject != nil && v.Overturns(subject):
 		entries = s.Withdrawn(now, id, v, subject)
 	case !counted.IsZero() && earlier == nil:
-		return nil // it has expired, or counted under an earlier accord
+		return nil // the breach has expired, or was counted under an earlier accord
 	default:
 		entries = s.Judged(now, id, v)
 	}
@@ -35,17 +35,17 @@ func (s *State) Determined(
 	}
 	b.Proven, b.Late = now, late&b.Triggers
 	i := int(b.Party)
-	if m := s.Parties[i].Matter; m == nil || !m.runs() { // else next sees it when the round ends
-		entries = slices.Concat(entries, s.next(i, now), s.settle(i, now))
+	if m := s.Parties[i].Current; m == nil || !m.inRound() { // otherwise beginNextRound counts it when the round ends
+		entries = slices.Concat(entries, s.beginNextRound(i, now), s.updateAffirmed(i, now))
 	}
 	return entries
 }
 
-// passedTriggers returns a bit for each trigger whose rounds have moved past the act of a breach. An inquiry takes
-// days, so without these bits a round on a later act would hide its breach from the governments.
+// passedTriggers returns the bit mask of the triggers whose CountsFrom is already past the act of breach v. An inquiry
+// takes days, so without this mask a round on a later act would hide the breach from the governments.
 func (s *State) passedTriggers(v *treaty.Verdict) (triggers uint32) {
 	if i := s.net.Accord.Party(v.Party); i >= 0 {
-		for t, since := range s.Parties[i].Since {
+		for t, since := range s.Parties[i].CountsFrom {
 			if v.TriggerTime() < since {
 				triggers |= 1 << t
 			}

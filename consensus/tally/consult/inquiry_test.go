@@ -23,14 +23,14 @@ func breachAt(act, decided treaty.Time, basis treaty.Basis) (treaty.Hash, *treat
 		&treaty.Verdict{Outcome: treaty.Breach, Party: "A", Clause: "1.2", Time: act, LedgerTime: decided, Basis: basis}
 }
 
-// Would catch a breach that is forgotten before an inquiry proves its neighbour, one that a later round or a closed
-// consultation hides, and one that counts for two rounds.
+// Would catch a breach that is pruned before an inquiry proves a second one near it in time, a breach that a later
+// round or a closed consultation hides, and one that counts for two rounds.
 func TestBreachesProvenLate(t *testing.T) {
 	const day, sensors, inquiry = 24 * time.Hour, treaty.BasisMeasured, treaty.BasisInquiry
 	type step struct {
 		act, decided time.Duration
 		basis        treaty.Basis
-		rounds       uint32 // afterwards
+		rounds       uint32 // the expected number of rounds at the end
 	}
 	for name, steps := range map[string][]step{
 		"one quarter-hour":  {{0, 3 * day, inquiry, 0}, {time.Minute, 4 * day, inquiry, 0}},
@@ -49,7 +49,7 @@ func TestBreachesProvenLate(t *testing.T) {
 		s, now := New(twoQuarters()), treatytest.Founded
 		for k, x := range steps {
 			for next := treatytest.Founded.Add(x.decided); now < next; now = now.Add(day) {
-				s.Ran += day // Advance takes a long step for a stalled ledger
+				s.Elapsed += day // Advance would treat such a long step as a stalled ledger
 				s.Advance(now, now.Add(day), func() int { return 0 })
 			}
 			id, v := breachAt(treatytest.Founded.Add(x.act), now, x.basis)
@@ -60,7 +60,7 @@ func TestBreachesProvenLate(t *testing.T) {
 				s.Settled(id)
 			}
 			var rounds uint32
-			if m := s.Parties[0].Matter; m != nil {
+			if m := s.Parties[0].Current; m != nil {
 				rounds = m.Round
 			}
 			if rounds != x.rounds {
@@ -70,7 +70,8 @@ func TestBreachesProvenLate(t *testing.T) {
 	}
 }
 
-// Would catch two acts before a change of accord that nobody counts together, because only the successor proves one.
+// Would catch two acts before a change of accord that are never counted together, because one is proven only under the
+// successor.
 func TestMetAcrossWithLateProof(t *testing.T) {
 	net := twoQuarters()
 	at := net.Accord.Founded.Add

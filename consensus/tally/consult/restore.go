@@ -8,19 +8,19 @@ import (
 	"truceline/treaty"
 )
 
-// Clone is a copy that shares nothing that changes.
+// Clone returns a copy that shares no mutable data with s.
 func (s *State) Clone() *State {
 	c := &State{
-		net: s.net, Ran: s.Ran, Spares: s.Spares, Breaches: slices.Clone(s.Breaches),
+		net: s.net, Elapsed: s.Elapsed, SpareKeyUsers: s.SpareKeyUsers, Breaches: slices.Clone(s.Breaches),
 		Parties: slices.Clone(s.Parties),
 	}
 	for i := range c.Parties {
 		p := &c.Parties[i]
-		p.Since, p.Began, p.Asked = slices.Clone(p.Since), slices.Clone(p.Began), slices.Clone(p.Asked)
-		if p.Matter != nil {
-			m := *p.Matter
+		p.CountsFrom, p.LastRoundAt, p.RequestedAt = slices.Clone(p.CountsFrom), slices.Clone(p.LastRoundAt), slices.Clone(p.RequestedAt)
+		if p.Current != nil {
+			m := *p.Current
 			m.Grounds, m.Answers = slices.Clone(m.Grounds), slices.Clone(m.Answers)
-			p.Matter = &m
+			p.Current = &m
 		}
 	}
 	return c
@@ -34,7 +34,7 @@ func (s *State) Restore(net *treaty.Network) error {
 		return fmt.Errorf("%w: tally state: consultations: %s", treaty.ErrMalformed, what)
 	}
 	triggers := len(net.Accord.Triggers)
-	if s.Ran < 0 || s.Spares>>net.N != 0 || len(s.Parties) != len(net.Accord.Parties) {
+	if s.Elapsed < 0 || s.SpareKeyUsers>>net.N != 0 || len(s.Parties) != len(net.Accord.Parties) {
 		return bad("time or parties")
 	}
 	for i, b := range s.Breaches {
@@ -45,23 +45,23 @@ func (s *State) Restore(net *treaty.Network) error {
 			return bad("a breach")
 		}
 	}
-	past := func(d time.Duration) bool { return d < 0 || d > s.Ran+1 }
+	past := func(d time.Duration) bool { return d < 0 || d > s.Elapsed+1 }
 	for _, p := range s.Parties {
-		if len(p.Since) != triggers || len(p.Began) != triggers+1 || len(p.Asked) != net.N ||
-			slices.ContainsFunc(p.Began, past) || slices.ContainsFunc(p.Asked, past) ||
-			slices.ContainsFunc(p.Since, func(t treaty.Time) bool {
+		if len(p.CountsFrom) != triggers || len(p.LastRoundAt) != triggers+1 || len(p.RequestedAt) != net.N ||
+			slices.ContainsFunc(p.LastRoundAt, past) || slices.ContainsFunc(p.RequestedAt, past) ||
+			slices.ContainsFunc(p.CountsFrom, func(t treaty.Time) bool {
 				return t < 0 || t > maxTime+treaty.Time(treaty.Quarter)
 			}) {
 			return bad("a party")
 		}
-		m := p.Matter
+		m := p.Current
 		if m == nil {
 			continue
 		}
 		if m.Opened.IsZero() || !m.State.Valid() || m.State == treaty.ConsultationClosed || m.Round == 0 ||
-			m.Began < 0 || m.Began > s.Ran || m.Passed > 2 ||
-			m.Quiet < 0 || len(m.Answers) != net.N || m.Ended < 0 || m.Ended > s.Ran || m.From < -maxTime ||
-			m.From > maxTime {
+			m.RoundStart < 0 || m.RoundStart > s.Elapsed || m.Phase > 2 ||
+			m.Quiet < 0 || len(m.Answers) != net.N || m.RoundEnd < 0 || m.RoundEnd > s.Elapsed || m.KeepFrom < -maxTime ||
+			m.KeepFrom > maxTime {
 			return bad("a consultation")
 		}
 		for _, g := range m.Grounds {
@@ -71,11 +71,11 @@ func (s *State) Restore(net *treaty.Network) error {
 			}
 		}
 		for _, a := range m.Answers {
-			asked := a.Stance == 0 && !s.old() // again
+			asked := a.Stance == 0 && !s.isRules0() // again
 			if !asked && (a.Number == 0) != (a.Stance == 0) || a.Stance != 0 && !a.Stance.Valid() || a.At < 0 ||
-				a.At > s.Ran ||
-				a.Mandate != 0 && !a.Mandate.Valid() || a.Until < 0 || a.Holds < 0 ||
-				a.Holds > s.Ran+net.Accord.Answers.First() || a.HeldUntil < 0 {
+				a.At > s.Elapsed ||
+				a.Mandate != 0 && !a.Mandate.Valid() || a.Until < 0 || a.GraceEnd < 0 ||
+				a.GraceEnd > s.Elapsed+net.Accord.Answers.First() || a.GraceMandateEnd < 0 {
 				return bad("an answer")
 			}
 		}

@@ -7,52 +7,53 @@ import (
 	"truceline/treaty"
 )
 
-// Rounds of answers under rules 1; the package comment says what they are.
+// This file implements rounds of answers from rules 1 on. The package comment lists their rules.
 
-// runs reports whether a round runs: its last deadline has not passed.
-func (m *consultation) runs() bool { return m.Passed < 2 }
+// inRound reports whether a round is in progress.
+func (m *consultation) inRound() bool { return m.Phase != roundOver }
 
 // affirmed reports whether enough governments have affirmed, and still do.
 func (m *consultation) affirmed() bool {
 	return m.State == treaty.ConsultationAffirmed || m.State == treaty.ConsultationStandingDown
 }
 
-// end ends a round.
-func (s *State) end(m *consultation, state treaty.ConsultationState) {
+// endRound ends the current round, if there is one. A consultation that is not affirmed moves to the given state.
+func (s *State) endRound(m *consultation, state treaty.ConsultationState) {
 	if !m.affirmed() {
 		m.State = state
 	}
-	if m.runs() {
-		m.Passed, m.Ended = 2, s.Ran
+	if m.inRound() {
+		m.Phase, m.RoundEnd = roundOver, s.Elapsed
 	}
 }
 
-// advance lets time go on in a party's consultation.
-func (s *State) advance(i int, now treaty.Time, step time.Duration, covering func() int) (entries [][]byte) {
-	m, w := s.Parties[i].Matter, s.net.Accord.Answers
-	if m.Passed == 0 && s.Ran-m.Began >= w.First() {
-		m.Passed = 1
+// advance applies the deadlines and the quiet period to party i's consultation, after ledger time has advanced by step.
+func (s *State) advance(i int, now treaty.Time, step time.Duration, listening func() int) (entries [][]byte) {
+	m, terms := s.Parties[i].Current, s.net.Accord.Answers
+	if m.Phase == beforeFirstDeadline && s.Elapsed-m.RoundStart >= terms.First() {
+		m.Phase = beforeFullDeadline
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventFirst}))
 	}
-	if m.Passed == 1 && s.Ran-m.Began >= w.Full() {
-		s.end(m, treaty.ConsultationLapsed)
+	if m.Phase == beforeFullDeadline && s.Elapsed-m.RoundStart >= terms.Full() {
+		s.endRound(m, treaty.ConsultationLapsed)
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventFull}))
-		entries = append(entries, s.next(i, now)...)
+		entries = append(entries, s.beginNextRound(i, now)...)
 	}
-	// Hours in which no finding could have been made prove nothing.
-	if quiet := s.net.Accord.Quiet(); m.Quiet < quiet && covering() >= int(s.net.Accord.Policy.OneModalityNations) {
+	// Time counts as quiet only while enough nations are listening to establish a breach.
+	if quiet := s.net.Accord.Quiet(); m.Quiet < quiet && listening() >= int(s.net.Accord.Policy.OneModalityNations) {
 		m.Quiet = min(m.Quiet+step, quiet)
 	}
 	if m.State == treaty.ConsultationAffirmed && m.Quiet == s.net.Accord.Quiet() {
 		m.State = treaty.ConsultationStandingDown
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventQuiet}))
 	}
-	return append(entries, s.settle(i, now)...)
+	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// settle says so when enough governments affirm, or when too few are left.
-func (s *State) settle(i int, now treaty.Time) [][]byte {
-	m := s.Parties[i].Matter
+// updateAffirmed changes the state of party i's consultation if the number of affirmations has crossed the threshold in
+// either direction. It returns the entry for that change, if any.
+func (s *State) updateAffirmed(i int, now treaty.Time) [][]byte {
+	m := s.Parties[i].Current
 	if m == nil {
 		return nil
 	}
@@ -62,7 +63,7 @@ func (s *State) settle(i int, now treaty.Time) [][]byte {
 		m.State = treaty.ConsultationAffirmed
 	case !enough && m.affirmed():
 		e, m.State = treaty.EventTooFew, treaty.ConsultationLapsed
-		if m.runs() {
+		if m.inRound() {
 			m.State = treaty.ConsultationOpen
 		}
 	default:
@@ -71,21 +72,21 @@ func (s *State) settle(i int, now treaty.Time) [][]byte {
 	return [][]byte{s.entry(i, now, treaty.Consultation{Event: e})}
 }
 
-// begin begins a round of answers. c is why.
-func (s *State) begin(i int, now treaty.Time, c treaty.Consultation) []byte {
+// beginRound starts a round of answers about party i, and returns its entry. c holds the event that caused it.
+func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte {
 	p := &s.Parties[i]
-	if p.Matter == nil {
-		p.Matter = &consultation{State: treaty.ConsultationOpen, Grounds: []ground{}, Answers: make([]answer, s.net.N)}
+	if p.Current == nil {
+		p.Current = &consultation{State: treaty.ConsultationOpen, Grounds: []ground{}, Answers: make([]answer, s.net.N)}
 	}
-	m := p.Matter
-	soon := s.Ran-m.Ended <= s.net.Accord.Answers.First()
+	m := p.Current
+	soon := s.Elapsed-m.RoundEnd <= s.net.Accord.Answers.First()
 	for k := range m.Answers {
 		a := &m.Answers[k]
 		affirms := a.Stance == treaty.StanceAffirm
 		switch {
 		case soon && (affirms || a.Late):
 			a.Late = false
-		case m.affirmed() && affirms && !a.Late, s.Ran < a.Holds: // the consultation rests on it
+		case m.affirmed() && affirms && !a.Late, s.Elapsed < a.GraceEnd: // the affirmed state depends on this answer
 		default:
 			*a = answer{Number: a.Number}
 		}
@@ -99,7 +100,7 @@ func (s *State) begin(i int, now treaty.Time, c treaty.Consultation) []byte {
 		}
 	}
 	m.Round++
-	m.Began, m.Passed, m.From = s.Ran, 0, s.past(now)
+	m.RoundStart, m.Phase, m.KeepFrom = s.Elapsed, beforeFirstDeadline, s.oldestRelevant(now)
 	entry := s.entry(i, now, c)
 	if m.Opened.IsZero() {
 		m.Opened = treaty.HashOf(entry)
@@ -107,84 +108,85 @@ func (s *State) begin(i int, now treaty.Time, c treaty.Consultation) []byte {
 	return entry
 }
 
-// triggered begins a round because a trigger is met.
-func (s *State) triggered(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
+// beginTriggeredRound starts a round about party i because grounds g meet trigger t.
+func (s *State) beginTriggeredRound(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
-	p.Since[t] = max(p.Since[t], g.Until)
-	for b := range s.against(i, t, g.From, g.Until) {
+	p.CountsFrom[t] = max(p.CountsFrom[t], g.Until)
+	for b := range s.breachesBy(i, t, g.From, g.Until) {
 		b.Late &^= 1 << t
 	}
-	entry := s.begin(i, now, treaty.Consultation{Event: treaty.EventTrigger, Grounds: g})
-	if !p.Matter.Firm {
-		p.Matter.Grounds = append(p.Matter.Grounds, ground{uint8(t), g.From, g.Until})
+	entry := s.beginRound(i, now, treaty.Consultation{Event: treaty.EventTrigger, Grounds: g})
+	if !p.Current.Firm {
+		p.Current.Grounds = append(p.Current.Grounds, ground{uint8(t), g.From, g.Until})
 	}
 	return entry
 }
 
-// next begins the next round after one has ended, if a trigger was met meanwhile or nations ask. Its grounds are all
-// breaches from then on.
-func (s *State) next(i int, now treaty.Time) (entries [][]byte) {
+// beginNextRound starts another round after one has ended, if a trigger was met in the meantime or enough nations have
+// requested one. The grounds include all later breaches too.
+func (s *State) beginNextRound(i int, now treaty.Time) (entries [][]byte) {
 	for t := range s.net.Accord.Triggers {
 		if g := s.metByUncounted(i, t); g != nil {
-			entries = append(entries, s.triggered(i, t, now, g))
+			entries = append(entries, s.beginTriggeredRound(i, t, now, g))
 		}
 	}
 	if len(entries) > 0 {
 		return entries
 	}
-	return s.asked(i, now)
+	return s.beginRequestedRound(i, now)
 }
 
 // metByUncounted returns the grounds on which the breaches that no round has counted meet a trigger, or nil.
 func (s *State) metByUncounted(i, t int) *treaty.Grounds {
-	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].Since[t]
-	bs := slices.DeleteFunc(slices.Collect(s.against(i, t, 0, maxTime+1)),
+	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].CountsFrom[t]
+	bs := slices.DeleteFunc(slices.Collect(s.breachesBy(i, t, 0, maxTime+1)),
 		func(b *breach) bool { return b.Time < since && b.Late&(1<<t) == 0 })
-	first := earliest(trigger, bs)
+	first := firstSpan(trigger, bs)
 	if first < 0 {
 		return nil
 	}
 	from, before := quarterOf(bs[first].Time), quarterOf(bs[len(bs)-1].Time)+1
 	// Readers find the grounds by their period, so these include the counted breaches between late ones.
-	bs = slices.Collect(s.against(i, t, bs[first].Time, startOf(before)))
-	c := newTally(from, before)
+	bs = slices.Collect(s.breachesBy(i, t, bs[first].Time, startOf(before)))
+	c := newBreachCounter(from, before)
 	for _, b := range bs {
 		c.add(b)
 	}
 	return s.grounds(trigger, c, bs)
 }
 
-// asked begins a round if enough nations ask for one and none runs. Before ledger time begins there are no deadlines,
-// so it waits.
-func (s *State) asked(i int, now treaty.Time) [][]byte {
+// beginRequestedRound starts a round if enough nations have requested one and none is in progress. It does nothing
+// before ledger time has begun, because deadlines cannot be set yet.
+func (s *State) beginRequestedRound(i int, now treaty.Time) [][]byte {
 	p := &s.Parties[i]
-	if now == 0 || p.Matter != nil && p.Matter.runs() || !s.enoughAsk(p) {
+	if now == 0 || p.Current != nil && p.Current.inRound() || !s.enoughRequests(p) {
 		return nil
 	}
-	clear(p.Asked)
-	entry := s.begin(i, now, treaty.Consultation{Event: treaty.EventAsked})
-	p.Matter.Firm, p.Matter.Grounds = true, []ground{}
-	return append([][]byte{entry}, s.settle(i, now)...)
+	clear(p.RequestedAt)
+	entry := s.beginRound(i, now, treaty.Consultation{Event: treaty.EventAsked})
+	p.Current.Firm, p.Current.Grounds = true, []ground{}
+	return append([][]byte{entry}, s.updateAffirmed(i, now)...)
 }
 
-// breached takes note of a breach by a party. again says that it takes the place of none by the same party.
-func (s *State) breached(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, anew bool) (entries [][]byte) {
+// recordBreach stores a breach by party i, and starts a round for each trigger that it meets. isNew is false if the
+// verdict supersedes a breach by the same party.
+func (s *State) recordBreach(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, isNew bool) (entries [][]byte) {
 	b, p := s.insert(i, id, v, min(v.Time, maxTime)), &s.Parties[i]
-	m := p.Matter
-	if m != nil && anew && (b.Triggers != 0 || len(s.net.Accord.Triggers) == 0) {
+	m := p.Current
+	if m != nil && isNew && (b.Triggers != 0 || len(s.net.Accord.Triggers) == 0) {
 		m.Quiet = 0
 	}
-	if m == nil || !m.runs() { // else next sees it when the round ends
+	if m == nil || !m.inRound() { // otherwise beginNextRound counts the breach when the round ends
 		for t := range s.net.Accord.Triggers {
-			if b.Triggers&(1<<t) == 0 || b.Time < p.Since[t] {
+			if b.Triggers&(1<<t) == 0 || b.Time < p.CountsFrom[t] {
 				continue
 			}
-			g := s.met(i, t, quarterOf(b.Time))
-			if g == nil && s.inquiryMemory() > 0 { // a late breach may complete the trigger
+			g := s.findGrounds(i, t, quarterOf(b.Time))
+			if g == nil && s.inquiryMemory() > 0 { // a breach that an inquiry proved late may complete the trigger
 				g = s.metByUncounted(i, t)
 			}
 			if g != nil {
-				entries = append(entries, s.triggered(i, t, now, g))
+				entries = append(entries, s.beginTriggeredRound(i, t, now, g))
 			}
 		}
 	}
@@ -192,24 +194,24 @@ func (s *State) breached(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdi
 		m.State = treaty.ConsultationAffirmed
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventAgain}))
 	}
-	return append(entries, s.settle(i, now)...)
+	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// retractBreach looks, after a breach of a party was taken back, which triggers are met no more: for those it is as if
-// they never had been. Without any left a consultation is void, unless it is affirmed: then the governments decide what
-// follows.
+// retractBreach runs after a breach by party i was superseded. It removes the grounds that are no longer met, so that
+// their remaining breaches can count again. A consultation without grounds becomes void, unless it is affirmed: then
+// the governments decide whether it continues.
 func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 	p := &s.Parties[i]
-	m := p.Matter
+	m := p.Current
 	if m == nil || m.Firm || len(m.Grounds) == 0 {
 		return nil
 	}
 	m.Grounds = slices.DeleteFunc(m.Grounds, func(g ground) bool {
-		if s.stands(i, g, false) {
+		if s.stillMet(i, g, false) {
 			return false
 		}
-		if p.Since[g.Trigger] == g.Until {
-			p.Since[g.Trigger] = g.From
+		if p.CountsFrom[g.Trigger] == g.Until {
+			p.CountsFrom[g.Trigger] = g.From
 		}
 		return true
 	})
@@ -217,47 +219,46 @@ func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 		return nil
 	}
 	if !m.affirmed() {
-		s.end(m, treaty.ConsultationVoid)
+		s.endRound(m, treaty.ConsultationVoid)
 	}
 	entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventUndone}))
-	if !m.runs() {
-		entries = append(entries, s.next(i, now)...)
+	if !m.inRound() {
+		entries = append(entries, s.beginNextRound(i, now)...)
 	}
-	return append(entries, s.settle(i, now)...)
+	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// Withdrawn takes note that the nations have withdrawn a finding. id and v are the verdict that takes its place. The
-// governments that consult about a party are told of every breach by it that is withdrawn, whether the consultation
-// rests on it or not.
+// Withdrawn records that verdict v, with the given id, withdraws the finding old. If old is a breach by a party with a
+// consultation, an entry informs the governments, even if that breach is not among the grounds.
 func (s *State) Withdrawn(now treaty.Time, id treaty.Hash, v, old *treaty.Verdict) (entries [][]byte) {
 	i := s.net.Accord.Party(old.Party)
-	if old.Outcome == treaty.Breach && i >= 0 && s.Parties[i].Matter != nil {
+	if old.Outcome == treaty.Breach && i >= 0 && s.Parties[i].Current != nil {
 		entries = append(entries, s.entry(i, now,
 			treaty.Consultation{Event: treaty.EventWithdrawn, Withdrawn: v.Amends}))
 	}
 	return append(entries, s.Judged(now, id, v)...)
 }
 
-// answer takes a government's answer that has effect.
+// answer applies a government's valid answer to party i's consultation, and returns the resulting entries.
 func (s *State) answer(i int, now treaty.Time, nation int, a *treaty.Answer, record treaty.Hash) [][]byte {
 	p := &s.Parties[i]
-	m := p.Matter
+	m := p.Current
 	affirms := func() bool { return Count([]treaty.GovernmentStance{s.stance(m, nation, now)}, now).Affirm > 0 }
 	old, affirmed := m.Answers[nation], affirms()
 	m.Answers[nation] = answer{
 		Number: a.Number, Stance: a.Stance, Record: record, Mandate: a.Mandate, Until: a.Until,
-		Late: !m.runs() && !affirmed, // who goes on to affirm is never late
+		Late: !m.inRound() && !affirmed, // a government whose affirmation already counts is never late
 	}
 	if m.affirmed() && affirmed && !affirms() {
 		latest := &m.Answers[nation]
-		if latest.Holds, latest.HeldUntil = old.Holds, old.HeldUntil; s.Ran >= old.Holds {
-			latest.Holds, latest.HeldUntil = s.Ran+s.net.Accord.Answers.First(), old.Until
+		if latest.GraceEnd, latest.GraceMandateEnd = old.GraceEnd, old.GraceMandateEnd; s.Elapsed >= old.GraceEnd {
+			latest.GraceEnd, latest.GraceMandateEnd = s.Elapsed+s.net.Accord.Answers.First(), old.Until
 		}
 	}
 	m.Answered = m.Answered.Add(record)
 	entries := [][]byte{s.entry(i, now, treaty.Consultation{Event: treaty.EventAnswer, Answer: record})}
 	if Count(s.stances(m, now), now).Close < s.net.ToClose() {
-		return append(entries, s.settle(i, now)...)
+		return append(entries, s.updateAffirmed(i, now)...)
 	}
 	m.State = treaty.ConsultationClosed
 	entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventClosed}))

@@ -13,18 +13,18 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// happened is something that matters to who affirms in one consultation.
+// happened is an event that affects which governments affirm in a consultation.
 type happened struct {
-	ran      time.Duration // ledger time without standstills
+	ran      time.Duration // ledger time without stalls
 	now      treaty.Time
-	begins   bool // a round; else ends one, or is a nation's answer
+	begins   bool // the event starts a round; otherwise it ends one, or is an answer
 	nation   treaty.Nation
 	a        *treaty.Answer
-	affirmed bool // the consultation is, before this
+	affirmed bool // the consultation was affirmed before this event
 }
 
-// affirms is the slow and obvious twin of the count: it goes through everything that has happened so far, for one
-// nation.
+// affirms is the slow reference for the count. It replays the whole log to decide whether one nation's affirmation
+// counts.
 func affirms(log []happened, nation treaty.Nation, first, ran time.Duration, now treaty.Time) bool {
 	var latest *treaty.Answer
 	var late, running bool
@@ -63,7 +63,7 @@ func affirms(log []happened, nation treaty.Nation, first, ran time.Duration, now
 	return counts(ran, now)
 }
 
-// player makes up what happens, and holds every entry to the twin and to what the package promises.
+// player generates random events, and checks every entry against the reference and the package's guarantees.
 type player struct {
 	*testing.T
 	*history
@@ -71,7 +71,7 @@ type player struct {
 	first time.Duration
 	log   []happened
 	last  *treaty.Consultation
-	ended time.Duration // when the running round must end
+	ended time.Duration // when the current round must end
 	made  map[treaty.ConsultationEvent]int
 }
 
@@ -134,7 +134,7 @@ func (p *player) step(rng *rand.Rand, k int) {
 	switch what := rng.IntN(20); {
 	case what < 9:
 		d := time.Duration(1+rng.IntN(120)) * time.Minute / time.Duration(1+rng.IntN(60))
-		if rng.IntN(3) == 0 { // hours in small steps
+		if rng.IntN(3) == 0 { // let hours pass in small steps
 			for range rng.IntN(400) {
 				p.ran += 2 * time.Minute
 				p.take(p.advance(2 * time.Minute))
@@ -181,8 +181,8 @@ func (p *player) step(rng *rand.Rand, k int) {
 	}
 }
 
-// Would catch a count that depends on anything but what governments said and when, a deadline that does not bind, an
-// answer that is lost, and a state that says other than the count.
+// Would catch a count that depends on anything but the governments' answers and their times, a deadline that is not
+// enforced, a lost answer, and a state that contradicts the count.
 func TestRoundsAsSlowlyCounted(t *testing.T) {
 	fullset.InCI(t)
 	made := map[treaty.ConsultationEvent]int{}

@@ -13,11 +13,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// history drives one state by a small language:
+// history drives one state with a script:
 //
-//	pass 30h                   ledger time goes on
-//	support AUT draft 10d      AUT supports the text of that name, which takes over 10 days after the beginning
-//	withdraw AUT
+//	pass 30h                   advance ledger time
+//	support AUT draft 10d      AUT supports the accord named draft, which takes over 10 days after the start
+//	withdraw AUT               AUT withdraws its support
 type history struct {
 	net   *treaty.Network
 	state *succession.State
@@ -58,12 +58,11 @@ func (h *history) run(words []string) (string, error) {
 		x.From.Sub(treatytest.Founded).Hours()/24, x.Supporters, x.Summary), nil
 }
 
-// after holds the state to what every node relies on: it is the same when it was written and read, and when it was
-// copied.
+// after checks that the state is unchanged by encoding and decoding, and by cloning.
 func (h *history) after(t *testing.T) {
 	t.Helper()
 	if h.state.Empty() {
-		return // and is not written
+		return // an empty state is not stored
 	}
 	b, read := treaty.Encode(h.state), new(succession.State)
 	if err := treaty.Decode(b, 1<<12, read); err != nil {
@@ -77,8 +76,8 @@ func (h *history) after(t *testing.T) {
 	}
 }
 
-// Histories hold the rules of the package comment to what they lead to, in words that a person can check. -rewrite
-// accepts a change.
+// TestHistories checks the rules of the package comment against the readable scripts in testdata. -rewrite accepts a
+// change.
 func TestHistories(t *testing.T) {
 	datadriven.Walk(t, "testdata/histories", func(t *testing.T, path string) {
 		var h *history
@@ -109,7 +108,7 @@ func TestHistories(t *testing.T) {
 	})
 }
 
-// Would catch bytes that make a state that could panic, or one that two nodes write differently.
+// Would catch a Restore that accepts a state which could panic, or which has two encodings.
 func TestRestoreRefuses(t *testing.T) {
 	net := treatytest.New(4).Net
 	text := treaty.Support{Accord: treaty.HashOf([]byte("x")), From: 1}

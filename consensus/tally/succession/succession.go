@@ -1,7 +1,7 @@
 // Package succession decides which accord follows the one in force. It is part of the tally, and equally pure.
 //
 // Only a nation's latest support counts. The first accord that a quorum supports at the same time, at least a day
-// before it starts, is the successor for good.
+// before it starts, becomes the successor. That decision is final.
 //
 // An honest supporter has checked the members' signatures and treaty.Accord.CheckFollows, and a quorum includes f+1
 // honest nations. So f nations can neither choose a successor nor revive an abandoned draft.
@@ -14,36 +14,38 @@ import (
 	"truceline/treaty"
 )
 
-// State is what the nations support. Exported fields are stored. It is not safe for concurrent use.
+// State holds the nations' supports for a successor, and the decision. Its exported fields are stored. It is not safe
+// for concurrent use.
 type State struct {
 	net *treaty.Network
-	// Supports are the nations' latest, by their place in the roster; of those who support nothing it is zero.
+	// Supports holds each nation's latest support in roster order, or zero if the nation supports no accord.
 	Supports []treaty.Support `cbor:"1,keyasint"`
-	// Successor is the accord that was decided on, and Entry the id of the ledger entry that says so; zero until then.
+	// Successor is the decided accord, and Entry is the id of the ledger entry that announces it. Both are zero until
+	// then.
 	Successor treaty.Support `cbor:"2,keyasint"`
 	Entry     treaty.Hash    `cbor:"3,keyasint,omitzero"`
 }
 
-// New is the state of an empty ledger.
+// New returns the state of an empty ledger.
 func New(net *treaty.Network) *State {
 	return &State{net: net, Supports: make([]treaty.Support, net.N)}
 }
 
-// Empty says that nobody supports anything, and nothing is decided.
+// Empty reports whether no nation supports a successor, and none is decided.
 func (s *State) Empty() bool {
 	return s.Entry.IsZero() && !slices.ContainsFunc(s.Supports, func(x treaty.Support) bool {
 		return x != treaty.Support{}
 	})
 }
 
-// Clone is a copy that shares nothing that changes.
+// Clone returns a copy that shares no mutable data with s.
 func (s *State) Clone() *State {
 	c := *s
 	c.Supports = slices.Clone(s.Supports)
 	return &c
 }
 
-// Restore makes a state usable that was decoded, after it has checked that it fits the accord.
+// Restore validates a decoded state against the accord, and prepares it for use.
 func (s *State) Restore(net *treaty.Network) error {
 	s.net = net
 	bad := len(s.Supports) != net.N || s.Successor.Check() != nil || s.Successor.Accord.IsZero() != s.Entry.IsZero() ||
@@ -57,14 +59,14 @@ func (s *State) Restore(net *treaty.Network) error {
 	return nil
 }
 
-// Why a support has no effect.
+// Rejection reasons for a support.
 const (
-	RejectedRepeated = "REPEATED"  // the nation supports just that already
-	RejectedDecided  = "SUCCEEDED" // the successor is decided
+	RejectedRepeated = "REPEATED"  // the nation already supports this accord and start time
+	RejectedDecided  = "SUCCEEDED" // a successor is already decided
 	RejectedTooSoon  = "TOO_SOON"  // the accord would take over less than a day from now
 )
 
-// Take takes a nation's support. entry is the ledger entry that follows when it decides the matter.
+// Take applies a nation's support. If that decides the successor, Take returns the ledger entry that announces it.
 func (s *State) Take(now treaty.Time, nation int, b *treaty.Support) (entry []byte, rejected string) {
 	switch {
 	case !s.Entry.IsZero():
@@ -93,7 +95,7 @@ func (s *State) Take(now treaty.Time, nation int, b *treaty.Support) (entry []by
 	return entry, ""
 }
 
-// Supporters are the nations that support a text now, rising.
+// Supporters returns the nations whose latest support equals text, in roster order.
 func (s *State) Supporters(text treaty.Support) (by []treaty.Nation) {
 	for i, m := range s.net.Members() {
 		if s.Supports[i] == text {
