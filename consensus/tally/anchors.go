@@ -2,6 +2,7 @@ package tally
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -69,10 +70,16 @@ func cloneAnchors(all []anchorVotes) []anchorVotes {
 	return all
 }
 
+// checkAnchors validates the anchors of a decoded state.
 func (s *State) checkAnchors(all []anchorVotes) error {
 	for i, v := range all {
-		if !s.net.Accord.Policy.AnchorsEarlierLogs() || len(v.Filed) != s.net.N || i > 0 && all[i-1].Epoch >= v.Epoch {
-			return fmt.Errorf("%w: tally state: anchors", treaty.ErrMalformed)
+		switch {
+		case !s.net.Accord.Policy.AnchorsEarlierLogs():
+			return errors.New("it has anchors, but the accord's rules have none")
+		case len(v.Filed) != s.net.N:
+			return fmt.Errorf("epoch %d has %d anchors for %d nations", v.Epoch, len(v.Filed), s.net.N)
+		case i > 0 && all[i-1].Epoch >= v.Epoch:
+			return fmt.Errorf("the anchors of epoch %d are repeated or out of order", v.Epoch)
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package tally
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -130,168 +131,220 @@ func (s *State) Encode() []byte {
 // Equal reports whether two states are the same. It encodes both, so it is slow.
 func (s *State) Equal(o *State) bool { return bytes.Equal(s.Encode(), o.Encode()) }
 
-// Decode reads what Encode wrote under the same network, and nothing else. It checks that the parts fit each other, so
-// that no bytes make a State that could panic; whether it is the right state is for the certificate to say.
+// Decode is the inverse of Encode for the same network, and refuses any other bytes. It checks that the state is
+// consistent, so that no input can cause a panic. It cannot check that the state belongs to the certified ledger.
 func Decode(net *treaty.Network, b []byte) (*State, error) {
 	var w storedState
 	if err := treaty.Decode(b, MaxState, &w); err != nil {
 		return nil, fmt.Errorf("tally state: %w", err)
 	}
-	if w.Version != versionOf(net) {
-		return nil, fmt.Errorf("%w: tally state of version %d, this program reads %d", treaty.ErrMalformed, w.Version,
-			versionOf(net))
-	}
-	if w.Accord != net.Digest || w.Epoch != net.Accord.Epoch {
-		return nil, fmt.Errorf("%w: tally state of accord %s epoch %d", treaty.ErrWrongAccord, w.Accord.Short(),
-			w.Epoch)
-	}
-	if len(w.Nations) != net.N {
-		return nil, fmt.Errorf("%w: tally state of %d nations, the accord has %d", treaty.ErrMalformed, len(w.Nations),
-			net.N)
+	if err := w.checkHeader(net); err != nil {
+		return nil, err
 	}
 	s := &State{
-		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order,
-		closedBefore: treaty.Window(w.Closed), seals: map[treaty.Hash]*seal{}, succession: succession.New(net),
+		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order, closedBefore: treaty.Window(w.Closed),
+		seals: map[treaty.Hash]*seal{}, hourly: w.Hourly, withdrawals: w.Withdrawals, passages: w.Passages,
+		anchors: w.Anchors, public: w.Public,
 	}
-	if s.closedBefore > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) {
-		return nil, fmt.Errorf("%w: tally state: closed up to window %d", treaty.ErrMalformed, s.closedBefore)
+	if err := s.restoreSubstates(&w); err != nil {
+		return nil, err
 	}
-	if (w.Consult != nil) != (net.Accord.Answers != nil) {
-		return nil, fmt.Errorf("%w: tally state: consultations, or none, against the accord", treaty.ErrMalformed)
+	if err := cmp.Or(s.checkSharedFields(), s.restoreNations(w.Nations)); err != nil {
+		return nil, fmt.Errorf("%w: tally state: %w", treaty.ErrMalformed, err)
 	}
+	return s, nil
+}
+
+// checkHeader returns an error unless the state has this program's version, and belongs to the accord of net.
+func (w *storedState) checkHeader(net *treaty.Network) error {
+	switch {
+	case w.Version != versionOf(net):
+		return fmt.Errorf("%w: tally state of version %d, this program reads %d", treaty.ErrMalformed, w.Version,
+			versionOf(net))
+	case w.Accord != net.Digest || w.Epoch != net.Accord.Epoch:
+		return fmt.Errorf("%w: tally state of accord %s epoch %d", treaty.ErrWrongAccord, w.Accord.Short(), w.Epoch)
+	case len(w.Nations) != net.N:
+		return fmt.Errorf("%w: tally state of %d nations, the accord has %d", treaty.ErrMalformed, len(w.Nations),
+			net.N)
+	case w.Consult != nil && net.Accord.Answers == nil:
+		return fmt.Errorf("%w: tally state has consultations, but the accord has none", treaty.ErrMalformed)
+	case w.Consult == nil && net.Accord.Answers != nil:
+		return fmt.Errorf("%w: tally state lacks the accord's consultations", treaty.ErrMalformed)
+	}
+	return nil
+}
+
+// restoreSubstates validates and adopts the state of the consultations, the succession and the inquiries.
+func (s *State) restoreSubstates(w *storedState) error {
 	if s.consult = w.Consult; s.consult != nil {
-		if err := s.consult.Restore(net); err != nil {
-			return nil, err
+		if err := s.consult.Restore(s.net); err != nil {
+			return err
 		}
 	}
-	if w.Succession != nil {
-		if err := w.Succession.Restore(net); err != nil {
-			return nil, err
-		}
-		s.succession = w.Succession
+	if s.succession = w.Succession; s.succession == nil {
+		s.succession = succession.New(s.net)
+	} else if err := s.succession.Restore(s.net); err != nil {
+		return err
 	}
-	if err := w.Hourly.check(net.Accord.Policy); err != nil {
-		return nil, err
+	return s.restoreInquiries(w.Inquiries, w.Ended)
+}
+
+// checkSharedFields validates the decoded fields that belong to no single nation.
+func (s *State) checkSharedFields() error {
+	if s.closedBefore > s.maxWindow() {
+		return fmt.Errorf("first open window %d is out of range", s.closedBefore)
 	}
-	s.hourly = w.Hourly
-	if err := s.checkWithdrawals(w.Withdrawals); err != nil {
-		return nil, err
-	}
-	if err := s.checkPassages(w.Passages); err != nil {
-		return nil, err
-	}
-	if err := errors.Join(s.checkAnchors(w.Anchors), w.Public.check(net)); err != nil {
-		return nil, err
-	}
-	s.withdrawals, s.passages, s.anchors, s.public = w.Withdrawals, w.Passages, w.Anchors, w.Public
-	if err := s.restoreInquiries(w.Inquiries, w.Ended); err != nil {
-		return nil, err
-	}
-	for i, m := range w.Nations {
-		if m.LastWindow > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) ||
-			m.LastOrderedSeal.IsZero() && !m.LastSeal.IsZero() {
-			return nil, fmt.Errorf("%w: tally state: last seals of nation %d", treaty.ErrMalformed, i)
-		}
-		if m.Time < 0 || m.Time > maxTime {
-			return nil, fmt.Errorf("%w: tally state: time of nation %d", treaty.ErrMalformed, i)
-		}
-		s.nations[i] = nation{
-			lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
-			contradictions: m.Contradictions, lastContradiction: m.LastContradiction,
-			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.LastOrderedSeal, notices: m.Notices, remarks: m.Remarks,
-			waited: m.Waited,
-		}
-		if m.Waited < 0 || m.Waited > maxTime || m.Waited > 0 && !net.Accord.Policy.SealsReportWait() {
-			return nil, fmt.Errorf("%w: tally state: waiting time of nation %d", treaty.ErrMalformed, i)
-		}
-		if m.Remarks > treaty.MaxRemarks || m.Remarks > 0 && !net.Accord.Policy.LimitsRemarks() {
-			return nil, fmt.Errorf("%w: tally state: remarks of nation %d", treaty.ErrMalformed, i)
-		}
-		if err := checkNotices(m.Notices); err != nil {
-			return nil, err
-		}
-		if err := s.checkMisbehaviour(m.Misbehaviour); err != nil {
-			return nil, err
-		}
-		if err := s.readSeals(i, m.Seals); err != nil {
-			return nil, err
+	return cmp.Or(s.hourly.check(s.net.Accord.Policy), s.checkWithdrawals(s.withdrawals), s.checkPassages(s.passages),
+		s.checkAnchors(s.anchors), s.public.check(s.net))
+}
+
+// maxWindow returns the window that contains maxTime.
+func (s *State) maxWindow() treaty.Window {
+	return treaty.WindowOf(maxTime, s.net.Accord.Policy.Window())
+}
+
+// restoreNations validates and adopts the nations' state, and rebuilds the indexes.
+func (s *State) restoreNations(stored []storedNation) error {
+	for i := range stored {
+		if err := s.restoreNation(i, &stored[i]); err != nil {
+			return fmt.Errorf("nation %s: %w", s.net.Members()[i].Nation, err)
 		}
 	}
 	if err := s.checkCases(); err != nil {
-		return nil, err
+		return err
 	}
 	s.rebuildIndexes()
 	byOrder := map[uint64]*incident{}
 	for _, c := range s.incidents {
 		byOrder[c.Order] = c
 	}
-	for i, m := range w.Nations {
-		if err := s.readBreaches(i, m.Breaches, byOrder); err != nil {
-			return nil, err
+	for i := range stored {
+		if err := s.readBreaches(i, stored[i].Breaches, byOrder); err != nil {
+			return fmt.Errorf("citations of the seals of %s: %w", s.net.Members()[i].Nation, err)
 		}
-	}
-	return s, nil
-}
-
-// readBreaches unpacks which nations' BREACH cites which detections of one nation's seals.
-func (s *State) readBreaches(i int, rows []byte, byOrder map[uint64]*incident) error {
-	bad := fmt.Errorf("%w: tally state: citations of the seals of %s", treaty.ErrMalformed, s.net.Members()[i].Nation)
-	if len(rows)%breachSize != 0 {
-		return bad
-	}
-	for k := 0; k < len(rows); k += breachSize {
-		row := rows[k : k+breachSize]
-		if k > 0 && bytes.Compare(rows[k-breachSize:k-8], row[:16]) >= 0 { // big-endian: bytes sort as numbers do
-			return bad
-		}
-		at, index := binary.BigEndian.Uint32(row), binary.BigEndian.Uint32(row[4:])
-		c, by := byOrder[binary.BigEndian.Uint64(row[8:])], set(binary.BigEndian.Uint64(row[16:]))
-		if int64(at) >= int64(len(s.nations[i].seals)) || c == nil || by == 0 {
-			return bad
-		}
-		e := s.nations[i].seals[at]
-		var accusers set
-		for _, a := range c.Attestations {
-			if a.Finding == treaty.Breach {
-				accusers.add(s.net.Index(a.Nation))
-			}
-		}
-		if index >= e.count || by&^accusers != 0 {
-			return bad
-		}
-		e.citationBy(index, c).breachBy = by
 	}
 	return nil
 }
 
-// readSeals unpacks a nation's seals.
-func (s *State) readSeals(i int, rows []byte) error {
-	n, p := &s.nations[i], &s.net.Accord.Policy
-	bad := func(what string) error {
-		return fmt.Errorf("%w: tally state: seals of %s: %s", treaty.ErrMalformed, s.net.Members()[i].Nation, what)
+// restoreNation adopts the state of nation i. It validates everything but the cases and BREACH citations, which refer
+// to other nations.
+func (s *State) restoreNation(i int, m *storedNation) error {
+	p := &s.net.Accord.Policy
+	switch {
+	case m.LastWindow > s.maxWindow():
+		return fmt.Errorf("last sealed window %d is out of range", m.LastWindow)
+	case m.LastOrderedSeal.IsZero() && !m.LastSeal.IsZero():
+		return errors.New("it has an accepted seal, but no ordered one")
+	case !validTime(m.Time):
+		return fmt.Errorf("signed time %d is out of range", m.Time)
+	case !validTime(m.Waited):
+		return fmt.Errorf("waiting time %d is out of range", m.Waited)
+	case m.Waited > 0 && !p.SealsReportWait():
+		return errors.New("it has a waiting time, but the accord's rules have none")
+	case m.Remarks > treaty.MaxRemarks:
+		return fmt.Errorf("%d remarks exceed the quota of %d", m.Remarks, treaty.MaxRemarks)
+	case m.Remarks > 0 && !p.LimitsRemarks():
+		return errors.New("it has a count of remarks, but the accord's rules do not limit them")
 	}
-	if len(rows)%sealSize != 0 || len(rows)/sealSize > s.maxSeals() {
-		return bad("length")
+	s.nations[i] = nation{
+		lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
+		contradictions: m.Contradictions, lastContradiction: m.LastContradiction, misbehaviour: m.Misbehaviour,
+		lastOrderedSeal: m.LastOrderedSeal, notices: m.Notices, remarks: m.Remarks, waited: m.Waited,
+	}
+	return cmp.Or(checkNotices(m.Notices), s.checkMisbehaviour(m.Misbehaviour), s.readSeals(i, m.Seals))
+}
+
+// readBreaches unpacks and validates the BREACH citations of nation i's seals. byOrder maps incident.Order to incidents.
+func (s *State) readBreaches(i int, rows []byte, byOrder map[uint64]*incident) error {
+	if len(rows)%breachSize != 0 {
+		return fmt.Errorf("%d bytes are not a multiple of %d", len(rows), breachSize)
+	}
+	for k := 0; k < len(rows); k += breachSize {
+		row := rows[k : k+breachSize]
+		// The first 16 bytes are the key. They are big-endian, so they sort as the numbers do.
+		if k > 0 && bytes.Compare(rows[k-breachSize:k-8], row[:16]) >= 0 {
+			return fmt.Errorf("row %d is repeated or out of order", k/breachSize)
+		}
+		if err := s.readBreach(i, row, byOrder); err != nil {
+			return fmt.Errorf("row %d: %w", k/breachSize, err)
+		}
+	}
+	return nil
+}
+
+func (s *State) readBreach(i int, row []byte, byOrder map[uint64]*incident) error {
+	at, index := binary.BigEndian.Uint32(row), binary.BigEndian.Uint32(row[4:])
+	order, by := binary.BigEndian.Uint64(row[8:]), set(binary.BigEndian.Uint64(row[16:]))
+	seals, c := s.nations[i].seals, byOrder[order]
+	switch {
+	case int64(at) >= int64(len(seals)):
+		return fmt.Errorf("it cites seal %d of %d", at, len(seals))
+	case index >= seals[at].count:
+		return fmt.Errorf("it cites detection %d of %d", index, seals[at].count)
+	case c == nil:
+		return fmt.Errorf("incident number %d is unknown", order)
+	case by == 0:
+		return errors.New("it names no accusing nation")
+	}
+	var accusers set
+	for _, a := range c.Attestations {
+		if a.Finding == treaty.Breach {
+			accusers.add(s.net.Index(a.Nation))
+		}
+	}
+	if extra := by &^ accusers; extra != 0 {
+		return fmt.Errorf("nations %v have attested no BREACH to incident number %d", extra.members(), order)
+	}
+	seals[at].citationBy(index, c).breachBy = by
+	return nil
+}
+
+// readSeals unpacks and validates nation i's seals.
+func (s *State) readSeals(i int, rows []byte) error {
+	n := &s.nations[i]
+	switch {
+	case len(rows)%sealSize != 0:
+		return fmt.Errorf("%d bytes of seals are not a multiple of %d", len(rows), sealSize)
+	case len(rows)/sealSize > s.maxSeals():
+		return fmt.Errorf("%d seals exceed the limit of %d", len(rows)/sealSize, s.maxSeals())
 	}
 	for ; len(rows) > 0; rows = rows[sealSize:] {
-		e := &seal{nation: i, late: rows[84] == 1}
+		late := rows[84]
+		if late > 1 {
+			return fmt.Errorf("seal %d: late flag %d is neither 0 nor 1", len(n.seals), late)
+		}
+		e := &seal{nation: i, late: late == 1}
 		copy(e.id[:], rows)
 		copy(e.digest[:], rows[32:])
 		e.window = treaty.Window(binary.BigEndian.Uint64(rows[64:]))
 		e.count = binary.BigEndian.Uint32(rows[72:])
 		e.at = treaty.Time(binary.BigEndian.Uint64(rows[76:]))
-		k := len(n.seals)
-		switch {
-		case e.id.IsZero() || e.digest.IsZero() || e.count == 0 || e.count > treaty.MaxDetections || rows[84] > 1:
-			return bad("a row")
-		case e.window >= treaty.Window(int64(maxTime)/p.WindowNs) || e.window > n.lastWindow || n.lastSeal.IsZero(),
-			k > 0 && n.seals[k-1].window >= e.window:
-			return bad("windows")
-		case e.at < 0 || e.at > maxTime || s.seals[e.id] != nil:
-			return bad("a time or a repeated id")
+		if err := s.checkNextSeal(n, e); err != nil {
+			return fmt.Errorf("seal %d: %w", len(n.seals), err)
 		}
 		n.seals = append(n.seals, e)
 		s.seals[e.id] = e
+	}
+	return nil
+}
+
+// checkNextSeal returns an error unless the decoded seal e may be appended to n.seals.
+func (s *State) checkNextSeal(n *nation, e *seal) error {
+	switch {
+	case e.id.IsZero() || e.digest.IsZero():
+		return errors.New("the id or digest is missing")
+	case s.seals[e.id] != nil:
+		return fmt.Errorf("id %s is repeated", e.id.Short())
+	case e.count == 0 || e.count > treaty.MaxDetections:
+		return fmt.Errorf("it has %d detections, want 1 to %d", e.count, treaty.MaxDetections)
+	case e.window >= treaty.Window(int64(maxTime)/s.net.Accord.Policy.WindowNs):
+		return fmt.Errorf("window %d is out of range", e.window)
+	case n.lastSeal.IsZero() || e.window > n.lastWindow:
+		return fmt.Errorf("window %d is after the nation's last accepted seal", e.window)
+	case len(n.seals) > 0 && n.seals[len(n.seals)-1].window >= e.window:
+		return fmt.Errorf("window %d is repeated or out of order", e.window)
+	case !validTime(e.at):
+		return fmt.Errorf("ledger time %d is out of range", e.at)
 	}
 	return nil
 }

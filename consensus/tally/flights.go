@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -147,9 +148,17 @@ func (s *State) Passages(t treaty.Time) (near treaty.Passages) {
 
 // checkPassages validates the passages of a decoded state.
 func (s *State) checkPassages(list treaty.Passages) error {
-	for _, p := range list {
-		if !s.net.Accord.Policy.JudgesFlights() || !p.Kind.Valid() || p.Verdict.IsZero() || p.Position.Check() != nil {
-			return fmt.Errorf("%w: tally state: a passage", treaty.ErrMalformed)
+	for i, p := range list {
+		switch {
+		case !s.net.Accord.Policy.JudgesFlights():
+			return errors.New("it has passages, but the accord's rules do not judge flights")
+		case !p.Kind.Valid():
+			return fmt.Errorf("passage %d: kind %d is unknown", i, p.Kind)
+		case p.Verdict.IsZero():
+			return fmt.Errorf("passage %d has no verdict", i)
+		}
+		if err := p.Position.Check(); err != nil {
+			return fmt.Errorf("passage %d: %w", i, err)
 		}
 	}
 	return nil

@@ -25,14 +25,15 @@ func newHourlyCounter(p treaty.Policy) *hourlyCounter {
 
 // check validates a decoded counter, which may be nil, against the accord's policy.
 func (h *hourlyCounter) check(p treaty.Policy) error {
-	if (h != nil) != p.CountsHourly() {
-		return fmt.Errorf("%w: tally state: an hourly count, or none, against the accord's rules", treaty.ErrMalformed)
-	}
-	if h == nil {
+	switch {
+	case h == nil && p.CountsHourly():
+		return errors.New("the hourly count is missing")
+	case h == nil:
 		return nil
-	}
-	if h.Since < 0 || h.Since%treaty.Time(time.Hour) != 0 || h.Since > maxTime {
-		return fmt.Errorf("%w: tally state: the hour of the latest count", treaty.ErrMalformed)
+	case !p.CountsHourly():
+		return errors.New("it has an hourly count, but the accord's rules have none")
+	case !validTime(h.Since) || h.Since%treaty.Time(time.Hour) != 0:
+		return fmt.Errorf("time %d of the hourly count is out of range, or not a whole hour", h.Since)
 	}
 	return errors.Join(h.Verdicts.Check(), h.Others.Check())
 }

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -59,21 +60,29 @@ func (s *State) Misbehaviour(k treaty.Nation) []Misbehaviour {
 
 // checkMisbehaviour validates one nation's misbehaviours in a decoded state.
 func (s *State) checkMisbehaviour(list []Misbehaviour) error {
-	type place struct {
+	type key struct {
 		kind  treaty.MisbehaviourKind
 		about treaty.Hash
 	}
-	seen := map[place]bool{}
+	seen := map[key]bool{}
 	kept := map[treaty.MisbehaviourKind]int{}
 	for _, m := range list {
-		p := place{m.Kind, m.About}
 		kept[m.Kind]++
-		if !m.Kind.Valid() || m.About.IsZero() || m.Record.IsZero() || s.net.Index(m.By) < 0 || m.At < 0 ||
-			m.At > maxTime ||
-			seen[p] || kept[m.Kind] > MaxMisbehaviour {
-			return fmt.Errorf("%w: tally state: a misbehaviour", treaty.ErrMalformed)
+		switch {
+		case !m.Kind.Valid():
+			return fmt.Errorf("a misbehaviour has the unknown kind %d", m.Kind)
+		case m.About.IsZero() || m.Record.IsZero():
+			return errors.New("a misbehaviour lacks its subject or record")
+		case s.net.Index(m.By) < 0:
+			return fmt.Errorf("a misbehaviour is reported by %q, which is not in the roster", m.By)
+		case !validTime(m.At):
+			return fmt.Errorf("a misbehaviour has ledger time %d, which is out of range", m.At)
+		case seen[key{m.Kind, m.About}]:
+			return fmt.Errorf("a misbehaviour about %s is repeated", m.About.Short())
+		case kept[m.Kind] > MaxMisbehaviour:
+			return fmt.Errorf("more than %d misbehaviours of kind %s", MaxMisbehaviour, m.Kind)
 		}
-		seen[p] = true
+		seen[key{m.Kind, m.About}] = true
 	}
 	return nil
 }

@@ -73,13 +73,24 @@ func (s *State) Docket(through treaty.Time) *treaty.Docket {
 
 // checkNotices validates one nation's notices in a decoded state.
 func checkNotices(list []filing) error {
+	if len(list) > treaty.MaxFilings {
+		return fmt.Errorf("%d notices exceed the quota of %d", len(list), treaty.MaxFilings)
+	}
 	seen := map[treaty.Notice]bool{}
 	for i := range list {
 		f := &list[i]
-		if f.Record.IsZero() || f.At < 0 || f.At > maxTime || f.Notice.Check() != nil || seen[f.Notice] ||
-			i >= treaty.MaxFilings ||
-			i > 0 && list[i-1].Notice.Until > f.Notice.Until {
-			return fmt.Errorf("%w: tally state: a notice", treaty.ErrMalformed)
+		switch {
+		case f.Record.IsZero():
+			return fmt.Errorf("notice %d has no record", i)
+		case !validTime(f.At):
+			return fmt.Errorf("notice %d: ledger time %d is out of range", i, f.At)
+		case seen[f.Notice]:
+			return fmt.Errorf("notice %d is repeated", i)
+		case i > 0 && list[i-1].Notice.Until > f.Notice.Until:
+			return fmt.Errorf("notice %d is out of order", i)
+		}
+		if err := f.Notice.Check(); err != nil {
+			return fmt.Errorf("notice %d: %w", i, err)
 		}
 		seen[f.Notice] = true
 	}

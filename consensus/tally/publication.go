@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"errors"
 	"fmt"
 	"math/big"
 	"slices"
@@ -31,10 +32,19 @@ func (p *publication) clone() *publication {
 	return &publication{p.Entries, p.Published, slices.Clone(p.Statements)}
 }
 
+// check validates a decoded publication, which may be nil, against the accord.
 func (p *publication) check(net *treaty.Network) error {
-	if (p != nil) != net.Accord.Policy.HasPublicLog() ||
-		p != nil && (p.Published > p.Entries || len(p.Statements) != net.N) {
-		return fmt.Errorf("%w: tally state: the public log", treaty.ErrMalformed)
+	switch {
+	case p == nil && net.Accord.Policy.HasPublicLog():
+		return errors.New("the public log is missing")
+	case p == nil:
+		return nil
+	case !net.Accord.Policy.HasPublicLog():
+		return errors.New("it has a public log, but the accord has none")
+	case p.Published > p.Entries:
+		return fmt.Errorf("the public log has published %d of only %d entries", p.Published, p.Entries)
+	case len(p.Statements) != net.N:
+		return fmt.Errorf("the public log has %d counts of statements for %d nations", len(p.Statements), net.N)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"errors"
 	"fmt"
 	"math/bits"
 	"slices"
@@ -211,14 +212,22 @@ func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 
 // checkWithdrawals validates the withdrawals of a decoded state.
 func (s *State) checkWithdrawals(list []withdrawal) error {
-	bad := len(list) > 0 && !s.net.Accord.Policy.WithdrawsVerdicts()
 	for i, w := range list {
-		bad = bad || w.Verdict.IsZero() || w.By == 0 || w.By>>uint(s.net.N) != 0 ||
-			(w.Act != nil) != (w.nations() >= s.net.Q && s.net.Accord.Policy.WithdrawalsAreFinal()) ||
-			i > 0 && treaty.CompareHash(list[i-1].Verdict, w.Verdict) >= 0
-	}
-	if bad {
-		return fmt.Errorf("%w: tally state: withdrawn verdicts", treaty.ErrMalformed)
+		final := w.nations() >= s.net.Q && s.net.Accord.Policy.WithdrawalsAreFinal()
+		switch {
+		case !s.net.Accord.Policy.WithdrawsVerdicts():
+			return errors.New("it has withdrawals, but the accord's rules have none")
+		case w.Verdict.IsZero():
+			return fmt.Errorf("withdrawal %d names no verdict", i)
+		case w.By == 0 || w.By>>uint(s.net.N) != 0:
+			return fmt.Errorf("withdrawal %d: nations %#x are empty or outside the roster", i, w.By)
+		case final && w.Act == nil:
+			return fmt.Errorf("withdrawal %d is final, but closes no act", i)
+		case !final && w.Act != nil:
+			return fmt.Errorf("withdrawal %d closes an act, but is not final", i)
+		case i > 0 && treaty.CompareHash(list[i-1].Verdict, w.Verdict) >= 0:
+			return fmt.Errorf("withdrawal %d is repeated or out of order", i)
+		}
 	}
 	return nil
 }

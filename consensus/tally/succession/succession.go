@@ -8,6 +8,7 @@
 package succession
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -48,13 +49,28 @@ func (s *State) Clone() *State {
 // Restore validates a decoded state against the accord, and prepares it for use.
 func (s *State) Restore(net *treaty.Network) error {
 	s.net = net
-	bad := len(s.Supports) != net.N || s.Successor.Check() != nil || s.Successor.Accord.IsZero() != s.Entry.IsZero() ||
-		s.Empty()
-	for i := range s.Supports {
-		bad = bad || s.Supports[i].Check() != nil
+	if err := s.check(); err != nil {
+		return fmt.Errorf("%w: tally state: supports of a successor: %w", treaty.ErrMalformed, err)
 	}
-	if bad {
-		return fmt.Errorf("%w: tally state: supports of a successor", treaty.ErrMalformed)
+	return nil
+}
+
+func (s *State) check() error {
+	switch {
+	case len(s.Supports) != s.net.N:
+		return fmt.Errorf("%d supports for %d nations", len(s.Supports), s.net.N)
+	case s.Successor.Accord.IsZero() != s.Entry.IsZero():
+		return errors.New("only one of the successor and its ledger entry is set")
+	case s.Empty():
+		return errors.New("an empty state must be omitted")
+	}
+	if err := s.Successor.Check(); err != nil {
+		return fmt.Errorf("decided successor: %w", err)
+	}
+	for i := range s.Supports {
+		if err := s.Supports[i].Check(); err != nil {
+			return fmt.Errorf("support of %s: %w", s.net.Members()[i].Nation, err)
+		}
 	}
 	return nil
 }
