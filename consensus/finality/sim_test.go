@@ -259,7 +259,8 @@ func (s *sim) settle(n *simNode, c *treaty.Certificate) {
 	cosig := s.cosigned[k]
 	if cosig == nil {
 		var err error
-		if cosig, err = s.fix.Net.Cosign(n.nation, s.fix.Keys[n.nation].Cosign, c.Checkpoint, 1_700_000_000); err != nil {
+		if cosig, err = s.fix.Net.Cosign(n.nation, s.fix.Keys[n.nation].Cosign, c.Checkpoint,
+			1_700_000_000); err != nil {
 			s.t.Fatal(err)
 		}
 		s.cosigned[k] = cosig

@@ -18,7 +18,9 @@ type anchorVotes struct {
 }
 
 func (s *State) findAnchors(epoch uint32) (int, bool) {
-	return slices.BinarySearchFunc(s.anchors, epoch, func(v anchorVotes, e uint32) int { return cmp.Compare(v.Epoch, e) })
+	return slices.BinarySearchFunc(s.anchors, epoch, func(v anchorVotes, e uint32) int {
+		return cmp.Compare(v.Epoch, e)
+	})
 }
 
 // maxAnchored is the number of most recent earlier accords that can be anchored. It bounds the state for any epoch.
@@ -32,7 +34,8 @@ func (s *State) takeAnchor(i int, a *treaty.Anchor, now treaty.Time, res *Result
 	}
 	at, found := s.findAnchors(a.Earlier.Epoch)
 	if !found {
-		s.anchors = slices.Insert(s.anchors, at, anchorVotes{Epoch: a.Earlier.Epoch, Filed: make([]treaty.Anchor, s.net.N)})
+		votes := anchorVotes{Epoch: a.Earlier.Epoch, Filed: make([]treaty.Anchor, s.net.N)}
+		s.anchors = slices.Insert(s.anchors, at, votes)
 	}
 	v := &s.anchors[at]
 	if v.Filed[i] == *a {

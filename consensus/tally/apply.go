@@ -93,7 +93,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 	if deadlinesFirst {
 		s.advanceConsultations(before, now, &res)
 	}
-	s.advanceInquiries(before, now, &res)
+	res.Derived = append(res.Derived, s.inquiries.Advance(inquiryTally{s}, before, now)...)
 	switch {
 	case r.Seal != nil:
 		res.Rejected = s.takeSeal(i, r, before, now)
@@ -105,7 +105,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.takeWithdrawal(i, r, now, &res)
 	case r.Remark != nil:
 		if res.Rejected = s.takeRemark(i); res.Rejected == "" {
-			s.takeRetraction(r)
+			s.inquiries.TakeRetraction(r)
 		}
 	case r.Misbehaviour != nil:
 		res.Rejected, res.About = s.takeMisbehaviour(r, now)
@@ -120,9 +120,9 @@ func (s *State) Apply(r *treaty.Record) Result {
 	case r.Anchor != nil:
 		s.takeAnchor(i, r.Anchor, now, &res)
 	case r.InquiryRequest != nil:
-		s.takeInquiryRequest(i, r.InquiryRequest, now, &res)
+		s.takeInquiryRequest(r, now, &res)
 	case r.InquiryExhibit != nil:
-		res.Rejected = s.takeExhibit(r)
+		res.Rejected = s.inquiries.TakeExhibit(r)
 	case r.Determination != nil:
 		s.takeDetermination(r, now, &res)
 	}

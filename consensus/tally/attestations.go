@@ -3,6 +3,7 @@ package tally
 import (
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -136,19 +137,9 @@ func (s *State) checkAccusation(a *treaty.Assessment) (rejected string) {
 	if !slices.ContainsFunc(s.net.Accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == a.Party }) {
 		return RejectedUnknownParty
 	}
-	k := s.clause(a.Clause)
+	k := verdicts.FindClause(s.net, a.Clause)
 	if k == nil || a.Time < k.From || k.Until != 0 && a.Time >= k.Until {
 		return RejectedUnknownClause
 	}
 	return ""
-}
-
-// clause returns the accord's clause with the given id, or nil.
-func (s *State) clause(id treaty.ClauseID) *treaty.Clause {
-	for i := range s.net.Accord.Clauses {
-		if k := &s.net.Accord.Clauses[i]; k.ID == id {
-			return k
-		}
-	}
-	return nil
 }

@@ -36,7 +36,8 @@ func (s *State) takeDelivery(r *treaty.Record, now treaty.Time, res *Result) {
 // advanceConsultations applies the progress of ledger time to the consultations.
 func (s *State) advanceConsultations(before, now treaty.Time, res *Result) {
 	if s.consult != nil && now > before {
-		res.Derived = append(res.Derived, s.consult.Advance(before, now, func() int { return s.countListening(now) })...)
+		listening := func() int { return s.countListening(now) }
+		res.Derived = append(res.Derived, s.consult.Advance(before, now, listening)...)
 	}
 }
 

@@ -115,7 +115,7 @@ func (s *State) watchOf(g []*attestation) treaty.Watch {
 	if len(g) == 0 || !s.net.Watches.Any() {
 		return treaty.Watch{}
 	}
-	return s.net.Watches.At(medianPosition(g), medianOf(g, func(a *attestation) treaty.Time { return a.Time }))
+	return s.net.Watches.At(medianPosition(g), medianTime(g))
 }
 
 // commonClause returns the deepest clause that q attestations name, directly or through a subclause, or "". Clauses of

@@ -24,7 +24,7 @@
 //   - A BREACH or NO_BREACH needs q attestations. A BREACH also needs evidence that enough nations sealed before it
 //     could be copied (count.go).
 //   - Ledger time, and the place, time and likelihood of a verdict with a quorum, lie within the honest nations' values
-//     (median.go).
+//     (internal/verdicts).
 //   - Only a finding of q nations on the same event supersedes a finding (verdict.go, attestations.go).
 //   - No nation can evict another's seals or notices, or use its quota. Omitting records for less than Policy.SealWait
 //     makes no seal late (seals.go, notices.go).

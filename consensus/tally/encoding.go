@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"truceline/consensus/tally/consult"
+	"truceline/consensus/tally/inquiry"
 	"truceline/consensus/tally/succession"
 	"truceline/treaty"
 )
@@ -39,8 +40,8 @@ type storedState struct {
 	// Public is absent under an accord without a public log.
 	Public *publication `cbor:"13,keyasint,omitempty"`
 	// Inquiries and Ended are absent under an accord without inquiries.
-	Inquiries []*inquiry     `cbor:"14,keyasint,omitempty"`
-	Ended     []endedInquiry `cbor:"15,keyasint,omitempty"`
+	Inquiries []*inquiry.Pending `cbor:"14,keyasint,omitempty"`
+	Ended     []inquiry.Ended    `cbor:"15,keyasint,omitempty"`
 }
 
 // storedNation is the encoded form of a nation.
@@ -85,7 +86,8 @@ func (s *State) Encode() []byte {
 	w := storedState{
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
-		Passages: s.passages, Anchors: s.anchors, Public: s.public, Inquiries: s.inquiries, Ended: s.ended,
+		Passages: s.passages, Anchors: s.anchors, Public: s.public,
+		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -186,7 +188,8 @@ func (s *State) restoreSubstates(w *storedState) error {
 	} else if err := s.succession.Restore(s.net); err != nil {
 		return err
 	}
-	return s.restoreInquiries(w.Inquiries, w.Ended)
+	s.inquiries = &inquiry.State{Pending: w.Inquiries, Ended: w.Ended}
+	return s.inquiries.Restore(s.net)
 }
 
 // checkSharedFields validates the decoded fields that belong to no single nation.
@@ -254,7 +257,7 @@ func (s *State) restoreNation(i int, m *storedNation) error {
 	return cmp.Or(checkNotices(m.Notices), s.checkMisbehaviour(m.Misbehaviour), s.readSeals(i, m.Seals))
 }
 
-// readBreaches unpacks and validates the BREACH citations of nation i's seals. byOrder maps incident.Order to incidents.
+// readBreaches unpacks and validates the BREACH citations of nation i's seals. byOrder is keyed by incident.Order.
 func (s *State) readBreaches(i int, rows []byte, byOrder map[uint64]*incident) error {
 	if len(rows)%breachSize != 0 {
 		return fmt.Errorf("%d bytes are not a multiple of %d", len(rows), breachSize)

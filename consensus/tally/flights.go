@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -21,7 +22,8 @@ func (s *State) flightOf(group []*attestation) *treaty.Flight {
 		if a.Flight == nil || slices.Contains(agreeing, a) {
 			continue
 		}
-		same := slices.DeleteFunc(slices.Clone(group), func(b *attestation) bool { return !sameFlight(a.Flight, b.Flight) })
+		differs := func(b *attestation) bool { return !sameFlight(a.Flight, b.Flight) }
+		same := slices.DeleteFunc(slices.Clone(group), differs)
 		if len(same) > len(agreeing) {
 			agreeing = same
 		}
@@ -41,7 +43,7 @@ func sameFlight(a, b *treaty.Flight) bool {
 // kindOf returns the most frequent kind of flight in the group if more than f name it, and FlightUnknown otherwise. The
 // threshold keeps Byzantine nations from relabelling a scout drone, which can return home, as a missile.
 func (s *State) kindOf(group []*attestation) treaty.FlightKind {
-	kind, votes := mostNamed(group, func(a *attestation) treaty.FlightKind { return a.Flight.Kind }), 0
+	kind, votes := verdicts.Mode(group, func(a *attestation) treaty.FlightKind { return a.Flight.Kind }), 0
 	for _, a := range group {
 		if a.Flight.Kind == kind {
 			votes++
@@ -62,9 +64,9 @@ func (s *State) pathOf(group []*attestation) (path []treaty.Position) {
 	}
 	for i := range treaty.PathPoints {
 		path = append(path, treaty.Position{
-			LatE7: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LatE7 }),
-			LonE7: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LonE7 }),
-			HAEmm: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].HAEmm }),
+			LatE7: verdicts.Median(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LatE7 }),
+			LonE7: verdicts.Median(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LonE7 }),
+			HAEmm: verdicts.Median(drawn, func(a *attestation) int64 { return a.Flight.Path[i].HAEmm }),
 		})
 	}
 	return path
@@ -93,7 +95,7 @@ func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 // A measured strike needs a passage that is a breach by the same party. A presumed strike needs no verdict on its
 // passage, but must come from the party's ground and break a clause with `by: origin`.
 func (s *State) strikeLacksPassage(k *eventCase, count *outcome) bool {
-	if s.clause(count.clause).Act != treaty.ActStrike {
+	if verdicts.FindClause(s.net, count.clause).Act != treaty.ActStrike {
 		return false
 	}
 	f := s.flightOf(count.agreeing)
@@ -169,13 +171,13 @@ func (s *State) checkPassages(list treaty.Passages) error {
 func (s *State) flightText(v *treaty.Verdict) string {
 	var b strings.Builder
 	f := v.Flight
-	what := "The " + codeText(f.Kind.String())
+	what := "The " + verdicts.CodeText(f.Kind.String())
 	if f.Kind == treaty.FlightUnknown {
 		what = "The object"
 	}
 	switch {
 	case f.CameFrom != "":
-		fmt.Fprintf(&b, " %s came over the line from the ground of %s.", what, s.partyText(f.CameFrom))
+		fmt.Fprintf(&b, " %s came over the line from the ground of %s.", what, verdicts.PartyText(s.net, f.CameFrom))
 	case f.Act == treaty.ActPassage || !f.Passage.IsZero():
 		fmt.Fprintf(&b, " %s came from the sea or a third state.", what)
 	}

@@ -53,7 +53,8 @@ func FuzzApply(f *testing.F) {
 					continue
 				}
 				verdicts = append(verdicts, treaty.HashOf(e))
-				if v, err := net.ParseVerdict(e); err != nil || len(v.Attesters)+len(v.Dissents)+len(v.Missing) != net.N {
+				if v, err := net.ParseVerdict(e); err != nil ||
+					len(v.Attesters)+len(v.Dissents)+len(v.Missing) != net.N {
 					t.Fatalf("verdict %+v: %v", v, err)
 				}
 			}

@@ -306,7 +306,8 @@ func (h *history) runAttest(words []string, a args) (string, error) {
 		if v := h.verdicts[a["passage"]]; v != nil {
 			f.Passage = treaty.HashOf(h.Net.VerdictEntry(v))
 		}
-		if err := errors.Join(f.Act.UnmarshalText([]byte(act)), f.Kind.UnmarshalText([]byte(a.get("kind", "small_drone")))); err != nil {
+		if err := errors.Join(f.Act.UnmarshalText([]byte(act)),
+			f.Kind.UnmarshalText([]byte(a.get("kind", "small_drone")))); err != nil {
 			return "", err
 		}
 		x.Flight, x.Class = f, f.Kind.Class()

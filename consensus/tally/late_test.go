@@ -79,7 +79,8 @@ func TestClosedStaysClosed(t *testing.T) {
 		}
 	}
 	p := c.net.Accord.Policy
-	if silent, want := time.Duration(i)*p.Window(), p.Heartbeat()+p.SealWait(); silent < want-2*p.Window() || silent > want+2*p.Window() {
+	if silent, want := time.Duration(i)*p.Window(), p.Heartbeat()+p.SealWait(); silent < want-2*p.Window() ||
+		silent > want+2*p.Window() {
 		t.Errorf("a silent nation is waited for for %s, want %s", silent, want)
 	}
 	closed := c.s.Closed()

@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -94,7 +95,7 @@ func (s *State) anonymize(v *treaty.Verdict, c *incident, group []*attestation) 
 		return
 	}
 	v.Witnesses, v.Independent = uint32(len(v.Independent)), []treaty.Nation{}
-	v.UncertaintyM = medianOf(group, func(a *attestation) uint32 { return a.RadiusM })
+	v.UncertaintyM = verdicts.Median(group, func(a *attestation) uint32 { return a.RadiusM })
 	if first := c.inCase.Incidents[0].ID; first != c.ID {
 		v.Case = first
 	}

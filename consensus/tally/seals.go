@@ -1,6 +1,9 @@
 package tally
 
-import "truceline/treaty"
+import (
+	"truceline/consensus/tally/internal/verdicts"
+	"truceline/treaty"
+)
 
 // takeSeal applies nation i's seal, or returns a rejection reason. The seal is late if its window is already closed,
 // because other nations may have revealed their batches by then.
@@ -72,7 +75,7 @@ func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	if !s.net.Accord.Policy.SealsReportWait() {
 		return now
 	}
-	return lowerMedian(s.waited)
+	return verdicts.LowerMedian(s.waited)
 }
 
 // isListening reports whether nation i's last sealed window ended at most a heartbeat plus SealWait before now. Windows

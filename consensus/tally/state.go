@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"truceline/consensus/tally/consult"
+	"truceline/consensus/tally/inquiry"
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/consensus/tally/succession"
 	"truceline/treaty"
 )
@@ -39,10 +41,9 @@ type State struct {
 	hourly         *hourlyCounter // nil under rules without hourly counts
 	withdrawals    []withdrawal   // sorted by verdict id
 	passages       treaty.Passages
-	anchors        []anchorVotes  // sorted by epoch
-	public         *publication   // nil under an accord without a public log
-	inquiries      []*inquiry     // requested or open, in ledger order
-	ended          []endedInquiry // in ledger order
+	anchors        []anchorVotes // sorted by epoch
+	public         *publication  // nil under an accord without a public log
+	inquiries      *inquiry.State
 
 	// The remaining fields are not stored. rebuildIndexes derives them from the fields above.
 	incidents  map[treaty.Hash]*incident
@@ -83,6 +84,7 @@ func New(net *treaty.Network) *State {
 	s := &State{
 		net: net, nations: make([]nation, net.N), seals: map[treaty.Hash]*seal{},
 		succession: succession.New(net), hourly: newHourlyCounter(net.Accord.Policy), public: newPublication(net),
+		inquiries: inquiry.New(net),
 	}
 	if net.Accord.Answers != nil {
 		s.consult = consult.New(net)
@@ -110,8 +112,8 @@ func (s *State) rebuildIndexes() {
 			}
 		}
 	}
-	sortTimes(s.times)
-	sortTimes(s.waited)
+	slices.Sort(s.times)
+	slices.Sort(s.waited)
 	sortIncidents(all)
 	for _, c := range all {
 		s.incidents[c.ID] = c
@@ -129,7 +131,7 @@ func (s *State) rebuildIndexes() {
 
 // LedgerTime returns the lower median of the nations' latest signed times, or 0 until a majority has signed a record.
 // It never decreases, because no nation's time does.
-func (s *State) LedgerTime() treaty.Time { return lowerMedian(s.times) }
+func (s *State) LedgerTime() treaty.Time { return verdicts.LowerMedian(s.times) }
 
 // LastSeq returns the sequence number of a nation's last taken record, or 0 if it has none or is not a member.
 func (s *State) LastSeq(k treaty.Nation) uint64 {
@@ -164,7 +166,7 @@ func (s *State) Clone() *State {
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
-		inquiries: cloneInquiries(s.inquiries), ended: slices.Clone(s.ended),
+		inquiries: s.inquiries.Clone(),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -19,7 +20,8 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	if v.Flight != nil {
 		what = v.Flight.Act.String()
 	}
-	where := fmt.Sprintf("%s at %s, %s", codeText(what), positionText(v.Position), timeText(v.Time))
+	where := fmt.Sprintf("%s at %s, %s",
+		verdicts.CodeText(what), verdicts.PositionText(v.Position), verdicts.TimeText(v.Time))
 	nations := fmt.Sprintf("%d of %d nations", len(v.Attesters), s.net.N)
 	switch v.Outcome {
 	case treaty.Breach:
@@ -28,11 +30,11 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 			breach = "Presumed breach"
 		}
 		fmt.Fprintf(&b, "%s by %s of clause %s, %s: %s; it is %s (%s) that the accord was broken, say %s.",
-			breach, s.partyText(v.Party), v.Clause, s.clauseText(v.Clause), where, treaty.Likelihood(v.Likelihood),
-			percentText(v.Likelihood), nations)
+			breach, verdicts.PartyText(s.net, v.Party), v.Clause, verdicts.ClauseText(s.net, v.Clause), where,
+			treaty.Likelihood(v.Likelihood), verdicts.PercentText(v.Likelihood), nations)
 	case treaty.NoBreach:
 		fmt.Fprintf(&b, "No breach: %s; it is %s (%s) that the accord was not broken, say %s.",
-			where, treaty.Likelihood(v.Likelihood), percentText(v.Likelihood), nations)
+			where, treaty.Likelihood(v.Likelihood), verdicts.PercentText(v.Likelihood), nations)
 	default:
 		fmt.Fprintf(&b, "Inconclusive: possible %s; %d of %d nations attested", where, s.net.N-len(v.Missing), s.net.N)
 		for i, r := range v.Reasons {
@@ -41,7 +43,7 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 			} else {
 				b.WriteString(", ")
 			}
-			b.WriteString(codeText(r.String()))
+			b.WriteString(verdicts.CodeText(r.String()))
 		}
 		if len(v.Reasons) > 0 {
 			b.WriteString(")")
@@ -52,7 +54,7 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	case v.Flight != nil:
 		b.WriteString(s.flightText(v))
 	case v.Ground != "" && v.Outcome != treaty.Breach:
-		fmt.Fprintf(&b, " The place is on the ground of %s, which accuses nobody.", s.partyText(v.Ground))
+		fmt.Fprintf(&b, " The place is on the ground of %s, which accuses nobody.", verdicts.PartyText(s.net, v.Ground))
 	}
 	if len(v.Attesters) >= s.net.Q { // without a quorum, the nations' confidences refer to different findings
 		fmt.Fprintf(&b, " Confidence is %s.", v.Confidence)
@@ -65,44 +67,3 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	}
 	return b.String()
 }
-
-// partyText is a side's name and code.
-func (s *State) partyText(p treaty.Party) string {
-	for _, q := range s.net.Accord.Parties {
-		if q.Code == p {
-			return fmt.Sprintf("%s (%s)", q.Name, q.Code)
-		}
-	}
-	return string(p)
-}
-
-// clauseText is a clause's words in quotation marks, on one line.
-func (s *State) clauseText(id treaty.ClauseID) string {
-	k := s.clause(id)
-	if k == nil {
-		return `""`
-	}
-	return `"` + strings.TrimSuffix(strings.Join(strings.Fields(k.Text), " "), ".") + `"`
-}
-
-// codeText makes a code such as ROCKET_ARTILLERY readable.
-func codeText(code string) string { return strings.ToLower(strings.ReplaceAll(code, "_", " ")) }
-
-// positionText is degrees with five decimals, about a metre, cut off rather than rounded.
-func positionText(p treaty.Position) string {
-	return degreesText(p.LatE7, "N", "S") + " " + degreesText(p.LonE7, "E", "W")
-}
-
-func degreesText(e7 int64, plus, minus string) string {
-	side := plus
-	if e7 < 0 {
-		side, e7 = minus, -e7
-	}
-	return fmt.Sprintf("%d.%05d %s", e7/1e7, e7%1e7/100, side)
-}
-
-// timeText is a time in UTC to the second.
-func timeText(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04:05 UTC") }
-
-// percentText is a probability in percent with one decimal, cut off: only a certain thing is 100 %.
-func percentText(p treaty.PPM) string { return fmt.Sprintf("%d.%d %%", p/10_000, p%10_000/1_000) }

@@ -249,7 +249,8 @@ func (w *twin) count(said map[treaty.Nation]*treaty.Assessment) (treaty.Finding,
 			clause := ""
 			var contributors []treaty.Nation
 			if f == treaty.Breach {
-				if clause, contributors = w.clause(agree), w.independent(agree); clause == "" || !w.carries(agree, len(contributors)) {
+				if clause, contributors = w.clause(agree), w.independent(agree); clause == "" ||
+					!w.carries(agree, len(contributors)) {
 					return 0, ""
 				}
 			} else {

@@ -3,6 +3,7 @@ package tally
 import (
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -11,11 +12,11 @@ import (
 //
 // A case has one standing verdict, and each new one names the verdict that it supersedes:
 //
-//   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest it to every incident that they cannot
-//     confirm, so one nation could otherwise undo a BREACH by an unconfirmable amendment, or after the evidence has
-//     expired. The verdict is still recorded, and its summary names the standing one.
-//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum, each member of which cites
-//     the case's event (see takeAttestation).
+//   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest it to every incident that they
+//     cannot confirm, so one nation could otherwise undo a BREACH by an unconfirmable amendment, or after the evidence
+//     has expired. The verdict is still recorded, and its summary names the standing one.
+//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum, each member of which
+//     cites the case's event (see takeAttestation).
 //   - Attestations that arrive after an INCONCLUSIVE can still carry a BREACH or NO_BREACH that supersedes it, unless
 //     an amendment has reached a finding by then.
 //   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
@@ -42,7 +43,8 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 		count.finding = treaty.Inconclusive
 	}
 	v := s.buildVerdict(c, count, now, carried, expired)
-	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 || inCase.Outcome == treaty.Inconclusive && !inCase.Closed
+	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 ||
+		inCase.Outcome == treaty.Inconclusive && !inCase.Closed
 	other := treaty.Hash{} // the earlier verdict, if it remains the standing one
 	if stands {
 		v.Amends = inCase.Current
@@ -60,7 +62,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	inCase.LastAt = now
 	s.pruneQueue = append(s.pruneQueue, decidedCase{inCase, now})
 	res.Derived = append(res.Derived, entry)
-	s.replaceSubject(v.Amends, entry, now, res)
+	res.Derived = append(res.Derived, s.inquiries.ReplaceSubject(now, v.Amends, entry)...)
 	if stands && s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Judged(now, c.Verdict, v)...)
 	}
@@ -72,7 +74,8 @@ func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carrie
 	all := c.Attestations
 	v := &treaty.Verdict{
 		Incident: c.ID, Outcome: count.finding, LedgerTime: s.net.Accord.Policy.EntryTime(now),
-		Exercise: s.net.Accord.Exercise, Dissents: []treaty.Dissent{}, Missing: s.net.Missing(nationsOfAttestations(all)),
+		Exercise: s.net.Accord.Exercise, Dissents: []treaty.Dissent{},
+		Missing: s.net.Missing(nationsOfAttestations(all)),
 	}
 	group := count.agreeing // the attestations whose medians the verdict reports
 	reasons := count.failed
@@ -106,12 +109,12 @@ func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carrie
 		v.Class, v.Time, v.Position, v.Confidence = c.Body.Class, c.Body.Time, c.Body.Position, treaty.ConfidenceLow
 		return v
 	}
-	v.Class = mostNamed(group, func(a *attestation) treaty.EventClass { return a.Class })
-	v.Time = medianOf(group, func(a *attestation) treaty.Time { return a.Time })
+	v.Class = verdicts.Mode(group, func(a *attestation) treaty.EventClass { return a.Class })
+	v.Time = medianTime(group)
 	v.Position, v.Flight = medianPosition(group), s.flightOf(group)
 	v.Basis, v.Ground = s.net.Accord.Policy.BasisOf(v.Outcome, v.Flight), s.groundOf(group)
-	v.Likelihood = medianOf(group, func(a *attestation) treaty.PPM { return a.Likelihood })
-	v.Confidence = medianOf(group, func(a *attestation) treaty.Confidence { return a.Confidence })
+	v.Likelihood = verdicts.Median(group, func(a *attestation) treaty.PPM { return a.Likelihood })
+	v.Confidence = verdicts.Median(group, func(a *attestation) treaty.Confidence { return a.Confidence })
 	return v
 }
 

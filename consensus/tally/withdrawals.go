@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -22,18 +23,7 @@ type withdrawal struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	By      set         `cbor:"2,keyasint"`
 	// Act is the time and place of the finding. It is set under rules 2, once a quorum has withdrawn the finding.
-	Act *closedAct `cbor:"3,keyasint,omitempty"`
-}
-
-// closedAct is an act that the nodes may not judge again. It is immutable.
-type closedAct struct {
-	Time     treaty.Time     `cbor:"1,keyasint"`
-	Position treaty.Position `cbor:"2,keyasint"`
-}
-
-func (a *closedAct) is(t treaty.Time, p treaty.Position) bool {
-	return a != nil &&
-		(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: a.Time, Position: a.Position})
+	Act *verdicts.ClosedAct `cbor:"3,keyasint,omitempty"`
 }
 
 func (w withdrawal) nations() int { return bits.OnesCount64(uint64(w.By)) }
@@ -51,19 +41,19 @@ const RejectedWithdrawn = "WITHDRAWN"
 // actClosed reports whether a withdrawal or an inquiry has closed the act at time t and position p. Acts are matched by
 // time and place, because late evidence can bring other detections and cases are pruned after the horizon.
 func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
-	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.is(t, p) }) ||
-		slices.ContainsFunc(s.ended, func(e endedInquiry) bool { return e.Act.is(t, p) || e.SubjectAct.is(t, p) })
+	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.Matches(t, p) }) ||
+		s.inquiries.ClosesAct(t, p)
 }
 
 // concernsClosedAct reports whether assessment a on incident c would count toward a verdict on a closed act. It tests
 // the medians that the verdict would have, because a Byzantine nation that completes a quorum can name any place.
 func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
-	if len(s.withdrawals) == 0 && len(s.ended) == 0 {
+	if len(s.withdrawals) == 0 && len(s.inquiries.Ended) == 0 {
 		return false
 	}
 	g := append(withFinding(c.Attestations, a.Finding, a.Party), &attestation{Time: a.Time, Position: a.Position})
 	return c.inCase.Closed ||
-		s.actClosed(medianOf(g, func(a *attestation) treaty.Time { return a.Time }), medianPosition(g))
+		s.actClosed(medianTime(g), medianPosition(g))
 }
 
 // takeWithdrawal counts nation i's withdrawal of a finding. At q withdrawals it derives the superseding verdict.
@@ -73,7 +63,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 		res.Rejected = RejectedOtherVerdict
 		return
 	}
-	if by := s.supersededByInquiry(id); !by.IsZero() {
+	if by := s.inquiries.SupersededBy(id); !by.IsZero() {
 		res.Rejected, res.About = RejectedSuperseded, by
 		return
 	}
@@ -130,7 +120,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		v.EarlierAccord = r.Earlier.Digest
 	}
 	if final {
-		w.Act = &closedAct{old.Time, old.Position}
+		w.Act = verdicts.ActOf(old)
 	}
 	v.Summary = s.withdrawnSummary(v, old)
 	entry := s.net.VerdictEntry(v)
@@ -140,7 +130,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 	}
 	s.passages = s.passages.With(id, v)
 	res.Derived = append(res.Derived, entry)
-	s.replaceSubject(v.Amends, entry, now, res)
+	res.Derived = append(res.Derived, s.inquiries.ReplaceSubject(now, v.Amends, entry)...)
 	if s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Withdrawn(now, id, v, old)...)
 	}
@@ -153,16 +143,16 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 		exercise = "EXERCISE. "
 	}
 	if old.Outcome == treaty.Breach {
-		what = fmt.Sprintf("that %s broke clause %s", s.partyText(old.Party), old.Clause)
+		what = fmt.Sprintf("that %s broke clause %s", verdicts.PartyText(s.net, old.Party), old.Clause)
 	}
-	when := timeText(old.LedgerTime)
+	when := verdicts.TimeText(old.LedgerTime)
 	if !v.EarlierAccord.IsZero() {
 		when += " under accord " + v.EarlierAccord.Short()
 	}
 	return fmt.Sprintf("%sWithdrawn: %d of %d nations no longer stand by the finding of %s %s, by %s at %s, %s.",
 		exercise,
-		len(v.Attesters), s.net.N, when, what, codeText(old.Class.String()),
-		positionText(old.Position), timeText(old.Time))
+		len(v.Attesters), s.net.N, when, what, verdicts.CodeText(old.Class.String()),
+		verdicts.PositionText(old.Position), verdicts.TimeText(old.Time))
 }
 
 // dropWithdrawal discards the withdrawals of a superseded verdict, unless they have a quorum.

@@ -160,7 +160,8 @@ func (w *world) beat(k treaty.Nation) {
 // leading returns the leader that all honest nations follow, or "".
 func (w *world) leading() (l treaty.Nation) {
 	for _, k := range w.honest() {
-		if m := w.machines[k]; l != "" && m.Leader() != l || m.Leader() == "" || w.silent[m.Leader()] || w.dead[m.Leader()] {
+		if m := w.machines[k]; l != "" && m.Leader() != l || m.Leader() == "" ||
+			w.silent[m.Leader()] || w.dead[m.Leader()] {
 			return ""
 		}
 		l = w.machines[k].Leader()

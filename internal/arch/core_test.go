@@ -19,6 +19,7 @@ var corePackages = []string{
 	"treaty",
 	"consensus/finality", "consensus/view",
 	"consensus/tally", "consensus/tally/consult", "consensus/tally/succession",
+	"consensus/tally/inquiry", "consensus/tally/internal/verdicts",
 	"attribution", "attribution/ballistic", "attribution/event", "attribution/ground", "attribution/judge",
 	"attribution/num", "attribution/sight", "attribution/sound", "attribution/weapon",
 	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",

@@ -26,8 +26,8 @@ func (m *Model) Take(s State, t Step) State {
 // Sorted runs find every conflict. Take any run in which step b of nation j is directly followed by step a of nation i
 // with a lower sort key. The two can be swapped:
 //
-//   - If i = j, both steps are in one round or both are wishes, because a nation's other steps have rising rounds and it
-//     settles a height last. A wish reads only its signer's commits of lower rounds, and forbids no other wish. A
+//   - If i = j, both steps are in one round or both are wishes, because a nation's other steps have rising rounds and
+//     it settles a height last. A wish reads only its signer's commits of lower rounds, and forbids no other wish. A
 //     prepare reads neither its nation's wish nor its commit.
 //   - If i != j, step a reads only statements with a lower key than its own, so it does not need b. A prepare reads the
 //     wishes for its round and the votes of lower rounds behind their locks. A commit reads the prepares of its round,

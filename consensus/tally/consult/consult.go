@@ -22,8 +22,8 @@
 //   - Each round needs new answers. If it starts within the first deadline's length after the last round, late answers
 //     count and affirmations carry over. The affirmations of an affirmed consultation always carry over.
 //   - An affirmation counts while its mandate is given, or if it needs none.
-//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for a grace
-//     period of the first deadline's length, so that the guarantee cannot be ended during an attack.
+//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for a
+//     grace period of the first deadline's length, so that the guarantee cannot be ended during an attack.
 //   - The quiet period runs from the last breach.
 //
 // Under rules 0 (rules0.go) answers count even after the deadlines.
@@ -223,7 +223,9 @@ func (s *State) Answer(
 
 // Refuses returns the index of the party that an answer is about, and the reason why it would be rejected, or "".
 func (s *State) Refuses(now treaty.Time, nation int, a *treaty.Answer, spare bool) (about int, why string) {
-	i := slices.IndexFunc(s.Parties, func(p party) bool { return p.Current != nil && p.Current.Opened == a.Consultation })
+	i := slices.IndexFunc(s.Parties, func(p party) bool {
+		return p.Current != nil && p.Current.Opened == a.Consultation
+	})
 	switch {
 	case i < 0:
 		return i, RejectedUnknownConsultation

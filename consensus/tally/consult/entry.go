@@ -144,10 +144,12 @@ func (s *State) summary(c *treaty.Consultation) string {
 		if len(g.Stretches) > 0 {
 			where = ", in " + strings.Join(g.Stretches, ", ")
 		}
-		return fmt.Sprintf("Breaches by %s in %s%s meet trigger %s: the governments are asked whether the guarantee applies. %s",
+		return fmt.Sprintf("Breaches by %s in %s%s meet trigger %s: "+
+			"the governments are asked whether the guarantee applies. %s",
 			name, plural(int(g.Quarters), "quarter-hour"), where, g.Trigger, counted)
 	case treaty.EventAsked:
-		return fmt.Sprintf("%s ask for a consultation about %s: the governments are asked whether the guarantee applies. %s",
+		return fmt.Sprintf("%s ask for a consultation about %s: "+
+			"the governments are asked whether the guarantee applies. %s",
 			plural(s.net.F+1, "nation"), name, counted)
 	case treaty.EventAnswer:
 		return s.answerText(c) + " " + counted
@@ -164,12 +166,14 @@ func (s *State) summary(c *treaty.Consultation) string {
 		if c.State == treaty.ConsultationVoid {
 			return fmt.Sprintf("The breaches by %s that were put to the governments stand no more.", name)
 		}
-		return fmt.Sprintf("The breaches by %s that were put to the governments stand no more. What these have said counts until they change it. %s", name, counted)
+		return fmt.Sprintf("The breaches by %s that were put to the governments stand no more. "+
+			"What these have said counts until they change it. %s", name, counted)
 	case treaty.EventWithdrawn:
 		return fmt.Sprintf("The nations have withdrawn a breach by %s: verdict %s. %s", name, c.Withdrawn.Short(),
 			counted)
 	case treaty.EventQuiet:
-		return fmt.Sprintf("It has been quiet for %s: the consultation about %s stands down until the governments close it. %s",
+		return fmt.Sprintf("It has been quiet for %s: the consultation about %s stands down "+
+			"until the governments close it. %s",
 			treaty.SpanWords(s.net.Accord.Quiet()), name, counted)
 	case treaty.EventAgain:
 		return fmt.Sprintf("%s has broken the accord again: the consultation does not stand down. %s", name, counted)

@@ -17,7 +17,7 @@ import (
 
 // history drives one state with a script, under the accord of treatytest.Consulting:
 //
-//	pass 2h                    advance ledger time minute by minute; "stands 2h" advances it in one step, as after a stall
+//	pass 2h                    advance ledger time minute by minute; "stands 2h" does it at once, as after a stall
 //	covering 2                 set the number of listening nations, which is 4 at the start
 //	breach v1 B 1.2 west       record a BREACH now; "ago 1h" dates the act earlier; "amends v0" supersedes that verdict
 //	nobreach v2 amends v1      record a NO_BREACH
@@ -169,7 +169,9 @@ func (h *history) show(entry []byte) string {
 // TestHistories checks the rules of the package comment against the readable scripts in testdata. -rewrite accepts a
 // change.
 func TestHistories(t *testing.T) {
-	for dir, change := range map[string]func(*treaty.Accord){"testdata/histories": treatytest.Consulting, "testdata/rounds": treatytest.ConsultingNewest} {
+	for dir, change := range map[string]func(*treaty.Accord){
+		"testdata/histories": treatytest.Consulting, "testdata/rounds": treatytest.ConsultingNewest,
+	} {
 		playAll(t, dir, change)
 	}
 }

@@ -17,7 +17,8 @@ func (s *State) Clone() *State {
 	}
 	for i := range c.Parties {
 		p := &c.Parties[i]
-		p.CountsFrom, p.LastRoundAt, p.RequestedAt = slices.Clone(p.CountsFrom), slices.Clone(p.LastRoundAt), slices.Clone(p.RequestedAt)
+		p.CountsFrom = slices.Clone(p.CountsFrom)
+		p.LastRoundAt, p.RequestedAt = slices.Clone(p.LastRoundAt), slices.Clone(p.RequestedAt)
 		if p.Current != nil {
 			m := *p.Current
 			m.Grounds, m.Answers = slices.Clone(m.Grounds), slices.Clone(m.Answers)

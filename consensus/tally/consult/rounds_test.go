@@ -123,7 +123,8 @@ func (p *player) take(entries [][]byte) {
 	}
 	if c := p.last; len(entries) > 0 && c.Event != treaty.EventClosed {
 		affirmed := c.State == treaty.ConsultationAffirmed || c.State == treaty.ConsultationStandingDown
-		if enough := consult.Count(c.Answers, c.LedgerTime).Affirm >= p.Net.ToAffirm(); affirmed && !enough || enough && c.State == treaty.ConsultationOpen {
+		if enough := consult.Count(c.Answers, c.LedgerTime).Affirm >= p.Net.ToAffirm(); affirmed && !enough ||
+			enough && c.State == treaty.ConsultationOpen {
 			p.Fatalf("it ends %s: %s", c.State, c.Summary)
 		}
 	}

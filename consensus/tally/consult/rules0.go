@@ -99,7 +99,9 @@ func (s *State) answer0(i int, now treaty.Time, nation int, a *treaty.Answer, re
 
 // recordBreach0 stores a breach by party i, and restarts the quiet period. isNew is false if the verdict supersedes a
 // breach by the same party.
-func (s *State) recordBreach0(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, isNew bool) (entries [][]byte) {
+func (s *State) recordBreach0(
+	i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, isNew bool,
+) (entries [][]byte) {
 	entries = s.add0(i, now, id, v)
 	breaksQuiet := isNew && (s.triggerMask(v.Clause) != 0 || len(s.net.Accord.Triggers) == 0)
 	if m := s.Parties[i].Current; m != nil && len(entries) == 0 && breaksQuiet {
@@ -200,10 +202,13 @@ func (s *State) summary0(c *treaty.Consultation, m *consultation) string {
 		if len(g.Stretches) > 0 {
 			where = ", in " + strings.Join(g.Stretches, ", ")
 		}
-		return fmt.Sprintf("Breaches by %s in %s%s meet trigger %s: the governments are asked whether the guarantee applies.",
+		return fmt.Sprintf("Breaches by %s in %s%s meet trigger %s: "+
+			"the governments are asked whether the guarantee applies.",
 			name, plural(int(g.Quarters), "quarter-hour"), where, g.Trigger)
 	case treaty.EventAsked:
-		return fmt.Sprintf("%s ask for a consultation about %s: the governments are asked whether the guarantee applies.", plural(s.net.F+1, "nation"), name)
+		return fmt.Sprintf("%s ask for a consultation about %s: "+
+			"the governments are asked whether the guarantee applies.",
+			plural(s.net.F+1, "nation"), name)
 	case treaty.EventFirst:
 		return fmt.Sprintf("The first time to answer about %s is over. Silent: %s. Silence is no consent.", name,
 			silent)
@@ -219,7 +224,8 @@ func (s *State) summary0(c *treaty.Consultation, m *consultation) string {
 	case treaty.EventUndone:
 		return fmt.Sprintf("The breaches by %s that were put to the governments stand no more.", name)
 	case treaty.EventQuiet:
-		return fmt.Sprintf("It has been quiet for %s: the consultation about %s stands down until the governments close it.", treaty.SpanWords(s.net.Accord.Quiet()), name)
+		return fmt.Sprintf("It has been quiet for %s: the consultation about %s stands down "+
+			"until the governments close it.", treaty.SpanWords(s.net.Accord.Quiet()), name)
 	case treaty.EventAgain:
 		return fmt.Sprintf("%s has broken the accord again: the consultation does not stand down.", name)
 	default:

@@ -1,34 +1,35 @@
-package tally
+package inquiry
 
 import (
 	"fmt"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
 // The texts in this file are signed: rewording them changes the rules.
 
-func (s *State) openingText(q *inquiry) string {
-	e := s.describeInquiry(q)
+func (s *State) openingText(q *Pending) string {
+	e := s.describe(q)
 	text := fmt.Sprintf("is open at the request of %d nations, which accuses nobody. ", len(e.Joined))
 	if s.net.Accord.Policy.HearsNamedParty() {
 		return text + fmt.Sprintf("A party is heard once %d nations name it. The inquiry ends at %s.",
-			s.net.F+1, timeText(e.Deadline))
+			s.net.F+1, verdicts.TimeText(e.Deadline))
 	}
 	return text + fmt.Sprintf("The hearing ends at %s, and the inquiry at %s.",
-		timeText(e.HearingEnds), timeText(e.Deadline))
+		verdicts.TimeText(e.HearingEnds), verdicts.TimeText(e.Deadline))
 }
 
-// openEntry returns an entry of an open inquiry. It lists no votes, since later ones would outdate it.
-func (s *State) openEntry(q *inquiry, now treaty.Time, event string) []byte {
-	e := s.describeInquiry(q)
+// openEntry returns the ledger entry for an event in an open inquiry. It lists no votes, because they can still change.
+func (s *State) openEntry(q *Pending, now treaty.Time, event string) []byte {
+	e := s.describe(q)
 	e.Votes = []treaty.InquiryVote{}
-	return s.inquiryEntry(&e, now, event)
+	return s.encodeEntry(&e, now, event)
 }
 
 // closingEntry returns the entry that ends an inquiry.
-func (s *State) closingEntry(q *inquiry, state treaty.InquiryState, verdict treaty.Hash, now treaty.Time) []byte {
-	e, group := s.describeInquiry(q), q.leading()
+func (s *State) closingEntry(q *Pending, state treaty.InquiryState, verdict treaty.Hash, now treaty.Time) []byte {
+	e, group := s.describe(q), q.largestAgreement()
 	e.State, e.Verdict = state, verdict
 	count := fmt.Sprintf("Determinations: %d of %d nations. Largest agreement: %d; the quorum is %d.",
 		len(q.Votes), s.net.N, len(group), s.net.Q)
@@ -40,7 +41,7 @@ func (s *State) closingEntry(q *inquiry, state treaty.InquiryState, verdict trea
 		event = "has lapsed without a verdict. " + count
 		switch {
 		case len(group) < s.net.Q:
-		case s.heard(q, group[0].Body.Party, now):
+		case s.hearingOver(q, group[0].Body.Party, now):
 			event += " The quorum relied on too few sources."
 		default:
 			event += " The hearing had not ended."
@@ -48,10 +49,10 @@ func (s *State) closingEntry(q *inquiry, state treaty.InquiryState, verdict trea
 	default:
 		event = "ends under this accord, because the next has taken over. " + count
 	}
-	return s.inquiryEntry(&e, now, event)
+	return s.encodeEntry(&e, now, event)
 }
 
-func (s *State) inquiryEntry(e *treaty.Inquiry, now treaty.Time, event string) []byte {
+func (s *State) encodeEntry(e *treaty.Inquiry, now treaty.Time, event string) []byte {
 	e.LedgerTime = s.net.Accord.Policy.EntryTime(now)
 	e.Summary = fmt.Sprintf("Inquiry %s %s", e.Request.ID().Short(), event)
 	if e.Exercise {

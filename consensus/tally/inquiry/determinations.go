@@ -1,4 +1,4 @@
-package tally
+package inquiry
 
 import (
 	"bytes"
@@ -13,22 +13,22 @@ type vote struct {
 	Nation treaty.Nation        `cbor:"1,keyasint"`
 	Record treaty.Hash          `cbor:"2,keyasint"`
 	Body   treaty.Determination `cbor:"3,keyasint"`
-	Number uint32               `cbor:"4,keyasint"` // of the nation's determinations since votes last lapsed, from 1
+	Number uint32               `cbor:"4,keyasint"` // counts the nation's votes since the last lapse, from 1
 }
 
 func (v *vote) agrees(o *vote) bool {
 	return v.Body.Finding == o.Body.Finding && v.Body.Party == o.Body.Party && v.Body.Clause == o.Body.Clause
 }
 
-func (q *inquiry) findVote(nation treaty.Nation) (at int, found bool) {
+func (q *Pending) findVote(nation treaty.Nation) (at int, found bool) {
 	return slices.BinarySearchFunc(q.Votes, nation, func(v vote, k treaty.Nation) int {
 		return cmp.Compare(v.Nation, k)
 	})
 }
 
-// RefusesDetermination returns the reason why a member's determination would have no effect now, or "".
-func (s *State) RefusesDetermination(nation treaty.Nation, d *treaty.Determination) string {
-	q := s.findInquiry(d.Inquiry)
+// RefusesDetermination returns the reason why a member's determination would be rejected now, or "".
+func (s *State) RefusesDetermination(t Tally, nation treaty.Nation, d *treaty.Determination) string {
+	q := s.find(d.Inquiry)
 	if q == nil {
 		return RejectedUnknownInquiry
 	}
@@ -48,29 +48,30 @@ func (s *State) RefusesDetermination(nation treaty.Nation, d *treaty.Determinati
 		}
 	}
 	if d.Finding == treaty.Breach {
-		return s.checkAccusation(&treaty.Assessment{Party: d.Party, Clause: d.Clause, Time: d.Time})
+		return t.CheckAccusation(d)
 	}
 	return ""
 }
 
-func (s *State) takeDetermination(r *treaty.Record, now treaty.Time, res *Result) {
-	res.Rejected = s.RefusesDetermination(r.Nation, r.Determination)
-	if res.Rejected != "" {
-		return
+// TakeDetermination counts the determination in record r, in place of its nation's previous one. It returns the
+// resulting ledger entries, or a rejection reason.
+func (s *State) TakeDetermination(t Tally, now treaty.Time, r *treaty.Record) (entries [][]byte, rejected string) {
+	if why := s.RefusesDetermination(t, r.Nation, r.Determination); why != "" {
+		return nil, why
 	}
-	q := s.findInquiry(r.Determination.Inquiry)
+	q := s.find(r.Determination.Inquiry)
 	at, found := q.findVote(r.Nation)
 	if !found {
 		q.Votes = slices.Insert(q.Votes, at, vote{})
 	}
 	q.Votes[at] = vote{r.Nation, r.ID, *r.Determination, q.Votes[at].Number + 1}
-	q.Lapsed &^= 1 << s.net.Index(r.Nation)
-	s.startHearing(q, r.Determination.Party, now, res)
-	s.decideInquiry(q, now, res)
+	q.Lapsed.remove(s.net.Index(r.Nation))
+	entries = s.startHearing(q, r.Determination.Party, now)
+	return append(entries, s.decide(t, q, now)...), ""
 }
 
-// leading returns the largest group of votes that agree. Of equal groups it returns the first nation's.
-func (q *inquiry) leading() (largest []*vote) {
+// largestAgreement returns the largest group of agreeing votes. A tie goes to the group with the first nation.
+func (q *Pending) largestAgreement() (largest []*vote) {
 	for i := range q.Votes {
 		var group []*vote
 		for k := i; k < len(q.Votes); k++ {
@@ -85,21 +86,21 @@ func (q *inquiry) leading() (largest []*vote) {
 	return largest
 }
 
-// decideInquiry derives the verdict of an inquiry if its votes carry one, and reports whether they did.
-func (s *State) decideInquiry(q *inquiry, now treaty.Time, res *Result) bool {
-	group := q.leading()
+// decide ends an inquiry if its votes carry a verdict, and returns the resulting entries. Otherwise it returns nil. A
+// verdict needs q agreeing votes. A BREACH also needs a completed hearing and enough sources.
+func (s *State) decide(t Tally, q *Pending, now treaty.Time) (entries [][]byte) {
+	group := q.largestAgreement()
 	if len(group) < s.net.Q {
-		return false
+		return nil
 	}
 	sources := s.sourcesOf(q, group)
-	mayAccuse := s.heard(q, group[0].Body.Party, now) && sources.Count() >= int(s.net.Accord.Inquiries.Sources)
+	mayAccuse := s.hearingOver(q, group[0].Body.Party, now) && sources.Count() >= int(s.net.Accord.Inquiries.Sources)
 	if group[0].Body.Finding == treaty.Breach && !mayAccuse {
-		return false
+		return nil
 	}
-	var nations set
+	var nations nationSet
 	for _, k := range sources.Nations {
 		nations.add(s.net.Index(k))
 	}
-	s.concludeInquiry(q, s.inquiryVerdict(q, group, nations, now), now, res)
-	return true
+	return s.conclude(t, q, s.buildVerdict(q, group, nations, now), now)
 }

@@ -1,13 +1,14 @@
-package tally
+package inquiry
 
 import (
 	"fmt"
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
-// hearing is the time in which a party can reply to an accusation. It is immutable.
+// hearing is the period in which a party can reply to an accusation. It is immutable.
 type hearing struct {
 	Party treaty.Party `cbor:"1,keyasint"`
 	Since treaty.Time  `cbor:"2,keyasint"`
@@ -15,7 +16,7 @@ type hearing struct {
 
 // hearings returns the hearings that have started, oldest first. Under rules 3 those of both parties start with the
 // inquiry.
-func (s *State) hearings(q *inquiry) []hearing {
+func (s *State) hearings(q *Pending) []hearing {
 	if s.net.Accord.Policy.HearsNamedParty() {
 		return q.Hearings
 	}
@@ -27,16 +28,17 @@ func (s *State) hearingEnd(h hearing) treaty.Time {
 	return h.Since.Add(s.net.Accord.Inquiries.Hearing())
 }
 
-// heard reports whether a party's hearing has ended.
-func (s *State) heard(q *inquiry, party treaty.Party, now treaty.Time) bool {
+// hearingOver reports whether a party's hearing has ended.
+func (s *State) hearingOver(q *Pending, party treaty.Party, now treaty.Time) bool {
 	return slices.ContainsFunc(s.hearings(q),
 		func(h hearing) bool { return h.Party == party && s.hearingEnd(h) <= now })
 }
 
-// startHearing starts a party's hearing once f+1 nations name it, so that liars alone cannot use it up.
-func (s *State) startHearing(q *inquiry, party treaty.Party, now treaty.Time, res *Result) {
+// startHearing starts a party's hearing once f+1 nations accuse it, and returns the entry that announces it. The
+// threshold keeps Byzantine nations from letting the hearing run out before there is a real accusation.
+func (s *State) startHearing(q *Pending, party treaty.Party, now treaty.Time) (entries [][]byte) {
 	if party == "" || slices.ContainsFunc(s.hearings(q), func(h hearing) bool { return h.Party == party }) {
-		return
+		return nil
 	}
 	naming := 0
 	for _, v := range q.Votes {
@@ -45,25 +47,25 @@ func (s *State) startHearing(q *inquiry, party treaty.Party, now treaty.Time, re
 		}
 	}
 	if naming <= s.net.F {
-		return
+		return nil
 	}
 	// The hearing starts when the accused can read the entry.
 	h := hearing{party, min(s.net.Accord.Policy.EntryTime(now), maxTime)}
 	q.Hearings = append(slices.Clip(q.Hearings), h)
-	res.Derived = append(res.Derived, s.openEntry(q, now, fmt.Sprintf(
+	return [][]byte{s.openEntry(q, now, fmt.Sprintf(
 		"hears %s, which %d nations have named. That is not a verdict. The hearing ends at %s.",
-		s.partyText(party), naming, timeText(s.hearingEnd(h)))))
+		verdicts.PartyText(s.net, party), naming, verdicts.TimeText(s.hearingEnd(h))))}
 }
 
-// inquiryDeadline returns the time at which an undecided inquiry lapses. A hearing that has started within the
+// deadline returns the time at which an undecided inquiry lapses. A hearing that has started within the
 // accord's term runs to its end.
-func (s *State) inquiryDeadline(q *inquiry) treaty.Time {
+func (s *State) deadline(q *Pending) treaty.Time {
 	term := q.Since.Add(s.net.Accord.Inquiries.Within())
-	deadline := term
+	latest := term
 	for _, h := range q.Hearings {
 		if h.Since <= term {
-			deadline = max(deadline, s.hearingEnd(h))
+			latest = max(latest, s.hearingEnd(h))
 		}
 	}
-	return deadline
+	return latest
 }

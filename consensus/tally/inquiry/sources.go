@@ -1,4 +1,4 @@
-package tally
+package inquiry
 
 import (
 	"slices"
@@ -14,29 +14,29 @@ type Exhibit struct {
 	Size   int64               `cbor:"4,keyasint"`
 	// Derived is true for a file that was made from other exhibits, such as annotations of a scene.
 	Derived bool `cbor:"5,keyasint,omitempty"`
-	// Retracted is stored only under rules 4.
+	// Retracted is true if the filing nation has retracted the exhibit. It is stored only under rules 4.
 	Retracted bool `cbor:"6,keyasint,omitempty"`
 }
 
-// Discount is the reason why an exhibit is not a source. It is empty for one that is.
+// Discount is the reason why an exhibit does not count as a source. It is empty for an exhibit that counts.
 type Discount string
 
-// The discounts.
+// The reasons why an exhibit does not count as a source.
 const (
-	DiscountUnrelied   Discount = "unrelied"   // at most f of the agreeing nations rely on it
-	DiscountDerived    Discount = "derived"    // it would repeat a forged original
+	DiscountUnrelied   Discount = "unrelied"   // at most f of the agreeing nations rely on the exhibit
+	DiscountDerived    Discount = "derived"    // it was made from other exhibits, and would repeat a forgery
 	DiscountCopy       Discount = "copy"       // an earlier exhibit has the same file
 	DiscountDisputed   Discount = "disputed"   // under rules 3, a later exhibit calls the same file derived
-	DiscountSubmission Discount = "submission" // a party's own statement
-	DiscountRetracted  Discount = "retracted"
+	DiscountSubmission Discount = "submission" // the exhibit is a party's own statement
+	DiscountRetracted  Discount = "retracted"  // the nation that filed the exhibit has retracted it
 )
 
-// Sources are the independent origins of the evidence for a finding.
+// Sources lists the independent origins of the evidence for a finding.
 type Sources struct {
-	Nations []treaty.Nation // ascending
-	// Subject is true if the sensors' verdict in question is a source.
+	Nations []treaty.Nation // in ascending order
+	// Subject is true if the sensors' verdict under inquiry counts as a source.
 	Subject bool
-	// Discounts has an element for each exhibit.
+	// Discounts holds the Discount of each exhibit, in ledger order.
 	Discounts []Discount
 }
 
@@ -49,8 +49,8 @@ func (s Sources) Count() int {
 }
 
 // WeighSources returns the sources of a group of agreeing determinations. The exhibits are in ledger order, and subject
-// is nil for an area. An exhibit counts only if more than f of the group rely on it: otherwise a liar in the quorum
-// could add a source.
+// is nil for an area. An exhibit counts only if more than f of the group rely on it: otherwise a Byzantine nation in
+// the quorum could add a source.
 func WeighSources(
 	p treaty.Policy, f int, exhibits []Exhibit, subject *treaty.Verdict, group []*treaty.Determination,
 ) Sources {
@@ -103,7 +103,7 @@ func subjectIsSource(p treaty.Policy, v *treaty.Verdict, accused treaty.Party) b
 	return !p.WeighsSources() || v.Outcome == treaty.Inconclusive || v.Outcome == treaty.Breach && v.Party == accused
 }
 
-func (s *State) sourcesOf(q *inquiry, group []*vote) Sources {
+func (s *State) sourcesOf(q *Pending, group []*vote) Sources {
 	bodies := make([]*treaty.Determination, len(group))
 	for i, v := range group {
 		bodies[i] = &v.Body
@@ -112,13 +112,13 @@ func (s *State) sourcesOf(q *inquiry, group []*vote) Sources {
 	return WeighSources(s.net.Accord.Policy, s.net.F, q.Exhibits, subject, bodies)
 }
 
-// takeRetraction applies a remark by which a nation retracts its exhibit, and ignores any other remark.
-func (s *State) takeRetraction(r *treaty.Record) {
+// TakeRetraction applies a remark by which a nation retracts its exhibit, and ignores any other remark.
+func (s *State) TakeRetraction(r *treaty.Record) {
 	note, ok := treaty.ReadExhibitNote(r.Remark)
 	if !ok || !note.Retracts || !s.net.Accord.Policy.WeighsSources() {
 		return
 	}
-	for _, q := range s.inquiries {
+	for _, q := range s.Pending {
 		for i := range q.Exhibits {
 			if x := &q.Exhibits[i]; x.Cite.ID == note.Exhibit && x.Nation == r.Nation {
 				x.Retracted = true

@@ -1,0 +1,289 @@
+package inquiry
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"truceline/consensus/tally/internal/verdicts"
+	"truceline/treaty"
+)
+
+// Rejection reasons for the records of an inquiry. The last three equal those of package tally.
+const (
+	RejectedUnknownInquiry = "UNKNOWN_INQUIRY" // the inquiry was never requested, or has ended
+	RejectedInquiryEnded   = "INQUIRY_ENDED"   // the same request has already led to an inquiry
+	RejectedNotInForce     = "NOT_IN_FORCE"    // ledger time has not begun, or the next accord has taken over
+	RejectedNotOpen        = "NOT_OPEN"        // at most f nations have joined
+	RejectedUnknownExhibit = "UNKNOWN_EXHIBIT" // the inquiry has no such exhibit
+	RejectedRepeated       = "REPEATED"        // the nation has already filed the same request, file or determination
+	RejectedQuota          = "QUOTA"           // the nation has used up one of its quotas
+	RejectedSuperseded     = "SUPERSEDED"      // the verdict that the record concerns no longer stands
+)
+
+// Tally is the rest of the tally, as far as inquiries depend on it. Its methods must not call back into State.
+type Tally interface {
+	// TakesOver returns the time at which the successor accord takes over, or zero if none is decided.
+	TakesOver() treaty.Time
+	// StandingVerdict returns the verdict that stands in an incident's case. ok is false for an unknown incident.
+	StandingVerdict(incident treaty.Hash) (verdict treaty.Hash, ok bool)
+	// Withdrawn returns the ids of the findings that a quorum has withdrawn.
+	Withdrawn() []treaty.Hash
+	// CheckAccusation returns a rejection reason unless a BREACH names a party of the accord and a clause in force.
+	CheckAccusation(d *treaty.Determination) (rejected string)
+	// CountsForTrigger reports whether v is a BREACH that counts toward a consultation.
+	CountsForTrigger(v *treaty.Verdict) bool
+	// Adopt makes an inquiry's verdict v the final one of its case, and returns the consultation entries that follow.
+	// subject is the superseded verdict, or nil. counted is the verdict by which the same breach has already counted
+	// toward a consultation, or zero.
+	Adopt(now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash) (entries [][]byte)
+}
+
+// State holds the inquiries of one ledger. The tally stores its exported fields. It is not safe for concurrent use.
+type State struct {
+	net     *treaty.Network
+	Pending []*Pending // in the order of their first requests
+	Ended   []Ended    // in the order in which they ended
+}
+
+// New returns the state of an empty ledger.
+func New(net *treaty.Network) *State { return &State{net: net} }
+
+// maxTime caps times as in package tally, so that adding a duration cannot overflow.
+const maxTime = treaty.Time(1 << 62)
+
+// Pending is a requested or open inquiry. Its exported fields are stored.
+type Pending struct {
+	Request treaty.InquiryRequest `cbor:"1,keyasint"`
+	// Subject is the ledger entry of the verdict under inquiry: the requested one, or the latest that superseded it.
+	Subject []byte    `cbor:"2,keyasint,omitempty"`
+	Joined  nationSet `cbor:"3,keyasint"`
+	// Since is the ledger time at which the inquiry opened. Until then it is the time of the first request.
+	Since    treaty.Time `cbor:"4,keyasint"`
+	Open     bool        `cbor:"5,keyasint,omitempty"`
+	Exhibits []Exhibit   `cbor:"6,keyasint"` // in ledger order
+	Votes    []vote      `cbor:"7,keyasint"` // sorted by nation
+	// Hearings and Lapsed are set only under rules 4. Lapsed is the set of nations that have not voted again since a
+	// change of subject voided their votes.
+	Hearings []hearing `cbor:"8,keyasint,omitempty"`
+	Lapsed   nationSet `cbor:"9,keyasint,omitempty"`
+
+	id, subjectID treaty.Hash
+}
+
+// endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the life of any
+// request that was pending at the end. After that, honest nations consult the ledger before they sign.
+const endedMemory = 3 * treaty.LongestInquiry
+
+// Ended is the immutable record of an inquiry that has ended. Only ID and At are set if it had no verdict.
+type Ended struct {
+	ID      treaty.Hash         `cbor:"1,keyasint"`
+	At      treaty.Time         `cbor:"2,keyasint"`
+	Verdict treaty.Hash         `cbor:"3,keyasint,omitzero"`
+	Act     *verdicts.ClosedAct `cbor:"4,keyasint,omitempty"` // nil for INCONCLUSIVE
+	// Party and CountsAt are set for a BREACH that counts for a trigger.
+	Party    treaty.Party `cbor:"5,keyasint,omitempty"`
+	CountsAt treaty.Time  `cbor:"6,keyasint,omitempty"`
+	// The remaining fields describe the superseded verdict.
+	Subject    treaty.Hash         `cbor:"7,keyasint,omitzero"`
+	SubjectAct *verdicts.ClosedAct `cbor:"8,keyasint,omitempty"`
+	Overturned bool                `cbor:"9,keyasint,omitempty"`
+}
+
+func (q *Pending) setSubject(entry []byte) {
+	if len(entry) > 0 {
+		q.Subject, q.subjectID = entry, treaty.HashOf(entry)
+	}
+}
+
+// subject returns the verdict that the inquiry would supersede and its accord, or nil for an area.
+func (q *Pending) subject() (*treaty.Verdict, treaty.Hash) {
+	v, accord, _, _ := treaty.PeekVerdict(q.Subject)
+	return v, accord
+}
+
+func (s *State) find(id treaty.Hash) *Pending {
+	if i := slices.IndexFunc(s.Pending, func(q *Pending) bool { return q.id == id }); i >= 0 {
+		return s.Pending[i]
+	}
+	return nil
+}
+
+// succeeded reports whether the successor accord has taken over by now.
+func succeeded(t Tally, now treaty.Time) bool { return t.TakesOver() != 0 && now >= t.TakesOver() }
+
+// RefusesRequest returns the reason why a member's request would be rejected at ledger time now, or "".
+func (s *State) RefusesRequest(t Tally, now treaty.Time, nation treaty.Nation, b *treaty.InquiryRequest) string {
+	i, id, joined := s.net.Index(nation), b.ID(), 0
+	for _, q := range s.Pending {
+		if q.Joined.has(i) {
+			joined++
+		}
+	}
+	q := s.find(id)
+	subject, subjectID := b.Subject()
+	switch {
+	case now == 0 || succeeded(t, now):
+		return RejectedNotInForce
+	case slices.ContainsFunc(s.Ended, func(e Ended) bool { return e.ID == id }):
+		return RejectedInquiryEnded
+	case q != nil && q.Joined.has(i):
+		return RejectedRepeated
+	case joined >= treaty.MaxInquiries:
+		return RejectedQuota
+	case q == nil && subject != nil && s.superseded(t, subjectID, subject.Incident):
+		return RejectedSuperseded
+	}
+	return ""
+}
+
+// TakeRequest applies the request in record r, and opens the inquiry once f+1 nations have joined. It returns the
+// resulting ledger entries, or a rejection reason.
+func (s *State) TakeRequest(t Tally, now treaty.Time, r *treaty.Record) (entries [][]byte, rejected string) {
+	b := r.InquiryRequest
+	if why := s.RefusesRequest(t, now, r.Nation, b); why != "" {
+		return nil, why
+	}
+	q := s.find(b.ID())
+	if q == nil {
+		q = &Pending{Request: *b, Since: now, id: b.ID()}
+		q.setSubject(b.Verdict)
+		s.Pending = append(s.Pending, q)
+	}
+	q.Joined.add(s.net.Index(r.Nation))
+	if !q.Open && q.Joined.count() > s.net.F {
+		// The deadlines run from the entry's publication, when the parties can first read it.
+		q.Open, q.Since = true, min(s.net.Accord.Policy.EntryTime(now), maxTime)
+		entries = append(entries, s.openEntry(q, now, s.openingText(q)))
+	}
+	return entries, ""
+}
+
+// RefusesExhibit returns the reason why a member's exhibit would be rejected now, or "".
+func (s *State) RefusesExhibit(nation treaty.Nation, b *treaty.InquiryExhibit) string {
+	target := s.find(b.Inquiry)
+	if target == nil {
+		return RejectedUnknownInquiry
+	}
+	here, total, size := 0, 0, b.Size
+	for _, q := range s.Pending {
+		for _, x := range q.Exhibits {
+			if x.Nation != nation {
+				continue
+			}
+			total, size = total+1, size+x.Size
+			if q != target {
+				continue
+			}
+			if x.Cite.File == b.File {
+				return RejectedRepeated
+			}
+			here++
+		}
+	}
+	if here >= treaty.MaxInquiryExhibits || total >= treaty.MaxOpenExhibits || size > treaty.MaxOpenExhibitBytes {
+		return RejectedQuota
+	}
+	return ""
+}
+
+// TakeExhibit stores the exhibit in record r, or returns a rejection reason. It accepts a file that another nation has
+// already filed. Otherwise a Raft leader could order its own copy of every exhibit first, and be the only source.
+func (s *State) TakeExhibit(r *treaty.Record) (rejected string) {
+	b := r.InquiryExhibit
+	if why := s.RefusesExhibit(r.Nation, b); why != "" {
+		return why
+	}
+	q := s.find(b.Inquiry)
+	q.Exhibits = append(q.Exhibits, Exhibit{
+		Cite: b.Cite(r.Nation), Nation: r.Nation, Record: r.ID, Size: b.Size, Derived: len(b.DerivedFrom) > 0,
+	})
+	return ""
+}
+
+// Advance applies the ends of hearings, the deadlines and the change of accord as ledger time moves from before to now.
+// It returns the resulting ledger entries. Inquiries end with the accord so that their votes are never split between
+// two ledgers.
+func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
+	if now == before {
+		return nil
+	}
+	for _, q := range slices.Clone(s.Pending) {
+		endsNow := func(h hearing) bool { return before < s.hearingEnd(h) && s.hearingEnd(h) <= now }
+		if slices.ContainsFunc(s.hearings(q), endsNow) {
+			if decision := s.decide(t, q, now); decision != nil {
+				entries = append(entries, decision...)
+				continue
+			}
+		}
+		switch {
+		case now >= s.deadline(q):
+			entries = append(entries, s.end(q, treaty.InquiryLapsed, Ended{}, now)...)
+		case succeeded(t, now):
+			entries = append(entries, s.end(q, treaty.InquiryTransferred, Ended{}, now)...)
+		}
+	}
+	for len(s.Ended) > 0 && s.Ended[0].At.Add(endedMemory) < now {
+		s.Ended = s.Ended[1:]
+	}
+	return entries
+}
+
+// end moves an inquiry to s.Ended, and returns its closing entry. A request that never opened is dropped without one.
+func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.Time) (entries [][]byte) {
+	s.Pending = slices.DeleteFunc(s.Pending, func(o *Pending) bool { return o == q })
+	if !q.Open {
+		return nil
+	}
+	e.ID, e.At = q.id, now
+	s.Ended = append(s.Ended, e)
+	return [][]byte{s.closingEntry(q, state, e.Verdict, now)}
+}
+
+// ReplaceSubject makes the verdict in entry the subject of every inquiry into the verdict that it has superseded, so
+// that a case never has two standing verdicts. Under rules 4 the votes of those inquiries lapse, because the officers
+// have not seen the new verdict. It returns the entries that announce the lapses.
+func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
+	for _, q := range s.Pending {
+		if superseded.IsZero() || q.subjectID != superseded {
+			continue
+		}
+		q.setSubject(entry)
+		if !q.Open || !s.net.Accord.Policy.BindsDeterminations() {
+			continue
+		}
+		event := fmt.Sprintf("now concerns verdict %s, which supersedes its subject. Determinations that lapse: %d.",
+			q.subjectID.Short(), len(q.Votes))
+		for _, v := range q.Votes {
+			q.Lapsed.add(s.net.Index(v.Nation))
+		}
+		q.Votes = nil
+		entries = append(entries, s.openEntry(q, now, event))
+	}
+	return entries
+}
+
+// successorOf returns the value that a determination must have in its Successor field. Under rules 4 that is the id of
+// the current subject if it has superseded the requested one. Otherwise it is zero.
+func (s *State) successorOf(q *Pending) treaty.Hash {
+	if !s.net.Accord.Policy.BindsDeterminations() || bytes.Equal(q.Subject, q.Request.Verdict) {
+		return treaty.Hash{}
+	}
+	return q.subjectID
+}
+
+// superseded reports whether a verdict on an incident is known to have been superseded or withdrawn.
+func (s *State) superseded(t Tally, verdict, incident treaty.Hash) bool {
+	if standing, ok := t.StandingVerdict(incident); ok {
+		return standing != verdict
+	}
+	return !s.SupersededBy(verdict).IsZero() || slices.Contains(t.Withdrawn(), verdict)
+}
+
+// SupersededBy returns the id of the recent inquiry's verdict that superseded the given verdict, or zero.
+func (s *State) SupersededBy(verdict treaty.Hash) treaty.Hash {
+	if i := slices.IndexFunc(s.Ended, func(e Ended) bool { return e.Subject == verdict }); i >= 0 {
+		return s.Ended[i].Verdict
+	}
+	return treaty.Hash{}
+}

@@ -1,0 +1,124 @@
+package inquiry
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"truceline/consensus/tally/internal/verdicts"
+	"truceline/treaty"
+)
+
+// buildVerdict combines a quorum's determinations into a verdict, with the same medians as for attestations.
+func (s *State) buildVerdict(q *Pending, quorum []*vote, sources nationSet, now treaty.Time) *treaty.Verdict {
+	agreed := &quorum[0].Body
+	v := &treaty.Verdict{
+		Incident: q.id, Inquiry: q.id, Amends: q.subjectID, Basis: treaty.BasisInquiry,
+		Outcome: agreed.Finding, Party: agreed.Party, Clause: agreed.Clause, Independent: s.nationsOf(sources),
+		LedgerTime: s.net.Accord.Policy.EntryTime(now), Exercise: s.net.Accord.Exercise,
+	}
+	var group []*treaty.Determination
+	var voters []treaty.Nation
+	for _, x := range q.Votes {
+		voters = append(voters, x.Nation)
+		if d := &x.Body; x.agrees(quorum[0]) {
+			group, v.Attesters = append(group, d), append(v.Attesters, x.Nation)
+		} else {
+			v.Dissents = append(v.Dissents, treaty.Dissent{Nation: x.Nation, Finding: d.Finding, Party: d.Party})
+		}
+	}
+	v.Missing = s.net.Missing(voters)
+	v.Position = verdicts.MedianPosition(group, func(d *treaty.Determination) treaty.Position { return d.Position })
+	v.Class = verdicts.Mode(group, func(d *treaty.Determination) treaty.EventClass { return d.Class })
+	v.Time = verdicts.Median(group, func(d *treaty.Determination) treaty.Time { return d.Time })
+	v.Confidence = verdicts.Median(group, func(d *treaty.Determination) treaty.Confidence { return d.Confidence })
+	if s.net.Accord.Policy.HasPublicLog() {
+		v.Witnesses, v.Independent = uint32(len(v.Independent)), nil
+	}
+	subject, accord := q.subject()
+	if subject != nil {
+		v.Incident, v.Case = subject.Incident, subject.Case
+		if accord != s.net.Digest {
+			v.EarlierAccord = accord
+		}
+	}
+	v.Summary = s.verdictSummary(v, subject)
+	return v
+}
+
+// conclude ends an inquiry with verdict v, and hands v to the tally. It returns the verdict's entry, followed by the
+// entries that it causes.
+func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time) (entries [][]byte) {
+	subject, _ := q.subject()
+	counted, countedAt := s.alreadyCounted(t, v, subject)
+	switch {
+	case v.Outcome != treaty.Breach:
+	case s.net.Accord.Policy.CountsActTimes():
+		v.CountsAt = cmp.Or(countedAt, v.Time)
+	default:
+		v.CountsAt = cmp.Or(countedAt, v.LedgerTime)
+	}
+	entry := s.net.VerdictEntry(v)
+	id := treaty.HashOf(entry)
+
+	e := Ended{Verdict: id, Subject: v.Amends}
+	if v.Outcome != treaty.Inconclusive {
+		e.Act = verdicts.ActOf(v)
+	}
+	if t.CountsForTrigger(v) {
+		e.Party, e.CountsAt = v.Party, v.CountsAt
+	}
+	if subject != nil {
+		e.SubjectAct, e.Overturned = verdicts.ActOf(subject), v.Overturns(subject)
+	}
+	entries = append([][]byte{entry}, s.end(q, treaty.InquiryDecided, e, now)...)
+	entries = append(entries, s.ReplaceSubject(now, v.Amends, entry)...)
+	return append(entries, t.Adopt(now, id, v, subject, counted)...)
+}
+
+// alreadyCounted returns the earlier verdict by which the breach in v has already counted toward a consultation, and
+// the time for which it counted. That is the subject or another inquiry's verdict. Both results are zero if none has.
+func (s *State) alreadyCounted(t Tally, v, subject *treaty.Verdict) (treaty.Hash, treaty.Time) {
+	if subject != nil && subject.Party == v.Party && t.CountsForTrigger(subject) {
+		return v.Amends, subject.TriggerTime()
+	}
+	for _, e := range s.Ended {
+		sameBreach := e.CountsAt != 0 && e.Party == v.Party && e.Act.Matches(v.Time, v.Position)
+		if sameBreach && !s.superseded(t, e.Verdict, treaty.Hash{}) {
+			return e.Verdict, e.CountsAt
+		}
+	}
+	return treaty.Hash{}, 0
+}
+
+// verdictSummary returns the summary of an inquiry's verdict. The text is signed: rewording it changes the rules.
+func (s *State) verdictSummary(v, subject *treaty.Verdict) string {
+	var b strings.Builder
+	if v.Exercise {
+		b.WriteString("EXERCISE. ")
+	}
+	switch v.Outcome {
+	case treaty.Breach:
+		fmt.Fprintf(&b, "Breach by %s of clause %s, %s",
+			verdicts.PartyText(s.net, v.Party), v.Clause, verdicts.ClauseText(s.net, v.Clause))
+	case treaty.NoBreach:
+		b.WriteString("No breach")
+	default:
+		b.WriteString("Inconclusive")
+	}
+	fmt.Fprintf(&b, ": %s at %s, %s; determined by %d of %d nations in inquiry %s. Confidence is %s.",
+		verdicts.CodeText(v.Class.String()), verdicts.PositionText(v.Position), verdicts.TimeText(v.Time),
+		len(v.Attesters), s.net.N, v.Inquiry.Short(), v.Confidence)
+	switch {
+	case subject == nil:
+	case subject.Outcome != treaty.Breach:
+		b.WriteString(" This supersedes an earlier verdict.")
+	case !v.Overturns(subject):
+		b.WriteString(" This confirms and supersedes an earlier verdict.")
+	case subject.Basis == treaty.BasisPresumed:
+		fmt.Fprintf(&b, " This rebuts the presumed breach by %s.", verdicts.PartyText(s.net, subject.Party))
+	default:
+		fmt.Fprintf(&b, " This overturns the finding of a breach by %s.", verdicts.PartyText(s.net, subject.Party))
+	}
+	return b.String()
+}

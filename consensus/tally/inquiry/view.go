@@ -1,0 +1,105 @@
+package inquiry
+
+import (
+	"slices"
+
+	"truceline/treaty"
+)
+
+// View describes a requested or open inquiry.
+type View struct {
+	ID treaty.Hash
+	treaty.Inquiry
+	// Subject is the verdict that a decision would supersede; zero for an area.
+	Subject treaty.Hash
+	// Exhibits are the ids of the exhibits' records, in ledger order.
+	Exhibits []treaty.Hash
+	// Agreeing is the largest group of nations that agree, and Sources the number of sources on which it relies.
+	Agreeing []treaty.Nation
+	Sources  int
+	// HeardAt is the end of the hearing of the party that Agreeing accuses, or zero if that hearing has not started.
+	HeardAt treaty.Time
+	// Lapsed lists, under rules 4, the nations that have not voted again since a change of subject voided their votes.
+	Lapsed []treaty.Nation
+}
+
+// Views returns the requested and open inquiries, oldest first.
+func (s *State) Views() (views []View) {
+	for _, q := range s.Pending {
+		views = append(views, s.view(q))
+	}
+	return views
+}
+
+// View returns the requested or open inquiry with the given id.
+func (s *State) View(id treaty.Hash) (View, bool) {
+	if q := s.find(id); q != nil {
+		return s.view(q), true
+	}
+	return View{}, false
+}
+
+func (s *State) view(q *Pending) View {
+	v, group := View{ID: q.id, Inquiry: s.describe(q), Subject: q.subjectID}, q.largestAgreement()
+	for _, x := range q.Exhibits {
+		v.Exhibits = append(v.Exhibits, x.Record)
+	}
+	for _, x := range group {
+		v.Agreeing = append(v.Agreeing, x.Nation)
+	}
+	v.Sources, v.Lapsed = s.sourcesOf(q, group).Count(), s.nationsOf(q.Lapsed)
+	for _, h := range s.hearings(q) {
+		if len(group) > 0 && h.Party == group[0].Body.Party {
+			v.HeardAt = s.hearingEnd(h)
+		}
+	}
+	return v
+}
+
+func (s *State) describe(q *Pending) treaty.Inquiry {
+	e := treaty.Inquiry{
+		Request: q.Request, State: treaty.InquiryRequested, Joined: s.nationsOf(q.Joined),
+		Deadline: s.deadline(q), Votes: []treaty.InquiryVote{}, Exercise: s.net.Accord.Exercise,
+		Successor: s.successorOf(q),
+	}
+	if q.Open {
+		e.State, e.Opened, e.HearingEnds = treaty.InquiryOpen, q.Since, s.hearingEnd(hearing{Since: q.Since})
+	}
+	for _, h := range q.Hearings {
+		e.Accused, e.HearingEnds = h.Party, s.hearingEnd(h)
+	}
+	for _, v := range q.Votes {
+		e.Votes = append(e.Votes, treaty.InquiryVote{
+			Nation: v.Nation, Record: v.Record, Finding: v.Body.Finding, Party: v.Body.Party, Clause: v.Body.Clause,
+		})
+	}
+	return e
+}
+
+// ClosesAct reports whether a recent inquiry has closed the act at time t and position p, so that no node may judge it.
+func (s *State) ClosesAct(t treaty.Time, p treaty.Position) bool {
+	return slices.ContainsFunc(s.Ended, func(e Ended) bool { return e.Act.Matches(t, p) || e.SubjectAct.Matches(t, p) })
+}
+
+// ClosedVerdicts returns the ids of the subjects and findings of recently decided inquiries.
+func (s *State) ClosedVerdicts() (ids []treaty.Hash) {
+	for _, e := range s.Ended {
+		if e.SubjectAct != nil {
+			ids = append(ids, e.Subject)
+		}
+		if e.Act != nil {
+			ids = append(ids, e.Verdict)
+		}
+	}
+	return ids
+}
+
+// Overturned returns the ids of the breaches that recent inquiries have overturned or rebutted.
+func (s *State) Overturned() (ids []treaty.Hash) {
+	for _, e := range s.Ended {
+		if e.Overturned {
+			ids = append(ids, e.Subject)
+		}
+	}
+	return ids
+}
