@@ -1,62 +1,64 @@
 package ballistic
 
 import (
-	"errors"
+	"fmt"
 	"math"
 
 	"truceline/attribution/num"
 )
 
-// ISO 2533:1975, geopotential heights: the troposphere, and the stratosphere to 32 km.
+// Constants of the ISO 2533:1975 standard atmosphere up to 32 km. Heights are geopotential.
 const (
-	gasR                 = 287.05287 // J/(kg K)
-	gasGamma             = 1.4       // ratio of specific heats
-	gravity0             = 9.80665   // m/s^2
-	isoRadius            = 6_356_766 // metres, for geopotential height
-	tropopause, tropoTop = 11_000.0, 22632.04
-	stratoTop, strato    = 20_000.0, 5474.877
-	lapse                = 0.0065
+	gasR                            = 287.05287 // J/(kg K)
+	gasGamma                        = 1.4       // ratio of specific heats
+	gravity0                        = 9.80665   // m/s^2
+	isoRadiusM                      = 6_356_766 // earth's radius for geopotential height
+	tropopauseM, tropopausePa       = 11_000.0, 22632.04
+	isothermalTopM, isothermalTopPa = 20_000.0, 5474.877
+	lapseKPerM                      = 0.0065
 )
 
-// maxLevels bounds a profile: METCM has 32 zones.
+// maxLevels bounds a weather profile. A METCM artillery weather message has 32 zones.
 const maxLevels = 64
 
 // Level is the weather at one height.
 type Level struct {
 	Height      float64 // above the ellipsoid, metres
-	Temperature float64 // virtual, kelvin
+	Temperature float64 // virtual temperature, kelvin
 	Pressure    float64 // pascal
-	WindEast    float64 // where the air goes to, m/s
+	WindEast    float64 // eastward velocity of the air, m/s
 	WindNorth   float64
 }
 
-// Air is the atmosphere by height. The zero Air is the ISO standard atmosphere without wind.
+// Air is a profile of the atmosphere by height. The zero Air is the ISO standard atmosphere without wind.
 type Air struct {
 	levels []Level
 	logP   []float64
 }
 
-// Sample is the air at one place.
+// Sample is the state of the air at one height, in SI units. Sound is the speed of sound.
 type Sample struct {
 	Temperature, Pressure, Density, Sound float64
 	WindEast, WindNorth                   float64
 }
 
-// NewAir takes a profile, lowest level first. Between levels temperature, wind and the logarithm of the pressure are
-// linear; beyond them the standard atmosphere goes on, shifted to meet the outermost level.
+// NewAir returns the atmosphere for a weather profile, given lowest level first. Temperature, wind and log pressure are
+// interpolated linearly. Beyond the profile it uses the standard atmosphere, shifted to meet the outermost level.
 func NewAir(levels []Level) (*Air, error) {
 	if len(levels) > maxLevels {
-		return nil, errors.New("a weather profile has at most 64 levels")
+		return nil, fmt.Errorf("a weather profile has at most 64 levels, not %d", len(levels))
 	}
 	a := &Air{}
 	for i, l := range levels {
 		switch {
 		case !within(l.Height, -1000, 32_000) || !within(l.Temperature, 150, 350) || !within(l.Pressure, 100, 120_000):
-			return nil, errors.New("a weather level is out of range: use metres, kelvin, pascal")
+			return nil, fmt.Errorf("weather level %d is out of range (%g m, %g K, %g Pa): "+
+				"use metres, kelvin and pascal",
+				i, l.Height, l.Temperature, l.Pressure)
 		case !within(l.WindEast, -150, 150) || !within(l.WindNorth, -150, 150):
-			return nil, errors.New("a wind above 150 m/s: give metres a second")
+			return nil, fmt.Errorf("weather level %d has a wind above 150 m/s: use metres per second", i)
 		case i > 0 && !(l.Height >= levels[i-1].Height+1):
-			return nil, errors.New("weather levels must rise by a metre or more")
+			return nil, fmt.Errorf("weather level %d is less than 1 m above the previous level: sort them by height", i)
 		}
 		a.levels = append(a.levels, l)
 		a.logP = append(a.logP, num.Log(l.Pressure))
@@ -64,10 +66,10 @@ func NewAir(levels []Level) (*Air, error) {
 	return a, nil
 }
 
-// within is false for NaN.
+// within reports whether lo <= x <= hi. It is false for NaN.
 func within(x, lo, hi float64) bool { return x >= lo && x <= hi }
 
-// At is the air at a height above the ellipsoid; heights are clamped to -2..32 km.
+// At returns the air at h metres above the ellipsoid. It clamps h to between -2 km and 32 km.
 func (a *Air) At(h float64) Sample {
 	h = min(max(h, -2000), 32_000)
 	s := standard(h)
@@ -99,18 +101,20 @@ func (a *Air) At(h float64) Sample {
 	return s
 }
 
-// standard is ISO 2533 at a geometric height; temperature and pressure only.
-func standard(h float64) Sample { return geopotential(float64(isoRadius*h) / (isoRadius + h)) }
+// standard returns the ISO 2533 temperature and pressure at a geometric height.
+func standard(h float64) Sample { return geopotential(float64(isoRadiusM*h) / (isoRadiusM + h)) }
 
 func geopotential(h float64) Sample {
 	const k = gravity0 / gasR
 	switch {
-	case h <= tropopause:
-		t := 288.15 - float64(lapse*h)
-		return Sample{Temperature: t, Pressure: float64(101325 * num.Exp(float64(k/lapse*num.Log(t/288.15))))}
-	case h <= stratoTop:
-		return Sample{Temperature: 216.65, Pressure: float64(tropoTop * num.Exp(float64(-k/216.65*(h-tropopause))))}
+	case h <= tropopauseM:
+		t := 288.15 - float64(lapseKPerM*h)
+		return Sample{Temperature: t, Pressure: float64(101325 * num.Exp(float64(k/lapseKPerM*num.Log(t/288.15))))}
+	case h <= isothermalTopM:
+		return Sample{
+			Temperature: 216.65, Pressure: float64(tropopausePa * num.Exp(float64(-k/216.65*(h-tropopauseM)))),
+		}
 	}
-	t := 216.65 + float64(0.001*(h-stratoTop))
-	return Sample{Temperature: t, Pressure: float64(strato * num.Exp(float64(-k/0.001*num.Log(t/216.65))))}
+	t := 216.65 + float64(0.001*(h-isothermalTopM))
+	return Sample{Temperature: t, Pressure: float64(isothermalTopPa * num.Exp(float64(-k/0.001*num.Log(t/216.65))))}
 }

@@ -1,17 +1,17 @@
 package ballistic
 
 import (
-	"errors"
+	"fmt"
 	"math"
 )
 
-// knot is one line of a drag table.
+// knot is one row of a drag table.
 type knot struct{ mach, cd float64 }
 
-// Curve is a drag coefficient by Mach number, linear between its knots and level beyond them.
+// Curve gives the drag coefficient by Mach number. It is linear between its knots and constant beyond them.
 type Curve struct{ knots []knot }
 
-// CD is the coefficient at a Mach number and its slope there.
+// CD returns the drag coefficient at a Mach number, and its derivative there.
 func (c *Curve) CD(mach float64) (cd, slope float64) {
 	k := c.knots
 	if !(mach > k[0].mach) {
@@ -32,10 +32,13 @@ func (c *Curve) CD(mach float64) (cd, slope float64) {
 	return k[lo].cd + float64(slope*(mach-k[lo].mach)), slope
 }
 
-// DragK is i*pi*d²/(8m), m²/kg: what the air's density and a curve's coefficient are multiplied by.
+// DragK returns the drag constant K = form·π·diameter²/(8·mass), in m²/kg. The deceleration is K times the air's
+// density, the drag coefficient and the squared airspeed.
 func DragK(form, diameter, mass float64) (float64, error) {
 	if !within(form, 0.1, 10) || !within(diameter, 0.001, 2) || !within(mass, 0.001, 10_000) {
-		return 0, errors.New("a shell is 1 mm to 2 m wide, 1 g to 10 t heavy, with a form factor of 0.1 to 10")
+		return 0, fmt.Errorf("shell of %g m and %g kg with form factor %g: "+
+			"want a diameter of 1 mm to 2 m, a mass of 1 g to 10 t, and a form factor of 0.1 to 10",
+			diameter, mass, form)
 	}
 	return float64(form * math.Pi * diameter * diameter / (8 * mass)), nil
 }
@@ -48,11 +51,11 @@ func curve(mach, cd []float64) *Curve {
 	return c
 }
 
-// G7 is the drag of the long boat-tailed standard projectile. G1 and G7 are the measured tables of the US Army
-// Ballistic Research Laboratory, as R. McCoy's programs use and JBM Ballistics publishes them (mcg1, mcg7).
+// G7 returns the drag curve of the long boat-tailed standard projectile. G1 and G7 are the measured tables of the US
+// Army Ballistic Research Laboratory, as used by R. McCoy's programs and published by JBM Ballistics (mcg1, mcg7).
 func G7() *Curve { return curve(g7Mach, g7CD) }
 
-// G1 is the drag of the flat-based standard projectile.
+// G1 returns the drag curve of the flat-based standard projectile.
 func G1() *Curve { return curve(g1Mach, g1CD) }
 
 var (

@@ -7,7 +7,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// fix follows the solution to the ground at both ends.
+// fix extrapolates the fitted trajectory to the ground at both ends. It scales the covariance by misfit if that exceeds
+// 1.
 func (f *fit) fix(misfit float64) (*Fix, error) {
 	cov, ok := invert(&f.normal)
 	if !ok {
@@ -21,26 +22,26 @@ func (f *fit) fix(misfit float64) (*Fix, error) {
 	}
 	first, last := f.ends()
 	fl, b := f.launch(), f.shell()
-	f.w.to(&fl, b, f.tr.Plots[first].T)
+	f.w.advanceTo(&fl, b, f.tr.Plots[first].T)
 	out := &Fix{
-		First: fl.state(), LogK: f.v[pK], LogKSigma: math.Sqrt(cov[pK][pK]), North: f.v[pNorth], Misfit: misfit,
-		Used: f.use,
+		First: fl.state(), LogK: f.estimate[pK], LogKSigma: math.Sqrt(cov[pK][pK]), North: f.estimate[pNorth],
+		Misfit: misfit, Used: f.used,
 	}
 	back := fl
 	g := *fl.g
 	back.g = &g
 	var err error
-	if out.Origin, err = f.ground(&back, b, -f.w.step(), f.tr.OriginHeight, vague, &cov); err != nil {
+	if out.Origin, err = f.toGround(&back, b, -f.w.step(), f.tr.OriginHeight, maxErrorM, &cov); err != nil {
 		return nil, err
 	}
 	v := back.state().V
 	level := math.Sqrt(num.Sq(v[0]) + num.Sq(v[1]))
 	out.Speed = math.Sqrt(num.Sq(level) + num.Sq(v[2]))
 	out.Elevation = num.Atan2(v[2], level)
-	f.w.to(&fl, b, f.tr.Plots[last].T)
-	// A shell seen only while it climbs is still above the ground at its last plot; below the ground is not a flight.
-	vaguest := cmp.Or(f.tr.VaguestImpact, vague)
-	if out.Impact, err = f.ground(&fl, b, f.w.step(), f.tr.ImpactHeight, vaguest, &cov); err != nil {
+	f.w.advanceTo(&fl, b, f.tr.Plots[last].T)
+	// Extrapolate forwards from the last plot. A track that ends below the ground has no impact, and is rejected.
+	vaguest := cmp.Or(f.tr.VaguestImpact, maxErrorM)
+	if out.Impact, err = f.toGround(&fl, b, f.w.step(), f.tr.ImpactHeight, vaguest, &cov); err != nil {
 		return nil, err
 	}
 	return out, nil
@@ -48,7 +49,7 @@ func (f *fit) fix(misfit float64) (*Fix, error) {
 
 func (f *fit) ends() (first, last int) {
 	first = -1
-	for i, u := range f.use {
+	for i, u := range f.used {
 		if u && first < 0 {
 			first = i
 		}
@@ -59,20 +60,21 @@ func (f *fit) ends() (first, last int) {
 	return first, last
 }
 
-// ground follows a flight to a height and says how well the place is known.
-func (f *fit) ground(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
+// toGround integrates fl in steps of dt to the given height, and returns that point with its covariance. It returns
+// ErrVague if the error reaches vaguest metres.
+func (f *fit) toGround(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
 	from := fl.state()
 	if err := f.w.cross(fl, b, dt, height, false); err != nil {
 		return Place{}, err
 	}
-	arcOnly := from.flight() // what K does on the unseen arc alone
+	arcOnly := from.flight() // gives the sensitivity to K over the extrapolated arc alone
 	arcOnly.g = &[6][params]float64{}
-	f.w.to(&arcOnly, b, fl.t)
+	f.w.advanceTo(&arcOnly, b, fl.t)
 	x := &fl.x
 	if !(math.Abs(x[5]) > 1) {
 		return Place{}, ErrVague
 	}
-	// An error of height moves the crossing along the path.
+	// An error in height moves the ground point along the trajectory.
 	slope := [2]float64{x[3] / x[5], x[4] / x[5]}
 	var g [2][nPar]float64
 	for i := range 2 {
@@ -81,12 +83,12 @@ func (f *fit) ground(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPa
 		}
 	}
 	var c [2][2]float64
-	de, dn := x[0]-from.P[0], x[1]-from.P[1] // the unseen arc
+	de, dn := x[0]-from.P[0], x[1]-from.P[1] // horizontal extent of the extrapolated arc
 	var form [2]float64
 	for i := range 2 {
-		form[i] = float64(shape * (arcOnly.g[i][pK] - num.Mul(slope[i], arcOnly.g[2][pK])))
+		form[i] = float64(dragShapeSigma * (arcOnly.g[i][pK] - num.Mul(slope[i], arcOnly.g[2][pK])))
 	}
-	arc := [2]float64{num.Mul(arcModel, de), num.Mul(arcModel, dn)}
+	arc := [2]float64{num.Mul(unseenArcError, de), num.Mul(unseenArcError, dn)}
 	for i := range 2 {
 		for j := range 2 {
 			for a := range nPar {

@@ -10,8 +10,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// golden is the digest of a flight and a fit to the last bit. It changes when the method does, and then on every
-// processor.
+// golden is the digest of the exact bits of one trajectory and one fit. It is the same on every processor, and changes
+// only with the method.
 const golden = "0087a93fe5288a6920ae84804ef892fe9e491764b8b9cfd123371c7a1e7b781a"
 
 // TestGolden catches results that depend on the processor or the compiler. Its input is made without package math's

@@ -2,53 +2,54 @@ package ballistic
 
 import (
 	"errors"
+	"fmt"
 	"math"
 
 	"truceline/attribution/num"
 )
 
 const (
-	fine      = 0.05 // seconds, of the Runge-Kutta rule unless the World says otherwise
-	maxFlight = 400  // seconds either way
-	earthR    = 6_371_000
-	spin      = 7.292115e-5 // of the earth, rad/s
-	params    = 9           // position, velocity, ln K, wind east and north
+	defaultStepS     = 0.05 // Runge-Kutta step if World.Step is 0
+	maxFlightS       = 400  // longest integration, forwards or backwards
+	earthRadiusM     = 6_371_000
+	earthRateRadPerS = 7.292115e-5 // earth's rotation rate
+	params           = 9           // number of parameters: position (3), velocity (3), ln K, wind (2)
 )
 
-// ErrNoGround says that a flight does not reach the height asked for within the bounds of the model.
+// ErrNoGround is returned if a trajectory does not reach the requested height within the model's bounds.
 var ErrNoGround = errors.New("the flight does not reach that height within 400 s, " +
 	"2 km below and 60 km above the origin")
 
-// World is what a shell flies in. Latitude and Height are the origin's.
+// World is the environment of a trajectory. Latitude (radians) and Height (metres) locate the frame's origin.
 type World struct {
 	Latitude, Height float64
 	Air              *Air
 	Curve            *Curve
-	// Flat is the world of range tables that were computed by hand: a plane that does not turn, with gravity the same
-	// everywhere.
+	// Flat selects the model of old range tables: a flat earth without rotation, and constant gravity.
 	Flat bool
-	// Step is the time between two points of a path, 0.01 to 0.5 s; 0 is 0.05. With 0.25 a shell of 40 s falls within a
-	// metre of where it falls with 0.05, at a fifth of the cost.
+	// Step is the integration step, from 0.01 to 0.5 s; 0 selects 0.05. A step of 0.25 moves the impact of a 40 s
+	// flight by less than a metre, at a fifth of the cost.
 	Step float64
 }
 
 func (w *World) step() float64 {
 	if w.Step == 0 {
-		return fine
+		return defaultStepS
 	}
 	return w.Step
 }
 
-// State is a shell at a time, in the world's frame.
+// State is a shell's position P and velocity V at time T, in the world's frame.
 type State struct {
 	T    float64
 	P, V [3]float64
 }
 
-// Shell is what the air does to it: K of DragK, and a wind on top of the profile's.
+// Shell holds a flight's drag constant K (see DragK), and a wind in m/s that is added to the profile's.
 type Shell struct{ K, WindEast, WindNorth float64 }
 
-// flight is a state with its partial derivatives by the parameters, if wanted.
+// flight is the integrator's state: position and velocity x at time t, and optionally their partial derivatives g with
+// respect to the parameters.
 type flight struct {
 	t float64
 	x [6]float64
@@ -61,49 +62,58 @@ type rate struct {
 	g [6][params]float64
 }
 
-// check refuses what the model is not for.
+// check returns an error if the world, the state or the shell is outside the model's range.
 func (w *World) check(s State, b Shell) error {
-	ok := w.Air != nil && (w.Step == 0 || within(w.Step, 0.01, 0.5)) && w.Curve != nil &&
-		within(w.Latitude, -math.Pi/2, math.Pi/2) && within(w.Height, -500, 9000) &&
-		within(b.K, 1e-7, 1) && within(b.WindEast, -150, 150) && within(b.WindNorth, -150, 150) &&
-		within(s.T, -1e6, 1e6)
-	for i := range 3 {
-		ok = ok && within(s.P[i], -200_000, 200_000) && within(s.V[i], -3000, 3000)
+	switch {
+	case w.Air == nil || w.Curve == nil:
+		return errors.New("the world has no atmosphere or no drag curve: set Air and Curve")
+	case w.Step != 0 && !within(w.Step, 0.01, 0.5):
+		return fmt.Errorf("step of %g s is out of range: use 0.01 to 0.5", w.Step)
+	case !within(w.Latitude, -math.Pi/2, math.Pi/2) || !within(w.Height, -500, 9000):
+		return fmt.Errorf("origin at latitude %g rad and height %g m is out of range", w.Latitude, w.Height)
+	case !within(b.K, 1e-7, 1):
+		return fmt.Errorf("drag constant of %g m²/kg is out of range: use 1e-7 to 1", b.K)
+	case !within(b.WindEast, -150, 150) || !within(b.WindNorth, -150, 150):
+		return fmt.Errorf("wind of (%g, %g) m/s is out of range: the limit is 150", b.WindEast, b.WindNorth)
+	case !within(s.T, -1e6, 1e6):
+		return fmt.Errorf("time of %g s is out of range: the limit is 1e6", s.T)
 	}
-	if !ok {
-		return errors.New("the shell's state is out of range: use metres and seconds within 200 km of " +
-			"the origin, K in m²/kg")
+	for i := range 3 {
+		if !within(s.P[i], -200_000, 200_000) || !within(s.V[i], -3000, 3000) {
+			return fmt.Errorf("position %g m or velocity %g m/s is out of range: the limits are 200 km and 3 km/s",
+				s.P, s.V)
+		}
 	}
 	return nil
 }
 
-// ground is the earth's radius, m, and how fast it turns, rad/s.
-func (w *World) ground() (radius, turns float64) {
+// earth returns the earth's radius in metres and its rotation rate in rad/s.
+func (w *World) earth() (radius, turns float64) {
 	if w.Flat {
 		return math.Inf(1), 0
 	}
-	return earthR, spin
+	return earthRadiusM, earthRateRadPerS
 }
 
-// above is the height of a point over the sphere through the origin.
-func (w *World) above(x, y, z float64) float64 {
-	r, _ := w.ground()
+// heightAbove returns the height of a point above the sphere through the origin.
+func (w *World) heightAbove(x, y, z float64) float64 {
+	r, _ := w.earth()
 	return z + (num.Sq(x)+num.Sq(y))/float64(2*r)
 }
 
-// gravity at a height, m/s²: normal gravity of WGS-84 (Somigliana, first terms), less with height, towards the middle
-// of the sphere.
+// gravity returns the acceleration of gravity at height h, in m/s². It is the WGS 84 normal gravity (first terms of
+// Somigliana's formula), reduced with height.
 func (w *World) gravity(sinLatitude, h float64) float64 {
 	if w.Flat {
 		return 9.80
 	}
-	return float64(9.780327 * (1 + float64(0.0053024*num.Sq(sinLatitude))) * (1 - float64(2*h/earthR)))
+	return float64(9.780327 * (1 + float64(0.0053024*num.Sq(sinLatitude))) * (1 - float64(2*h/earthRadiusM)))
 }
 
-// rateOf is the right side of the equations of motion, and of their variational equations where f.g is there.
+// rateOf evaluates the equations of motion into r, and also their variational equations if f.g is not nil.
 func (w *World) rateOf(f *flight, b Shell, r *rate) {
 	x := &f.x
-	up := w.above(x[0], x[1], x[2])
+	up := w.heightAbove(x[0], x[1], x[2])
 	h := w.Height + up
 	air := w.Air.At(h)
 	u := [3]float64{x[3] - air.WindEast - b.WindEast, x[4] - air.WindNorth - b.WindNorth, x[5]}
@@ -115,7 +125,7 @@ func (w *World) rateOf(f *flight, b Shell, r *rate) {
 
 	sl, cl := num.Sincos(w.Latitude)
 	g := w.gravity(sl, h)
-	radius, turns := w.ground()
+	radius, turns := w.earth()
 	oy, oz := float64(turns*cl), float64(turns*sl)
 	r.x[0], r.x[1], r.x[2] = x[3], x[4], x[5]
 	r.x[3] = -num.Mul(q, u[0]) - num.Mul(g/radius, x[0]) - float64(2*oy*x[5]) + float64(2*oz*x[4])
@@ -124,7 +134,7 @@ func (w *World) rateOf(f *flight, b Shell, r *rate) {
 	if f.g == nil {
 		return
 	}
-	var av [3][3]float64 // drag by velocity
+	var av [3][3]float64 // Jacobian of the drag with respect to velocity
 	along := 0.0
 	if speed > 1e-6 {
 		along = rk * (cd/speed + slope/air.Sound)
@@ -135,10 +145,11 @@ func (w *World) rateOf(f *flight, b Shell, r *rate) {
 		}
 		av[i][i] -= q
 	}
-	// Drag by height: the density falls hydrostatically, the sound with the temperature.
+	// Derivative of the drag with respect to height: density falls hydrostatically, and the speed of sound with
+	// temperature.
 	dt := 0.0
-	if h < tropopause {
-		dt = -lapse
+	if h < tropopauseM {
+		dt = -lapseKPerM
 	}
 	byH := -float64(q * ((-gravity0/gasR - dt) / air.Temperature))
 	byH += float64(rk * speed * slope * mach * dt / (2 * air.Temperature))
@@ -163,7 +174,7 @@ func (w *World) rateOf(f *flight, b Shell, r *rate) {
 	}
 }
 
-// advance is one step of the classical fourth-order Runge-Kutta rule; dt may be negative.
+// advance takes one classical fourth-order Runge-Kutta step. dt may be negative.
 func (w *World) advance(f *flight, b Shell, dt float64) {
 	var r, sum rate
 	at := flight{x: f.x}
@@ -197,10 +208,10 @@ func (w *World) advance(f *flight, b Shell, dt float64) {
 	f.t += dt
 }
 
-// to flies to a time, in equal steps of at most the world's.
-func (w *World) to(f *flight, b Shell, t float64) {
+// advanceTo integrates f to time t, in equal steps no longer than the world's step.
+func (w *World) advanceTo(f *flight, b Shell, t float64) {
 	d := t - f.t
-	n := min(int(math.Abs(d)/w.step())+1, maxFlight*100)
+	n := min(int(math.Abs(d)/w.step())+1, maxFlightS*100)
 	for range n {
 		w.advance(f, b, d/float64(n))
 	}
@@ -215,30 +226,30 @@ func (f *flight) state() State {
 	return State{T: f.t, P: [3]float64(f.x[:3]), V: [3]float64(f.x[3:])}
 }
 
-// At is the state at another time, later or earlier, at most 400 s off.
+// At returns the state at time t, which may be up to 400 s before or after s.
 func (w *World) At(s State, b Shell, t float64) (State, error) {
 	if err := w.check(s, b); err != nil {
 		return State{}, err
 	}
-	if !within(t-s.T, -maxFlight, maxFlight) {
+	if !within(t-s.T, -maxFlightS, maxFlightS) {
 		return State{}, errors.New("a flight is followed for 400 s at most")
 	}
 	f := s.flight()
-	w.to(&f, b, t)
+	w.advanceTo(&f, b, t)
 	return f.state(), nil
 }
 
-// Fall is the state where the shell comes down through a height, relative to the origin's sphere.
+// Fall returns the state at which the shell descends through a height above the origin's sphere.
 func (w *World) Fall(s State, b Shell, height float64) (State, error) {
 	return w.seek(s, b, w.step(), height, false)
 }
 
-// Rise is the state where, going back, it came up through a height.
+// Rise integrates backwards, and returns the state at which the shell climbed through a height.
 func (w *World) Rise(s State, b Shell, height float64) (State, error) {
 	return w.seek(s, b, -w.step(), height, false)
 }
 
-// Apex is the state at the top, ahead of s.
+// Apex returns the state at the highest point of the trajectory after s.
 func (w *World) Apex(s State, b Shell) (State, error) { return w.seek(s, b, w.step(), 0, true) }
 
 func (w *World) seek(s State, b Shell, dt, height float64, apex bool) (State, error) {
@@ -252,16 +263,17 @@ func (w *World) seek(s State, b Shell, dt, height float64, apex bool) (State, er
 	return f.state(), nil
 }
 
-// cross goes on until the height falls through the one wanted (seen in the direction of dt), or the climb ends.
+// cross integrates f in steps of dt until it drops through the given height or, if apex is set, until it stops
+// climbing.
 func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
-	radius, _ := w.ground()
+	radius, _ := w.earth()
 	left := func(f *flight) float64 {
 		if apex {
 			return f.x[5]
 		}
-		return w.above(f.x[0], f.x[1], f.x[2]) - height
+		return w.heightAbove(f.x[0], f.x[1], f.x[2]) - height
 	}
-	for range int(maxFlight / w.step()) {
+	for range int(maxFlightS / w.step()) {
 		before, at := left(f), *f
 		var g [6][params]float64
 		if f.g != nil {
@@ -271,7 +283,7 @@ func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
 		w.advance(&at, b, dt)
 		after := left(&at)
 		if before >= 0 && after < 0 {
-			// Within one step the path is all but straight: three corrections leave less than a millimetre.
+			// The path is almost straight within one step, so three Newton corrections leave less than a millimetre.
 			w.advance(f, b, float64(dt*before)/(before-after))
 			for range 3 {
 				speed := f.x[5] + (num.Mul(f.x[0], f.x[3])+num.Mul(f.x[1], f.x[4]))/radius

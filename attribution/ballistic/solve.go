@@ -6,11 +6,11 @@ import (
 	"truceline/attribution/num"
 )
 
-// solve takes damped Gauss-Newton steps, twelve at most, with the plots that are in use.
+// solve fits the used plots with up to twelve damped Gauss-Newton steps, and reports whether the estimate is valid.
 func (f *fit) solve() bool {
-	cost, damp := f.linear(), 1e-9
+	cost, damp := f.linearize(), 1e-9
 	for range 12 {
-		m, v := f.normal, f.v
+		m, v := f.normal, f.estimate
 		for i := range nPar {
 			m[i][i] += num.Mul(damp, m[i][i])
 		}
@@ -24,19 +24,19 @@ func (f *fit) solve() bool {
 			for k := range nPar {
 				s += num.Mul(inv[i][k], f.right[k])
 			}
-			f.v[i] += s
+			f.estimate[i] += s
 			if i < 3 {
 				far = max(far, math.Abs(s))
 			}
 		}
 		next := math.Inf(1)
 		if f.sane() {
-			next = f.linear()
+			next = f.linearize()
 		}
 		switch {
 		case !(next <= cost+1e-9):
-			f.v = v
-			f.linear()
+			f.estimate = v
+			f.linearize()
 			if damp = max(float64(100*damp), 1e-4); damp > 1e6 {
 				return true
 			}
@@ -49,7 +49,8 @@ func (f *fit) solve() bool {
 	return f.sane()
 }
 
-// invert a positive definite matrix by Cholesky, scaled to a unit diagonal; false if it is singular.
+// invert inverts a positive definite matrix by Cholesky decomposition, after scaling it to a unit diagonal. ok is false
+// if it is singular.
 func invert(m *[nPar][nPar]float64) (out [nPar][nPar]float64, ok bool) {
 	var l [nPar][nPar]float64
 	var d [nPar]float64

@@ -11,7 +11,7 @@ func launch(v, el float64) State {
 	return State{V: [3]float64{0, v * math.Cos(el), v * math.Sin(el)}}
 }
 
-// TestISO2533 catches a wrong atmosphere: seven lines of the standard, by geopotential height.
+// TestISO2533 catches a wrong atmosphere. It compares seven rows of the standard's table, by geopotential height.
 func TestISO2533(t *testing.T) {
 	for _, c := range [][5]float64{
 		{0, 288.15, 101325, 1.2250, 340.294},
@@ -22,7 +22,7 @@ func TestISO2533(t *testing.T) {
 		{15000, 216.65, 12044.6, 0.193674, 295.070},
 		{20000, 216.65, 5474.9, 0.088035, 295.070},
 	} {
-		s := (&Air{}).At(c[0] * isoRadius / (isoRadius - c[0]))
+		s := (&Air{}).At(c[0] * isoRadiusM / (isoRadiusM - c[0]))
 		for i, got := range []float64{s.Temperature, s.Pressure, s.Density, s.Sound} {
 			if math.Abs(got/c[i+1]-1) > 1e-5 {
 				t.Errorf("%v m: value %d is %v, want %v", c[0], i, got, c[i+1])
@@ -31,7 +31,7 @@ func TestISO2533(t *testing.T) {
 	}
 }
 
-// TestThereAndBack catches a sign: a flight followed to the end and back is where it was.
+// TestThereAndBack catches a sign error: integrating forwards and then backwards must return to the starting state.
 func TestThereAndBack(t *testing.T) {
 	w, b := world(), Shell{K: 2e-4, WindEast: 5}
 	s := launch(500, 0.7)
@@ -53,8 +53,8 @@ func TestThereAndBack(t *testing.T) {
 	}
 }
 
-// TestLongSteps catches steps that are too long for the path: a shell of 49 s must fall within a metre of where short
-// ones put it.
+// TestLongSteps catches an integration step that is too long: a 49 s flight must land within a metre of the short-step
+// result.
 func TestLongSteps(t *testing.T) {
 	short, long := world(), world()
 	long.Step = 0.25

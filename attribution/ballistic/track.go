@@ -2,6 +2,7 @@ package ballistic
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 
@@ -9,64 +10,68 @@ import (
 )
 
 const (
-	minPlots = 4
-	maxPlots = 400
-	maxTrack = 120   // seconds from the first plot to the last
-	gate     = 16.27 // chi-square of three degrees of freedom, 0.999
-	arcModel = 0.0025
-	// of ln K beyond the Mach numbers seen: half of the span of ln(Cd/G7) of the measured 155 mm M101, 0.25
-	shape = 0.12
-	vague = 3000 // metres: a place known worse says nothing
+	minPlots  = 4
+	maxPlots  = 400
+	maxTrackS = 120   // longest time from the first plot to the last
+	gateChi2  = 16.27 // 99.9 % quantile of chi-squared with three degrees of freedom
+	// unseenArcError is the model's error as a fraction of the extrapolated distance.
+	unseenArcError = 0.0025
+	// dragShapeSigma is the error of ln K at Mach numbers that the track did not cover. It is half the span, 0.25, of
+	// ln(Cd/G7) as measured for the 155 mm M101 shell.
+	dragShapeSigma = 0.12
+	maxErrorM      = 3000 // a point with a larger error is rejected
 )
 
-// Reasons why a track says nothing.
+// Errors that Locate returns for a track that gives no fix.
 var (
 	ErrFewPlots = errors.New("too few plots fit one trajectory: it needs at least four plots over one second, " +
 		"and 60 % of all")
-	ErrMisfit = errors.New("the plots are not free flight: a thrust, a lift, or noise beyond what the radar states")
+	ErrMisfit = errors.New("the plots are not free flight: thrust, lift, or more noise than the radar states")
 	ErrVague  = errors.New("the track does not locate the origin within 3 km")
 )
 
-// Plot is one measurement of a radar. Sigmas are one standard deviation; SigmaRate is 0 where there is no Doppler.
+// Plot is one radar measurement. Each sigma is one standard deviation. SigmaRate is 0 if the radar measures no Doppler.
 type Plot struct {
 	T                            float64 // seconds
-	Range, Azimuth, Elevation    float64 // metres, radians from north over east, radians above the horizon
-	Rate                         float64 // of range, m/s
+	Range, Azimuth, Elevation    float64 // metres; radians clockwise from north; radians above the horizon
+	Rate                         float64 // range rate, m/s
 	SigmaRange, SigmaAz, SigmaEl float64
 	SigmaRate                    float64
 }
 
-// Track is what one radar, at the world's origin, saw of one flight, and what is known beforehand.
+// Track holds the plots of one flight from a radar at the world's origin, and the priors for the fit.
 type Track struct {
-	Plots        []Plot  // in order of time
-	LogK         float64 // prior of ln K (DragK), natural logarithm
-	LogKSigma    float64 // 0.15 if the class is known
-	WindSigma    float64 // of each component on top of the profile, m/s
-	NorthSigma   float64 // of the radar's north, radians
-	SurveySigma  float64 // of the radar's place, metres
-	OriginHeight float64 // of the ground at the origin and the impact, metres above the world's origin
+	Plots       []Plot  // sorted by time
+	LogK        float64 // prior mean of ln K (see DragK)
+	LogKSigma   float64 // prior sigma of ln K; 0.15 if the type of shell is known
+	WindSigma   float64 // sigma of each wind component around the profile, m/s
+	NorthSigma  float64 // error of the radar's north alignment, radians
+	SurveySigma float64 // error of the radar's position, metres
+	// OriginHeight and ImpactHeight are the ground's heights at the trajectory's ends, in metres above the world's
+	// origin. GroundSigma is their error.
+	OriginHeight float64
 	ImpactHeight float64
 	GroundSigma  float64
-	// VaguestImpact is the largest error of an impact that is accepted, in metres; 0: 3 km, as for the origin.
+	// VaguestImpact is the largest accepted error of the impact, in metres. 0 selects 3 km, as for the origin.
 	VaguestImpact float64
 }
 
-// Place is a point on the ground with the covariance of east and north, m².
+// Place is a time and a point on the ground, with the east-north covariance in m².
 type Place struct {
 	T, East, North float64
 	EE, EN, NN     float64
 }
 
-// Fix is what a track says.
+// Fix is the trajectory estimated from a track.
 type Fix struct {
 	Origin, Impact  Place
-	First           State   // at the first plot that counts
+	First           State   // state at the first used plot
 	Speed           float64 // at the origin, m/s
 	Elevation       float64 // at the origin, radians
 	LogK, LogKSigma float64
-	North           float64 // the radar's north error, radians
-	Misfit          float64 // chi-square over degrees of freedom
-	Used            []bool  // by plot
+	North           float64 // estimated error of the radar's north alignment, radians
+	Misfit          float64 // reduced chi-squared
+	Used            []bool  // whether each plot passed the gate
 }
 
 const (
@@ -75,35 +80,36 @@ const (
 	nPar   = params + 1
 )
 
-// fit is a solution in the making.
+// fit is the working state of the least-squares fit of one track.
 type fit struct {
-	w      *World
-	tr     *Track
-	v      [nPar]float64 // the state at the first plot, ln K, wind, north
-	use    []bool
-	normal [nPar][nPar]float64
-	right  [nPar]float64
-	dist   []float64 // squared, whitened, by plot
+	w            *World
+	tr           *Track
+	estimate     [nPar]float64 // state at the first plot, ln K, wind, and north error
+	used         []bool
+	normal       [nPar][nPar]float64
+	right        [nPar]float64
+	mahalanobis2 []float64 // squared Mahalanobis distance of each plot
 }
 
-// Locate fits a flight to a track and follows it to the ground at both ends. The covariance holds noise, form, wind,
-// north, survey, terrain and a quarter of a percent of the unseen arc; it grows with a misfit, and never shrinks.
+// Locate fits a trajectory to a track, and extrapolates it to the ground at both ends. The covariances include plot
+// noise, drag shape, wind, north alignment, survey, terrain, and 0.25 % of the extrapolated arc. A poor fit enlarges
+// them, but a good fit never shrinks them.
 func (w *World) Locate(tr *Track) (*Fix, error) {
 	if err := w.checkTrack(tr); err != nil {
 		return nil, err
 	}
-	f := fit{w: w, tr: tr, use: make([]bool, len(tr.Plots)), dist: make([]float64, len(tr.Plots))}
+	f := fit{w: w, tr: tr, used: make([]bool, len(tr.Plots)), mahalanobis2: make([]float64, len(tr.Plots))}
 	if !f.start() {
 		return nil, ErrFewPlots
 	}
-	was := make([]bool, len(f.use))
-	for i, g := range [...]float64{400, 100, 30, gate, gate, gate} {
-		f.linear()
-		copy(was, f.use)
-		if f.choose(gate); i > 0 && slices.Equal(was, f.use) {
-			break // the same plots would give the same flight
+	was := make([]bool, len(f.used))
+	for i, g := range [...]float64{400, 100, 30, gateChi2, gateChi2, gateChi2} {
+		f.linearize()
+		copy(was, f.used)
+		if f.applyGate(gateChi2); i > 0 && slices.Equal(was, f.used) {
+			break // the gate selects the same plots, so the fit has converged
 		}
-		f.choose(g)
+		f.applyGate(g)
 		if !f.enough() {
 			return nil, ErrFewPlots
 		}
@@ -111,7 +117,7 @@ func (w *World) Locate(tr *Track) (*Fix, error) {
 			return nil, ErrMisfit
 		}
 	}
-	chi := f.linear()
+	chi := f.linearize()
 	dof := f.dof()
 	if dof < 1 {
 		return nil, ErrFewPlots
@@ -127,28 +133,42 @@ func (w *World) checkTrack(tr *Track) error {
 		return ErrFewPlots
 	}
 	if len(tr.Plots) > maxPlots {
-		return errors.New("a track has at most 400 plots: thin it out")
+		return fmt.Errorf("a track has at most 400 plots, not %d: thin it out", len(tr.Plots))
 	}
 	if err := w.check(State{}, Shell{K: num.Exp(tr.LogK)}); err != nil {
 		return err
 	}
-	if !within(tr.LogKSigma, 0.001, 3) || !within(tr.WindSigma, 0.01, 50) || !within(tr.NorthSigma, 1e-6, 0.2) ||
-		!within(tr.SurveySigma, 0, 1000) || !within(tr.GroundSigma, 0, 1000) ||
-		!within(tr.OriginHeight, -2000, 9000) || !within(tr.ImpactHeight, -2000, 9000) {
-		return errors.New("a prior of the track is out of bounds: sigmas above zero, heights in metres")
+	for _, prior := range [...]struct {
+		name          string
+		value, lo, hi float64
+	}{
+		{"LogKSigma", tr.LogKSigma, 0.001, 3},
+		{"WindSigma", tr.WindSigma, 0.01, 50},
+		{"NorthSigma", tr.NorthSigma, 1e-6, 0.2},
+		{"SurveySigma", tr.SurveySigma, 0, 1000},
+		{"GroundSigma", tr.GroundSigma, 0, 1000},
+		{"OriginHeight", tr.OriginHeight, -2000, 9000},
+		{"ImpactHeight", tr.ImpactHeight, -2000, 9000},
+	} {
+		if !within(prior.value, prior.lo, prior.hi) {
+			return fmt.Errorf("the track's %s of %g is out of bounds: use %g to %g",
+				prior.name, prior.value, prior.lo, prior.hi)
+		}
 	}
 	for i, p := range tr.Plots {
 		switch {
 		case !within(p.T, 0, 1e6) || i > 0 && !(p.T > tr.Plots[i-1].T):
-			return errors.New("plots must be in time order, starting at 0 s or later")
-		case !within(p.T-tr.Plots[0].T, 0, maxTrack):
-			return errors.New("a track lasts at most 120 s: cut it")
+			return fmt.Errorf("plot %d is at %g s: plots must be in time order, starting at 0 s or later", i, p.T)
+		case !within(p.T-tr.Plots[0].T, 0, maxTrackS):
+			return fmt.Errorf("plot %d is more than 120 s after the first: shorten the track", i)
 		case !within(p.Range, 10, 150_000) || !within(p.Azimuth, -7, 7) || !within(p.Elevation, -1.5, 1.5) ||
 			!within(p.Rate, -5000, 5000):
-			return errors.New("a plot is out of bounds: metres and radians, elevation below 1.5")
+			return fmt.Errorf("plot %d is out of bounds (range %g m, azimuth %g rad, elevation %g rad, rate %g m/s)",
+				i, p.Range, p.Azimuth, p.Elevation, p.Rate)
 		case !within(p.SigmaRange, 0.01, 5000) || !within(p.SigmaAz, 1e-6, 0.2) || !within(p.SigmaEl, 1e-6, 0.2) ||
 			p.SigmaRate != 0 && !within(p.SigmaRate, 0.001, 1000):
-			return errors.New("a plot's sigma is out of bounds: above zero")
+			return fmt.Errorf("plot %d has a sigma out of bounds (range %g m, azimuth %g rad, elevation %g rad, "+
+				"rate %g m/s)", i, p.SigmaRange, p.SigmaAz, p.SigmaEl, p.SigmaRate)
 		}
 	}
 	return nil
@@ -160,10 +180,10 @@ func (p *Plot) point() [3]float64 {
 	return [3]float64{float64(p.Range * ce * sa), float64(p.Range * ce * ca), num.Mul(p.Range, se)}
 }
 
-// start tries flights through pairs of plots, one early and one late, 25 at most, and keeps the one that most plots
-// like: the first that all of them do.
+// start finds an initial estimate, and reports whether it succeeded. It tries trajectories through up to 25 pairs of an
+// early and a late plot. It keeps the first that gates with every plot, or else the one with the lowest capped cost.
 func (f *fit) start() bool {
-	n, best, bestV := len(f.tr.Plots), math.Inf(1), f.v
+	n, best, bestV := len(f.tr.Plots), math.Inf(1), f.estimate
 	third := max(n/3, 1)
 	every := max(third/5, 1)
 	for i := 0; i < third && i < 5*every; i += every {
@@ -173,22 +193,23 @@ func (f *fit) start() bool {
 			}
 			f.measure(false)
 			sum, far := 0.0, 0.0
-			for _, d := range f.dist {
+			for _, d := range f.mahalanobis2 {
 				sum, far = sum+min(d, 400), max(far, d)
 			}
 			if sum < best {
-				best, bestV = sum, f.v
+				best, bestV = sum, f.estimate
 			}
 			if far < 400 {
 				return true
 			}
 		}
 	}
-	f.v = bestV
+	f.estimate = bestV
 	return !math.IsInf(best, 1)
 }
 
-// through shoots from one plot to the other.
+// through sets the estimate to the trajectory through plots a and b, by the shooting method, and reports whether it is
+// valid.
 func (f *fit) through(a, b *Plot) bool {
 	from, to, d := a.point(), b.point(), b.T-a.T
 	s := State{T: a.T, P: from}
@@ -210,19 +231,21 @@ func (f *fit) through(a, b *Plot) bool {
 	if err != nil {
 		return false
 	}
-	f.v = [nPar]float64{s.P[0], s.P[1], s.P[2], s.V[0], s.V[1], s.V[2], f.tr.LogK}
+	f.estimate = [nPar]float64{s.P[0], s.P[1], s.P[2], s.V[0], s.V[1], s.V[2], f.tr.LogK}
 	return f.sane()
 }
 
-func (f *fit) shell() Shell { return Shell{K: num.Exp(f.v[pK]), WindEast: f.v[7], WindNorth: f.v[8]} }
+func (f *fit) shell() Shell {
+	return Shell{K: num.Exp(f.estimate[pK]), WindEast: f.estimate[7], WindNorth: f.estimate[8]}
+}
 
 func (f *fit) state() State {
-	return State{T: f.tr.Plots[0].T, P: [3]float64(f.v[:3]), V: [3]float64(f.v[3:6])}
+	return State{T: f.tr.Plots[0].T, P: [3]float64(f.estimate[:3]), V: [3]float64(f.estimate[3:6])}
 }
 
 func (f *fit) sane() bool { return f.w.check(f.state(), f.shell()) == nil }
 
-// launch is the flight at the first plot, with its partial derivatives.
+// launch returns the integrator's state at the first plot, with its partial derivatives initialized.
 func (f *fit) launch() flight {
 	fl := f.state().flight()
 	fl.g = &[6][params]float64{}
@@ -232,10 +255,11 @@ func (f *fit) launch() flight {
 	return fl
 }
 
-// linear makes the normal equations of the plots in use, and returns their cost.
-func (f *fit) linear() float64 { return f.measure(true) }
+// linearize builds the normal equations of the priors and the used plots, and returns their chi-squared.
+func (f *fit) linearize() float64 { return f.measure(true) }
 
-// measure compares all plots with the flight; without partials it makes only their distances.
+// measure computes every plot's Mahalanobis distance from the estimated trajectory. With partials it also builds the
+// normal equations, and returns the chi-squared.
 func (f *fit) measure(partials bool) float64 {
 	f.normal, f.right = [nPar][nPar]float64{}, [nPar]float64{}
 	cost := 0.0
@@ -256,7 +280,7 @@ func (f *fit) measure(partials bool) float64 {
 	}{{pK, f.tr.LogK, f.tr.LogKSigma}, {7, 0, f.tr.WindSigma}, {8, 0, f.tr.WindSigma}, {pNorth, 0, f.tr.NorthSigma}} {
 		var j [nPar]float64
 		j[p.i] = 1
-		cost += add(p.mean-f.v[p.i], p.sigma, &j)
+		cost += add(p.mean-f.estimate[p.i], p.sigma, &j)
 	}
 	fl, b := f.launch(), f.shell()
 	if !partials {
@@ -265,19 +289,19 @@ func (f *fit) measure(partials bool) float64 {
 	for i := range f.tr.Plots {
 		p := &f.tr.Plots[i]
 		if p.T > fl.t {
-			f.w.to(&fl, b, p.T)
+			f.w.advanceTo(&fl, b, p.T)
 		}
 		var r [4]float64
 		var j [4][nPar]float64
-		f.compare(p, &fl, &r, &j)
-		f.dist[i] = num.Sq(r[0]/p.SigmaRange) + num.Sq(r[1]/p.SigmaAz) + num.Sq(r[2]/p.SigmaEl)
+		f.residuals(p, &fl, &r, &j)
+		f.mahalanobis2[i] = num.Sq(r[0]/p.SigmaRange) + num.Sq(r[1]/p.SigmaAz) + num.Sq(r[2]/p.SigmaEl)
 		if p.SigmaRate > 0 {
-			f.dist[i] += num.Sq(r[3] / p.SigmaRate)
+			f.mahalanobis2[i] += num.Sq(r[3] / p.SigmaRate)
 		}
-		if !(f.dist[i] < 1e12) {
-			f.dist[i] = 1e12
+		if !(f.mahalanobis2[i] < 1e12) {
+			f.mahalanobis2[i] = 1e12
 		}
-		if !f.use[i] || !partials {
+		if !f.used[i] || !partials {
 			continue
 		}
 		cost += add(r[0], p.SigmaRange, &j[0]) + add(r[1], p.SigmaAz, &j[1]) + add(r[2], p.SigmaEl, &j[2])
@@ -288,14 +312,14 @@ func (f *fit) measure(partials bool) float64 {
 	return cost
 }
 
-// compare is a plot less what the flight predicts of it, and the prediction's derivatives.
-func (f *fit) compare(p *Plot, fl *flight, r *[4]float64, j *[4][nPar]float64) {
+// residuals stores the plot's residuals of range, azimuth, elevation and range rate in r, and their Jacobian in j.
+func (f *fit) residuals(p *Plot, fl *flight, r *[4]float64, j *[4][nPar]float64) {
 	x := &fl.x
 	h2 := max(num.Sq(x[0])+num.Sq(x[1]), 1)
 	h := math.Sqrt(h2)
 	d := math.Sqrt(h2 + num.Sq(x[2]))
 	rate := (num.Mul(x[0], x[3]) + num.Mul(x[1], x[4]) + num.Mul(x[2], x[5])) / d
-	sa, ca := num.Sincos(p.Azimuth - f.v[pNorth])
+	sa, ca := num.Sincos(p.Azimuth - f.estimate[pNorth])
 	r[0] = p.Range - d
 	r[1] = -num.Atan2(num.Mul(x[0], ca)-num.Mul(x[1], sa), num.Mul(x[0], sa)+num.Mul(x[1], ca))
 	r[2] = p.Elevation - num.Atan2(x[2], h)
@@ -322,19 +346,20 @@ func (f *fit) compare(p *Plot, fl *flight, r *[4]float64, j *[4][nPar]float64) {
 	j[1][pNorth] = 1
 }
 
-func (f *fit) choose(gate float64) {
-	for i, d := range f.dist {
+func (f *fit) applyGate(gate float64) {
+	for i, d := range f.mahalanobis2 {
 		if f.tr.Plots[i].SigmaRate > 0 {
-			d = float64(d * 0.88) // 18.47, the quantile of four degrees of freedom
+			// scale by 16.27/18.47, the ratio of the quantiles for three and four degrees of freedom
+			d = float64(d * 0.88)
 		}
-		f.use[i] = d < gate
+		f.used[i] = d < gate
 	}
 }
 
-// enough reports whether the plots in use can carry a fix.
+// enough reports whether the used plots suffice for a fix: at least minPlots, 60 % of all, and one second.
 func (f *fit) enough() bool {
 	n, first, last := 0, -1, -1
-	for i, u := range f.use {
+	for i, u := range f.used {
 		if u {
 			if first < 0 {
 				first = i
@@ -342,13 +367,14 @@ func (f *fit) enough() bool {
 			n, last = n+1, i
 		}
 	}
-	return n >= minPlots && 10*n >= 6*len(f.use) && f.tr.Plots[last].T-f.tr.Plots[first].T >= 1
+	return n >= minPlots && 10*n >= 6*len(f.used) && f.tr.Plots[last].T-f.tr.Plots[first].T >= 1
 }
 
-// dof are the degrees of freedom: priors pay for the parameters that they hold.
+// dof returns the fit's degrees of freedom. Only position and velocity are subtracted, because each other parameter has
+// a prior.
 func (f *fit) dof() float64 {
 	n := -6
-	for i, u := range f.use {
+	for i, u := range f.used {
 		if u && f.tr.Plots[i].SigmaRate > 0 {
 			n += 4
 		} else if u {

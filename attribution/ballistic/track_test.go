@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// truth is another's physics: the midpoint rule with 7 ms, a round earth with its gravity towards its middle, a drag
-// curve of a few knots near the 155 mm shell's, an exponential air with a wind that grows with height.
+// truth is an independent reference model. It uses the midpoint rule with 7 ms steps, a round earth with central
+// gravity, a coarse drag curve near the 155 mm shell's, and an exponential atmosphere whose wind grows with height.
 type truth struct {
 	p, v [3]float64
 	t, k float64
@@ -50,13 +50,14 @@ func (s *truth) step(dt float64) {
 	s.t += dt
 }
 
-// seen is a simulated track with what is true about it.
+// seen is a simulated track with its ground truth.
 type seen struct {
 	track          Track
 	origin, impact [2]float64
 }
 
-// shoot flies a shell towards the radar's side and takes plots of it for span seconds, at 10 Hz, above 2 degrees.
+// shoot simulates a shell fired towards the radar's side, and plots it at 10 Hz for span seconds above 2 degrees of
+// elevation.
 func shoot(r *rand.Rand, v0, el, span, clutter float64) seen {
 	k := 2.15e-4 * math.Exp(0.1*r.NormFloat64())
 	s := truth{k: k, lat: 0.8, wind: [2]float64{3 * r.NormFloat64(), 3 * r.NormFloat64()}}
@@ -70,7 +71,7 @@ func shoot(r *rand.Rand, v0, el, span, clutter float64) seen {
 		LogK: math.Log(2.15e-4), LogKSigma: 0.15, WindSigma: 3, NorthSigma: 0.001, SurveySigma: 5, GroundSigma: 0,
 	}
 	next, begin := 0.0, -1.0
-	for up := true; up || s.p[2]+(s.p[0]*s.p[0]+s.p[1]*s.p[1])/(2*earthR) > 0; s.step(0.007) {
+	for up := true; up || s.p[2]+(s.p[0]*s.p[0]+s.p[1]*s.p[1])/(2*earthRadiusM) > 0; s.step(0.007) {
 		up = up && s.v[2] > 0
 		x, y, z := s.p[0]-survey[0], s.p[1]-survey[1], s.p[2]
 		e := math.Atan2(z, math.Hypot(x, y))
@@ -102,8 +103,8 @@ func nees(p Place, at [2]float64) float64 {
 	return (e*e*p.NN - 2*e*n*p.EN + n*n*p.EE) / (p.EE*p.NN - p.EN*p.EN)
 }
 
-// TestOriginFromRadar catches a wrong fit and a covariance that lies: simulated tracks of other physics; 86 % of the
-// origins lie within two sigma (NEES below 4) if it is honest.
+// TestOriginFromRadar catches a wrong fit or an inconsistent covariance, on tracks from the independent model. With a
+// consistent covariance, 86 % of the origins lie within two sigmas (NEES below 4).
 func TestOriginFromRadar(t *testing.T) {
 	for _, c := range []struct {
 		name                 string
@@ -129,7 +130,7 @@ func TestOriginFromRadar(t *testing.T) {
 			sum, sumImpact = sum+o, sumImpact+i
 			e := math.Hypot(f.Origin.East-s.origin[0], f.Origin.North-s.origin[1])
 			rmse += e * e
-			if o < 4*1.545 { // 95.4 % of two dimensions
+			if o < 4*1.545 { // the 95.4 % quantile in two dimensions
 				in++
 			}
 			if i < 4*1.545 {
@@ -145,7 +146,7 @@ func TestOriginFromRadar(t *testing.T) {
 	}
 }
 
-// TestTrackRefused catches a crash, a NaN or a guess on what is not a track.
+// TestTrackRefused catches a crash, a NaN or a fix from input that is not a valid track.
 func TestTrackRefused(t *testing.T) {
 	w := &World{Latitude: 0.8, Air: &Air{}, Curve: G7()}
 	base := func() *Track { s := shoot(rand.New(rand.NewPCG(1, 5)), 684, 0.6, 8, 0); return &s.track }
@@ -191,7 +192,7 @@ func TestTrackRefused(t *testing.T) {
 	}
 }
 
-// FuzzLocate catches a crash, a NaN or endless work, whatever the plots say.
+// FuzzLocate catches a crash, a NaN or an endless loop on arbitrary plots.
 func FuzzLocate(f *testing.F) {
 	f.Add(9000.0, 0.1, 0.5, 10.0, 0.001, 1.0, -8.4)
 	f.Add(math.MaxFloat64, math.NaN(), 1.4, 0.01, 1e-6, 1e-300, 0.0)
@@ -223,7 +224,7 @@ func BenchmarkFall(b *testing.B) {
 	}
 }
 
-// BenchmarkLocateThinned prints the cost of what an assessment does with a track: 16 plots over 8 s, long steps.
+// BenchmarkLocateThinned measures the fit that an assessment performs: 16 plots over 8 s, with long steps.
 func BenchmarkLocateThinned(b *testing.B) {
 	s := shoot(rand.New(rand.NewPCG(1, 5)), 684, 0.6, 8, 0)
 	w := world()

@@ -9,22 +9,23 @@ import (
 	"truceline/attribution/num"
 )
 
-// Row is one line of a table.
+// Row is one row of a firing table.
 type Row struct {
 	Speed     float64 // m/s at the muzzle
 	Elevation float64 // rad
 	Range     float64 // m
-	Time      float64 // s of flight
-	Fall      float64 // degrees at the impact; 0: the table does not say
+	Time      float64 // time of flight, s
+	Fall      float64 // angle of fall in degrees; 0 if the table has none
 }
 
-// Table is what one gun does with one projectile.
+// Table is the firing table of one gun and projectile.
 type Table struct {
 	Diameter, Mass float64 // m, kg
 	Rows           []Row
 }
 
-// M107 is firing table FT 155-AM-2 for the M107 shell (W. Y. Lim, NPS 2016): three ranges for each of five charges.
+// M107 returns firing table FT 155-AM-2 for the M107 shell (W. Y. Lim, NPS 2016): three ranges for each of five
+// charges.
 func M107() Table {
 	t := Table{Diameter: 0.1547, Mass: 43.09}
 	for _, r := range [][4]float64{ // m/s, mils, m, s
@@ -49,8 +50,8 @@ func M107() Table {
 	return t
 }
 
-// Naval16 is the range table of the US 16 inch gun, 2,100 lb at 2,600 ft/s, published 1935. Its lines are given as
-// printed: range in yards, angles of departure and of fall in degrees, time of flight in seconds.
+// Naval16 returns a table for the US 16 inch gun, 2,100 lb at 2,600 ft/s, from rows of its range table of 1935. Each
+// row is given as printed: range in yards, angles of departure and of fall in degrees, and time of flight in seconds.
 func Naval16(lines [][4]float64) Table {
 	const inch, foot, yard, pound = 0.0254, 0.3048, 0.9144, 0.45359237
 	t := Table{Diameter: 16 * inch, Mass: 2100 * pound}
@@ -63,11 +64,11 @@ func Naval16(lines [][4]float64) Table {
 	return t
 }
 
-// Errors is how far computed flights are from a table, line by line: ranges and times relative to the table's, angles
-// of fall in degrees, where the table has them.
+// Errors holds the differences between computed trajectories and a table's rows. Range and Time are relative errors.
+// Fall is in degrees, for the rows that have an angle of fall.
 type Errors struct{ Range, Time, Fall []float64 }
 
-// Errors flies every line in w, with one form factor. Errors: ballistic's, for a flight that it refuses.
+// Errors computes the trajectory of every row in w with one form factor, and returns the differences from the table.
 func (t Table) Errors(w *ballistic.World, form float64) (e Errors, err error) {
 	k, err := ballistic.DragK(form, t.Diameter, t.Mass)
 	if err != nil {
@@ -87,7 +88,7 @@ func (t Table) Errors(w *ballistic.World, form float64) (e Errors, err error) {
 		if r.Fall != 0 {
 			down := math.Atan2(-s.V[2], math.Hypot(s.V[0], s.V[1]))
 			if !w.Flat {
-				down -= far / 6_371_000 // against the ground there
+				down -= far / 6_371_000 // measure the angle against the local horizon at the impact
 			}
 			e.Fall = append(e.Fall, down*180/math.Pi-r.Fall)
 		}
@@ -95,8 +96,7 @@ func (t Table) Errors(w *ballistic.World, form float64) (e Errors, err error) {
 	return e, nil
 }
 
-// BestForm is the one form factor from 0.4 to 1.6 with the least error of range over the table, found by ternary
-// search.
+// BestForm returns the form factor between 0.4 and 1.6 that minimizes the table's RMS range error, by ternary search.
 func (t Table) BestForm(w *ballistic.World) (float64, error) {
 	lo, hi := 0.4, 1.6
 	for range 18 {
@@ -118,7 +118,7 @@ func (t Table) BestForm(w *ballistic.World) (float64, error) {
 	return (lo + hi) / 2, nil
 }
 
-// RMS is the root of the mean square; 0 for none.
+// RMS returns the root mean square of xs, or 0 if xs is empty.
 func RMS(xs []float64) float64 {
 	sum := 0.0
 	for _, x := range xs {

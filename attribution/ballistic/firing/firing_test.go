@@ -14,7 +14,7 @@ func world(c *ballistic.Curve) *ballistic.World {
 
 func worst(xs []float64) float64 { return max(slices.Max(xs), -slices.Min(xs)) }
 
-// fitted is a table's best form factor and the errors that it leaves.
+// fitted returns a table's best form factor and the remaining errors.
 func fitted(t *testing.T, tab Table, w *ballistic.World) (float64, Errors) {
 	t.Helper()
 	form, err := tab.BestForm(w)
@@ -28,7 +28,8 @@ func fitted(t *testing.T, tab Table, w *ballistic.World) (float64, Errors) {
 	return form, e
 }
 
-// TestM107 catches wrong drag or motion: one form factor for all 15 rows, and one for each charge.
+// TestM107 catches errors in the drag or the equations of motion. It fits one form factor to all 15 rows, and one to
+// each charge.
 func TestM107(t *testing.T) {
 	w, all := world(ballistic.G7()), M107()
 	form, e := fitted(t, all, w)
@@ -49,7 +50,7 @@ func TestM107(t *testing.T) {
 	}
 }
 
-// TestNaval16 catches errors of high, long flights: seven lines of the table, with the drag of G1.
+// TestNaval16 catches errors in high, long trajectories. It compares seven rows of the table, with G1 drag.
 func TestNaval16(t *testing.T) {
 	e, err := Naval16([][4]float64{
 		{37000, 35 + 27.7/60, 47 + 47./60, 77.70},
