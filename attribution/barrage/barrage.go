@@ -12,61 +12,62 @@ import (
 	"truceline/treaty"
 )
 
-// Note goes with every reading that people see.
+// Note is the disclaimer that is shown with every reading.
 const Note = "A reading aid, not a finding: only the verdicts bind."
 
 const (
-	// Pause is the longest between two rounds of one barrage.
+	// Pause is the longest gap between two rounds of one barrage.
 	Pause = 5 * time.Minute
-	// width is how far apart the guns of one battery stand, metres.
-	width = 300
-	// sure is how many standard deviations two measurements may differ and still be of one thing.
-	sure = 3
-	// otherwise is what makes a barrage with the same party, or none as well, nearer than any other, metres.
-	otherwise = 1e9
-	// maxOpen bounds the barrages under way at once that a round is compared with. Beyond it the one that has been
-	// silent longest is taken to be over: its battery's next round begins a new one.
+	// batteryWidthM is the greatest distance between the guns of one battery.
+	batteryWidthM = 300
+	// gateSigmas is how many standard deviations two measurements of one quantity may differ by.
+	gateSigmas = 3
+	// otherPartyPenaltyM is added to the distance of a barrage whose party differs from the incident's, so that a
+	// barrage with the same party, or likewise none, always wins.
+	otherPartyPenaltyM = 1e9
+	// maxOpen bounds the ongoing barrages that a round is compared with. At the limit the barrage that has been silent
+	// longest is closed, and its battery's next round starts a new one.
 	maxOpen = 512
 )
 
-// Barrage is fire of one kind from one place without a long pause; a single shot is a barrage of one.
+// Barrage is fire of one kind from one place without a long pause. A single shot is a barrage of one round.
 type Barrage struct {
-	// Number is its place in the reading, from 1, the newest.
+	// Number is the barrage's position in the reading. The newest is 1.
 	Number int               `json:"number"`
 	Class  treaty.EventClass `json:"class"`
-	// Party is who the breaches among the verdicts name; empty: none of them names anybody. It says nothing about the
-	// verdicts that are not a breach.
+	// Party is the party that the barrage's BREACH verdicts name, or empty if there are none. It does not apply to the
+	// other verdicts.
 	Party        treaty.Party `json:"party,omitempty"`
 	Breaches     int          `json:"breaches"`
 	NoBreaches   int          `json:"no_breaches"`
 	Inconclusive int          `json:"inconclusive"`
-	// Rounds is how many were fired, of those that were judged: the least counts decided verdicts that are surely of
-	// different moments, the most every verdict.
+	// Rounds bounds the number of judged rounds. The lower bound counts decided verdicts with clearly different times,
+	// and the upper bound counts every verdict.
 	Rounds Span        `json:"rounds"`
 	First  treaty.Time `json:"first"`
 	Last   treaty.Time `json:"last"`
-	// PerMinute is the rate of fire, by the different moments that the verdicts are about; 0 with fewer than two.
+	// PerMinute is the rate of fire, counting verdicts with clearly different times. It is 0 for fewer than two.
 	PerMinute float64 `json:"per_minute,omitempty"`
-	// Position is the middle of the area that it came from, SpreadM how far from it the farthest round lies.
+	// Position is the weighted centre of the verdicts' positions, and SpreadM the distance to the farthest of them.
 	Position treaty.Position `json:"position"`
 	SpreadM  int64           `json:"spread_m"`
-	// LandedAt are the barrages that may be this one's rounds, heard where they landed; LandingOf, the other way round,
-	// those that this one may be the landing of. With more than one of those nobody can tell which.
+	// LandedAt lists the numbers of the barrages that may be this one's impacts. LandingOf lists those whose impacts
+	// this one may be. If LandingOf has several, the source is ambiguous.
 	LandedAt  []int `json:"landed_at,omitempty"`
 	LandingOf []int `json:"landing_of,omitempty"`
-	// Verdicts are the ids, oldest first.
+	// Verdicts holds the IDs of the barrage's verdicts, oldest first.
 	Verdicts []treaty.Hash `json:"verdicts"`
 }
 
-// Reading is what Read makes of some verdicts.
+// Reading is the result of Read.
 type Reading struct {
 	Barrages []Barrage `json:"barrages"` // newest first
 	Shots    []Shot    `json:"shots"`    // in order of time
-	// NoFire is how many verdicts are in no barrage: on thunder, a quarry, a vehicle, or a blast that broke nothing.
+	// NoFire counts the verdicts in no barrage, such as those on thunder, quarries, vehicles and permitted blasts.
 	NoFire int `json:"no_fire"`
 }
 
-// Read groups incidents, in any order; one that is given twice counts once.
+// Read groups incidents into barrages. Their order does not matter, and duplicates count once.
 func Read(in []Incident) (*Reading, error) {
 	if len(in) > MaxIncidents {
 		return nil, fmt.Errorf("%w: %d incidents, at most %d can be read at once", treaty.ErrTooLarge, len(in),
@@ -101,26 +102,26 @@ func Read(in []Incident) (*Reading, error) {
 	return out, nil
 }
 
-// reader is one reading under way.
+// reader is the working state of one call of Read.
 type reader struct {
-	in   []Incident // by time, then id
-	all  []*series  // by their first round
+	in   []Incident // sorted by time, then ID
+	all  []*series  // sorted by the time of their first round
 	open []*series
 }
 
-// series is a barrage while it is put together.
+// series is a barrage under construction.
 type series struct {
 	number    int
 	kind      treaty.EventClass
 	party     treaty.Party
-	members   []int   // of the reader's incidents, rising
-	moments   []int   // those of surely different moments
-	plane             // of its first round
-	east      float64 // of the weighted middle, metres
+	members   []int   // indices into reader.in, ascending
+	moments   []int   // the members with clearly different times
+	plane             // local plane at the first round
+	east      float64 // east and north are the weighted centre, metres
 	north     float64
-	weight    float64 // 1/m²
+	weight    float64 // sum of the members' inverse variances, 1/m²
 	tables    [][]flight
-	landed    int // how many landings are known to be its own, if they are any
+	landed    int // number of impacts attributed to this series alone
 	landedAt  []*series
 	landingOf []*series
 }
@@ -128,33 +129,33 @@ type series struct {
 func (r *reader) first(s *series) treaty.Time { return r.in[s.members[0]].Time }
 func (r *reader) last(s *series) treaty.Time  { return r.in[s.members[len(s.members)-1]].Time }
 
-// add puts an incident into the nearest barrage under way that it may be of, or begins one.
+// add assigns incident i to the nearest compatible ongoing barrage, or starts a new one.
 func (r *reader) add(i int, kind treaty.EventClass) {
 	x := &r.in[i]
 	r.open = slices.DeleteFunc(r.open, func(s *series) bool { return x.Time.Sub(r.last(s)) > Pause })
 	var best *series
-	near, party, torn := math.Inf(1), treaty.Party(""), false
+	near, party, twoParties := math.Inf(1), treaty.Party(""), false
 	for _, s := range r.open {
-		if _, same := both(s.kind, kind); !same || x.Party != "" && s.party != "" && x.Party != s.party {
+		if _, same := commonKind(s.kind, kind); !same || x.Party != "" && s.party != "" && x.Party != s.party {
 			continue
 		}
 		e, n := s.at(x.Position)
 		e, n = e-s.east, n-s.north
 		far := length(e, n)
-		if far > width+num.Mul(sure, math.Sqrt(along(x.Covariance, e, n)+1/s.weight)) {
+		if far > batteryWidthM+num.Mul(gateSigmas, math.Sqrt(varianceAlong(x.Covariance, e, n)+1/s.weight)) {
 			continue
 		}
-		torn = torn || party != "" && s.party != "" && s.party != party
+		twoParties = twoParties || party != "" && s.party != "" && s.party != party
 		party = cmp.Or(party, s.party)
 		if x.Party != s.party {
-			far += otherwise
+			far += otherPartyPenaltyM
 		}
 		if far < near {
 			best, near = s, far
 		}
 	}
-	if torn && best.party != x.Party {
-		best = nil // fire of two parties from one place: what names nobody is laid at nobody's door
+	if twoParties && best.party != x.Party {
+		best = nil // both parties fired from here, so an unattributed round joins neither's barrage
 	}
 	if best == nil {
 		if len(r.open) == maxOpen {
@@ -169,7 +170,7 @@ func (r *reader) add(i int, kind treaty.EventClass) {
 		best = &series{kind: kind, plane: newPlane(x.Position)}
 		r.open, r.all = append(r.open, best), append(r.all, best)
 	}
-	best.kind, _ = both(best.kind, kind)
+	best.kind, _ = commonKind(best.kind, kind)
 	best.party = cmp.Or(best.party, x.Party)
 	best.members = append(best.members, i)
 	w := 2e6 / (float64(x.Covariance.EE) + float64(x.Covariance.NN))
@@ -179,9 +180,9 @@ func (r *reader) add(i int, kind treaty.EventClass) {
 	best.north += num.Mul(n-best.north, w/best.weight)
 }
 
-// apart are the members, of some, that are surely of different moments: of those that may be one, the first. Two
-// verdicts may be on one event, and the guns of a battery fire together.
-func (r *reader) apart(s *series, of func(*Incident) bool) (out []int) {
+// distinctMoments returns the members that satisfy of, keeping only the first of those whose times agree within their
+// errors. Two verdicts may concern one event, and the guns of a battery fire together.
+func (r *reader) distinctMoments(s *series, of func(*Incident) bool) (out []int) {
 	for _, i := range s.members {
 		if !of(&r.in[i]) {
 			continue
@@ -189,7 +190,7 @@ func (r *reader) apart(s *series, of func(*Incident) bool) (out []int) {
 		if len(out) > 0 {
 			a, b := &r.in[out[len(out)-1]], &r.in[i]
 			unsure := math.Sqrt(num.Sq(float64(a.SigmaNs)) + num.Sq(float64(b.SigmaNs)))
-			if float64(b.Time-a.Time) <= num.Mul(sure, unsure) {
+			if float64(b.Time-a.Time) <= num.Mul(gateSigmas, unsure) {
 				continue
 			}
 		}
@@ -200,7 +201,7 @@ func (r *reader) apart(s *series, of func(*Incident) bool) (out []int) {
 
 func decided(i *Incident) bool { return i.Outcome != treaty.Inconclusive }
 
-// barrage is what people see of a series.
+// barrage converts a series to its public form.
 func (r *reader) barrage(s *series) Barrage {
 	b := Barrage{
 		Number: s.number, Class: s.kind, Party: s.party, First: r.first(s), Last: r.last(s),
@@ -221,12 +222,12 @@ func (r *reader) barrage(s *series) Barrage {
 		b.SpreadM = max(b.SpreadM, int64(length(e-s.east, n-s.north)))
 		b.Verdicts = append(b.Verdicts, x.Verdict)
 	}
-	for _, i := range r.apart(s, decided) {
+	for _, i := range r.distinctMoments(s, decided) {
 		b.Rounds.Least += r.in[i].rounds().Least
 	}
 	if n := len(s.moments); n > 1 {
 		minutes := r.in[s.moments[n-1]].Time.Sub(r.in[s.moments[0]].Time).Minutes()
-		b.PerMinute = math.Round(float64(10*(n-1))/minutes) / 10 // nobody fires more exactly than to a tenth
+		b.PerMinute = math.Round(float64(10*(n-1))/minutes) / 10 // rounded to a tenth
 	}
 	return b
 }

@@ -21,7 +21,7 @@ var (
 	middle = treaty.Position{LatE7: 48_0000000, LonE7: 37_9000000}
 )
 
-// judged is a verdict's incident some metres from the middle, some seconds after the start.
+// judged returns an incident at the given seconds after the start, and metres east and north of the origin.
 func judged(name string, secs, east, north float64, class treaty.EventClass, party treaty.Party) Incident {
 	f := newPlane(middle)
 	i := Incident{
@@ -35,9 +35,9 @@ func judged(name string, secs, east, north float64, class treaty.EventClass, par
 	return i
 }
 
-// TestReadings holds what people are shown to nights that a person can follow. A line is: seconds, kilometres east and
-// north, class, then the party of a breach, or - for INCONCLUSIVE, or NO_BREACH; "xN/S" repeats it N times every S
-// seconds, "#A-B" says how many rounds an observer counted.
+// TestReadings checks the readings of small, readable scenarios. Each input line has the seconds, the kilometres east
+// and north, the class, and the result: the party of a breach, - for INCONCLUSIVE, or NO_BREACH. "xN/S" repeats the
+// line N times every S seconds, and "#A-B" is an observer's count of rounds.
 func TestReadings(t *testing.T) {
 	datadriven.RunTest(t, "testdata/readings", func(t *testing.T, d *datadriven.TestData) string {
 		var in []Incident
@@ -108,7 +108,7 @@ func describe(r *Reading, names map[treaty.Hash]string) string {
 	return b.String()
 }
 
-// night is incidents at random around some batteries.
+// night returns n random incidents, clustered around a few batteries.
 func night(rng *rand.Rand, n int, km, hours float64) []Incident {
 	classes := []treaty.EventClass{
 		treaty.ClassArtillery, treaty.ClassLaunch, treaty.ClassMortar,
@@ -119,7 +119,7 @@ func night(rng *rand.Rand, n int, km, hours float64) []Incident {
 		x := judged(strconv.Itoa(i), float64(int(rng.Float64()*hours*36000))/10, 1000*km*rng.Float64(),
 			1000*km*rng.Float64(),
 			classes[rng.IntN(len(classes))], []treaty.Party{"A", "B", ""}[rng.IntN(3)])
-		if k := rng.IntN(len(in) + 1); k < len(in) && rng.IntN(3) > 0 { // most fire comes from where there was fire
+		if k := rng.IntN(len(in) + 1); k < len(in) && rng.IntN(3) > 0 { // most rounds reuse an earlier firing position
 			x.Position = in[k].Position
 		}
 		in = append(in, x)
@@ -127,8 +127,8 @@ func night(rng *rand.Rand, n int, km, hours float64) []Incident {
 	return in
 }
 
-// TestOrder catches a reading that depends on the order in which verdicts are given, or on one that is given twice, and
-// a verdict that is lost, counted twice, or laid at the door of a party that it does not name.
+// TestOrder catches a reading that depends on the verdicts' order or on duplicates, and a verdict that is lost, counted
+// twice, or attributed to a party that it does not name.
 func TestOrder(t *testing.T) {
 	seed := rand.Uint64()
 	rng := rand.New(rand.NewPCG(seed, 1))
@@ -151,7 +151,7 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-// check holds a reading to what is always true, and returns how many landings there are in it.
+// check verifies a reading's invariants, and returns its number of landings.
 func check(t *testing.T, in []Incident, r *Reading) (landings int) {
 	t.Helper()
 	of := map[treaty.Hash]*Incident{}
@@ -199,8 +199,8 @@ func check(t *testing.T, in []Incident, r *Reading) (landings int) {
 	return landings
 }
 
-// floods are the most verdicts there may be, chosen to make the most work: all at once all over the front, all from one
-// place, and all within flights of each other.
+// floods returns worst-case inputs of the maximum size: simultaneous along the whole front, all from one place, and all
+// within a time of flight of each other.
 func floods() map[string][]Incident {
 	rng := rand.New(rand.NewPCG(7, 7))
 	one := night(rng, MaxIncidents, 0.1, 0.1)
@@ -212,7 +212,7 @@ func floods() map[string][]Incident {
 	}
 }
 
-// TestFloods catches work that grows with the square of the verdicts: that would not end within the time a test has.
+// TestFloods catches running time that is quadratic in the number of verdicts, which would exceed the test's timeout.
 func TestFloods(t *testing.T) {
 	fullset.InCI(t)
 	if testing.Short() {

@@ -7,44 +7,45 @@ import (
 	"truceline/treaty"
 )
 
-// MaxIncidents bounds one reading.
+// MaxIncidents is the most incidents that Read accepts.
 const MaxIncidents = 100_000
 
-// What a verdict does not say of itself: one standard deviation of its time, and of its place each way. Verdicts are
-// medians over nations, and carry no covariance.
+// Assumed standard deviations of a verdict's time and of each coordinate. Verdicts are medians over nations, and carry
+// no covariance.
 const (
 	verdictSigmaNs = 100_000_000
 	verdictSigmaMm = 100_000
 )
 
-// Incident is one event as it was judged.
+// Incident is an event together with its verdict's result.
 type Incident struct {
-	Verdict    treaty.Hash // its id
+	Verdict    treaty.Hash // the verdict's ID
 	Time       treaty.Time
 	SigmaNs    int64
 	Position   treaty.Position
 	Covariance treaty.Covariance
 	Class      treaty.EventClass
 	Outcome    treaty.Finding
-	Party      treaty.Party // set exactly for a breach
-	// Rounds is how many a radar or an observer counted; the zero Span: nobody did, and it is taken for one.
+	Party      treaty.Party // set if and only if Outcome is a breach
+	// Rounds is the count of rounds from a radar or an observer. The zero Span means no count, and stands for one
+	// round.
 	Rounds Span
 }
 
-// Span is a number known to lie between two, both included.
+// Span is an inclusive range of counts.
 type Span struct {
 	Least int `json:"least"`
 	Most  int `json:"most"`
 }
 
-// Check refuses what is not a judged event.
+// Check returns an error if a field of the incident is invalid.
 func (i *Incident) Check() error {
 	switch {
 	case i.Time <= 0 || i.SigmaNs <= 0 || i.SigmaNs > 60e9:
 		return fmt.Errorf("%w: time %d ns with uncertainty %d: want a time after 1970 and at most a "+
 			"minute of uncertainty", treaty.ErrMalformed, i.Time, i.SigmaNs)
 	case !i.Class.Valid() || !i.Outcome.Valid():
-		return fmt.Errorf("%w: no class or outcome", treaty.ErrMalformed)
+		return fmt.Errorf("%w: invalid class %d or outcome %d", treaty.ErrMalformed, i.Class, i.Outcome)
 	case (i.Outcome == treaty.Breach) != (i.Party != ""):
 		return fmt.Errorf("%w: a breach must name a party, and other outcomes must not", treaty.ErrMalformed)
 	case i.Rounds.Least < 0 || i.Rounds.Most < i.Rounds.Least || i.Rounds.Most > 1000:
@@ -56,7 +57,7 @@ func (i *Incident) Check() error {
 	return i.Covariance.Check()
 }
 
-// rounds is how many the incident stands for.
+// rounds returns the number of rounds that the incident stands for.
 func (i *Incident) rounds() Span {
 	if i.Rounds.Most == 0 {
 		return Span{1, 1}
@@ -64,13 +65,13 @@ func (i *Incident) rounds() Span {
 	return i.Rounds
 }
 
-// Judged is a verdict and its id.
+// Judged is a verdict with its ID.
 type Judged struct {
 	ID      treaty.Hash
 	Verdict *treaty.Verdict
 }
 
-// Of takes verdicts as incidents, without passages and without those that another one of them supersedes.
+// Of converts verdicts to incidents. It omits passages, and verdicts that another verdict in vs supersedes.
 func Of(vs []Judged) []Incident {
 	var all standing.Set
 	for _, v := range vs {

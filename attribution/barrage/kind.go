@@ -2,8 +2,8 @@ package barrage
 
 import "truceline/treaty"
 
-// kindOf is the kind of fire that an incident is taken for; false for what is not fire. Nobody knows what an explosion
-// or an undetermined event was: it may be any, unless the verdict is that it broke nothing.
+// kindOf returns the class under which an incident is grouped, and whether it is fire at all. An explosion or an
+// undetermined event may be any kind of fire, unless its verdict is NO_BREACH.
 func kindOf(i *Incident) (treaty.EventClass, bool) {
 	switch i.Class {
 	case treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery, treaty.ClassTank, treaty.ClassMissile,
@@ -17,8 +17,8 @@ func kindOf(i *Incident) (treaty.EventClass, bool) {
 	return 0, false
 }
 
-// both is the kind of two that may be one: the one that says more.
-func both(a, b treaty.EventClass) (treaty.EventClass, bool) {
+// commonKind returns the more specific of two classes, and whether they are compatible.
+func commonKind(a, b treaty.EventClass) (treaty.EventClass, bool) {
 	switch {
 	case a == b || a == treaty.ClassUndetermined || a.Covers(b):
 		return b, true

@@ -10,32 +10,32 @@ import (
 )
 
 const (
-	// aim is by how much the times of flight of one battery's rounds at one aim differ, seconds: its guns stand apart,
-	// and no two charges burn alike.
-	aim = 2
-	// maxRivals bounds the barrages that one may be the landing of, and maxPairs the pairs of rounds and landings that
-	// are looked at for each. Where there are more, too much was going on to tell anything.
-	maxRivals, maxPairs = 8, 4096
+	// flightSpreadS is the spread of the times of flight of one battery's rounds at one target: its guns stand apart,
+	// and charges vary.
+	flightSpreadS = 2
+	// maxCandidates bounds the barrages that are tried as the source of one series of impacts, and maxPairs the
+	// launch-impact pairs tried for each. Beyond either limit the fire is too dense to link.
+	maxCandidates, maxPairs = 8, 4096
 )
 
-// Shot is a launch and an impact that can be one shell, where nothing else in the reading explains the impact as well.
+// Shot is a launch and an impact that fit one shell, where no other launch in the reading explains the impact as well.
 type Shot struct {
-	Launch   treaty.Hash `json:"launch"` // ids of verdicts
+	Launch   treaty.Hash `json:"launch"` // Launch and Impact are verdict IDs
 	Impact   treaty.Hash `json:"impact"`
 	FlightNs int64       `json:"flight_ns"`
 	RangeM   int64       `json:"range_m"`
 }
 
-// land finds which barrages may be where the rounds of others landed, and the shots whose two ends can be told. Both
-// ends of a shot are judged as events by themselves, and no verdict says which end it is about.
+// land links barrages to those that may be their impacts, and returns the shots whose launch and impact pair uniquely.
+// The two ends of a shot are judged as separate events, and their verdicts do not refer to each other.
 func (r *reader) land() []Shot {
 	var found []landing
 	var flying []*series
-	busy := treaty.Time(0) // until then something may land that is no longer in flying
+	busy := treaty.Time(0) // until this time, rounds of a series evicted from flying may still land
 	for _, y := range r.all {
-		y.moments = r.apart(y, func(*Incident) bool { return true })
+		y.moments = r.distinctMoments(y, func(*Incident) bool { return true })
 		flying = slices.DeleteFunc(flying, func(x *series) bool { return r.first(y).Sub(r.last(x)) > maxFlight })
-		// A breach names who fired from there: what a reader is shown beside it must not say that nobody did.
+		// A series with a breach was found to be a party's fire, so it must never be shown as the impacts of another.
 		if r.first(y) > busy && y.kind != treaty.ClassSmallArms && y.party == "" {
 			found = append(found, r.trace(y, flying)...)
 		}
@@ -51,106 +51,109 @@ func (r *reader) land() []Shot {
 	return r.shots(settle(found))
 }
 
-// landing says that y may be where x landed: at one time of flight after its rounds lie n moments of y. told are the
-// rounds and landings that belong together, if they can be told.
+// landing is the hypothesis that the series impacts is where the series fire landed. explained counts the impacts that
+// one time of flight explains. pairs holds the launch-impact pairs if they are unambiguous.
 type landing struct {
-	x, y *series
-	n    int
-	told []pair
+	fire, impacts *series
+	explained     int
+	pairs         []pair
 }
 
-// settle keeps the landings for which there are rounds enough, the best explained first, and notes them. A round lands
-// once, so there are no more landings than rounds, but for one launch in four that was not heard. Of two that are
-// explained as well neither is chosen. It returns the rounds and landings that belong together.
+// settle records the landings whose source fired enough rounds, the best explained first, and returns the unambiguous
+// launch-impact pairs. Each round lands once, but one launch in four may have gone unheard. If two sources explain a
+// series equally well, both are listed and neither gives pairs.
 func settle(found []landing) (told []pair) {
-	slices.SortStableFunc(found, func(a, b landing) int { return cmp.Compare(b.n, a.n) })
+	slices.SortStableFunc(found, func(a, b landing) int { return cmp.Compare(b.explained, a.explained) })
 	var all []landing
 	for len(found) > 0 {
 		alike := 1
-		for alike < len(found) && found[alike].n == found[0].n {
+		for alike < len(found) && found[alike].explained == found[0].explained {
 			alike++
 		}
 		from := len(all)
 		for _, l := range found[:alike] {
-			if 3*len(l.y.moments) <= 4*(len(l.x.members)-l.x.landed) {
-				l.x.landedAt, l.y.landingOf = append(l.x.landedAt, l.y), append(l.y.landingOf, l.x)
+			if 3*len(l.impacts.moments) <= 4*(len(l.fire.members)-l.fire.landed) {
+				l.fire.landedAt, l.impacts.landingOf = append(l.fire.landedAt, l.impacts),
+					append(l.impacts.landingOf, l.fire)
 				all = append(all, l)
 			}
 		}
 		for _, l := range all[from:] {
-			if len(l.y.landingOf) == 1 {
-				l.x.landed += len(l.y.moments)
+			if len(l.impacts.landingOf) == 1 {
+				l.fire.landed += len(l.impacts.moments)
 			}
 		}
 		found = found[alike:]
 	}
 	for _, l := range all {
-		if len(l.y.landingOf) == 1 {
-			told = append(told, l.told...)
+		if len(l.impacts.landingOf) == 1 {
+			told = append(told, l.pairs...)
 		}
 	}
 	return told
 }
 
-// rival is a barrage that another may be the landing of, by the distance and the times of flight over it.
-type rival struct {
-	x                 *series
-	far               float64 // metres
+// candidate is a series that may be the source of some impacts, with its range to them and the possible times of
+// flight.
+type candidate struct {
+	fire              *series
+	rangeM            float64
 	shortest, longest float64 // seconds
 }
 
-// trace finds the barrages that y may be the landing of.
+// trace returns a landing for each series in flying that may be the source of the impacts y.
 func (r *reader) trace(y *series, flying []*series) (found []landing) {
-	var rivals []rival
+	var candidates []candidate
 	for _, x := range flying {
 		e, n := x.at(y.place(y.east, y.north))
 		far := length(e-x.east, n-x.north)
-		slack := width + num.Mul(sure, math.Sqrt(1/x.weight+1/y.weight))
+		slack := batteryWidthM + num.Mul(gateSigmas, math.Sqrt(1/x.weight+1/y.weight))
 		lo, hi, ok := timeOfFlight(x.tables, far-slack, far+slack)
 		if ok && r.first(y).Sub(r.first(x)).Seconds() >= lo && r.last(y).Sub(r.last(x)).Seconds() <= hi {
-			rivals = append(rivals, rival{x, far, lo, hi})
+			candidates = append(candidates, candidate{x, far, lo, hi})
 		}
 	}
-	if len(rivals) > maxRivals {
+	if len(candidates) > maxCandidates {
 		return nil
 	}
-	for _, v := range rivals {
+	for _, v := range candidates {
 		if n, told := r.match(&v, y); n > 0 {
-			found = append(found, landing{v.x, y, n, told})
+			found = append(found, landing{v.fire, y, n, told})
 		}
 	}
 	return found
 }
 
-// pair is a round and a landing, by their place in the reader's incidents, and the seconds between.
+// pair is a launch and an impact, as indices into reader.in, with the time of flight and the range between them.
 type pair struct {
-	launch, impact int
-	secs, far      float64
+	launch, impact  int
+	flightS, rangeM float64
 }
 
-// match is how many moments of y one time of flight explains as landings of a rival; 0 if that is less than three in
-// four. If it explains all, and more than twice as many as any other time of flight, the shots can be told. Those of
-// guns that fire by the clock cannot: their landings fit the round before nearly as well.
-func (r *reader) match(v *rival, y *series) (n int, told []pair) {
+// match returns how many impacts of y a single time of flight from the candidate explains, or 0 if fewer than three in
+// four. It also returns the pairs if that time explains all impacts, and more than twice as many as any other time.
+// Fire at regular intervals gives no pairs, because each impact fits the previous round nearly as well.
+func (r *reader) match(v *candidate, y *series) (n int, told []pair) {
 	var ps []pair
 	for _, i := range y.moments {
 		at := r.in[i].Time
-		k, _ := slices.BinarySearchFunc(v.x.moments, at-treaty.Time(v.longest*1e9), func(l int, t treaty.Time) int {
+		k, _ := slices.BinarySearchFunc(v.fire.moments, at-treaty.Time(v.longest*1e9), func(l int, t treaty.Time) int {
 			return cmp.Compare(r.in[l].Time, t)
 		})
-		for ; k < len(v.x.moments); k++ {
-			l := v.x.moments[k]
+		for ; k < len(v.fire.moments); k++ {
+			l := v.fire.moments[k]
 			secs := at.Sub(r.in[l].Time).Seconds()
 			if secs < v.shortest {
 				break
 			}
-			if ps = append(ps, pair{l, i, secs, v.far}); len(ps) > maxPairs {
+			if ps = append(ps, pair{l, i, secs, v.rangeM}); len(ps) > maxPairs {
 				return 0, nil
 			}
 		}
 	}
 	slices.SortFunc(ps, func(a, b pair) int {
-		return cmp.Or(cmp.Compare(a.secs, b.secs), cmp.Compare(a.launch, b.launch), cmp.Compare(a.impact, b.impact))
+		return cmp.Or(cmp.Compare(a.flightS, b.flightS), cmp.Compare(a.launch, b.launch),
+			cmp.Compare(a.impact, b.impact))
 	})
 	from, to, n := fullest(ps)
 	if 4*n < 3*len(y.moments) {
@@ -164,13 +167,13 @@ func (r *reader) match(v *rival, y *series) (n int, told []pair) {
 	return n, told
 }
 
-// fullest is the stretch of pairs, sorted by their seconds and no longer than aim, that explains the most landings: the
-// first such.
+// fullest returns the first window ps[from:to], at most flightSpreadS wide, that explains the most impacts, and their
+// number. ps must be sorted by time of flight.
 func fullest(ps []pair) (from, to, most int) {
 	seen, lo := map[int]int{}, 0
 	for hi, p := range ps {
 		seen[p.impact]++
-		for p.secs-ps[lo].secs > aim {
+		for p.flightS-ps[lo].flightS > flightSpreadS {
 			if seen[ps[lo].impact]--; seen[ps[lo].impact] == 0 {
 				delete(seen, ps[lo].impact)
 			}
@@ -183,7 +186,7 @@ func fullest(ps []pair) (from, to, most int) {
 	return from, to, most
 }
 
-// shots are the pairs that share no end with another, by their launch: a round lands once.
+// shots returns the pairs that share neither launch nor impact with another pair, sorted by launch.
 func (r *reader) shots(told []pair) []Shot {
 	launched, landed := map[int]int{}, map[int]int{}
 	for _, p := range told {
@@ -196,7 +199,7 @@ func (r *reader) shots(told []pair) []Shot {
 		if l, i := &r.in[p.launch], &r.in[p.impact]; launched[p.launch] == 1 && landed[p.impact] == 1 {
 			out = append(out, Shot{
 				Launch: l.Verdict, Impact: i.Verdict, FlightNs: int64(i.Time - l.Time),
-				RangeM: int64(p.far),
+				RangeM: int64(p.rangeM),
 			})
 		}
 	}

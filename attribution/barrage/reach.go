@@ -2,13 +2,13 @@ package barrage
 
 import "truceline/treaty"
 
-// Reach is the longest time between a round and its landing.
+// Reach is the longest time between a launch and its impact.
 const Reach = maxFlight
 
-// MayBeLandingOf reports whether Read can consider b as the landing of fire. Both may come from different readings of
+// MayBeLandingOf reports whether Read could link b to fire as its impacts. The two may come from different readings of
 // incidents that Of returned. Barrages that it links neither directly nor through others can be read separately.
 func (b *Barrage) MayBeLandingOf(fire *Barrage) bool {
-	// Both margins exceed those of trace, which knows the weight of each position.
+	// Both margins exceed those of trace, which uses the actual variance of each position.
 	const metres, seconds = 1000, 3
 	if b.Party != "" || b.Class == treaty.ClassSmallArms || b.First < fire.First || b.First.Sub(fire.Last) > Reach {
 		return false

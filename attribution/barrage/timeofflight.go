@@ -7,10 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// flight is how long shells of one kind may fly over a range, seconds: at every charge and elevation that reaches it.
+// flight is a row of a time-of-flight table: the shortest and longest times, in seconds, over all charges and
+// elevations that reach the range km.
 type flight struct{ km, shortest, longest float64 }
 
-// The tables were flown with attribution/ballistic, in the standard atmosphere with drag G7; a test flies them again.
+// The tables were computed with package ballistic, in the standard atmosphere with G7 drag. TestFlights recomputes
+// them.
 var (
 	// Guns and howitzers of 100 to 155 mm: 200 to 950 m/s, up to 72 degrees, K from 1.5e-4 to 2.7e-4 m²/kg.
 	guns = []flight{
@@ -28,8 +30,8 @@ var (
 	}
 	// Mortars of 82 and 120 mm: 70 to 330 m/s, 45 to 85 degrees, K from 3.5e-4 to 8.5e-4.
 	mortars = []flight{{1, 14.9, 52.4}, {1.4, 17.6, 59.8}, {2, 21.7, 59.4}, {4, 30.2, 57.9}, {7, 41.4, 51.1}}
-	// Rockets of 122 to 300 mm, as if they were thrown with the speed they have when burnt out: 300 to 1100 m/s, 10 to
-	// 60 degrees, K from 0.6e-4 to 0.9e-4.
+	// Rockets of 122 to 300 mm, modelled as launched at their burnout speed: 300 to 1100 m/s, 10 to 60 degrees, K from
+	// 0.6e-4 to 0.9e-4.
 	rockets = []flight{
 		{4, 12.2, 14.1},
 		{7, 16.5, 27.5},
@@ -46,14 +48,14 @@ var (
 )
 
 const (
-	// maxFlight is longer than any of them.
+	// maxFlight exceeds every time of flight in the tables.
 	maxFlight = 3 * time.Minute
-	// loose is how far off a table may be: the weather, heights, and the straight lines between its rows.
-	loose = 0.05
+	// tableTolerance is the tables' relative error, due to weather, terrain and interpolation.
+	tableTolerance = 0.05
 )
 
-// flights are the tables of a kind; none where it throws nothing that lands as another event, or nobody knows what it
-// was.
+// flights returns the time-of-flight tables for a class of fire. It returns nil if the class is unknown, or has no
+// impact that is a separate event.
 func flights(kind treaty.EventClass) [][]flight {
 	switch kind {
 	case treaty.ClassArtillery, treaty.ClassTank:
@@ -68,8 +70,8 @@ func flights(kind treaty.EventClass) [][]flight {
 	return nil
 }
 
-// timeOfFlight is how long a shell may fly over a distance between two, metres, by any of some tables; false where it
-// cannot.
+// timeOfFlight returns the shortest and longest times of flight, in seconds, for a range between near and far metres in
+// any of the tables. ok is false if no table covers such a range.
 func timeOfFlight(tables [][]flight, near, far float64) (shortest, longest float64, ok bool) {
 	for _, t := range tables {
 		lo, hi := max(near/1000, t[0].km), min(far/1000, t[len(t)-1].km)
@@ -77,18 +79,18 @@ func timeOfFlight(tables [][]flight, near, far float64) (shortest, longest float
 			continue
 		}
 		for _, km := range []float64{lo, hi} {
-			s, l := over(t, km)
+			s, l := interpolate(t, km)
 			if !ok || s < shortest {
 				shortest = s
 			}
 			longest, ok = max(longest, l), true
 		}
 	}
-	return num.Mul(shortest, 1-loose), num.Mul(longest, 1+loose), ok
+	return num.Mul(shortest, 1-tableTolerance), num.Mul(longest, 1+tableTolerance), ok
 }
 
-// over reads a table between two of its rows.
-func over(t []flight, km float64) (shortest, longest float64) {
+// interpolate returns a table's times of flight at the range km, by linear interpolation.
+func interpolate(t []flight, km float64) (shortest, longest float64) {
 	i := 1
 	for i < len(t)-1 && t[i].km < km {
 		i++

@@ -20,8 +20,8 @@ func fly(t *testing.T, speed, degrees, k float64) (km, secs float64) {
 	return math.Hypot(e.P[0], e.P[1]) / 1000, e.T
 }
 
-// TestFlights flies the tables again. It catches a row that leaves out what a weapon can do, and one that allows what
-// none can: for every row some shell must come near to both of its ends.
+// TestFlights recomputes the time-of-flight tables. It catches a row that is too narrow for a real weapon, and one that
+// is too wide: some shell must come close to both bounds of each row.
 func TestFlights(t *testing.T) {
 	for _, c := range []struct {
 		name            string
@@ -42,7 +42,7 @@ func TestFlights(t *testing.T) {
 				for j := range c.angles + 1 {
 					km, secs := fly(t, v, c.low+(c.high-c.low)*float64(j)/float64(c.angles), k)
 					if km >= c.table[0].km && km <= c.table[len(c.table)-1].km {
-						if s, l := over(c.table, km); secs < s*(1-loose) || secs > l*(1+loose) {
+						if s, l := interpolate(c.table, km); secs < s*(1-tableTolerance) || secs > l*(1+tableTolerance) {
 							t.Errorf("%s: %.0f m/s flies %.1f km in %.1f s, the table has %.1f to %.1f", c.name, v, km,
 								secs, s, l)
 						}
@@ -67,9 +67,9 @@ func TestFlights(t *testing.T) {
 	}
 }
 
-// TestFiringTable holds the links to what guns do: every row of firing table FT 155-AM-2 (M107; metres, seconds) is a
-// shot, and so is one over 20 km, which that shell does not reach and a faster one does. A third of the time, or nearly
-// three minutes, is none.
+// TestFiringTable checks the links against real guns. Every row of firing table FT 155-AM-2 (M107; metres, seconds)
+// must be linked as a shot, as must a faster shell's flight of 20 km. A third of the true time, or nearly three
+// minutes, must not.
 func TestFiringTable(t *testing.T) {
 	km, secs := 0.0, 0.0
 	for el := 30.0; km < 20; el++ { // 155 mm, 827 m/s
@@ -114,7 +114,7 @@ func TestFiringTable(t *testing.T) {
 	}
 }
 
-// TestCrowded catches a landing that is laid at one barrage's door because the others were no longer looked at.
+// TestCrowded catches impacts that are attributed to one barrage only because a limit evicted the other candidates.
 func TestCrowded(t *testing.T) {
 	for _, c := range []struct {
 		name      string
@@ -132,7 +132,8 @@ func TestCrowded(t *testing.T) {
 			in = append(in, judged(fmt.Sprint(i), float64(i)/1000, 1000*c.apart*float64(i%599), 0,
 				treaty.ClassArtillery, "B"))
 		}
-		r, err := Read(in) // the first and the last of 600 stand in one place, and the first is forgotten by then
+		// The first and the last of 600 barrages share a position, and the first has been evicted when the last starts.
+		r, err := Read(in)
 		if err != nil {
 			t.Fatal(err)
 		}

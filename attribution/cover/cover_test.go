@@ -16,13 +16,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// noon of a day after the accord was founded.
+// The tests run at noon of a day after the accord was founded.
 var (
 	day  = treaty.DayOf(treatytest.Founded) + treaty.Time(treaty.CoverageDay)
 	noon = day.Add(12 * time.Hour)
 )
 
-// at is a place so far along the line and to its left.
+// at returns the position km kilometres along the line, offset to its left.
 func at(net *treaty.Network, km float64, left int64) treaty.Position {
 	stops := net.Accord.CoverageStops(day)
 	p := stops[int(km)].Beside(left * 1000)
@@ -38,7 +38,7 @@ func status(sensor string, t treaty.Time, p treaty.Position, reach int64) *treat
 	}
 }
 
-// Would catch a change of who counts and of what is enough. -rewrite accepts it.
+// Would catch a change in which microphones count, or in how many suffice. Run with -rewrite to accept a change.
 func TestHistories(t *testing.T) {
 	net := treatytest.New(7).Net
 	datadriven.Walk(t, "testdata/histories", func(t *testing.T, path string) {
@@ -56,7 +56,7 @@ func TestHistories(t *testing.T) {
 	})
 }
 
-// take plays one line of a history.
+// take applies one line of a history file.
 func take(t *testing.T, net *treaty.Network, roll *cover.Roll, line string) {
 	t.Helper()
 	f := strings.Fields(line)
@@ -91,7 +91,7 @@ func take(t *testing.T, net *treaty.Network, roll *cover.Roll, line string) {
 	}
 }
 
-// ranges are the covered kilometres in words.
+// ranges formats the covered kilometres as text.
 func ranges(h *cover.Hearing) string {
 	var b strings.Builder
 	cells, m := h.Cells(), h.Map()
@@ -118,8 +118,8 @@ func ranges(h *cover.Hearing) string {
 	return b.String()
 }
 
-// Would catch a fast count that is not the rule: tries every way of leaving nations out, and asks whether enough
-// remains each time.
+// Would catch a fast count that differs from the definition. The reference tries every way of leaving nations out, and
+// checks that enough microphones remain.
 func TestSlowTwin(t *testing.T) {
 	net := treatytest.New(7).Net
 	for seed := range uint64(300) {
@@ -135,7 +135,7 @@ func TestSlowTwin(t *testing.T) {
 			h.Add(m)
 		}
 		for _, i := range rng.Perm(len(h.Cells()))[:50] {
-			i = (58*6 + i%60) // around the microphones
+			i = (58*6 + i%60) // choose cells near the microphones
 			if got, want := h.Covered(i), slowlyCovered(net, all, h.Cells()[i]); got != want {
 				t.Fatalf("seed %d, %+v: %v, slowly %v", seed, h.Cells()[i], got, want)
 			}
@@ -179,7 +179,8 @@ func slowlyCovered(net *treaty.Network, all []cover.Microphone, c cover.Cell) bo
 	return true
 }
 
-// Would catch an hour that counts with one bad quarter, kilometre or side, and another kind's.
+// Would catch an hour that counts despite one uncovered quarter-hour, kilometre or side, or that counts for the wrong
+// kind of fire.
 func TestHours(t *testing.T) {
 	cells := cover.NewHearing(treatytest.New(4).Net, day).Cells()
 	whole := make(cover.Map, len(cells)/8+1)
@@ -211,7 +212,7 @@ func TestHours(t *testing.T) {
 	}
 }
 
-// BenchmarkHearing is a quarter-hour of 10,000 microphones on a line of 1,000 km.
+// BenchmarkHearing measures one quarter-hour of 10,000 microphones on a line of 1,000 km.
 func BenchmarkHearing(b *testing.B) {
 	net := treatytest.New(35).Net
 	net.Accord.Lines[0].Vertices[1].LonE7 = 50_4e6

@@ -6,10 +6,10 @@ import (
 	"truceline/treaty"
 )
 
-// Map has a bit for each cell, in the order of Hearing.Cells: 1 where it is covered.
+// Map is a bitmap of the covered cells, in the order of Hearing.Cells.
 type Map []byte
 
-// Has reports whether a cell is covered, by its place in the order.
+// Has reports whether the cell with the given index is covered.
 func (m Map) Has(cell int) bool { return cell/8 < len(m) && m[cell/8]>>(cell%8)&1 == 1 }
 
 // Uncover marks all cells of a kilometre as not covered.
@@ -19,18 +19,18 @@ func (m Map) Uncover(km int) {
 	}
 }
 
-// hourQuarters is how many quarter-hours an hour has.
+// hourQuarters is the number of quarter-hours in an hour.
 const hourQuarters = 4
 
-// pieceKm is the length of the pieces of which a day's coverage speaks.
+// pieceKm is the length of the pieces of line for which daily coverage is reported.
 const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 
-// DayQuarters is how many quarter-hours a day has.
+// DayQuarters is the number of quarter-hours in a day.
 const DayQuarters = 24 * hourQuarters
 
-// Hours sums a day up: for a kind of fire and each piece of a line of so many kilometres, in how many hours every
-// kilometre of it was covered, on both sides, in all four quarter-hours. A quarter-hour of which nothing is known is
-// nil.
+// Hours returns, for each piece of a line that is km kilometres long, the number of hours of the day in which it was
+// fully covered for one kind of fire: every kilometre, on both sides, in all four quarter-hours. A nil Map in day
+// stands for a quarter-hour without data.
 func Hours(kind, km int, day *[DayQuarters]Map) []uint8 {
 	out := make([]uint8, (km+pieceKm-1)/pieceKm)
 	for piece := range out {
@@ -44,7 +44,7 @@ func Hours(kind, km int, day *[DayQuarters]Map) []uint8 {
 }
 
 // DenseHours returns, for each piece of the line, the number of hours in which fire was too dense to judge in some
-// kilometre and quarter-hour. day says so by quarter-hour and kilometre; nil stands for nowhere.
+// kilometre and quarter-hour. day flags dense fire by quarter-hour and kilometre; a nil slice means none.
 func DenseHours(pieces int, day *[DayQuarters][]bool) []uint8 {
 	out := make([]uint8, pieces)
 	for piece := range out {

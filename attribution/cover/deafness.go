@@ -7,29 +7,29 @@ import (
 	"truceline/treaty"
 )
 
-// Ears is how often each microphone heard what it should have: so what it says of its reach is held against what
-// happened.
+// Ears records how often each microphone detected the shots near it, to check its claimed range against real fire.
 type Ears struct {
 	hits   map[Device]*hits
-	sounds map[Device][]treaty.Time // what each has heard since Forget
+	sounds map[Device][]treaty.Time // each microphone's arrival times, until Forget drops them
 }
 
-// hits counts shots so near to a microphone that it hears nearly all of them, and those of them that it heard.
+// hits counts the shots close enough that a microphone should detect nearly all (near), and those that it did (heard).
 type hits struct{ near, heard int }
 
 const (
-	// surely is the part of its reach, in thousandths, within which a microphone hears about nine shots in ten.
-	surely = 500
-	// fewShots say nothing of a microphone. Of manyShots half are forgotten, so that one that was repaired counts again.
+	// sureReachPermille is the fraction of its range within which a microphone detects about nine shots in ten.
+	sureReachPermille = 500
+	// A microphone is not rated on fewer than fewShots. At manyShots its counts are halved, so that a repaired
+	// microphone recovers.
 	fewShots, manyShots = 5, 40
-	// Sound travels a kilometre in 2.6 to 3.4 s, whatever the weather and the wind; slack is for the rest.
-	fastest, slowest, slack = 2_600_000_000, 3_400_000_000, 1_000_000_000
+	// Sound travels a kilometre in 2.6 to 3.4 s in any weather and wind. slackNs covers the remaining timing errors.
+	fastestNsPerKm, slowestNsPerKm, slackNs = 2_600_000_000, 3_400_000_000, 1_000_000_000
 )
 
-// NewEars has heard nothing yet.
+// NewEars returns an Ears without any records.
 func NewEars() *Ears { return &Ears{hits: map[Device]*hits{}, sounds: map[Device][]treaty.Time{}} }
 
-// Hear takes in a detection of a nation, if it is a sound.
+// Hear records a nation's detection if it is an acoustic arrival.
 func (e *Ears) Hear(nation int, d *treaty.Detection) {
 	if event.Heard(d) {
 		k := Device{nation, d.Sensor}
@@ -37,7 +37,7 @@ func (e *Ears) Hear(nation int, d *treaty.Detection) {
 	}
 }
 
-// Forget forgets sounds from before a time.
+// Forget drops the arrivals before the given time.
 func (e *Ears) Forget(before treaty.Time) {
 	for k, all := range e.sounds {
 		if all = slices.DeleteFunc(all, func(t treaty.Time) bool { return t < before }); len(all) > 0 {
@@ -48,8 +48,8 @@ func (e *Ears) Forget(before treaty.Time) {
 	}
 }
 
-// Shot takes in fire that was found, when these microphones worked. All that was heard for half a minute after it must
-// be in.
+// Shot rates the working microphones against a confirmed shot. Hear must already have received all arrivals up to 30 s
+// after it.
 func (e *Ears) Shot(working []Microphone, at treaty.Position, t treaty.Time, class treaty.EventClass) {
 	kind := slices.IndexFunc(Kinds[:], func(k Kind) bool { return k.Class == class })
 	if kind < 0 {
@@ -57,7 +57,8 @@ func (e *Ears) Shot(working []Microphone, at treaty.Position, t treaty.Time, cla
 	}
 	plane := treaty.PlaneAt(at)
 	for _, m := range working {
-		far, squared := m.ReachM*100*Kinds[kind].heard/1000*surely/1000, squaredDistance(&plane, m.At)
+		far, squared := m.ReachM*100*Kinds[kind].reachPermille/1000*sureReachPermille/1000,
+			squaredDistance(&plane, m.At)
 		if squared >= (far+1)*(far+1) {
 			continue
 		}
@@ -67,7 +68,8 @@ func (e *Ears) Shot(working []Microphone, at treaty.Position, t treaty.Time, cla
 			h = new(hits)
 			e.hits[m.Device] = h
 		}
-		first, last := t+treaty.Time(cm*fastest/100_000)-slack, t+treaty.Time(cm*slowest/100_000)+slack
+		first, last := t+treaty.Time(cm*fastestNsPerKm/100_000)-slackNs,
+			t+treaty.Time(cm*slowestNsPerKm/100_000)+slackNs
 		if h.near++; slices.ContainsFunc(e.sounds[m.Device],
 			func(t treaty.Time) bool { return t >= first && t <= last }) {
 			h.heard++
@@ -78,7 +80,7 @@ func (e *Ears) Shot(working []Microphone, at treaty.Position, t treaty.Time, cla
 	}
 }
 
-// squareRoot is the largest integer whose square is not above v.
+// squareRoot returns the largest integer whose square is at most v.
 func squareRoot(v int64) (r int64) {
 	for bit := int64(1) << 31; bit > 0; bit >>= 1 {
 		if (r+bit)*(r+bit) <= v {
@@ -88,8 +90,8 @@ func squareRoot(v int64) (r int64) {
 	return r
 }
 
-// Deaf reports whether a microphone heard less than half of the shots that it should have heard. Its word does not count
-// until it hears again.
+// Deaf reports whether a microphone detected fewer than half of the shots close to it. A deaf microphone does not count
+// towards coverage until its rate recovers.
 func (e *Ears) Deaf(d Device) bool {
 	h := e.hits[d]
 	return h != nil && h.near >= fewShots && 2*h.heard < h.near

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a microphone that is believed though it never hears what is near it, or hears something else; one that is
-// taken for deaf because shots were too far off, too few or too soft; and one that is never believed again.
+// Would catch a microphone that counts although it misses nearby shots or reports only unrelated sounds; one that is
+// rated deaf on shots that were too distant, few or quiet; and one that never recovers.
 func TestDeaf(t *testing.T) {
 	net, ears, now := treatytest.New(4).Net, cover.NewEars(), noon
 	device := func(name treaty.SensorID) cover.Device { return cover.Device{Nation: 1, Sensor: name} }
@@ -24,10 +24,10 @@ func TestDeaf(t *testing.T) {
 		for range n {
 			now = now.Add(time.Minute)
 			for _, name := range []treaty.SensorID{"good", "deaf"} {
-				d := status(string(name), now.Add(20*time.Second), all[0].At, 0) // something else
+				d := status(string(name), now.Add(20*time.Second), all[0].At, 0) // an unrelated sound
 				for _, h := range heard {
 					if h == name {
-						d.Time.Value = now.Add(2940 * time.Millisecond) // 1 km off
+						d.Time.Value = now.Add(2940 * time.Millisecond) // travel time over 1 km
 					}
 				}
 				d.Status, d.Arrival = nil, &treaty.Arrival{Phase: treaty.PhaseMuzzleBlast}

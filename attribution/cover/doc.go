@@ -1,16 +1,17 @@
-// Package cover computes where along the contact line fire would reach a verdict, from the microphones' statuses.
+// Package cover computes where along the contact line fire would reach a verdict, from the microphones' statuses. The
+// unit of coverage is a Cell: one kilometre of the line, one kind of fire, and one side.
 //
-// It uses integers only, so all nodes get the same result. Up to e nations near a place cannot change the result by
-// false claims or silence.
+// It uses integers only, so all nodes get the same result. The e nations that may lie near a place cannot change the
+// result by false claims or silence.
 //
 // Coverage does not prove that there was no fire; `truceline evaluate --only coverage` measures how often a shot is
 // missed. Crossings, flights and tanks have no coverage, because a camera's range does not show whether it can read
 // markings.
 package cover
 
-// How many of 100 single shots at covered places get the right verdict at least: with all honest, and with as many
-// liars near as a finding must stand without. `truceline evaluate --only coverage` measures it, and misses its must
-// where these promise too much.
+// FoundHonest and FoundLiars are the least percentages of single shots at covered places that get the right verdict:
+// when all nations are honest, and when e nearby nations lie. `truceline evaluate --only coverage` fails if it measures
+// less.
 const (
 	FoundHonest = 97
 	FoundLiars  = 90

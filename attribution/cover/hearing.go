@@ -2,64 +2,64 @@ package cover
 
 import "truceline/treaty"
 
-// Kind is fire of a class from a strip along both sides of the line.
+// Kind is a class of fire, with the strip on each side of the line in which its coverage is computed.
 type Kind struct {
 	Class treaty.EventClass
-	// FromMm and ToMm are how far from the line the strip begins and ends. Nearer to it many verdicts stay
-	// INCONCLUSIVE, whoever listens, as the side is uncertain.
-	FromMm, ToMm int64
-	heard        int64 // how far it is heard, in thousandths of how far a howitzer is
+	// FromMm and ToMm are the distances of the strip's edges from the line. Closer to the line the side is uncertain,
+	// so many verdicts stay INCONCLUSIVE with any number of microphones.
+	FromMm, ToMm  int64
+	reachPermille int64 // audible range, in thousandths of a howitzer's
 }
 
-// Kinds are all of them.
+// Kinds lists the kinds of fire for which coverage is computed.
 var Kinds = [...]Kind{
-	{Class: treaty.ClassSmallArms, FromMm: 250_000, ToMm: 600_000, heard: 290},
-	{Class: treaty.ClassMortar, FromMm: 250_000, ToMm: 2_000_000, heard: 550},
-	{Class: treaty.ClassArtillery, FromMm: 250_000, ToMm: 4_000_000, heard: 1000},
+	{Class: treaty.ClassSmallArms, FromMm: 250_000, ToMm: 600_000, reachPermille: 290},
+	{Class: treaty.ClassMortar, FromMm: 250_000, ToMm: 2_000_000, reachPermille: 550},
+	{Class: treaty.ClassArtillery, FromMm: 250_000, ToMm: 4_000_000, reachPermille: 1000},
 }
 
-// near is the part of its reach, in thousandths, within which a microphone counts: at its full reach it hears every
-// second shot.
-const near = 750
+// countedReachPermille is the fraction of its range within which a microphone counts. At its full range it detects only
+// half of the shots.
+const countedReachPermille = 750
 
-// Cell is a kilometre of the line, counted from its beginning, with a kind of fire from one of its sides.
+// Cell is the unit of coverage: one kilometre of the line, counted from its start, for one kind of fire from one side.
 type Cell struct {
 	Km   int
-	Kind int // in Kinds
-	Side int // of the accord's Parties: who holds the ground there
+	Kind int // index into Kinds
+	Side int // index into the accord's Parties of the party that holds the ground
 }
 
-// Device is a sensor of a nation.
+// Device identifies one sensor of one nation.
 type Device struct {
-	Nation int // in the roster
+	Nation int // index into the accord's members
 	Sensor treaty.SensorID
 }
 
-// Microphone is one that says it works.
+// Microphone is an acoustic sensor whose status reports that it works.
 type Microphone struct {
 	Device
 	At     treaty.Position
-	ReachM int64 // how far it hears a howitzer
+	ReachM int64 // range at which it detects a howitzer
 }
 
-// Hearing counts which microphones would hear what along the line.
+// Hearing counts, for each cell along the line, each nation's microphones in range.
 type Hearing struct {
-	net     *treaty.Network
-	when    treaty.Time // the end of the day, whose line and watchers count
-	nations int
-	places  []treaty.Plane // those of a cell, nearest to the line first, are next to each other
-	watches []treaty.Watch // of each place
-	wide    []int64        // for each kilometre: how far its places lie from its first one, in centimetres
-	counts  []uint16       // of microphones near each place, by nation
+	net      *treaty.Network
+	when     treaty.Time // the end of the day: the line and watchers in force then apply
+	nations  int
+	places   []treaty.Plane // sample points, placesOfCell per cell, the nearest to the line first
+	watches  []treaty.Watch // the watch at each sample point
+	radiusCm []int64        // for each kilometre, the greatest distance from its first sample point to another
+	counts   []uint16       // number of microphones in range, by sample point and nation
 }
 
-// placesOfCell are the two edges of its strip.
+// placesOfCell is the number of sample points per cell: one on each edge of its strip.
 const placesOfCell = 2
 
-// cellsOfKm is how many cells a kilometre has.
+// cellsOfKm is the number of cells per kilometre.
 const cellsOfKm = len(Kinds) * 2
 
-// NewHearing is that of nobody yet, along the line of a day.
+// NewHearing returns a Hearing without microphones for the line in force on the given day.
 func NewHearing(net *treaty.Network, day treaty.Time) *Hearing {
 	h := &Hearing{net: net, when: day.Add(treaty.CoverageDay - 1), nations: net.N}
 	for _, s := range net.Accord.CoverageStops(day) {
@@ -75,16 +75,16 @@ func NewHearing(net *treaty.Network, day treaty.Time) *Hearing {
 				}
 			}
 		}
-		h.wide = append(h.wide, wide)
+		h.radiusCm = append(h.radiusCm, wide)
 	}
 	h.counts = make([]uint16, len(h.places)*h.nations)
 	return h
 }
 
-// Km is how many kilometres the line has.
+// Km returns the length of the line in kilometres.
 func (h *Hearing) Km() int { return len(h.places) / (cellsOfKm * placesOfCell) }
 
-// Cells are all cells, in the order of Map.
+// Cells returns all cells, in the order of the bits of Map.
 func (h *Hearing) Cells() []Cell {
 	out := make([]Cell, 0, len(h.places)/placesOfCell)
 	for i := range cap(out) {
@@ -109,18 +109,19 @@ func (h *Hearing) mayStand(m Microphone) bool {
 	return h.net.Watches.MicrophonesAt(m.At, h.when).Counts(h.net.Accord.Members[m.Nation].Nation)
 }
 
-// eachNear calls f with every place at which a microphone counts.
+// eachNear calls f with the index of every sample point at which m counts.
 func (h *Hearing) eachNear(m Microphone, f func(place int)) {
-	var far [len(Kinds)]int64 // squared, in centimetres
+	var far [len(Kinds)]int64 // squared range for each kind of fire, cm²
 	farthest, nation := int64(0), h.net.Accord.Members[m.Nation].Nation
 	for i, k := range Kinds {
-		cm := m.ReachM * 100 * k.heard / 1000 * near / 1000
+		cm := m.ReachM * 100 * k.reachPermille / 1000 * countedReachPermille / 1000
 		far[i] = cm * cm
 		farthest = max(farthest, cm)
 	}
-	for km, wide := range h.wide {
+	for km, wide := range h.radiusCm {
 		first := km * cellsOfKm * placesOfCell
-		// Planes of neighbouring places disagree by much less than an eighth, which the root of 3/4 allows for.
+		// Skip a kilometre that is out of range. The factor 3/4 on the squared distance allows the planes of
+		// neighbouring points to disagree by an eighth, far more than they do.
 		if d := squaredDistance(&h.places[first], m.At); d-d/4 > (farthest+wide)*(farthest+wide) {
 			continue
 		}
@@ -132,16 +133,16 @@ func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 	}
 }
 
-// squaredDistance is how far a place lies from a plane's origin, squared, in centimetres.
+// squaredDistance returns the squared distance from a plane's origin to a position, in cm².
 func squaredDistance(from *treaty.Plane, to treaty.Position) int64 {
 	north, east := from.Offset(to)
 	return north*north + east*east
 }
 
-// Covered reports whether fire from a cell would reach a verdict, by its place in Cells.
+// Covered reports whether fire from the cell with the given index would reach a verdict.
 func (h *Hearing) Covered(cell int) bool { return h.Lacking(cell) == 0 }
 
-// Resilience returns e at each edge of a cell's strip, by its place in Cells.
+// Resilience returns how many nations may lie at each edge of the strip of the cell with the given index.
 func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
 	for i, counts := range h.Near(cell) {
 		near := 0
@@ -153,8 +154,8 @@ func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
 	return edges
 }
 
-// Near is how many microphones each nation has near each edge of a cell's strip, by its place in Cells. It is shared:
-// do not change it.
+// Near returns each nation's number of microphones in range of each edge of a cell's strip. The caller must not modify
+// the slices.
 func (h *Hearing) Near(cell int) (edges [placesOfCell][]uint16) {
 	for i := range edges {
 		place := cell*placesOfCell + i
@@ -163,7 +164,7 @@ func (h *Hearing) Near(cell int) (edges [placesOfCell][]uint16) {
 	return edges
 }
 
-// Map is the cells that are covered.
+// Map returns the bitmap of the covered cells.
 func (h *Hearing) Map() Map {
 	m := make(Map, (len(h.places)/placesOfCell+7)/8)
 	for i := range len(h.places) / placesOfCell {

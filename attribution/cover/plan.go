@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// With is a copy that counts some more microphones.
+// With returns a copy of h that also counts the given microphones.
 func (h *Hearing) With(more []Microphone) *Hearing {
 	out := *h
 	out.counts = slices.Clone(h.counts)
@@ -17,7 +17,8 @@ func (h *Hearing) With(more []Microphone) *Hearing {
 	return &out
 }
 
-// Lacking is how many microphones a cell lacks at least, by its place in Cells; 0: it is covered.
+// Lacking returns the least number of microphones that the cell with the given index still needs, or 0 if it is
+// covered.
 func (h *Hearing) Lacking(cell int) (n int) {
 	e := h.Resilience(cell)
 	for i, counts := range h.Near(cell) {
@@ -26,7 +27,7 @@ func (h *Hearing) Lacking(cell int) (n int) {
 	return n
 }
 
-// Count is how many cells of each kind of fire are covered.
+// Count returns the number of covered cells for each kind of fire.
 func (h *Hearing) Count() (covered [len(Kinds)]int) {
 	for i, c := range h.Cells() {
 		if h.Covered(i) {
@@ -36,14 +37,14 @@ func (h *Hearing) Count() (covered [len(Kinds)]int) {
 	return covered
 }
 
-// Absent is a nation's microphones that fell silent, and how many cells more would be covered if they came back.
+// Absent counts one nation's silent microphones, and the additional cells that they would cover.
 type Absent struct {
 	Nation      int
 	Microphones int
 	Cells       int
 }
 
-// Absent sorts silent microphones by nation, those first that would help most.
+// Absent groups silent microphones by nation, starting with the nation whose return would cover the most cells.
 func (h *Hearing) Absent(silent []Microphone) (out []Absent) {
 	by := map[int][]Microphone{}
 	for _, m := range silent {
@@ -65,22 +66,22 @@ func sum(covered [len(Kinds)]int) (n int) {
 	return n
 }
 
-// Proposal is a place for one more microphone.
+// Proposal is a suggested site for one more microphone.
 type Proposal struct {
 	At   treaty.Position
 	Km   int
-	Side int // of the accord's Parties: who holds the ground there
-	// Cells is how many more cells it covers. Helps is how many others it brings nearer to that: they lack other
-	// nations' microphones too.
+	Side int // index into the accord's Parties of the party that holds the ground
+	// Cells is the net number of cells that the microphone would cover. Helps is the number of cells that it improves
+	// but that still need other nations' microphones.
 	Cells, Helps int
-	score        int // of how near it brings them
+	score        int // progress towards covering the helped cells; breaks ties
 }
 
-// besideMm is how far from the line places for microphones are looked for.
+// besideMm is the distance from the line of the candidate sites.
 const besideMm = 1_000_000
 
-// Plan places so many microphones of a nation, one after the other, each where it covers most beside those before it.
-// It stops where none helps.
+// Plan greedily proposes sites for up to count microphones of a nation, each where it adds the most coverage. It stops
+// early if no site helps.
 func (h *Hearing) Plan(stops []treaty.Stop, nation int, reachM int64, count int) (out []Proposal) {
 	h = h.With(nil)
 	for range count {
@@ -108,10 +109,10 @@ func (p Proposal) better(q Proposal) bool {
 	return cmp.Or(cmp.Compare(p.Cells, q.Cells), cmp.Compare(p.score, q.score)) > 0
 }
 
-// A place is sure to be covered by four nations with three microphones each: two of them are left out.
+// Plan aims at four nations with three microphones each per place, so that enough remain when two nations are left out.
 const wantedNations, wantedOfEach = 4, 3
 
-// weigh fills in what one more microphone does.
+// weigh computes the Cells, Helps and score of p for the additional microphone m.
 func (h *Hearing) weigh(p *Proposal, m Microphone) {
 	var near []int
 	h.eachNear(m, func(place int) { near = append(near, place) })
@@ -125,7 +126,7 @@ func (h *Hearing) weigh(p *Proposal, m Microphone) {
 				have += min(int(n), wantedOfEach)
 			}
 			if counts[m.Nation] < wantedOfEach && have < wantedNations*wantedOfEach {
-				score += 2*have + 1 // rather finish a place than begin another
+				score += 2*have + 1 // prefer completing one place to starting another
 			}
 			counts[m.Nation]++
 		}
@@ -136,7 +137,7 @@ func (h *Hearing) weigh(p *Proposal, m Microphone) {
 		switch {
 		case after && !before:
 			p.Cells++
-		case before && !after: // one more nation may raise how many must be left out
+		case before && !after: // one more nation can raise the number that must be left out
 			p.Cells--
 		case !before && score > 0:
 			p.Helps++

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a plan that sends a nation where its sensor covers less than elsewhere, that counts one microphone as
-// more, and a silent nation that is not named.
+// Would catch a plan that proposes a worse site than the best or counts one microphone several times, and a silent
+// nation that is not listed.
 func TestPlan(t *testing.T) {
 	net := treatytest.New(7).Net
 	stops, h := net.Accord.CoverageStops(day), cover.NewHearing(net, day)
@@ -43,7 +43,7 @@ func TestPlan(t *testing.T) {
 	for _, p := range plan {
 		m := cover.Microphone{Device: cover.Device{Nation: 5}, At: p.At, ReachM: 9000}
 		before := h.Count()
-		for km := 0; km < len(stops); km += 7 { // a slow look at other places
+		for km := 0; km < len(stops); km += 7 { // compare with other sites by brute force
 			other := m
 			other.At = stops[km].Beside(-1_000_000)
 			if n := h.With([]cover.Microphone{other}).Count(); n[0]+n[1]+n[2]-before[0]-before[1]-before[2] > p.Cells {

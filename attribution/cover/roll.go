@@ -9,27 +9,27 @@ import (
 	"truceline/treaty"
 )
 
-// Quarter is the time for which microphones are counted as one.
+// Quarter is the period over which a microphone counts as either working or not.
 const Quarter = 15 * time.Minute
 
-// Roll is which microphones worked throughout a quarter-hour, as far as their nations said so in time.
+// Roll records which microphones worked throughout a quarter-hour, according to statuses that were sealed in time.
 type Roll struct {
-	accord *treaty.Accord
-	begin  treaty.Time
-	said   map[Device]Microphone
-	failed map[Device]bool
+	accord   *treaty.Accord
+	begin    treaty.Time
+	reported map[Device]Microphone
+	failed   map[Device]bool
 }
 
-// NewRoll is that of the quarter-hour that begins at a time.
+// NewRoll returns an empty Roll for the quarter-hour that starts at begin.
 func NewRoll(a *treaty.Accord, begin treaty.Time) *Roll {
-	return &Roll{accord: a, begin: begin, said: map[Device]Microphone{}, failed: map[Device]bool{}}
+	return &Roll{accord: a, begin: begin, reported: map[Device]Microphone{}, failed: map[Device]bool{}}
 }
 
-// Begin is when the quarter-hour begins.
+// Begin returns the start of the quarter-hour.
 func (r *Roll) Begin() treaty.Time { return r.begin }
 
-// Take takes in what a nation revealed. What it sealed late does not count in its favour: it may have seen others'
-// evidence by then. In which order all comes does not matter.
+// Take records a nation's revealed status or gap. A status that was sealed late cannot add a microphone, because the
+// nation may have seen others' evidence by then. The order of calls does not matter.
 func (r *Roll) Take(nation int, d *treaty.Detection, late bool) {
 	if d.Modality != treaty.ModalityAcoustic || !event.Counts(r.accord, d) {
 		return
@@ -45,8 +45,8 @@ func (r *Roll) Take(nation int, d *treaty.Detection, late bool) {
 		r.failed[k] = true
 	case s.RangeM > 0 && !late:
 		m := Microphone{k, d.Pose.Position, s.RangeM}
-		if old, ok := r.said[k]; !ok || m.compare(old) < 0 {
-			r.said[k] = m // the least that it said
+		if old, ok := r.reported[k]; !ok || m.compare(old) < 0 {
+			r.reported[k] = m // keep the shortest range that the sensor reported
 		}
 	}
 }
@@ -56,9 +56,9 @@ func (m Microphone) compare(o Microphone) int {
 		cmp.Compare(m.At.LatE7, o.At.LatE7), cmp.Compare(m.At.LonE7, o.At.LonE7), cmp.Compare(m.At.HAEmm, o.At.HAEmm))
 }
 
-// Microphones are those that worked, by nation and sensor.
+// Microphones returns the microphones that worked, sorted by nation and sensor.
 func (r *Roll) Microphones() (out []Microphone) {
-	for k, m := range r.said {
+	for k, m := range r.reported {
 		if !r.failed[k] {
 			out = append(out, m)
 		}

@@ -7,15 +7,16 @@ import (
 	"truceline/treaty"
 )
 
-// leastMicrophones must remain near a place. In made-up nights fire was found there nine times in ten or more, with
-// fewer of them much less often.
+// leastMicrophones is the number of microphones that must remain near a place after nations are left out. With that
+// many, simulated fire was found at least nine times in ten, and with fewer much less often.
 const leastMicrophones = 6
 
-// lacking is how many microphones a place lacks at least, 0 when it is covered, from how many each nation has near it.
+// lacking returns the least number of microphones that a place still needs, or 0 if it is covered. counts holds each
+// nation's microphones near the place.
 //
-// Of these nations e may lie or be silent, and the judge wants a finding to stand without any other e. So the 2e that have
-// most microphones are left out. Of the rest, two nations must remain, as any breach needs them, with enough
-// microphones together.
+// Up to e nations may lie or be silent, and a finding must stand without any other e, so the 2e nations with the most
+// microphones are left out. The rest must include the two nations that any breach needs, and leastMicrophones
+// microphones.
 func lacking(counts []uint16, e int) int {
 	var room [treaty.MaxNations]uint16
 	by := room[:0]

@@ -7,25 +7,25 @@ import (
 	"truceline/treaty"
 )
 
-// Side is whose ground something is over.
+// Side identifies whose ground lies below a point.
 type Side int8
 
 // The sides. Left and Right are also the indices of their parties in the accord.
 const (
-	Unsure  Side = iota - 1 // too near a line, or over a buffer zone
-	Left                    // the first party's
-	Right                   // the second party's
-	Foreign                 // the sea's or a third state's
+	Unsure  Side = iota - 1 // too near a line to tell, or over a buffer zone
+	Left                    // the first party's ground
+	Right                   // the second party's ground
+	Foreign                 // the sea or a third state
 )
 
-// lineSigmas is how many sigmas of the drawn line something must be away from it to be surely on one side.
+// lineSigmas is how many sigmas of the drawn line a point must be from it to be clearly on one side.
 const lineSigmas = 2.5
 
-// vertexGap is more than the distance between two vertices of the atlas, in metres (see maxStep).
-const vertexGap = 3000
+// vertexGapM is an upper bound on the distance between consecutive vertices of the atlas (see maxStepE7).
+const vertexGapM = 3000
 
-// Airspace is the part of the map that tells whose ground a flight is over. It has only the lines near one place, so a
-// query costs the same on any length of line.
+// Airspace is an excerpt of the map for finding whose ground a flight is over. It has only the lines near one place, so
+// the cost of a query does not depend on the line's length.
 type Airspace struct{ near Map }
 
 // Airspace returns the airspace that is exact within a radius, in metres, of a frame's anchor.
@@ -37,7 +37,7 @@ func (m *Atlas) Airspace(f *Frame, t treaty.Time, radius float64) *Airspace {
 			nearest = min(nearest, away(v))
 		}
 	})
-	within, g := num.Sq(math.Sqrt(nearest)+float64(2*radius)+vertexGap), new(Map)
+	within, g := num.Sq(math.Sqrt(nearest)+float64(2*radius)+vertexGapM), new(Map)
 	m.eachLine(t, func(l *treaty.Line, vs []Vec) {
 		for from := 0; from < len(vs); from++ {
 			to := from
@@ -66,15 +66,15 @@ func (m *Atlas) eachLine(t treaty.Time, do func(*treaty.Line, []Vec)) {
 	}
 }
 
-// Side returns whose ground a point is surely over, if it may be off by margin metres. depth is its distance from the
-// nearest line in metres, positive on the left.
+// Side returns the side of a point whose position may be off by margin metres, or Unsure. depth is its distance from
+// the nearest line in metres, positive on the left.
 func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
 	p := pointOf(at)
 	depth, s := a.near.nearest(p, true)
 	if s == nil {
 		return Unsure, 0
 	}
-	sure := math.Abs(depth) - margin - num.Mul(lineSigmas, s.sigma)
+	sure := math.Abs(depth) - margin - num.Mul(lineSigmas, s.sigmaM)
 	if sure <= 0 {
 		return Unsure, depth
 	}
@@ -100,7 +100,7 @@ func (a *Airspace) Sides(at Vec) (near, far Side) {
 	return s.sideAt(depth), s.sideAt(-depth)
 }
 
-// sideAt returns who holds the side of a segment with the sign of depth.
+// sideAt returns the holder of the segment's left side if depth is positive, and of its right side otherwise.
 func (s *segment) sideAt(depth float64) Side {
 	side := Right
 	if depth > 0 {
@@ -112,11 +112,11 @@ func (s *segment) sideAt(depth float64) Side {
 	return side
 }
 
-// joined is how near the ends of two lines must be to count as one line, in metres.
-const joined = 200
+// joinedM is the greatest gap between the ends of two lines that count as one line.
+const joinedM = 200
 
-// LineAround returns points of the lines in force within a radius of a frame's anchor, at most step metres apart.
-// ends reports whether a line ends there without another going on.
+// LineAround returns points of the lines in force within a radius of a frame's anchor, at most step metres apart. ends
+// reports whether a line ends there without joining another.
 //
 // Deprecated: no finding depends on how well the line was watched.
 func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {
@@ -125,7 +125,7 @@ func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (point
 		tips = append(tips, f.FromECEF(vs[0]), f.FromECEF(vs[len(vs)-1]))
 		for i := 1; i < len(vs); i++ {
 			a := f.FromECEF(vs[i-1])
-			if num.Norm3(a[0], a[1], 0) > radius+vertexGap || math.Abs(a[2]) > radius+vertexGap {
+			if num.Norm3(a[0], a[1], 0) > radius+vertexGapM || math.Abs(a[2]) > radius+vertexGapM {
 				continue
 			}
 			way := f.FromECEF(vs[i]).Sub(a)
@@ -142,7 +142,7 @@ func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (point
 	for i, tip := range tips {
 		alone := num.Norm3(tip[0], tip[1], 0) <= radius
 		for k, other := range tips {
-			alone = alone && (k == i || num.Norm3(tip[0]-other[0], tip[1]-other[1], 0) > joined)
+			alone = alone && (k == i || num.Norm3(tip[0]-other[0], tip[1]-other[1], 0) > joinedM)
 		}
 		ends = ends || alone
 	}

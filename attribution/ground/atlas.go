@@ -7,11 +7,11 @@ import (
 	"truceline/treaty"
 )
 
-// Atlas is all that an accord ever draws on the land, and when that changes. It is immutable.
+// Atlas holds all lines and zones of an accord, and the times at which they change. It is immutable.
 type Atlas struct {
-	// Redrawn is when lines or zones change, Changed when these or clauses do.
+	// Redrawn holds the times at which a line or zone changes. Changed also holds those at which a clause changes.
 	Redrawn, Changed Times
-	// Watches says whose evidence counts where.
+	// Watches maps each place to the nations whose evidence counts there.
 	Watches *treaty.WatchMap
 
 	accord  *treaty.Accord
@@ -33,7 +33,7 @@ func NewAtlas(a *treaty.Accord) *Atlas {
 	return m
 }
 
-// At is the map around a frame's anchor at a time.
+// At returns the map in force at time t, projected into the frame f.
 func (m *Atlas) At(f *Frame, t treaty.Time) *Map {
 	g := &Map{lattice: m.lattice}
 	for i := range m.accord.Lines {
@@ -49,9 +49,9 @@ func (m *Atlas) At(f *Frame, t treaty.Time) *Map {
 	return g
 }
 
-// addSegments adds a part of a line to a map.
+// addSegments adds the segments between the points ps of line l to the map g.
 func (m *Atlas) addSegments(g *Map, l *treaty.Line, ps []point) {
-	s := segment{sigma: float64(l.SigmaMm) / 1000}
+	s := segment{sigmaM: float64(l.SigmaMm) / 1000}
 	if l.BorderOf != "" {
 		s.foreign[1-m.accord.Party(l.BorderOf)] = true
 	}
@@ -75,19 +75,19 @@ func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
 // inForce reports whether t lies in [from, until).
 func inForce(from, until, t treaty.Time) bool { return t >= from && (until == 0 || t < until) }
 
-// maxStep is how long a drawn stretch may be before it is divided, in 1e-7 degree: 2 km of latitude. GeoJSON (RFC 7946
-// 3.1.1) draws lines straight in longitude and latitude; over 2 km that differs from straight on the ground by less
-// than 0.2 m at 60 degrees, over 150 km by half a kilometre.
-const maxStep = 180_000
+// maxStepE7 is the longest edge that is not subdivided, in 1e-7 degree: 2 km of latitude. GeoJSON (RFC 7946 3.1.1)
+// draws edges straight in longitude and latitude. At 60 degrees, that deviates from a straight line on the ground by
+// less than 0.2 m over 2 km, but by 500 m over 150 km.
+const maxStepE7 = 180_000
 
-// ecefAll converts the vertices of a line or ring, dividing long stretches.
+// ecefAll converts the vertices of a line or ring to earth-centred coordinates, and subdivides long edges.
 func ecefAll(ps []treaty.Position) []Vec {
 	out := make([]Vec, 0, len(ps))
 	for i, p := range ps {
 		if i > 0 {
 			q := ps[i-1]
 			dLat, dLon := p.LatE7-q.LatE7, p.LonE7-q.LonE7
-			n := max(dLat, -dLat, dLon, -dLon)/maxStep + 1
+			n := max(dLat, -dLat, dLon, -dLon)/maxStepE7 + 1
 			for k := int64(1); k < n; k++ {
 				out = append(out, ECEF(treaty.Position{
 					LatE7: q.LatE7 + int64(dLat*k)/n,
@@ -100,7 +100,7 @@ func ecefAll(ps []treaty.Position) []Vec {
 	return out
 }
 
-// flatten lays earth-centred points into a frame's plane.
+// flatten projects earth-centred points onto a frame's plane.
 func flatten(f *Frame, vs []Vec) []point {
 	out := make([]point, len(vs))
 	for i, v := range vs {
@@ -109,16 +109,16 @@ func flatten(f *Frame, vs []Vec) []point {
 	return out
 }
 
-// pointOf rounds a point of a frame, and keeps it within the plane's bounds.
+// pointOf rounds a point of a frame to millimetres, and clamps it to ±farMm.
 func pointOf(v Vec) point {
 	mm := func(m float64) int64 { return num.Round(min(max(float64(m*1000), -farMm), farMm)) }
 	return point{mm(v[0]), mm(v[1])}
 }
 
-// Times are moments at which something changes, rising.
+// Times is a sorted list of times at which the map or the rules change.
 type Times []treaty.Time
 
-// timesOf are those at which the map is redrawn, and those at which anything changes that an act is judged by.
+// timesOf returns the times at which a line or zone changes, and those at which a line, zone or clause changes.
 func timesOf(a *treaty.Accord) (redrawn, changed Times) {
 	for i := range a.Lines {
 		redrawn = append(redrawn, a.Lines[i].From, a.Lines[i].Until)
@@ -135,7 +135,7 @@ func timesOf(a *treaty.Accord) (redrawn, changed Times) {
 	return slices.Compact(redrawn), slices.Compact(changed)
 }
 
-// Between are those after one moment and up to another.
+// Between returns the times in the interval (from, to].
 func (a Times) Between(from, to treaty.Time) Times {
 	i, _ := slices.BinarySearch(a, from+1)
 	k, _ := slices.BinarySearch(a, to+1)

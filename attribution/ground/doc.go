@@ -1,6 +1,6 @@
 // Package ground locates points in a local plane (Frame) and relative to an accord's lines and zones (Atlas, Map).
-// Spread and Around sample the map around an uncertain position.
+// Spread and Around sample the map around an uncertain position; each sample is a Spot.
 //
 // The geometry is exact: vertices lie on whole millimetres, and every point is on one side of a line. Package treaty
-// defines what zones and clauses forbid.
+// defines the prohibitions of zones and clauses.
 package ground

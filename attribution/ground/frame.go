@@ -10,10 +10,10 @@ import (
 // Vec is a point or vector in metres.
 type Vec [3]float64
 
-// Sub is the way from b to a.
+// Sub returns a - b.
 func (a Vec) Sub(b Vec) Vec { return Vec{a[0] - b[0], a[1] - b[1], a[2] - b[2]} }
 
-// Dot is the scalar product.
+// Dot returns the scalar product of a and b.
 func (a Vec) Dot(b Vec) float64 {
 	return num.Mul(a[0], b[0]) + num.Mul(a[1], b[1]) + num.Mul(a[2], b[2])
 }
@@ -24,10 +24,10 @@ const (
 	rad   = math.Pi / 180
 )
 
-// Diameter is the earth's in the mean, metres.
+// Diameter is the earth's mean diameter, in metres.
 const Diameter = 12_742_000
 
-// ECEF is a WGS-84 position in earth-centred coordinates.
+// ECEF converts a WGS 84 position to earth-centred, earth-fixed coordinates.
 func ECEF(p treaty.Position) Vec {
 	lat, lon := p.Degrees()
 	sf, cf := num.Sincos(num.Mul(lat, rad))
@@ -35,22 +35,23 @@ func ECEF(p treaty.Position) Vec {
 	return ecefOf(sf, cf, sl, cl, float64(p.HAEmm)/1000)
 }
 
-// ecefOf takes sine and cosine of the latitude, those of the longitude, and the height.
+// ecefOf is like ECEF, given the sine and cosine of the latitude and of the longitude, and the height in metres.
 func ecefOf(sf, cf, sl, cl, h float64) Vec {
 	n := wgsA / math.Sqrt(1-num.Mul(wgsE2, num.Sq(sf)))
 	return Vec{float64((n + h) * cf * cl), float64((n + h) * cf * sl), float64((num.Mul(n, 1-wgsE2) + h) * sf)}
 }
 
-// Frame is a local plane: east, north and up at an anchor. Distances in it are exact, because up is kept.
+// Frame is a local east-north-up frame at an anchor. Distances in it are exact, because it keeps the vertical
+// component.
 type Frame struct {
-	// Lat and Lon are the anchor's, radians, Height its own, metres.
+	// Lat and Lon are the anchor's coordinates in radians, and Height its height in metres.
 	Lat, Lon, Height float64
 
 	origin  Vec
 	e, n, u Vec
 }
 
-// NewFrame is the plane at a position.
+// NewFrame returns the frame anchored at p.
 func NewFrame(p treaty.Position) Frame {
 	lat, lon := p.Degrees()
 	f := Frame{origin: ECEF(p), Lat: num.Mul(lat, rad), Lon: num.Mul(lon, rad), Height: float64(p.HAEmm) / 1000}
@@ -62,13 +63,13 @@ func NewFrame(p treaty.Position) Frame {
 	return f
 }
 
-// FromECEF is an earth-centred point in this frame.
+// FromECEF converts an earth-centred point to this frame.
 func (f *Frame) FromECEF(q Vec) Vec {
 	d := q.Sub(f.origin)
 	return Vec{d.Dot(f.e), d.Dot(f.n), d.Dot(f.u)}
 }
 
-// Earth is a point of the plane in earth-centred coordinates.
+// Earth converts a point of the frame's horizontal plane to earth-centred coordinates.
 func (f *Frame) Earth(x, y float64) Vec {
 	p := f.origin
 	for i := range p {
@@ -77,8 +78,8 @@ func (f *Frame) Earth(x, y float64) Vec {
 	return p
 }
 
-// Surface returns the earth-centred point of the ellipsoid below a place that is x east and y north in the plane, and so
-// high above the anchor's level. It is good to a few metres within 100 km.
+// Surface returns the earth-centred point of the ellipsoid below the point x east, y north and height above the
+// anchor's level, all in metres. It is accurate to a few metres within 100 km.
 func (f *Frame) Surface(x, y, height float64) Vec {
 	shrink := 1 - float64(2*(f.Height+height)/Diameter)
 	x, y = num.Mul(x, shrink), num.Mul(y, shrink)
@@ -89,21 +90,21 @@ func (f *Frame) Surface(x, y, height float64) Vec {
 	return p
 }
 
-// turned is a direction of the earth-centred frame in this one.
-func (f *Frame) turned(v Vec) Vec { return Vec{v.Dot(f.e), v.Dot(f.n), v.Dot(f.u)} }
+// rotate converts an earth-centred direction to this frame.
+func (f *Frame) rotate(v Vec) Vec { return Vec{v.Dot(f.e), v.Dot(f.n), v.Dot(f.u)} }
 
-// Axes are the directions that are east and north at another place, in this frame: a meridian away, north is another
-// direction.
+// Axes returns the east and north directions at p, expressed in this frame. They differ from the frame's own axes
+// because meridians converge.
 func (f *Frame) Axes(p treaty.Position) (east, north Vec) {
 	g := NewFrame(p)
-	return f.turned(g.e), f.turned(g.n)
+	return f.rotate(g.e), f.rotate(g.n)
 }
 
-// Local is a position in this frame.
+// Local converts a geodetic position to this frame.
 func (f *Frame) Local(p treaty.Position) Vec { return f.FromECEF(ECEF(p)) }
 
-// Position is the geodetic position of a local point: three Newton steps from the anchor, each shrinking the error by
-// the curvature (1e-3 or better per 10 km), so 1 mm within a few hundred kilometres.
+// Position converts a local point to a geodetic position, by six Newton steps from the anchor. Each step shrinks the
+// error by a factor of 1e-3 or better per 10 km, which gives 1 mm within a few hundred kilometres.
 func (f *Frame) Position(v Vec) treaty.Position {
 	target := f.origin
 	for i := range 3 {
@@ -130,14 +131,14 @@ func (f *Frame) Position(v Vec) treaty.Position {
 	}
 }
 
-// Offset is where b lies from a: metres east, north and up at a, on WGS 84.
+// Offset returns the position of b in metres east, north and up of a, on WGS 84.
 func Offset(a, b treaty.Position) (east, north, up float64) {
 	f := NewFrame(a)
 	v := f.Local(b)
 	return v[0], v[1], v[2]
 }
 
-// Shifted is the place that lies so many metres east, north and up of a. Offset is its inverse.
+// Shifted returns the position at the given metres east, north and up of a. Offset is its inverse.
 func Shifted(a treaty.Position, east, north, up float64) treaty.Position {
 	f := NewFrame(a)
 	return f.Position(Vec{east, north, up})

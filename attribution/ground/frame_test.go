@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestFrame catches a frame that loses places: there and back within 12 mm (one 1e-7 degree) at 200 km.
+// TestFrame catches an inaccurate conversion: a round trip at 200 km must be within 12 mm (1e-7 degree).
 func TestFrame(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 3))
 	for range 1000 {

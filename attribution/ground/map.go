@@ -7,45 +7,45 @@ import (
 	"truceline/treaty"
 )
 
-// point is a place in the plane at an event, in whole millimetres: geometry on it is exact.
+// point is a position in a frame's plane, in whole millimetres, so that geometric tests are exact.
 type point struct{ x, y int64 }
 
-// farMm bounds the plane, 1,000 km: products of differences stay below 2^63.
+// farMm bounds coordinates to 1,000 km, so that products of differences stay below 2^63.
 const farMm = 1_000_000_000
 
-// cross is twice the area of the triangle a, b, p: positive when p lies left of the way from a to b.
+// cross returns twice the signed area of the triangle a, b, p. It is positive if p lies left of the line from a to b.
 func cross(a, b, p point) int64 {
 	return int64((b.x-a.x)*(p.y-a.y)) - int64((b.y-a.y)*(p.x-a.x))
 }
 
-// segment is one stretch of a line in force.
+// segment is one straight piece of a line in force.
 type segment struct {
-	a, b  point
-	sigma float64 // of the drawn line, metres
-	// foreign says which side, left or right, is the sea or a third state. Neither is on a contact line.
+	a, b   point
+	sigmaM float64 // uncertainty of the drawn line
+	// foreign marks the side, left or right, that is the sea or a third state. Both are false on a contact line.
 	foreign [2]bool
 }
 
 func (s *segment) isBorder() bool { return s.foreign != [2]bool{} }
 
-// area is a zone in force, by its place in the accord: a ring or a band.
+// area is a zone in force: a ring, or a band along the line. zone is its index in the accord.
 type area struct {
 	zone int
 	kind treaty.ZoneKind
 	ring []point
-	low  point // the corners of the box around the ring
+	low  point // low and high are the corners of the ring's bounding box
 	high point
 	band *treaty.Band
 }
 
-// Map is what the accord draws on the land around one place, at one time.
+// Map holds the accord's lines and zones at one time, projected into one local frame.
 type Map struct {
 	segments []segment
 	areas    []area
 	lattice  *lattice
 }
 
-// distance is how far p is from a segment, and from the segment's whole straight line (both in metres, squared).
+// distance returns the squared distances, in m², from p to the segment and to its infinite extension.
 func (s *segment) distance(p point) (d2, off2 float64) {
 	ax, ay := float64(p.x-s.a.x)/1000, float64(p.y-s.a.y)/1000
 	bx, by := float64(s.b.x-s.a.x)/1000, float64(s.b.y-s.a.y)/1000
@@ -56,7 +56,8 @@ func (s *segment) distance(p point) (d2, off2 float64) {
 	return num.Sq(ax-num.Mul(u, bx)) + num.Sq(ay-num.Mul(u, by)), off2
 }
 
-// near keeps the segments that could be nearest to anything within radius metres of p: of all, or of the contact line.
+// near returns a map with only the segments that can be the nearest segment, or the nearest contact-line segment, to a
+// point within radius metres of p.
 func (g *Map) near(p point, radius float64) *Map {
 	best, contact := math.Inf(1), math.Inf(1)
 	d := make([]float64, len(g.segments))
@@ -81,17 +82,17 @@ func (g *Map) near(p point, radius float64) *Map {
 	return out
 }
 
-// side is the signed distance to the nearest line, metres, positive on its left, and that line's sigma.
+// side returns the signed distance in metres to the nearest line, positive on its left, and that line's sigma.
 func (g *Map) side(p point) (dist, sigma float64, ok bool) {
 	dist, at := g.nearest(p, true)
 	if at == nil {
 		return 0, 0, false
 	}
-	return dist, at.sigma, true
+	return dist, at.sigmaM, true
 }
 
-// nearest returns the nearest segment, or nil, and the signed distance to it. Where the nearest point is a corner, the
-// segment that p is further off decides: the side is then right for every angle.
+// nearest returns the signed distance to the nearest segment, and that segment or nil. If the nearest point is a
+// corner, it picks the segment whose extension is further from p, which gives the right side at any angle.
 func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	best, bestOff := math.Inf(1), 0.0
 	for i := range g.segments {
@@ -115,10 +116,10 @@ func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	return dist, at
 }
 
-// within leaves out the corners of the areas' rings that say nothing about a point in a box: those that lie on one side
-// of it with the corners before and after. A ring follows a line for hundreds of kilometres, and a posterior's points
-// lie near each other. Rings that miss the box are left out whole.
-func (g *Map) within(low, high point) {
+// cropAreas simplifies the map's rings for queries inside the box from low to high. It drops rings that miss the box,
+// and vertices that lie with both neighbours beyond one edge of it. This saves time, because a ring may follow a line
+// for hundreds of kilometres while the queries lie close together.
+func (g *Map) cropAreas(low, high point) {
 	var areas []area
 	for _, a := range g.areas {
 		if a.band == nil && (a.high.x < low.x || a.low.x > high.x || a.high.y < low.y || a.low.y > high.y) {
@@ -141,7 +142,7 @@ func (g *Map) within(low, high point) {
 	g.areas = areas
 }
 
-// box is the corners of the box around some points.
+// box returns the corners of the points' bounding box.
 func box(ps []point) (low, high point) {
 	for i, p := range ps {
 		if i == 0 {
@@ -152,12 +153,12 @@ func box(ps []point) (low, high point) {
 	return low, high
 }
 
-// holds reports whether p lies in an area that is a ring.
+// holds reports whether the area is a ring that contains p.
 func (a *area) holds(p point) bool {
 	return a.band == nil && p.x >= a.low.x && p.x <= a.high.x && p.y >= a.low.y && p.y <= a.high.y && inside(a.ring, p)
 }
 
-// inside reports whether p lies in a closed ring: exact crossing number, the boundary's lower and left edges belong to it.
+// inside reports whether p lies in a closed ring, by an exact crossing count. The lower and left edges count as inside.
 func inside(ring []point, p point) bool {
 	in := false
 	for i := 1; i < len(ring); i++ {

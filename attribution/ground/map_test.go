@@ -32,13 +32,13 @@ func TestSideAgainstFormula(t *testing.T) {
 	}
 }
 
-// TestSideAtCorners catches the classical mistake at a sharp corner, where the nearest segment's orientation lies: the
-// slow twin counts crossings with a polygon closed far away on the left.
+// TestSideAtCorners catches the classic mistake at a sharp corner, where the nearest segment's orientation gives the
+// wrong side. The reference counts crossings of a polygon that is closed far away on the left.
 func TestSideAtCorners(t *testing.T) {
 	zig := []point{{-900_000, 0}, {-1000, 0}, {0, 80_000}, {1000, 0}, {2000, -60_000}, {3000, 0}, {900_000, 0}}
 	g := &Map{}
 	for i := 1; i < len(zig); i++ {
-		g.segments = append(g.segments, segment{a: zig[i-1], b: zig[i], sigma: 1})
+		g.segments = append(g.segments, segment{a: zig[i-1], b: zig[i], sigmaM: 1})
 	}
 	ring := append(append([]point{}, zig...), point{900_000, 900_000}, point{-900_000, 900_000}, zig[0])
 	r := rand.New(rand.NewPCG(9, 9))
@@ -51,12 +51,11 @@ func TestSideAtCorners(t *testing.T) {
 	}
 }
 
-// TestSideOnTheLine catches a place straight on the first stretch, or on its way onwards, for which that stretch does
-// not count.
+// TestSideOnTheLine catches a first segment that is ignored for a point exactly on it or on its extension.
 func TestSideOnTheLine(t *testing.T) {
 	g := &Map{segments: []segment{
-		{a: point{0, 0}, b: point{2_000_000, 0}, sigma: 20},
-		{a: point{2_000_000, 0}, b: point{2_000_000, 2_000_000}, sigma: 30},
+		{a: point{0, 0}, b: point{2_000_000, 0}, sigmaM: 20},
+		{a: point{2_000_000, 0}, b: point{2_000_000, 2_000_000}, sigmaM: 30},
 	}}
 	for _, x := range []int64{0, 500_000, -500_000} {
 		if d, sigma, ok := g.side(point{x, 0}); !ok || d != math.Abs(min(0, float64(x)))/1000 || sigma != 20 {
@@ -65,8 +64,8 @@ func TestSideOnTheLine(t *testing.T) {
 	}
 }
 
-// TestWithin catches a corner left out that says where a point lies: rings of every shape, with corners on the box's
-// edges too, against the whole ring.
+// TestWithin catches cropping that drops a vertex which a query needs. It compares cropped and whole rings of many
+// shapes, some with vertices on the box's edges.
 func TestWithin(t *testing.T) {
 	r := rand.New(rand.NewPCG(10, 10))
 	in, left := 0, 0
@@ -80,7 +79,7 @@ func TestWithin(t *testing.T) {
 		high := point{low.x + r.Int64N(5), low.y + r.Int64N(5)}
 		g := &Map{areas: []area{{ring: ring}}}
 		g.areas[0].low, g.areas[0].high = box(ring)
-		g.within(low, high)
+		g.cropAreas(low, high)
 		var kept []point
 		if len(g.areas) > 0 {
 			kept = g.areas[0].ring
@@ -103,7 +102,7 @@ func TestWithin(t *testing.T) {
 	}
 }
 
-// TestLinesInTime catches a line that counts outside its time, or a buffer zone that gives ground to a side.
+// TestLinesInTime catches a line that applies outside its period, or a buffer zone that counts as a party's ground.
 func TestLinesInTime(t *testing.T) {
 	then := treatytest.Founded + 1000
 	m := NewAtlas(treatytest.Accord(4, func(a *treaty.Accord) {

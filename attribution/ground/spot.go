@@ -8,39 +8,40 @@ import (
 	"truceline/treaty"
 )
 
-// Spot is one point at which something may have been: how likely, and what the map says there.
+// Spot is one weighted sample of an uncertain position, with the map's values at that point.
 type Spot struct {
-	Odds [3]float64 // how likely each side holds it: Parties[0], Parties[1], neither
+	Odds [3]float64 // probability that Parties[0], Parties[1] or neither holds the point
 
-	weight float64
-	dist   float64 // to the nearest contact line, metres, unsigned
-	lined  bool
-	rings  treaty.ZoneSet // the zones in force that are rings around it
+	weight        float64
+	lineDistanceM float64 // unsigned distance to the nearest contact line
+	hasLine       bool
+	rings         treaty.ZoneSet // the ring zones in force that contain the point
 }
 
-// Treaty is a spot in whole numbers, as the accord's rules take it.
+// Treaty converts the spot to the integer form that the accord's rules take.
 func (s *Spot) Treaty() treaty.Spot {
 	out := treaty.Spot{Odds: num.PPB(s.weight), LineMm: -1, Rings: s.rings}
 	out.Holds[0] = num.PPB(s.Odds[0])
 	out.Holds[1] = min(num.PPB(s.Odds[1]), treaty.Whole-out.Holds[0])
-	if s.lined {
-		out.LineMm = num.Round(float64(min(s.dist, farMm/1000) * 1000))
+	if s.hasLine {
+		out.LineMm = num.Round(float64(min(s.lineDistanceM, farMm/1000) * 1000))
 	}
 	return out
 }
 
-// The lattice with which a Gaussian is integrated: rings of equal probability, each with evenly turned points.
+// A Gaussian is integrated on a lattice of latticeRings rings of equal probability, each with latticeTurns evenly
+// spaced points.
 const (
 	latticeRings = 24
 	latticeTurns = 16
 	turnStep     = 2 * math.Pi / latticeTurns
 )
 
-// SpotsEach is how many spots Spread makes of one place.
+// SpotsEach is the number of spots that Spread produces for one position.
 const SpotsEach = latticeRings * latticeTurns
 
-// lattice are the points for a Gaussian of sigma 1, the same for every one that is integrated. The third number is how
-// far the drawn line is off at each, in its sigmas: how near to it something is, is known no better than the line.
+// lattice holds the sample points of a standard two-dimensional Gaussian. The third component samples the error of the
+// drawn line, in sigmas, because a distance from the line is no more certain than the line itself.
 type lattice [latticeRings * latticeTurns][3]float64
 
 func newLattice() *lattice {
@@ -54,14 +55,14 @@ func newLattice() *lattice {
 			l[int(r*latticeTurns)+k] = [3]float64{num.Mul(rho, ca), num.Mul(rho, sa)}
 		}
 	}
-	for k := range l { // another point's, in an order that has nothing to do with where this one lies
+	for k := range l { // reuse another point's x, shuffled, as an independent sample
 		l[k][2] = l[(int(k*187)+117)%len(l)][0]
 	}
 	return &l
 }
 
-// Spread lays the lattice over a place (metres in the map's frame) that is known as well as cov says, reads the map at
-// each point, and appends that to out. weight is how likely it was this place.
+// Spread samples the map on the lattice of a Gaussian with mean at (metres in the map's frame) and covariance cov, and
+// appends the spots to out. Their weights sum to weight.
 func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []Spot {
 	// Cholesky factor of the 2x2 covariance.
 	l11 := math.Sqrt(max(cov[0][0], 1e-9))
@@ -78,7 +79,7 @@ func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []S
 			mid.y + num.Round(float64((num.Mul(l21, a)+num.Mul(l22, b))*1000)),
 		}
 	}
-	near.within(box(ps[:]))
+	near.cropAreas(box(ps[:]))
 	out = slices.Grow(out, len(ps))
 	for k, p := range ps {
 		out = append(out, near.read(p, w, g.lattice[k][2]))
@@ -86,7 +87,8 @@ func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []S
 	return out
 }
 
-// Points reads the map at points (metres in its frame), and appends that to out. weights are how likely it was at each.
+// Points samples the map at the given points (metres in its frame) with the given weights, and appends the spots to
+// out.
 func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 	ps := make([]point, len(at))
 	for i, v := range at {
@@ -95,7 +97,7 @@ func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 	low, high := box(ps)
 	diagonal := num.Norm3(float64(high.x-low.x), float64(high.y-low.y), 0) / 1000
 	near := g.near(point{(low.x + high.x) >> 1, (low.y + high.y) >> 1}, float64(diagonal/2))
-	near.within(low, high)
+	near.cropAreas(low, high)
 	for i, p := range ps {
 		out = append(out, near.read(p, weights[i], 0))
 	}
@@ -115,10 +117,10 @@ func (g *Map) Depth(at Vec, party int) float64 {
 	return d
 }
 
-// Here is what the map says about its frame's own anchor.
+// Here samples the map at its frame's anchor.
 func (g *Map) Here() Spot { return g.read(point{}, 1, 0) }
 
-// read is what the map says about one point, where the line is off by so many of its sigmas.
+// read samples the map at p with weight w, and shifts the contact line by off sigmas for the distance to it.
 func (g *Map) read(p point, w, off float64) Spot {
 	s := Spot{weight: w}
 	d, at := g.nearest(p, true)
@@ -127,7 +129,7 @@ func (g *Map) read(p point, w, off float64) Spot {
 		fromContact, contact = g.nearest(p, false)
 	}
 	if contact != nil {
-		s.dist, s.lined = math.Abs(fromContact+num.Mul(off, contact.sigma)), true
+		s.lineDistanceM, s.hasLine = math.Abs(fromContact+num.Mul(off, contact.sigmaM)), true
 	}
 	neutral := at == nil
 	for i := range g.areas {
@@ -136,8 +138,8 @@ func (g *Map) read(p point, w, off float64) Spot {
 		if in {
 			s.rings.Add(a.zone)
 		}
-		if b := a.band; b != nil && s.lined {
-			mm := num.Round(float64(min(s.dist, farMm/1000) * 1000))
+		if b := a.band; b != nil && s.hasLine {
+			mm := num.Round(float64(min(s.lineDistanceM, farMm/1000) * 1000))
 			in = mm >= b.FromMm && mm < b.ToMm
 		}
 		neutral = neutral || in && a.kind == treaty.ZoneBuffer
@@ -146,7 +148,7 @@ func (g *Map) read(p point, w, off float64) Spot {
 		s.Odds[2] = 1
 		return s
 	}
-	left := num.Phi(d / max(at.sigma, 1e-3))
+	left := num.Phi(d / max(at.sigmaM, 1e-3))
 	s.Odds[0], s.Odds[1] = left, 1-left
 	for side, foreign := range at.foreign {
 		if foreign {
@@ -156,8 +158,8 @@ func (g *Map) read(p point, w, off float64) Spot {
 	return s
 }
 
-// Around are nine spots: a place that is known as well as ee, en and nn say (m²), and all around it at so many sigmas,
-// of the place and of the drawn line.
+// Around returns nine spots: the position (x, y), and eight points on its error ellipse at the given sigmas. ee, en and
+// nn are its covariance in m². The distances to the line also allow for the line's own error.
 func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	const half = 0.7071067811865476
 	l11 := math.Sqrt(max(ee, 1e-9))
@@ -166,10 +168,10 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	mid := point{num.Round(float64(x * 1000)), num.Round(float64(y * 1000))}
 	radius := float64(sigmas * math.Sqrt(ee+nn))
 	near := g.near(mid, radius)
-	const longRing = 64 // corners from which cropping costs less than it saves
+	const longRing = 64 // number of vertices above which cropping saves time
 	if slices.ContainsFunc(g.areas, func(a area) bool { return len(a.ring) > longRing }) {
 		mm := num.Round(float64(min(radius+1, farMm/1000) * 1000))
-		near.within(point{mid.x - mm, mid.y - mm}, point{mid.x + mm, mid.y + mm})
+		near.cropAreas(point{mid.x - mm, mid.y - mm}, point{mid.x + mm, mid.y + mm})
 	}
 	out := make([]Spot, 0, 9)
 	for _, d := range [...][2]float64{
@@ -192,22 +194,24 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	return out
 }
 
-// widen moves places further from the first one, as seen from the line, by what the line is off as well.
+// widen spreads the spots' distances to the line around that of the first spot, to add the line's error off (metres) in
+// quadrature.
 func widen(spots []Spot, off float64) {
-	from, most := spots[0].dist, 0.0
+	from, most := spots[0].lineDistanceM, 0.0
 	for i := range spots {
-		most = max(most, math.Abs(spots[i].dist-from))
+		most = max(most, math.Abs(spots[i].lineDistanceM-from))
 	}
 	if most == 0 {
 		return
 	}
 	by := math.Sqrt(num.Sq(most)+num.Sq(off)) / most
 	for i := range spots {
-		spots[i].dist = max(0, from+num.Mul(by, spots[i].dist-from))
+		spots[i].lineDistanceM = max(0, from+num.Mul(by, spots[i].lineDistanceM-from))
 	}
 }
 
-// Control sums the spots of an event into odds that add up to exactly treaty.Certain.
+// Control returns the probability that each party, or neither, holds the place that the spots sample. The three values
+// sum to exactly treaty.Certain.
 func Control(spots []Spot) treaty.PartyOdds {
 	var sum [3]float64
 	for i := range spots {
@@ -218,7 +222,7 @@ func Control(spots []Spot) treaty.PartyOdds {
 	a := num.PPM(sum[0])
 	b := min(num.PPM(sum[1]), treaty.Certain-a)
 	n := treaty.Certain - a - b
-	if sum[2] == 0 { // rounding must not invent a third side
+	if sum[2] == 0 { // assign the rounding remainder to B, not to Neither
 		b, n = treaty.Certain-a, 0
 	}
 	return treaty.PartyOdds{A: a, B: b, Neither: n}

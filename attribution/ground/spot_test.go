@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestZonesOfASpot catches a zone that is read off the map at the wrong place: bands and rings along a bent line,
-// against the nearest of many points of it, and against a box.
+// TestZonesOfASpot catches a spot assigned to the wrong zone. It checks bands along a bent line against the nearest of
+// many points of the line, and rings against a box.
 func TestZonesOfASpot(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 6))
@@ -62,7 +62,7 @@ func TestZonesOfASpot(t *testing.T) {
 			near = min(near, math.Hypot(q[0], q[1]))
 		}
 		inBox := p.LatE7 > 4803e5 && p.LatE7 < 4808e5 && p.LonE7 > 3798e5 && p.LonE7 < 3804e5
-		// Within 0.2 m of its edge either is right (maxStep).
+		// Within 0.2 m of the box's edge either answer is acceptable (see maxStepE7).
 		onBox := min(abs(p.LatE7-4803e5), abs(p.LatE7-4808e5), abs(p.LonE7-3798e5), abs(p.LonE7-3804e5)) < 18
 		spot := sp.Treaty()
 		c := treaty.Conduct{
@@ -93,7 +93,7 @@ func TestZonesOfASpot(t *testing.T) {
 	}
 }
 
-// TestPointsAsOneByOne catches a stretch of the line, or a corner of a zone, that is left out though a point needs it.
+// TestPointsAsOneByOne catches a line segment or a zone's vertex that is cropped although a point needs it.
 func TestPointsAsOneByOne(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 7))
 	some := func(metres float64) float64 { return metres * (r.Float64() - 0.5) }
@@ -102,7 +102,7 @@ func TestPointsAsOneByOne(t *testing.T) {
 		for x := int64(-20); x <= 20; x++ {
 			ring = append(ring, point{x * 1_000_000, int64(some(6e6))})
 			if n := len(ring); n > 1 {
-				g.segments = append(g.segments, segment{a: ring[n-2], b: ring[n-1], sigma: 40})
+				g.segments = append(g.segments, segment{a: ring[n-2], b: ring[n-1], sigmaM: 40})
 			}
 		}
 		ring = append(ring, point{0, 30_000_000}, ring[0])

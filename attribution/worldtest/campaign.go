@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Scenes is how many scenes a campaign runs: n, or TRUCELINE_SCENES.
+// Scenes returns the number of scenes for a test campaign: TRUCELINE_SCENES if it is set, n/5 with -short, and n
+// otherwise.
 func Scenes(t *testing.T, n int) int {
 	if v, err := strconv.Atoi(os.Getenv("TRUCELINE_SCENES")); err == nil && v > 0 {
 		return v
@@ -18,7 +19,7 @@ func Scenes(t *testing.T, n int) int {
 	return n
 }
 
-// CPU is the processor time this process has used, seconds: wall time on a shared machine says nothing.
+// CPU returns the processor time that this process has used, in seconds. Wall time is unreliable on a shared machine.
 func CPU() float64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Witness puts a detection of another kind into a world: by nation i, from a place, at a time; set fills it in.
+// Witness adds a detection of modality m by nation i, from a new sensor at from, at t seconds with the time error
+// sigma. The function set fills in the measurement.
 func (w *World) Witness(
 	i int, from ground.Vec, t, sigma float64, m treaty.Modality, set func(d *treaty.Detection),
 ) treaty.Ref {
@@ -22,7 +23,7 @@ func (w *World) Witness(
 	return w.Evidence[len(w.Evidence)-1].Ref
 }
 
-// Angle is the direction from one point to another, off by so much, and how sure the sensor says that it is, radians.
+// Angle returns the azimuth from one point to another plus the error off, with the stated error sigma, both in radians.
 func Angle(from, to ground.Vec, off, sigma float64) treaty.Angle {
 	return treaty.Angle{
 		Urad:      int64((math.Atan2(to[0]-from[0], to[1]-from[1]) + off) * 1e6),
@@ -30,7 +31,7 @@ func Angle(from, to ground.Vec, off, sigma float64) treaty.Angle {
 	}
 }
 
-// Location is a point that somebody names, with its sigma in metres.
+// Location returns a reported position at the point at, with the stated error sigma in metres.
 func (w *World) Location(at ground.Vec, sigma float64) *treaty.Location {
 	return &treaty.Location{
 		Position:   w.Frame.Position(at),
@@ -38,7 +39,8 @@ func (w *World) Location(at ground.Vec, sigma float64) *treaty.Location {
 	}
 }
 
-// Radar follows a shell from gun for span seconds, from 300 m up, and says where it falls.
+// Radar adds nation i's track of a shell fired from gun, lasting span seconds from a height of 300 m. It also returns
+// the true impact point.
 func (w *World) Radar(i int, from, gun ground.Vec, t, speed, el, az, span float64) (ref treaty.Ref, fall ground.Vec) {
 	b := ballistic.Shell{K: 2.1e-4}
 	se, ce := math.Sincos(el)
@@ -69,8 +71,8 @@ func (w *World) Radar(i int, from, gun ground.Vec, t, speed, el, az, span float6
 	return ref, down.P
 }
 
-// Kinds are witnesses of every kind for a shot at gun and time t, each told with an error: its direction turned by off,
-// its place or distance shifted by shift metres north.
+// Kinds returns, for each kind of sensor, a function that adds its detection of a shot at gun and time t. Bearings are
+// off by off radians, and positions by shift metres north.
 func Kinds(w *World, gun ground.Vec, t, off, shift float64) map[string]func() treaty.Ref {
 	post := ground.Vec{gun[0] - 5000, gun[1] + 500, 0}
 	near := ground.Vec{gun[0] - 6000, gun[1], 0}

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// World is a made-up stretch of line with stations dealt out to nations, for tests: sound with weather, turbulence,
-// pick noise, missed detections and false picks, each drawn from a normal or uniform distribution.
+// World is a simulated stretch of line whose microphones are assigned round-robin to nations. It models weather,
+// turbulence, timing noise, missed detections and false alarms with normal and uniform distributions.
 type World struct {
 	Rand     *rand.Rand
 	Frame    ground.Frame
@@ -23,12 +23,12 @@ type World struct {
 	Evidence []event.Evidence
 	Start    treaty.Time
 	Sigma    float64
-	Noise    float64 // actual part of sigma; 1
+	Noise    float64 // actual timing noise as a multiple of the stated Sigma; 1 by default
 	status   bool
 }
 
-// New is a world with sensors dealt out to nations, on a stretch of so many metres along the line and up to depth on
-// either side of it.
+// New returns a world with randomly placed sensors, along length metres of the line and up to depth metres on each
+// side.
 func New(seed uint64, nations, sensors int, length, depth float64) *World {
 	w := &World{
 		Rand:    rand.New(rand.NewPCG(seed, 7)),
@@ -45,10 +45,10 @@ func New(seed uint64, nations, sensors int, length, depth float64) *World {
 	return w
 }
 
-// Nation is whose a sensor is.
+// Nation returns the owner of sensor i.
 func (w *World) Nation(i int) treaty.Nation { return treatytest.Names[i%w.Nations] }
 
-// Add reports a detection.
+// Add appends a detection by nation n to the evidence.
 func (w *World) Add(n treaty.Nation, d *treaty.Detection) {
 	w.Evidence = append(w.Evidence,
 		event.Evidence{
@@ -58,7 +58,7 @@ func (w *World) Add(n treaty.Nation, d *treaty.Detection) {
 	w.next[n]++
 }
 
-// Base is a detection of a sensor at a time, seconds from Start, that says nothing yet.
+// Base returns a detection by sensor i at t seconds after Start, without a measurement.
 func (w *World) Base(i int, t float64) *treaty.Detection {
 	return &treaty.Detection{
 		Sensor: treaty.SensorID(fmt.Sprintf("s%d", i)), Modality: treaty.ModalityAcoustic, Mode: treaty.ModeSimulated,
@@ -70,7 +70,7 @@ func (w *World) Base(i int, t float64) *treaty.Detection {
 	}
 }
 
-// Arrival lets a sensor hear something.
+// Arrival adds an arrival at sensor i at t seconds, with a level in dB and a period in seconds.
 func (w *World) Arrival(i int, t float64, class treaty.EventClass, level, period float64) {
 	d := w.Base(i, t)
 	d.Class = class
@@ -90,17 +90,18 @@ func (w *World) Weather(rangeM int64) {
 	}
 }
 
-// Source is a kind of weapon: level at 1 m, period, range.
+// Source describes a weapon's sound: its level at 1 m in dB, its period in seconds, and its audible range in metres.
 type Source struct {
 	Class         treaty.EventClass
 	Level, Period float64
 	Reach         float64
 }
 
-// Howitzer is heard far.
+// Howitzer is a loud source that is audible at 15 km.
 var Howitzer = Source{Class: treaty.ClassArtillery, Level: 185, Period: 0.05, Reach: 15_000}
 
-// Shoot makes an event heard by sensors for which hear is true (nil: all in range, Pd 0.85).
+// Shoot adds the arrivals of a shot at the sensors in range for which hear is true, and returns their number. If hear
+// is nil, each sensor in range detects it with probability 0.85.
 func (w *World) Shoot(x, y, t float64, k Source, hear func(i int) bool) (heard int) {
 	c := 331.3 * math.Sqrt(1+w.Temp/273.15) * (1 + 0.005*w.Rand.NormFloat64())
 	we, wn := 2*w.Rand.NormFloat64(), 2*w.Rand.NormFloat64()
@@ -119,7 +120,7 @@ func (w *World) Shoot(x, y, t float64, k Source, hear func(i int) bool) (heard i
 	return heard
 }
 
-// Clutter adds n false picks over a span of seconds.
+// Clutter adds n false arrivals within the first span seconds.
 func (w *World) Clutter(n int, span float64) {
 	for range n {
 		w.Arrival(w.Rand.IntN(len(w.At)), w.Rand.Float64()*span, treaty.ClassUndetermined, 70+8*w.Rand.NormFloat64(),
@@ -127,7 +128,7 @@ func (w *World) Clutter(n int, span float64) {
 	}
 }
 
-// Echo throws back a part of what was heard, later and more quietly.
+// Echo adds a later, quieter echo to the fraction part of the arrivals.
 func (w *World) Echo(part float64) {
 	for i := range w.Evidence {
 		d := w.Evidence[i].Detection
@@ -142,7 +143,8 @@ func (w *World) Echo(part float64) {
 	}
 }
 
-// Carry takes from every arrival what the way takes: loss in dB a kilometre, and 5 % of lengthening.
+// Carry applies propagation effects from (x, y) to every arrival: loss dB of attenuation and a 5 % longer period per
+// kilometre.
 func (w *World) Carry(x, y, loss float64) {
 	for i := range w.Evidence {
 		d := w.Evidence[i].Detection
@@ -156,7 +158,8 @@ func (w *World) Carry(x, y, loss float64) {
 	}
 }
 
-// Sees lets some nations' cameras follow something that goes from one point to another, metres, for some seconds.
+// Sees adds the given nations' camera plots of an object that moves in a straight line between two points (metres) from
+// begin to end (seconds).
 func (w *World) Sees(
 	nations []int, class treaty.EventClass, owner treaty.Party, from, to [2]float64, begin, end float64,
 ) {
