@@ -11,7 +11,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// of is a made-up scene's evidence as users of this package have it.
+// of converts a simulated scene's evidence to this package's public type.
 func of(ev []event.Evidence) (out []Evidence) {
 	for _, e := range ev {
 		out = append(out, Evidence(e))
@@ -41,8 +41,8 @@ func check(t testing.TB, a treaty.Assessment) {
 	}
 }
 
-// TestOneHowitzer catches a chain that cannot find the plain case: a howitzer 3 km north of the line, heard well by
-// six nations, is party A's breach of the heavy-weapons clause.
+// TestOneHowitzer checks the simplest case: a howitzer 3 km north of the line, heard well by six nations, is party A's
+// breach of the heavy-weapons clause.
 func TestOneHowitzer(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -69,8 +69,8 @@ func TestOneHowitzer(t *testing.T) {
 	t.Logf("%+v", a)
 }
 
-// A gun fires five seconds before an accord with a new line takes over from another one. Both judge the act, and it is
-// a breach only where both forbid it. Catches one that is let off because the new accord has no line yet.
+// A gun fires five seconds before an accord with a new line replaces another. Both accords judge the shot, and it is a
+// breach only if both forbid it. Would catch a shot that is excused because the new accord has no line in force yet.
 func TestRightBeforeTheAccord(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)

@@ -7,9 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// TestFarWeapon catches a far gun being called a mortar, because it is faint, or a rocket, because it is long drawn
-// out: what the way takes is between nothing and 3 dB a kilometre. Every other sensor knows a launch. The class is
-// named rightly or not at all; guns and mortars mostly rightly when the way takes nothing.
+// TestFarWeapon catches a distant gun that is classified as a mortar because it is faint, or as a rocket because its
+// pulse is stretched. Attenuation ranges from 0 to 3 dB/km, and every second sensor reports a launch. The class must be
+// right or absent, and mostly right for guns and mortars without attenuation.
 func TestFarWeapon(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)

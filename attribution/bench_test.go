@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// lineHour is an hour of a 100 km line of 60 stations: events an hour, heard within 15 km, and as many false picks as
-// makes 30 % of all.
+// lineHour simulates an hour of a 100 km line with 60 stations. The events are audible within 15 km, and 30 % of all
+// arrivals are false.
 func lineHour(events int) *worldtest.World {
 	w := worldtest.New(3, 7, 60, 100_000, 6_000)
 	w.Weather(15_000)
@@ -21,7 +21,7 @@ func lineHour(events int) *worldtest.World {
 	return w
 }
 
-// BenchmarkAssociateLine prints arrivals a second on a contact line.
+// BenchmarkAssociateLine reports the arrivals processed per second on a contact line.
 func BenchmarkAssociateLine(b *testing.B) {
 	j := newJudge(b, 7, nil)
 	w := lineHour(400)
@@ -32,7 +32,7 @@ func BenchmarkAssociateLine(b *testing.B) {
 	b.ReportMetric(float64(len(w.Evidence)*b.N)/(worldtest.CPU()-c0), "arrivals/cpu-s")
 }
 
-// BenchmarkAssociateCity prints arrivals a second of the live-fire recordings, test by test.
+// BenchmarkAssociateCity reports the arrivals processed per second on the live-fire recordings.
 func BenchmarkAssociateCity(b *testing.B) {
 	fs := readFirings(b)
 	j := newJudge(b, 7, nil)
@@ -66,7 +66,7 @@ func BenchmarkAssessLine(b *testing.B) {
 	b.ReportMetric(1000*(worldtest.CPU()-c0)/float64(b.N), "cpu-ms/op")
 }
 
-// BenchmarkAssess prints the same of one event that little else was heard beside.
+// BenchmarkAssess measures one assessment of an isolated event.
 func BenchmarkAssess(b *testing.B) {
 	j := newJudge(b, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)

@@ -10,9 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// borrowed is a scene with one shot, fired a minute after the start. Six honest sensors stand in a row behind the gun,
-// and six around it. A liar tells of an earlier shot further up the row, whose sound would have passed the gun just
-// then: the six in the row seem to have heard that too.
+// borrowed returns a scene with one shot, a minute after the start. Six honest sensors stand in a row behind the gun,
+// and six around it. A liar reports an earlier shot further along the row, timed so that the row's real arrivals fit it
+// too.
 func borrowed(seed uint64) *worldtest.World {
 	const fired, speed, y = 60, 338, 2_000
 	w := worldtest.New(seed, 4, 16, 0, 0)
@@ -35,13 +35,14 @@ func borrowed(seed uint64) *worldtest.World {
 	return w
 }
 
-// TestBorrowedArrivals catches a made-up shot that stands without the liar, by what others heard of a true one.
+// TestBorrowedArrivals catches an invented shot that survives without the liar, on honest arrivals from a real shot.
 func TestBorrowedArrivals(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)
-	// In these seeds the made-up shot stands unless its place and its borrowed arrivals are checked.
+	// With these seeds the invented shot survives unless its position and its borrowed arrivals are checked.
 	seeds, found := []uint64{298, 1035, 161, 1087, 1358}, 0
-	for seed := range uint64(max(100, worldtest.Scenes(t, 100))) { // fewer say too little about the share that is found
+	// Fewer than 100 scenes would estimate the detection rate too poorly.
+	for seed := range uint64(max(100, worldtest.Scenes(t, 100))) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
@@ -62,8 +63,8 @@ func TestBorrowedArrivals(t *testing.T) {
 	}
 }
 
-// TestBorrowedFromVagueShot catches a made-up shot that keeps a row of arrivals, because the true shot is placed too
-// vaguely without them to predict them.
+// TestBorrowedFromVagueShot catches an invented shot that keeps a row of arrivals, because without them the real shot
+// is located too poorly to predict them.
 func TestBorrowedFromVagueShot(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)
@@ -78,8 +79,8 @@ func TestBorrowedFromVagueShot(t *testing.T) {
 	}
 }
 
-// A rifle's round is looked for again in other ways than a gun's. Catches one that stands, or cannot be judged at all,
-// though no arrival is left to confirm it.
+// Leave-out runs locate a rifle differently from a gun. Would catch a rifle's finding that stands, or an assessment
+// that fails, when no arrival is left to confirm the shot.
 func TestEveryArrivalBorrowed(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)

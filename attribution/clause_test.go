@@ -9,8 +9,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestClauseWithoutOne catches breaches that are lost, or lose their weapon's clause, because some nations alone are a
-// little less sure of it than all are together; and a liar whose word makes a gun a mortar.
+// TestClauseWithoutOne catches a breach that is lost, or loses its weapon's clause, because a leave-out run is slightly
+// less certain than the run with all nations. It also catches a liar who turns a gun into a mortar.
 func TestClauseWithoutOne(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, func(a *treaty.Accord) {

@@ -8,9 +8,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestCrowdOfLiars catches a finding that f nations of many can make up together: where more than ten could have heard
-// an event, the loudest must not be the only ones who are asked. f liars report one consistent shot at all their
-// sensors, and fill the window with more; the others have sensors that work, and heard nothing.
+// TestCrowdOfLiars catches a finding that f nations can invent where more than ten are in range: the runs must include
+// the silent nations. The liars report one consistent shot at all their sensors, and flood the window. The other
+// nations' sensors work and detect nothing.
 func TestCrowdOfLiars(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{13, 16, 22, len(treatytest.Names)} {
@@ -37,8 +37,8 @@ func TestCrowdOfLiars(t *testing.T) {
 	}
 }
 
-// TestCrowdIsHeard catches a guard that silences: with many nations around a shot, of whom one claims to have heard it
-// far away and a few tell of a place across the line, the honest are still heard.
+// TestCrowdIsHeard catches a defence against liars that suppresses true findings. Many nations hear a shot; one claims
+// to have heard it far away, and a few place it across the line. The honest nations' finding must stand.
 func TestCrowdIsHeard(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

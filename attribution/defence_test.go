@@ -28,7 +28,7 @@ func blasts(t *testing.T, j *Judge, w *worldtest.World) (out []treaty.Assessment
 	return out
 }
 
-// plotted has some nations' radars plot something every two seconds on a straight way.
+// plotted adds several nations' radar plots, every two seconds, of an object on a straight course.
 func plotted(w *worldtest.World, nations int, class treaty.EventClass, from, to ground.Vec, begin, end float64) {
 	for n := range nations {
 		for at := begin; at <= end; at += 2 {
@@ -59,7 +59,7 @@ func TestDefence(t *testing.T) {
 		name   string
 		weapon worldtest.Source
 		scene  func(*worldtest.World)
-		excuse treaty.Reason // 0: a breach
+		excuse treaty.Reason // 0 if a breach is expected
 	}{
 		{"a drone came over", lightMortar, func(w *worldtest.World) { raid(w, 3, 0) }, treaty.ReasonException},
 		{"only e nations tell of it", lightMortar, func(w *worldtest.World) { raid(w, 2, 0) }, 0},
@@ -123,8 +123,8 @@ func TestDefence(t *testing.T) {
 	}
 }
 
-// Would catch an interceptor that only cameras saw taken for a gun, whose target must be near, and a flash excused by a
-// drone beyond any missile's reach.
+// Would catch an interceptor that only cameras saw being treated as a gun, which has a shorter range, and a flash
+// excused by a drone beyond any missile's reach.
 func TestFlashMayBeAnInterceptor(t *testing.T) {
 	t.Parallel()
 	launcher := ground.Vec{0, -4000, 0}
@@ -203,7 +203,7 @@ func TestReportIsOfOneEvent(t *testing.T) {
 	}
 }
 
-// Would catch a class that the sensors themselves doubt taken as proof of fire.
+// Would catch a low-confidence classification that is accepted as proof of fire.
 func TestDoubtedLaunch(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(5, 7, 28, 6000, 3000)
@@ -245,8 +245,8 @@ func TestSpoofedClocks(t *testing.T) {
 	}
 }
 
-// Would catch a defender accused because a nation lost the intruder before he reached the line, and a gunner excused
-// by an enemy sentry who stays in sight on his own side.
+// Would catch a defender accused because a nation lost an intruder's track before the line, and a gunner excused by an
+// enemy sentry who stays visible on the enemy's own side.
 func TestGlimpseOfIntruder(t *testing.T) {
 	t.Parallel()
 	for seenUntil, want := range map[float64]treaty.Party{104: "", 400: "B"} {

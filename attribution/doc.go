@@ -7,13 +7,13 @@
 //	weapon  classification by sound
 //	sight   sightings: crossings, flights, parked weapons, and sight lines to a shot
 //	sound   shots, from one fit of arrivals and sight lines
-//	judge   side and clause, and the test without any e nations
+//	judge   side and clause, and the leave-out runs
 //
 // The result depends only on the evidence and the accord, not on their order, a clock or the processor. For that, every
 // floating-point product is rounded before it is added, elementary functions come from package num, results are
 // integers, and thresholds have a guard band.
 //
-// A breach must also be found without the evidence of any e nations. A weapon is named only if the evidence excludes
-// the others. The package cannot detect the collusion of more than e nations, or a weapon that is fired from the other
-// party's ground.
+// A breach must also be found without the evidence of any e nations, where e is the number of nations that may lie at
+// the event's place. A weapon is named only if the evidence excludes the others. The package cannot detect the
+// collusion of more than e nations, or a weapon that is fired from the other party's ground.
 package attribution

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// shotsAt counts the events at a place and the others.
+// shotsAt counts the events near (x, y), and those elsewhere.
 func shotsAt(j *Judge, w *worldtest.World, x, y float64) (here, elsewhere int) {
 	for _, e := range j.Associate(of(w.Evidence)) {
 		if v := w.Frame.Local(e.Position); math.Hypot(v[0]-x, v[1]-y) < 50 {
@@ -27,8 +27,8 @@ var rifle = worldtest.Source{Class: treaty.ClassSmallArms, Level: 158, Period: 0
 
 func everyone(int) bool { return true }
 
-// TestEchoOfFew catches a search that takes the echoes of a shot that six sensors heard for the shot: from
-// the middle of a large cell the way to it ends beside it.
+// TestEchoOfFew catches a search that locates a shot from its echoes when only six sensors heard it. A fit that starts
+// at the centre of a large grid cell can converge beside the true position.
 func TestEchoOfFew(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -49,12 +49,13 @@ func TestEchoOfFew(t *testing.T) {
 	}
 }
 
-// TestLateArrival catches a place that is moved by one sound that had to go round a house: late it may be, early never.
+// TestLateArrival catches a position that is biased by one arrival delayed by an obstacle. An arrival can be late, but
+// never early.
 func TestLateArrival(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
 	const n = 40
-	off := map[float64]float64{} // mean error by how late one sound is, seconds
+	off := map[float64]float64{} // mean position error, by the arrival's delay in seconds
 	for seed := range n {
 		for _, late := range []float64{0.03, -0.03} {
 			w := worldtest.New(uint64(seed)+17_000, 5, 12, 1200, 600)
@@ -84,8 +85,8 @@ func TestLateArrival(t *testing.T) {
 	}
 }
 
-// TestOneLateOfFew catches breaches that are lost because one sound came late: where some nations are left out, so few
-// others remain that they seem to disagree.
+// TestOneLateOfFew catches a breach that is lost to one late arrival: a leave-out run has so few arrivals that their
+// fit looks poor.
 func TestOneLateOfFew(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)

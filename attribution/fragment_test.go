@@ -25,7 +25,8 @@ func TestFragmentIsNoSecondBreach(t *testing.T) {
 	}
 	fragment := whole
 	n := len(whole.Members)
-	fragment.Members = []treaty.Ref{whole.Members[0], whole.Members[n/2], whole.Members[n-1]} // of three nations
+	// arrivals from three nations
+	fragment.Members = []treaty.Ref{whole.Members[0], whole.Members[n/2], whole.Members[n-1]}
 	fragment.OfOthers = whole.Members[1:3]
 	for _, stray := range ev[heard:] {
 		fragment.Members = append(fragment.Members, stray.Ref)

@@ -8,12 +8,13 @@ import (
 	"testing"
 )
 
-// fused are the instructions that round once where Go's source rounds twice: FMADD and its kin of arm64, ppc64le,
-// s390x and riscv64, VFMADD213SD and its kin of amd64 v3.
+// fused matches the fused multiply-add instructions, which round once where the source rounds twice: the FMADD family
+// of arm64, ppc64le, s390x and riscv64, and the VFMADD213SD family of amd64 v3.
 var fused = regexp.MustCompile(`\t(F(N)?M(ADD|SUB)|VFN?M(ADD|SUB)|WFM(A|S)[DS]B)[A-Z0-9]*\t`)
 
-// TestNoFusedInstructions compiles the rules for every processor that a nation may use and looks at what came out: the
-// same evidence must give the same bits everywhere. Catches what TestNoFusableProducts, which reads the source, misses.
+// TestNoFusedInstructions compiles the packages for every supported processor and scans the assembly, because the same
+// evidence must give the same bits everywhere. It catches fused operations that the source check TestNoFusableProducts
+// misses.
 func TestNoFusedInstructions(t *testing.T) {
 	t.Parallel()
 	if !full() {
@@ -35,7 +36,7 @@ func TestNoFusedInstructions(t *testing.T) {
 				t.Fatalf("only %d functions came out: this looks at nothing", n)
 			}
 			for line := range strings.Lines(string(out)) {
-				// what tests make up need not be the same
+				// Simulated test data need not be identical across processors.
 				if fused.MatchString(line) && !strings.Contains(line, "attribution/worldtest/") {
 					t.Errorf("a fused instruction: %s", strings.TrimSpace(line))
 				}
@@ -44,7 +45,7 @@ func TestNoFusedInstructions(t *testing.T) {
 	}
 }
 
-// TestFusedIsSeen catches a pattern that matches nothing: what a compiler makes of a*b+c where it may fuse.
+// TestFusedIsSeen catches a pattern that never matches: it must match the compiler's output for a*b+c.
 func TestFusedIsSeen(t *testing.T) {
 	t.Parallel()
 	if !full() {
@@ -71,7 +72,7 @@ func TestFusedIsSeen(t *testing.T) {
 	}
 }
 
-// full reports whether tests that take minutes are asked for.
+// full reports whether TRUCELINE_FULL enables the tests that take minutes.
 func full() bool { return os.Getenv("TRUCELINE_FULL") != "" }
 
 func tail(b []byte) []byte { return b[max(0, len(b)-2000):] }

@@ -14,12 +14,12 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// golden is the digest of all that goldenScenes come to. It changes when the method does, and then on every processor;
-// the test prints the new one.
+// golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
+// The test prints the new value.
 const golden = "d435b84a2dcf203fdf2784ec3853dedb0cef3206217ffbf3674dcd04c57c62ed"
 
-// integerWorld is a made-up stretch of line like world, drawn with integers and this package's own mathematics only, so
-// that it is the same on every processor.
+// integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
+// every processor.
 func integerWorld(seed uint64) []Evidence {
 	r := rand.New(rand.NewPCG(seed, 77))
 	metres := func(span int64) float64 { return float64(r.Int64N(2*span*1000)-span*1000) / 1000 }
@@ -68,7 +68,7 @@ func integerWorld(seed uint64) []Evidence {
 	return ev
 }
 
-// goldenDigest is over every event and assessment of many scenes, floats by their bits.
+// goldenDigest hashes every event and assessment of many scenes, including the exact bits of floats.
 func goldenDigest(t *testing.T) string {
 	t.Helper()
 	j, err := New(Config{Net: treatytest.New(10).Net})
@@ -96,7 +96,7 @@ func goldenDigest(t *testing.T) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// The same evidence must come to the same bits on every processor.
+// The same evidence must give the same bits on every processor.
 func TestGoldenDigest(t *testing.T) {
 	t.Parallel()
 	if got := goldenDigest(t); got != golden {

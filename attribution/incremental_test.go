@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestAssociateAgain catches a search of what is new that loses events, finds them twice or elsewhere: ten minutes of a
-// contact line come in window by window, and one nation's evidence a minute late.
+// TestAssociateAgain catches an incremental search that loses, duplicates or misplaces events. Ten minutes of evidence
+// arrive window by window, and one nation's arrives a minute late.
 func TestAssociateAgain(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)
@@ -77,7 +77,7 @@ func TestAssociateAgain(t *testing.T) {
 	}
 }
 
-// apart is how far two places are from each other, metres.
+// apart returns the distance between two positions, in metres.
 func apart(a, b treaty.Position) float64 {
 	east, north, _ := ground.Offset(a, b)
 	return math.Hypot(east, north)

@@ -12,19 +12,19 @@ import (
 	"truceline/treaty"
 )
 
-// Method names this code and its default parameters in every assessment.
+// Method identifies this version of the algorithm and its default parameters. Every assessment records it.
 const Method = judge.Method
 
-// DefaultParams are what a node uses.
+// DefaultParams returns the parameters that a node uses.
 func DefaultParams() Params { return Params(sound.DefaultParams()) }
 
-// Config is what a Judge needs: the accord, and the method's constants (zero: the defaults).
+// Config configures a Judge. Net supplies the accord. A zero Params selects DefaultParams.
 type Config struct {
 	Net    *treaty.Network
 	Params Params
 }
 
-// Validate reports everything that is wrong.
+// Validate returns an error if Net is missing or a parameter is out of range.
 func (c Config) Validate() error {
 	if c.Net == nil {
 		return errors.New("attribution: Net is missing: pass the network made from the accord")
@@ -47,7 +47,7 @@ type Judge struct {
 	policy treaty.Policy
 }
 
-// New checks cfg and prepares the accord's geometry.
+// New validates cfg and returns a Judge for its accord.
 func New(cfg Config) (*Judge, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -61,40 +61,40 @@ func New(cfg Config) (*Judge, error) {
 	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers), a.Policy}, nil
 }
 
-// Associate finds the events in a window of evidence, by time. The order of ev does not matter.
+// Associate groups a window of evidence into events, sorted by time. The order of ev does not matter.
 func (j *Judge) Associate(ev []Evidence) []Event { return j.Prepare(ev).Associate() }
 
-// Match says how well an event is the incident that somebody proposed with these cites: the part of the smaller set of
-// detections that both name, 0 to 1. Half is a match.
+// Match returns the overlap, from 0 to 1, between an event's members and the detections that a proposed incident cites,
+// as a fraction of the smaller set. At 0.5 or more they are the same incident.
 func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(e.Members, cites) }
 
-// StillThere reports whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
-// there, however much later, or the same act within the time in which one look would have taken both for one.
+// StillThere reports whether e is a repeated sighting of a breach, given that breach's assessment: the same parked
+// weapon at any later time, or the same act within the window in which a search merges sightings.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
-	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.below(), was)
+	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.toInternal(), was)
 }
 
-// Assess judges one event on a window of evidence: what it was, where and when, on whose side, which clause it breaks,
-// how likely that is and how good the grounds are.
+// Assess judges one event on a window of evidence. It returns the event's class, place, time and side, the clause that
+// it breaks, and the likelihood and confidence of the finding.
 //
-// Where the accord asks for notices, nobody is accused for what may yet be notified: what the ledger holds of them is
-// not known here. AssessWith knows it.
+// Assess does not know the ledger's notices, so it accuses no party of an act that a notice could still allow.
+// AssessWith takes the notices.
 func (j *Judge) Assess(ev []Evidence, e Event) treaty.Assessment {
 	return j.AssessWith(ev, e, new(treaty.Docket))
 }
 
-// AssessWith is Assess with the notices that the ledger holds.
+// AssessWith is like Assess, with the notices that the ledger holds.
 func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty.Assessment {
-	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.below(), docket)
+	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.toInternal(), docket)
 }
 
-// admitted returns evidence sorted, and without what nations report from places that they do not watch.
+// admitted returns the evidence sorted, without the detections about places that their nation does not watch.
 func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
-	return j.judge.Admitted(event.Sort(below(ev)))
+	return j.judge.Admitted(event.Sort(internalEvidence(ev)))
 }
 
-// Ask says what the accord's rules make of something done at a place that is known, the drawn line's uncertainty aside:
-// the charges, and the way to them in words. Its places are read off the map here.
+// Ask applies the accord's rules to hypothetical conduct at an exact position. It returns the charges, and an
+// explanation of them in words. It replaces did.Places and did.Region by the map's values at that position.
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	return j.judge.Ask(at, did, docket)
 }

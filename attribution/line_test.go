@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// TestLineHour catches an association that works in a city only: an hour of a 100 km line of 60 stations, 400 events,
-// 30 % false picks, with weather. Wanted are the events that at least five sensors heard.
+// TestLineHour catches an association that works only in a dense urban array. It simulates an hour of a 100 km line
+// with 60 stations, 400 events, 30 % false arrivals and weather. The events that at least five sensors heard must be
+// found.
 func TestLineHour(t *testing.T) {
 	t.Parallel()
 	events := 400

@@ -84,7 +84,8 @@ func readFirings(t testing.TB) []firing {
 	return out
 }
 
-// evidence lays a firing's local metres at a place and deals its sensors out round-robin by serial number.
+// evidence converts a firing's local coordinates to detections, and assigns its sensors round-robin to nations by
+// serial number.
 func (f *firing) evidence(t testing.TB, nations int, weather bool, north float64) (ev []Evidence, fr ground.Frame) {
 	fr = ground.NewFrame(treaty.Position{LatE7: 48e7, LonE7: 38e7, HAEmm: 300_000})
 	fr = ground.NewFrame(fr.Position(ground.Vec{0, north, 0}))
@@ -144,7 +145,7 @@ func (f *firing) evidence(t testing.TB, nations int, weather bool, north float64
 	return ev, fr
 }
 
-// emissions are the median emission times that the labelled tuples imply, one per shot.
+// emissions returns each shot's median emission time, as implied by its labelled arrivals.
 func (f *firing) emissions() []treaty.Time {
 	c := 331.3 * math.Sqrt(1+f.temp/273.15)
 	var out []treaty.Time
@@ -191,8 +192,8 @@ func (y *tally) row(name string) string {
 		q(0.5), q(0.95), q(1), 100*float64(in95)/float64(max(1, len(y.nees))), y.least)
 }
 
-// TestLiveFire catches an association or location that does not work on the real thing: unlabelled pulses of a real
-// live-fire test, most of them clutter and echoes.
+// TestLiveFire catches an association or location that fails on real data: the unlabelled pulses of a live-fire test,
+// most of which are clutter and echoes.
 func TestLiveFire(t *testing.T) {
 	t.Parallel()
 	fs := readFirings(t)

@@ -36,7 +36,7 @@ func newHostileScene(seed uint64, nations, liars int) *hostileScene {
 
 func (s *hostileScene) lies(sensor int) bool { return sensor%s.Nations < s.liars }
 
-// ghost lets a liar claim a microphone at a random distance from a place, and returns its index.
+// ghost adds a liar's fictitious microphone at a random distance from a place, and returns its index.
 func (s *hostileScene) ghost(liar int, near ground.Vec, nearest, farthest float64) int {
 	for len(s.At)%s.Nations != liar {
 		s.At = append(s.At, ground.Vec{})
@@ -50,7 +50,7 @@ func (s *hostileScene) ghost(liar int, near ground.Vec, nearest, farthest float6
 	return i
 }
 
-// hear reports a gun's sound at a sensor, so many seconds after the start.
+// hear adds a gun's arrival at a sensor, at the given seconds after the start.
 func (s *hostileScene) hear(sensor int, at float64) {
 	s.Arrival(sensor, at, treaty.ClassUndetermined, 110, worldtest.Howitzer.Period)
 }
@@ -91,7 +91,7 @@ var attacksOnTheSearch = map[string]func(s *hostileScene, liar int){
 			s.hear(i, firedAt+travel(s.gun, s.At[i])+0.11*float64(k%2*2-1))
 		}
 	},
-	// Each made-up shot fits two true arrivals, and has many more of the liar's.
+	// Each invented shot fits two real arrivals and many of the liar's own.
 	"shots that take the true arrivals": func(s *hostileScene, liar int) {
 		var heard []*treaty.Detection
 		for _, e := range s.Evidence {
@@ -110,7 +110,7 @@ func (s *hostileScene) secondsOf(d *treaty.Detection) float64 {
 	return d.Time.Value.Sub(s.Start).Seconds()
 }
 
-// takeArrivals makes up a shot on B's side that explains two arrivals.
+// takeArrivals invents a shot on B's side that explains the two arrivals a and b.
 func (s *hostileScene) takeArrivals(liar int, a, b *treaty.Detection) {
 	p, q := s.Frame.Local(a.Pose.Position), s.Frame.Local(b.Pose.Position)
 	for range 100_000 {
@@ -127,8 +127,8 @@ func (s *hostileScene) takeArrivals(liar int, a, b *treaty.Detection) {
 	}
 }
 
-// TestLiarsHideNoShot catches a search in which a nation can hide a gun that the others heard, or make two events of
-// it. Ghosts must not cost the verdict either, even where two nations claim them.
+// TestLiarsHideNoShot catches a search in which one nation can hide a gun that the others heard, or split it into two
+// events. Fictitious microphones must not prevent the verdict either, even if two nations claim them.
 func TestLiarsHideNoShot(t *testing.T) {
 	t.Parallel()
 	for name, attack := range attacksOnTheSearch {

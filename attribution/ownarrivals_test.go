@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// TestOneShot catches one event being taken for two, and with it one shot being judged twice: three nations' stations
-// in a thin row, a gun near them, and nothing else that night. Stations beyond the reach of the others hear it too, the
-// nations' caps are all full, and in the second half of the scenes the wood throws every fifth sound back.
+// TestOneShot catches one shot that is found, and so judged, twice. Three nations' stations stand in a narrow row near
+// a single gun. Distant stations hear it too, every nation's quota of arrivals is full, and in half of the scenes one
+// arrival in five has an echo.
 func TestOneShot(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)
@@ -51,8 +51,8 @@ func TestTwoShots(t *testing.T) {
 	}
 }
 
-// TestEcho catches the echo of a gun taken for one on the other side: a straight bluff behind the line throws the shot
-// back, and all who hear that place it at the gun's mirror image. The gun itself is found.
+// TestEcho catches a gun's echo that is taken for a gun on the other side. A straight cliff behind the line reflects
+// the shot, so the echoes fit the gun's mirror image. The real gun must still be found.
 func TestEcho(t *testing.T) {
 	t.Parallel()
 	const bluff = -800.0
@@ -80,12 +80,12 @@ func TestEcho(t *testing.T) {
 	}
 }
 
-// TestNoEchoOfItself catches a gun that is excused as its own echo: downwind its sound comes earlier than in still air,
-// and those arrivals alone, all from one side, fit a shot whose ground nobody can tell.
+// TestNoEchoOfItself catches a gun that is excused as its own echo. Downwind arrivals come early, and on their own they
+// fit a second shot whose side is uncertain.
 func TestNoEchoOfItself(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
-	for _, seed := range []uint64{23_143, 23_216, 23_237} { // with such a wind
+	for _, seed := range []uint64{23_143, 23_216, 23_237} { // seeds that produce such a wind
 		w := worldtest.New(seed, 5, 30, 16_000, 3_000)
 		w.Weather(15_000)
 		w.Shoot(0, 300, 100, worldtest.Howitzer, nil)
@@ -99,8 +99,8 @@ func TestNoEchoOfItself(t *testing.T) {
 	}
 }
 
-// TestBothSidesAtOnce catches guns that excuse each other: two sides fire within a tenth of a second, sensors stand on
-// both.
+// TestBothSidesAtOnce catches two guns that are excused as each other's echoes. Both parties fire within 0.1 s, and
+// sensors stand on both sides.
 func TestBothSidesAtOnce(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a drone that lends its markings to another one: A's, which all can read, flies where it may; another,
-// which nobody can read, flies where none may, two kilometres off or just beside it.
+// Would catch one drone's markings being attributed to another. A's marked drone flies where it may. An unmarked drone
+// flies in a forbidden zone, 2 km away or right beside it.
 func TestMarkingsOfAnother(t *testing.T) {
 	t.Parallel()
 	for name, other := range map[string]struct {
@@ -41,8 +41,8 @@ func TestMarkingsOfAnother(t *testing.T) {
 	}
 }
 
-// Who reads a vehicle's markings on its way to the line often does not see it go over. Would catch his word being lost;
-// and being lent to another vehicle, that crosses where the one with markings has turned back.
+// A sensor that reads a vehicle's markings often does not see it cross. Would catch that reading being lost, or being
+// attributed to another vehicle that crosses where the marked one turned back.
 func TestMarkingsReadBefore(t *testing.T) {
 	t.Parallel()
 	north, line, south := [2]float64{0, 400}, [2]float64{21, 60}, [2]float64{50, -400}
@@ -63,7 +63,7 @@ func TestMarkingsReadBefore(t *testing.T) {
 	}
 }
 
-// training lets drones fly in a box, metres east and north.
+// training permits drone flights in a box, given in metres east and north.
 func training(a *treaty.Accord, w *worldtest.World, west, south, east, north float64) {
 	var ring []treaty.Position
 	for _, p := range [][2]float64{{west, south}, {east, south}, {east, north}, {west, north}, {west, south}} {
@@ -82,8 +82,8 @@ func training(a *treaty.Accord, w *worldtest.World, west, south, east, north flo
 	}
 }
 
-// One vehicle with A's markings comes to the line and stays; another, that nobody can read, comes with it and goes
-// over: perhaps on its way home. Would catch A accused of that.
+// A vehicle with A's markings stops at the line. An unmarked vehicle arrives with it and crosses, perhaps returning
+// home. Would catch A being accused of that crossing.
 func TestMarkingsOfOneThatStays(t *testing.T) {
 	t.Parallel()
 	for _, beside := range []float64{30, 60, 140, 200} {
@@ -100,8 +100,8 @@ func TestMarkingsOfOneThatStays(t *testing.T) {
 	}
 }
 
-// Markings are read two minutes before the act, and the thing is followed all the way. Would catch that word being
-// lost.
+// The markings are read two minutes before the act, and the object is tracked throughout. Would catch that reading
+// being lost.
 func TestMarkingsReadLongBefore(t *testing.T) {
 	t.Parallel()
 	read, follow := []int{0, 1, 2, 3}, []int{4, 5, 6, 7, 8}
@@ -111,8 +111,8 @@ func TestMarkingsReadLongBefore(t *testing.T) {
 	says(t, only(t, j, w), treaty.Breach, "A", "2")
 }
 
-// Two drones meet where both may fly, and nobody can say any more which is which. One had A's markings; one goes on to
-// where none may. Would catch A accused for what was read before they met.
+// Two drones meet in a permitted zone, and their tracks become ambiguous. One had A's markings, and one flies on into a
+// forbidden zone. Would catch A being accused on markings that were read before the meeting.
 func TestMarkingsReadBeforeAMeeting(t *testing.T) {
 	t.Parallel()
 	for _, apart := range []float64{0, 10, 25} {
@@ -130,8 +130,8 @@ func TestMarkingsReadBeforeAMeeting(t *testing.T) {
 	}
 }
 
-// Four nations' cameras, busy elsewhere, have one look each and read the markings; five follow the thing. Would catch
-// that word being lost.
+// Four nations' cameras read the markings in a single plot each, and five nations track the object. Would catch those
+// readings being lost.
 func TestMarkingsReadInOneLook(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 9)

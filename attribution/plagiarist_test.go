@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestPlagiarist catches breaches that nobody committed, found in the far sounds of real shots: sensors hear guns twice
-// as far as they say that they can, and a liar reports what others heard as heard by sensors of his own beside theirs.
+// TestPlagiarist catches false breaches that are built from the distant arrivals of real shots. Sensors hear guns at
+// twice their declared range, and a liar copies their arrivals to its own sensors beside theirs.
 func TestPlagiarist(t *testing.T) {
 	t.Parallel()
 	fullset.InCI(t)

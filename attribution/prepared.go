@@ -11,14 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Prepared is evidence made ready once: finding the events in it, and assessing each, then takes less. It is immutable
-// and safe for concurrent use, as long as nobody changes the evidence.
+// Prepared is evidence that has been sorted, indexed and tracked once, for any number of searches and assessments. It
+// is immutable and safe for concurrent use, provided that the caller does not modify the evidence.
 type Prepared struct {
 	judge *Judge
 	scene *judge.Scene
 }
 
-// Prepare makes evidence ready. Its order does not matter.
+// Prepare preprocesses evidence for searches and assessments. The order of ev does not matter.
 func (j *Judge) Prepare(ev []Evidence) *Prepared {
 	return &Prepared{j, j.judge.Prepare(j.shots.Prepare(j.admitted(ev)))}
 }
@@ -29,17 +29,17 @@ func (p *Prepared) Next(ev []Evidence) *Prepared {
 	return &Prepared{j, j.judge.Prepare(j.shots.PrepareAfter(p.scene.Sounds, j.admitted(ev)))}
 }
 
-// Associate is Judge.Associate.
+// Associate is like Judge.Associate for the prepared evidence.
 func (p *Prepared) Associate() []Event { return p.AssociateAgain(nil, 0) }
 
-// AssociateAgain is Associate where most was searched before: last is what was found then, and all evidence was there,
-// but for what is dated since or later. What nothing new can change stays as it was, and takes no time.
+// AssociateAgain is an incremental Associate. last is the result of the previous search, which must have had all
+// evidence dated before since. Events that the newer evidence cannot affect are reused.
 func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 	events, _ := p.Search(last, since)
 	return events
 }
 
-// Unjudged is the evidence that a search could not turn into events. Both lists are by time.
+// Unjudged is the evidence that a search could not turn into events. Both lists are sorted by time.
 type Unjudged struct {
 	// Dropped was never examined, because the search reached one of its limits.
 	Dropped []Evidence
@@ -52,7 +52,7 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	var heard []event.Event
 	for i := range last {
 		if last[i].Act == 0 {
-			heard = append(heard, *last[i].below())
+			heard = append(heard, *last[i].toInternal())
 		}
 	}
 	found, left := p.judge.shots.Search(p.scene.Sounds, heard, since)
@@ -64,37 +64,37 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	})
 	var out []Event
 	for i := range found {
-		out = append(out, above(&found[i]))
+		out = append(out, fromInternal(&found[i]))
 	}
-	return out, Unjudged{copies(p.scene.WithDropped(left.Dropped)), copies(left.Unexplained)}
+	return out, Unjudged{copyEvidence(p.scene.WithDropped(left.Dropped)), copyEvidence(left.Unexplained)}
 }
 
-func copies(ev []*event.Evidence) (out []Evidence) {
+func copyEvidence(ev []*event.Evidence) (out []Evidence) {
 	for _, e := range ev {
 		out = append(out, Evidence(*e))
 	}
 	return out
 }
 
-// Assess is Judge.AssessWith.
+// Assess is like Judge.AssessWith for the prepared evidence.
 func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
-	return p.judge.judge.AssessIn(p.scene, e.below(), docket)
+	return p.judge.judge.AssessIn(p.scene, e.toInternal(), docket)
 }
 
-// An assessment depends on the flights of Lookback before its event, on the sightings of SightingLookback before it,
-// and on the sounds of LandingWait after it.
+// Lookback, SightingLookback and LandingWait bound the evidence that an assessment depends on: flights up to Lookback
+// before the event, sightings up to SightingLookback before it, and sounds up to LandingWait after it.
 const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLookback, event.LandingWait
 
 // Context holds the inputs that a windowed search adds to the prepared evidence.
 type Context struct {
-	// Events are all that Search found. If it is nil and they are needed, the evidence is searched again.
+	// Events is the result of Search. If it is nil and the judge needs other events, the evidence is searched again.
 	Events []Event
-	// Sightings are those of people and vehicles near the event (see OnGround), including older ones.
+	// Sightings are the sightings of people and vehicles near the event (see OnGround), including older ones.
 	Sightings []Evidence
-	// SightingsMissing says that they do not reach back for SightingLookback.
+	// SightingsMissing is set if Sightings does not cover the whole SightingLookback.
 	SightingsMissing bool
-	// Omitted stand for the plots and sightings that exceeded their nation's quota: at least one of each such sensor for
-	// every 20 s. The judge assumes that they would have excused the event.
+	// Omitted holds samples of the plots and sightings that exceeded their nation's quota: at least one per affected
+	// sensor every 20 s. The judge assumes that the omitted detections would have excused the event.
 	Omitted []Evidence
 }
 
@@ -102,23 +102,26 @@ type Context struct {
 // after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
 	inner := judge.Context{
-		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing, Omitted: p.judge.admitted(c.Omitted),
+		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,
+		Omitted: p.judge.admitted(c.Omitted),
 	}
 	if c.Events != nil {
 		inner.Events = []event.Event{}
 	}
 	for i := range c.Events {
 		if event.Within(c.Events[i].Time, e.Time, LandingWait) {
-			inner.Events = append(inner.Events, *c.Events[i].below())
+			inner.Events = append(inner.Events, *c.Events[i].toInternal())
 		}
 	}
-	r := p.judge.judge.Examine(p.scene, e.below(), docket, &inner)
+	r := p.judge.judge.Examine(p.scene, e.toInternal(), docket, &inner)
 	return r.Assessment, r.AwaitsLanding
 }
 
-// Passages returns the passages that are events.
+// Passages returns the confirmed flights over a line in the prepared evidence.
 func (p *Prepared) Passages() treaty.Passages { return p.scene.Passages() }
 
+// AirWatch and StatusLife are no longer used.
+//
 // Deprecated: no finding depends on how long the line was watched.
 const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
 
@@ -130,7 +133,7 @@ func (p *Prepared) WithHistory([]Evidence) *Prepared { return p }
 // OnGround reports whether a detection is the sighting of a person or a vehicle.
 func OnGround(d *treaty.Detection) bool { return event.OnGround(d) }
 
-// Airborne reports whether a detection places something that may fly.
+// Airborne reports whether a detection gives the position of an object that may be flying.
 func Airborne(d *treaty.Detection) bool { return event.Airborne(d) }
 
 // SamePassage reports whether two searches have found the same passage.

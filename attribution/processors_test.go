@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestOnOtherProcessors catches bits that differ between processors: every golden digest of attribution, taken by a
-// binary for another one under qemu. s390x also has its bytes the other way round.
+// TestOnOtherProcessors catches results that differ between processors. It computes every golden digest of attribution
+// in cross-compiled binaries under qemu, including big-endian s390x.
 func TestOnOtherProcessors(t *testing.T) {
 	if !full() && os.Getenv("TRUCELINE_NIGHTLY") == "" {
 		t.Skip("minutes for each processor: set TRUCELINE_FULL=1 to run it")

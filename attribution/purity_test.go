@@ -145,7 +145,7 @@ func impurities(src *ast.File) (out []impurity) {
 	return out
 }
 
-// integers knows the few integer products by their names.
+// integers reports whether x is one of the few integer products, which it recognizes by their operands' names.
 func integers(x *ast.BinaryExpr) bool {
 	whole := map[string]bool{"cols": true, "rows": true, "per": true, "sigma": true, "bits": true}
 	named := func(e ast.Expr) bool {
@@ -167,7 +167,7 @@ func integers(x *ast.BinaryExpr) bool {
 	return named(x.X) && named(x.Y)
 }
 
-// powerOfTwo knows the divisors that become products.
+// powerOfTwo reports whether e is a divisor that the compiler turns into a multiplication.
 func powerOfTwo(e ast.Expr) bool {
 	l, ok := e.(*ast.BasicLit)
 	return ok && (l.Value == "2" || l.Value == "4" || l.Value == "8" || l.Value == "16")

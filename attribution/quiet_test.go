@@ -9,9 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestSilentStations catches a search that loses a shot because stations stand around the array that heard it which are
-// out of its earshot: they say that they listen, and nothing else. What the array alone shows must stand among them
-// too.
+// TestSilentStations catches a search that loses a shot because out-of-range stations surround the array that heard it.
+// Those stations send only statuses. The array's finding must stand with or without them.
 func TestSilentStations(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -62,7 +61,7 @@ func TestSilentStations(t *testing.T) {
 	}
 }
 
-// stands reports whether a station stands there.
+// stands reports whether at contains a station at v.
 func stands(at []ground.Vec, v ground.Vec) bool {
 	for _, a := range at {
 		if d := a.Sub(v); num.Norm3(d[0], d[1], d[2]) < 1 {
@@ -72,8 +71,8 @@ func stands(at []ground.Vec, v ground.Vec) bool {
 	return false
 }
 
-// TestSensorsThatMoved catches arrivals that count where their sensors first were: patrols that drove south since their
-// first word would hear a gun on the wrong side of the line.
+// TestSensorsThatMoved catches arrivals that are placed at their sensors' first reported positions. Patrols that have
+// since driven south would then locate a gun on the wrong side of the line.
 func TestSensorsThatMoved(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -96,9 +95,9 @@ func TestSensorsThatMoved(t *testing.T) {
 	}
 }
 
-// TestOneOfFourTellsNothing catches a shot that is lost for being heard too well. One of four nations says that it
-// listens and reports nothing, so without one more only two are left: their caps are full, and every further arrival
-// makes the place sharper and with that less likely beforehand.
+// TestOneOfFourTellsNothing catches a shot that is lost because it was heard too well. One of four nations sends only
+// statuses, so a leave-out run keeps just two. Their quotas of arrivals are full, and each further arrival narrows the
+// position, which lowers its prior probability.
 func TestOneOfFourTellsNothing(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)

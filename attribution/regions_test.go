@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestSecondPlace catches a region around one of two places that fit a shot alike: who stands in a row cannot tell them
-// apart.
+// TestSecondPlace catches an error region that covers only one of two mirror positions, which a row of sensors cannot
+// distinguish.
 func TestSecondPlace(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -44,8 +44,8 @@ func TestSecondPlace(t *testing.T) {
 	}
 }
 
-// TestSharpPicks catches a region that shrinks because arrivals agree better than they claim: what nobody knows of the
-// wind and the warmth moves them all together.
+// TestSharpPicks catches an error region that shrinks because the arrivals agree better than their stated errors.
+// Unknown wind and temperature shift all of them together.
 func TestSharpPicks(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -77,8 +77,8 @@ func TestSharpPicks(t *testing.T) {
 	}
 }
 
-// TestAllOff catches a region of a metre around a shot that forty sensors heard well, all of which are off by a few
-// metres together.
+// TestAllOff catches an error region of one metre around a shot heard by forty sensors that share a position error of a
+// few metres.
 func TestAllOff(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -105,8 +105,8 @@ func TestAllOff(t *testing.T) {
 	}
 }
 
-// TestHandfuls catches a gun that becomes several, each kilometres off: stations stand in groups of four, and every
-// group that hears it is taken for an array of its own.
+// TestHandfuls catches one gun that becomes several events, each kilometres off, because each group of four stations is
+// treated as a separate array.
 func TestHandfuls(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -131,8 +131,8 @@ func TestHandfuls(t *testing.T) {
 	}
 }
 
-// TestOtherPitch catches an arrival taken for a mortar's that is a rifle's: it comes when the mortar could have been
-// heard there.
+// TestOtherPitch catches a rifle's arrival that is assigned to a mortar because it comes at the mortar's predicted
+// time.
 func TestOtherPitch(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -158,8 +158,8 @@ func TestOtherPitch(t *testing.T) {
 	}
 }
 
-// TestWalls catches a shot placed by what walls throw back: three of six sensors hear an echo that fits another place
-// as well as the sound itself fits the right one.
+// TestWalls catches a shot that is located from reflections. Three of six sensors hear an echo that fits a wrong
+// position as well as the direct sound fits the right one.
 func TestWalls(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)
@@ -172,7 +172,7 @@ func TestWalls(t *testing.T) {
 			way, round := num.Norm3(a[0], a[1], a[2]), num.Norm3(a[0]-other[0], a[1]-other[1], a[2])
 			direct := 4 + way/337.5 + 0.010*w.Rand.NormFloat64()
 			w.Arrival(i, direct, treaty.ClassUndetermined, 100, 0.002)
-			if back := 4.09 + round/337.5; back > direct+0.04 { // as exact as chance can make it
+			if back := 4.09 + round/337.5; back > direct+0.04 { // the closest fit that chance could produce
 				w.Arrival(i, back, treaty.ClassUndetermined, 100, 0.002)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// TestRepeats catches a handful of sensors among clutter that cannot hear three shots from one place, each of which is
-// too little to tell from chance; and shots that are made up because others stand by them.
+// TestRepeats catches a few sensors in clutter that miss three shots from one place, each too weak to detect alone. It
+// also catches false shots that are accepted only because real ones came from the same place.
 func TestRepeats(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, nil)

@@ -14,9 +14,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestLiars catches a verdict that one nation's made-up evidence can turn: one of six nations drops what its sensors
-// heard and reports, at all of them, a consistent event mirrored across the line. A wrong side is never found; saying
-// nothing is allowed.
+// TestLiars catches a verdict that one nation's false evidence can reverse. One of six nations drops its real arrivals,
+// and reports a consistent event mirrored across the line. The result may be INCONCLUSIVE, but must never name the
+// wrong side.
 func TestLiars(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -64,8 +64,8 @@ func TestLiars(t *testing.T) {
 	}
 }
 
-// TestPermutation catches any dependence on the order in which evidence came, and repeats that count: also where one
-// sensor reports two things of one moment.
+// TestPermutation catches a result that depends on the order of the evidence or on duplicates, including when one
+// sensor has two reports with the same time.
 func TestPermutation(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -131,7 +131,8 @@ func TestMirror(t *testing.T) {
 	}
 }
 
-// TestCoverage catches an ellipse that is a lie: with weather errors, the 95 % ellipse holds the truth in 90 to 99 %.
+// TestCoverage catches an inconsistent error ellipse: with weather errors, the 95 % ellipse must contain the true
+// position in 90 to 99 % of scenes.
 func TestCoverage(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -161,15 +162,15 @@ func TestCoverage(t *testing.T) {
 	}
 }
 
-// TestFalseArrival catches ellipses that are too narrow in clutter: where a sensor missed the shot and heard something
-// else about then, what the others do not contradict, the ellipse must hold the truth all the same.
+// TestFalseArrival catches ellipses that are too narrow in clutter. A sensor misses the shot and reports a false
+// arrival that the others do not contradict. The ellipse must still contain the true position.
 func TestFalseArrival(t *testing.T) {
 	t.Parallel()
 	fullset.InCI(t)
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	sum := 0.0
-	// 93 % are inside: fewer than 300 scenes cannot tell that from the bound.
+	// The true rate is 93 %, and it takes 300 scenes to distinguish that from the bound.
 	for seed := range max(300, worldtest.Scenes(t, 300)) {
 		w := worldtest.New(uint64(seed)+15_000, 6, 8, 14_000, 4_000)
 		w.Weather(15_000)
@@ -206,7 +207,7 @@ func TestFalseArrival(t *testing.T) {
 	}
 }
 
-// TestNearLine catches a side being named on a coin's toss: fire 20 m from the line.
+// TestNearLine catches a party being accused although the side is uncertain: the shot is 20 m from the line.
 func TestNearLine(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -224,7 +225,7 @@ func TestNearLine(t *testing.T) {
 	}
 }
 
-// TestRules catches a clause, zone, exception or mode that does not do what the accord says.
+// TestRules catches a clause, zone, exception or mode that is not applied as the accord specifies.
 func TestRules(t *testing.T) {
 	t.Parallel()
 	box := func(id string, kind treaty.ZoneKind, s, n int64) treaty.Zone {
@@ -319,15 +320,14 @@ func TestCopied(t *testing.T) {
 	}
 }
 
-// TestLiarAmongNoise catches a breach that one liar makes of nothing: sensors take noise for rifle fire, twice a
-// minute each, and it adds to a coincidence of theirs, which it has seen, what a rifle shot there would have been at
-// eight sensors of its own.
+// TestLiarAmongNoise catches a breach that one liar builds from noise. Each honest sensor misreports rifle fire twice a
+// minute. The liar sees a coincidence of these false alarms, and adds matching arrivals at eight of its own sensors.
 func TestLiarAmongNoise(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 4, nil)
 	p := DefaultParams()
 	p.AcceptScore = 3
-	low, err := New(Config{Net: treatytest.New(4).Net, Params: p}) // finds coincidences
+	low, err := New(Config{Net: treatytest.New(4).Net, Params: p}) // a threshold low enough to find coincidences
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -364,8 +364,8 @@ func TestLiarAmongNoise(t *testing.T) {
 	}
 }
 
-// Where two may lie, a shot that seven sensors of five nations heard is not proven: without two nations, three of them
-// are left. Catches a finding on it, and an assessment that does not say that it would stand without one.
+// With two possible liars, a shot that seven sensors of five nations heard is not proven: leaving out two nations
+// leaves three sensors. Would catch a finding on it, and an assessment that does not report a resilience of one.
 func TestResilience(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 5, func(a *treaty.Accord) { a.Policy.Resilience = 2 })

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// leastRoster is TRUCELINE_ROSTER. With it, the tests of this package play their scenes under an accord of so many
+// leastRoster is the value of TRUCELINE_ROSTER. If it is set, this package's tests use an accord with that many
 // nations, of which the additional ones watch a distant stretch of the line. .ci/run sets it to 35 for a second run.
 var leastRoster, _ = strconv.Atoi(os.Getenv("TRUCELINE_ROSTER"))
 
@@ -41,8 +41,8 @@ func withDistantNations(ev []Evidence, roster int) []Evidence {
 	return ev
 }
 
-// TestDistantNations catches a finding that changes because the accord has more members, who watch elsewhere: by
-// their weather, by the e of the whole roster, or by panels of nations that heard nothing.
+// TestDistantNations catches a finding that changes when the accord has more members who watch elsewhere: through their
+// weather, through a fault bound taken from the whole roster, or through panels of nations that heard nothing.
 func TestDistantNations(t *testing.T) {
 	t.Parallel()
 	scenes := map[string]*worldtest.World{"borrowed arrivals": borrowed(161), "more borrowed arrivals": borrowed(1087)}

@@ -11,7 +11,7 @@ import (
 // farRifle is a rifle on a still night.
 var farRifle = worldtest.Source{Class: treaty.ClassSmallArms, Level: 158, Period: 0.0022, Reach: 3_000}
 
-// callShots lets sensors call what sounds like a rifle a shot.
+// callShots labels every arrival that sounds like a rifle as a shot.
 func callShots(w *worldtest.World) {
 	for _, e := range w.Evidence {
 		if a := e.Detection.Arrival; a != nil && a.PeriodUs < 5000 {
@@ -20,8 +20,8 @@ func callShots(w *worldtest.World) {
 	}
 }
 
-// TestRounds catches a rifle that fires four times in a minute and stays unjudged, because each round was heard by two
-// thirds of eleven sensors: without any two nations that is too little of one round, and enough of all.
+// TestRounds catches a rifle that fires four times in a minute and stays unjudged. Two thirds of eleven sensors hear
+// each round. With two nations left out, one round is too little evidence, but the four together suffice.
 func TestRounds(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)
@@ -55,8 +55,8 @@ func TestRounds(t *testing.T) {
 	}
 }
 
-// TestRoundsNobodyFired catches rounds that two nations of seven add to those of a rifle, and that become breaches
-// because its place is known.
+// TestRoundsNobodyFired catches invented rounds that two of seven nations add to a real rifle's, and that become
+// breaches because its position is known.
 func TestRoundsNobodyFired(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)

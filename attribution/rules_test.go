@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestWholeRules catches a rule of calibre, width or notice that the judge does not keep: a howitzer 3 km north.
+// TestWholeRules catches a rule on calibre, zone width or notices that the judge ignores. A howitzer fires 3 km north
+// of the line.
 func TestWholeRules(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)

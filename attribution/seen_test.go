@@ -13,8 +13,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// moving is an accord with acts that are seen: the line runs from west to east through w.fr's origin, A holds the
-// north.
+// moving adds clauses on acts that sensors see to an accord. The line runs west to east through the world's origin, and
+// A holds the north.
 func moving(a *treaty.Accord) {
 	ground := []treaty.EventClass{treaty.ClassVehicle, treaty.ClassPerson, treaty.ClassTank}
 	a.Zones = []treaty.Zone{
@@ -47,7 +47,7 @@ func watching(t *testing.T, nations int) (*Judge, *worldtest.World) {
 	return newJudge(t, nations, moving), w
 }
 
-// only is the assessment of the only event there is.
+// only returns the assessment of the world's single event.
 func only(t *testing.T, j *Judge, w *worldtest.World) treaty.Assessment {
 	t.Helper()
 	es := j.Associate(of(w.Evidence))
@@ -77,8 +77,8 @@ func says(
 
 var all7 = []int{0, 1, 2, 3, 4, 5, 6}
 
-// Would catch somebody accused for where he came from: a vehicle that goes over the line may be on its way home. Only
-// its markings accuse, read by more nations than may lie, and they clear whoever goes home.
+// Would catch a party accused because of a vehicle's origin, although the vehicle may be returning home. Only markings
+// accuse, if more nations read them than may lie, and they clear a vehicle that returns home.
 func TestWhoCrosses(t *testing.T) {
 	t.Parallel()
 	north, south := [2]float64{0, 400}, [2]float64{50, -400}
@@ -121,7 +121,7 @@ func TestMeetingIsNoCrossing(t *testing.T) {
 	}
 }
 
-// Would catch a tank that e nations make up, and one that e nations deny: the others' cameras reach there.
+// Would catch a tank that e nations invent, or that e nations deny, while the other nations' cameras are in range.
 func TestLiarsSeeATank(t *testing.T) {
 	t.Parallel()
 	there := [2]float64{100, 1500}
@@ -149,7 +149,7 @@ func TestLiarsSeeATank(t *testing.T) {
 	}
 }
 
-// Would catch evidence that was copied from what others had revealed, and counts.
+// Would catch sightings that count although they could have been copied from other nations' revealed evidence.
 func TestCopiedSightings(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 7)
@@ -175,7 +175,7 @@ func TestSeenInAnyOrder(t *testing.T) {
 	}
 }
 
-// Would catch a crossing found at a place where the line was redrawn in that moment: nobody could know where he was.
+// Would catch a crossing that is found because the line was redrawn at that moment, when the vehicle's side is unknown.
 func TestLineThatMoves(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, func(a *treaty.Accord) {
@@ -193,8 +193,8 @@ func TestLineThatMoves(t *testing.T) {
 	}
 }
 
-// Would catch an observers' flight that was announced, and is held against its owner; or one that is said to be no
-// breach before enough nations have filed it.
+// Would catch an announced observers' flight that is held against its owner, or one that is cleared before enough
+// nations have filed the notice.
 func TestAnnouncedFlight(t *testing.T) {
 	t.Parallel()
 	j := judgeOfExactly(t, 7, func(a *treaty.Accord) {
@@ -225,8 +225,8 @@ func TestAnnouncedFlight(t *testing.T) {
 	}
 }
 
-// Would catch the invaded accused of the invader's tank: it comes over the line, is lost in a wood, and is seen again
-// where it stands.
+// Would catch the invaded party being accused of the invader's tank. The tank crosses the line, is lost in a wood, and
+// is reacquired where it parks.
 func TestTankFromOver(t *testing.T) {
 	t.Parallel()
 	_, w := watching(t, 7)
@@ -243,8 +243,8 @@ func TestTankFromOver(t *testing.T) {
 	}
 }
 
-// A tank stands where it may not, on the side that its markings name. Would catch it going free because something else
-// came over the line there.
+// A tank is parked in a forbidden zone, on the side that its markings name. Would catch it being excused because
+// another vehicle crossed the line there.
 func TestTankBesideACrossing(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 7)
@@ -263,8 +263,8 @@ func TestTankBesideACrossing(t *testing.T) {
 	}
 }
 
-// Would catch one nation that takes a breach away by sheer number: sixty cameras of its own that see it later, further
-// on and by nobody known, or that see something impossibly fast which might be anywhere.
+// Would catch one nation that suppresses a breach with sixty cameras. They report the object later, further on and
+// unmarked, or report an impossibly fast object that gates with everything.
 func TestOneNationOfManyCameras(t *testing.T) {
 	t.Parallel()
 	for name, lie := range map[string]struct {
@@ -297,7 +297,8 @@ func TestOneNationOfManyCameras(t *testing.T) {
 	}
 }
 
-// Would catch one tank that is a new breach each time it is seen, and another tank, place or act that is taken for it.
+// Would catch one tank that counts as a new breach at each sighting, and a different tank, place or act that is
+// mistaken for it.
 func TestStillThere(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 7)
@@ -323,8 +324,8 @@ func TestStillThere(t *testing.T) {
 	}
 }
 
-// Three nations see a vehicle come over the line; two find it only beyond. Would catch their word being lost, and a
-// second event made of it.
+// Three nations see a vehicle cross the line, and two acquire it only afterwards. Would catch those two tracks being
+// lost, or making a second event.
 func TestFoundBeyondTheLine(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 7)
@@ -333,7 +334,8 @@ func TestFoundBeyondTheLine(t *testing.T) {
 	says(t, only(t, j, w), treaty.Breach, "A", "2")
 }
 
-// One drone still flies where it may not when another comes, 700 m off. Would catch the second taken for the first.
+// One drone is still in a forbidden zone when another enters, 700 m away. Would catch the second being mistaken for the
+// first.
 func TestSecondDrone(t *testing.T) {
 	t.Parallel()
 	j, w := watching(t, 7)

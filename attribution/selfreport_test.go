@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestPresent catches a drone that becomes a witness of fire by saying that it is near: its claim is nobody's
-// measurement. The same place of an explosion counts.
+// TestPresent catches a drone's report of its own position that counts as evidence of fire, although no sensor measured
+// it. An explosion reported at the same position does count.
 func TestPresent(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestRadarsAlone catches tracks that make no event of their own: five nations' radars follow a shell that no
-// microphone hears. The gun is found where it stands, its side named, and without any nation's word deciding.
+// TestRadarsAlone catches radar tracks that make no event on their own. Five nations track a shell that no microphone
+// hears. The gun must be located and its side named, with no single nation deciding the result.
 func TestRadarsAlone(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -75,7 +75,7 @@ func TestOriginAndImpact(t *testing.T) {
 		_, fall = w.Radar(i, ground.Vec{float64(i) * 1000, -9000, 0}, gun, 100, 300, 0.6, math.Pi, 8)
 	}
 	first := len(w.Evidence)
-	w.Shoot(fall[0], fall[1], 134, worldtest.Howitzer, nil) // its time of flight
+	w.Shoot(fall[0], fall[1], 134, worldtest.Howitzer, nil) // launch time plus time of flight
 	for _, e := range w.Evidence[first:] {
 		e.Detection.Arrival.Phase = treaty.PhaseImpactBlast
 	}
@@ -89,8 +89,8 @@ func TestOriginAndImpact(t *testing.T) {
 	}
 }
 
-// TestOneRadarIsNoProof catches one nation's made-up tracks that make an event, or turn one: a liar's radar shows every
-// shot on the other side.
+// TestOneRadarIsNoProof catches one nation's false tracks that create an event or change its side. The liar's radar
+// places every shot on the other side.
 func TestOneRadarIsNoProof(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -175,8 +175,8 @@ func TestHeardAndTrackedBadly(t *testing.T) {
 	}
 }
 
-// TestTrafficIsNoFire catches events made of what moves: two nations' cameras follow a lorry, and do not know what it
-// is.
+// TestTrafficIsNoFire catches a shot that is made from traffic: two nations' cameras track a lorry without classifying
+// it.
 func TestTrafficIsNoFire(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -195,8 +195,8 @@ func TestTrafficIsNoFire(t *testing.T) {
 	}
 }
 
-// TestAbsurdWitnesses catches a crash, a NaN or a finding from witnesses that say what cannot be: at the poles and the
-// antipodes, sure to a millimetre or to nothing, all at one place, years apart, a track that stands still.
+// TestAbsurdWitnesses catches a crash, a NaN or a finding from impossible detections: at the poles and antipodes, with
+// tiny or huge errors, all at one place, years apart, or with a stationary track.
 func TestAbsurdWitnesses(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)

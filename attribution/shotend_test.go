@@ -7,14 +7,14 @@ import (
 	"truceline/treaty"
 )
 
-// TestBangIsNoGun catches an accusation that rests on a bang: a shell that lands sounds much like a gun. It takes
-// most nations' sensors to call it a launch, and one nation alone decides nothing either way.
+// TestBangIsNoGun catches an accusation from an unclassified blast, since an impact sounds much like a gun. Most
+// nations' sensors must classify it as a launch, and no single nation decides either way.
 func TestBangIsNoGun(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, c := range []struct {
 		name            string
-		launch, landing int // so many nations' sensors tell it
+		launch, landing int // number of nations whose sensors report each class
 		breach          bool
 	}{
 		{"nobody can tell", 0, 0, false},

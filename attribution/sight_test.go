@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestEveryKindMoves catches a kind of witness that is listed and not fitted: four microphones in a row leave the gun's
-// distance open; each kind must narrow the place, and pull it to where it says.
+// TestEveryKindMoves catches a kind of sensor that is cited but not used in the fit. Four microphones in a row leave
+// the gun's range uncertain. Each kind must shrink the error, and pull the position towards its own measurement.
 func TestEveryKindMoves(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -60,14 +60,14 @@ func TestEveryKindMoves(t *testing.T) {
 	}
 }
 
-// w0 is an event's place in the plane of the test world.
+// w0 returns an event's position in the test world's frame.
 func w0(e Event) ground.Vec {
 	f := ground.NewFrame(treaty.Position{LatE7: 48e7, LonE7: 38e7, HAEmm: 200_000})
 	return f.Local(e.Position)
 }
 
-// Would catch a gun that is accused of standing there: seven nations' cameras see it, and nobody fires; or one of them
-// takes a glint for a flash; or a shell lands beside it, and all hear the bang.
+// Would catch a parked gun that is accused of firing. Seven nations' cameras see it, and either nothing happens, one
+// camera mistakes a glint for a flash, or a shell lands beside it.
 func TestParkedGun(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)

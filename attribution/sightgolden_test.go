@@ -16,11 +16,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// goldenSights is golden for scenes in which others than microphones have their say, or the only one.
+// goldenSights is like golden, for scenes with sensors other than microphones.
 const goldenSights = "2c9f31b6600d65c1ac2f78ce975c6acbf26af97f8a411c906f7d3e80ff073e91"
 
-// integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
-// package's own mathematics only.
+// integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
+// num only, so it is the same on every processor.
 func integerSights(seed uint64) []Evidence {
 	r := rand.New(rand.NewPCG(seed, 78))
 	metres := func(span int64) float64 { return float64(r.Int64N(2*span*1000)-span*1000) / 1000 }

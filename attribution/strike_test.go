@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch those who were hit by a drone accused of having fired: microphones that cannot tell hear a heavy weapon's
-// bang there. And a blast called a drone strike although the drone flies on.
+// Would catch the victim of a drone strike being accused of firing, because microphones hear the blast as a heavy
+// weapon. Would also catch a blast that is called a drone strike although the drone flies on.
 func TestDroneStrike(t *testing.T) {
 	t.Parallel()
 	for _, ends := range []bool{true, false} {

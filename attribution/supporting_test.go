@@ -9,23 +9,22 @@ import (
 	"truceline/treaty"
 )
 
-// TestCarriers catches a ground of a finding that f of many nations can turn, though most of those who heard the event
-// are honest: what they say is consistent, and as near to the truth as the ground allows, so that the honest arrivals
-// fit it too.
+// TestCarriers catches a finding whose place or class f of many nations can change, although most sensors that heard
+// the event are honest. The lies are consistent, and close enough to the truth that the honest arrivals fit them too.
 func TestCarriers(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{16, 22, 35} {
 		j := newJudge(t, n, nil)
 		f := (n - 1) / 3
-		lies := func(i int) bool { return (i%n*3+n-5)%n < f } // anywhere in the roster
+		lies := func(i int) bool { return (i%n*3+n-5)%n < f } // spreads the liars over the roster
 		for name, scene := range map[string]struct {
-			depth  float64 // of the sensors
-			x, y   float64 // where it was
+			depth  float64 // the sensors' greatest distance from the line
+			x, y   float64 // the true position
 			source worldtest.Source
 			lie    func(w *worldtest.World, d *treaty.Detection, i int)
-			right  treaty.Party // who may be blamed
+			right  treaty.Party // the only party that may be accused
 		}{
-			// A shot 150 m behind the line. The liars' clocks pull it across.
+			// A shot 150 m behind the line. The liars shift their arrival times to move it across.
 			"shifted over the line": {
 				4000, 500, -150, worldtest.Howitzer,
 				func(w *worldtest.World, d *treaty.Detection, i int) {
@@ -33,14 +32,15 @@ func TestCarriers(t *testing.T) {
 						w.At[i][1]-250) - math.Hypot(w.At[i][0]-500, w.At[i][1]+150)) / 336)
 				}, "B",
 			},
-			// The honest stand in a row along the line, and cannot tell its sides: the liars, off it, do.
+			// The honest sensors stand in a row along the line, so only the liars' sensors resolve the mirror
+			// ambiguity.
 			"mirrored": {0, 500, -2500, worldtest.Howitzer, func(w *worldtest.World, d *treaty.Detection, i int) {
-				w.At[i][1] = 800 // it says it stands there
+				w.At[i][1] = 800 // the liar's claimed position
 				d.Pose.Position = w.Frame.Position(w.At[i])
 				d.Time.Value += treaty.Time(1e9 * (math.Hypot(w.At[i][0]-500, 800-2500) - math.Hypot(w.At[i][0]-500,
 					2500)) / 336)
 			}, "B"},
-			// Thunder, quarries and landings on A's side, which the liars call guns.
+			// Thunder, quarry blasts and impacts on A's side, which the liars classify as guns.
 			"thunder": {4000, 500, 2500, worldtest.Source{
 				Class: treaty.ClassThunder, Level: 178, Period: 0.14,
 				Reach: 15_000,
@@ -100,22 +100,22 @@ func TestCarriers(t *testing.T) {
 	}
 }
 
-// gun makes whatever was heard a howitzer's muzzle blast.
+// gun relabels an arrival as a howitzer's muzzle blast.
 func gun(_ *worldtest.World, d *treaty.Detection, _ int) {
 	d.Class, d.Arrival.Phase, d.Arrival.PeriodUs, d.Confidence = treaty.ClassArtillery, treaty.PhaseMuzzleBlast, 45_000,
 		treaty.Certain
 }
 
-// TestWhoOnlySees catches a finding of many nations that one camera makes, of a nation without microphones: it takes a
-// landing's flash for a muzzle's, and those who were hit are accused; or it sees the gun in the mirror image of its
-// place, where all who heard it stand in a row and cannot tell the sides.
+// TestWhoOnlySees catches a finding that a single camera decides, from a nation without microphones. The camera reports
+// an impact's flash as a muzzle flash, which would accuse the victim. Or it reports the gun at its mirror position,
+// which a row of microphones cannot rule out.
 func TestWhoOnlySees(t *testing.T) {
 	t.Parallel()
 	const n = 13
 	j := newJudge(t, n, nil)
 	landing := worldtest.Source{Class: treaty.ClassImpact, Level: 185, Period: 0.05, Reach: 15_000}
 	for name, scene := range map[string]struct {
-		depth  float64 // of the sensors
+		depth  float64 // the sensors' greatest distance from the line
 		source worldtest.Source
 		seen   ground.Vec
 	}{
@@ -146,8 +146,8 @@ func TestWhoOnlySees(t *testing.T) {
 	}
 }
 
-// TestBesideTheRow catches an axis that liars move: the honest stand in a row and cannot tell the sides of the line,
-// liars say from the first that they stand beside it, and heard the shot where its mirror image is.
+// TestBesideTheRow catches liars who resolve a mirror ambiguity wrongly. The honest sensors stand in a row. The liars
+// claim sensors beside the row from the start, and report the shot at its mirror position.
 func TestBesideTheRow(t *testing.T) {
 	t.Parallel()
 	const n, f = 22, 7

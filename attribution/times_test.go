@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// begins lets some clauses hold from t seconds of a world on.
+// begins makes the given clauses take effect t seconds after the world's start.
 func begins(a *treaty.Accord, w *worldtest.World, t float64, ids ...treaty.ClauseID) {
 	for i := range a.Clauses {
 		for _, id := range ids {
@@ -19,8 +19,8 @@ func begins(a *treaty.Accord, w *worldtest.World, t float64, ids ...treaty.Claus
 	}
 }
 
-// Would catch somebody accused of the last shot before a ceasefire, by clocks that missed a leap second; and a shot
-// well after it that nobody is accused of.
+// Would catch an accusation for the last shot before a ceasefire, when clocks missed a leap second, and a missing
+// accusation for a shot well after it.
 func TestLastShot(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -38,7 +38,7 @@ func TestLastShot(t *testing.T) {
 	}
 }
 
-// Would catch somebody accused of the last shot of an exercise that was announced.
+// Would catch an accusation for the last shot of an announced exercise.
 func TestLastShotOfExercise(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(1, 6, 18, 10_000, 4_000)
@@ -66,8 +66,8 @@ func TestLastShotOfExercise(t *testing.T) {
 	}
 }
 
-// Would catch somebody accused of what craters and a gun's scars tell of, found an hour after the ceasefire began and
-// dated to six hours: however many saw them, the fire was perhaps the night before.
+// Would catch an accusation from craters and firing marks that are found an hour into the ceasefire and dated only to
+// six hours. However many nations report them, the fire may have preceded the ceasefire.
 func TestOldCraters(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)
@@ -88,8 +88,8 @@ func TestOldCraters(t *testing.T) {
 	says(t, only(t, j, w), treaty.Inconclusive, "", "", treaty.ReasonNearThreshold)
 }
 
-// Would catch a vehicle that is accused of crossing because a clause begins to hold while it drives home; and one that
-// is not because some clause began a minute before it crossed.
+// Would catch a vehicle that is accused of crossing because a clause takes effect while it drives home, and one that is
+// excused because a clause took effect a minute before it crossed.
 func TestOverWhenItBegins(t *testing.T) {
 	t.Parallel()
 	for begin, want := range map[float64]int{50: 0, 12: 1} {
@@ -109,8 +109,8 @@ func TestOverWhenItBegins(t *testing.T) {
 	}
 }
 
-// Would catch somebody accused for the edge of a band that nobody can draw: the line is sure to 300 m, and a gun or a
-// tank stands 100 m within what is measured from it.
+// Would catch an accusation at the uncertain edge of a band. The line is known to 300 m, and a gun or a tank stands
+// only 100 m inside a band that is measured from it.
 func TestEdgeOfABand(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// feel lets a nation's seismic station at a place feel something: its P wave and its S wave, as a picker reports them.
+// feel adds the P and S onsets that a nation's seismic station would pick for a source at from and time t.
 func feel(w *worldtest.World, nation int, station, from ground.Vec, t, p, s float64) (refs []treaty.Ref) {
 	far := math.Hypot(station[0]-from[0], station[1]-from[1])
 	for _, speed := range []float64{p, s} {
@@ -25,7 +25,7 @@ func feel(w *worldtest.World, nation int, station, from ground.Vec, t, p, s floa
 	return refs
 }
 
-// around are places for stations, 20 to 140 km off.
+// around holds station sites 20 to 140 km from the origin.
 var around = []ground.Vec{
 	{20_000, 5000, 0},
 	{-30_000, 40_000, 0},
@@ -34,8 +34,8 @@ var around = []ground.Vec{
 	{90_000, 107_000, 0},
 }
 
-// TestTremor catches an explosion that seismic stations felt and nobody places; one that is placed by other speeds than
-// the accord's; and a verdict on whose it was, which might have been an earthquake.
+// TestTremor catches an explosion that seismic stations detect but the search does not locate, or locates with wave
+// speeds other than the accord's. It also catches an accusation, since the source may be an earthquake.
 func TestTremor(t *testing.T) {
 	t.Parallel()
 	slow := func(a *treaty.Accord) { a.Policy.PWaveMm, a.Policy.SWaveMm = 5_000_000, 2_900_000 }
@@ -69,8 +69,8 @@ func TestTremor(t *testing.T) {
 	}
 }
 
-// TestTremorHeard catches an explosion that two seismic stations felt and an infrasound array heard, and that is lost,
-// or placed beyond them.
+// TestTremorHeard catches an explosion that is lost or mislocated when two seismic stations and one infrasound array
+// detect it.
 func TestTremorHeard(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)
@@ -98,7 +98,7 @@ func TestTremorHeard(t *testing.T) {
 	}
 }
 
-// TestQuarryFarOff catches blasts of every day, 90 km from the line, that come before the nations.
+// TestQuarryFarOff catches routine quarry blasts, 90 km from the line, that become events for the nations to judge.
 func TestQuarryFarOff(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(1, 7, 1, 0, 0)
@@ -110,8 +110,8 @@ func TestQuarryFarOff(t *testing.T) {
 	}
 }
 
-// TestTremorIsAWitness catches stations that felt a gun's shot and do not count, and one that triggered by chance when
-// its P wave would have come, and counts.
+// TestTremorIsAWitness catches seismic stations that detect a gun but do not count, and a station that counts on one
+// chance trigger at the P wave's predicted time.
 func TestTremorIsAWitness(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 9, nil)
@@ -123,7 +123,7 @@ func TestTremorIsAWitness(t *testing.T) {
 	for i, at := range around[:4] {
 		feel(w, 5+i, at, gun, 100, 6500, 3750)
 	}
-	w.Evidence = w.Evidence[:len(w.Evidence)-1] // the last one misses the S wave
+	w.Evidence = w.Evidence[:len(w.Evidence)-1] // the last station misses the S wave
 	es := j.Associate(of(w.Evidence))
 	if len(es) != 1 {
 		t.Fatalf("%d events", len(es))
@@ -137,8 +137,7 @@ func TestTremorIsAWitness(t *testing.T) {
 	}
 }
 
-// TestTremorsOfLiars catches seismic stations by which liars move a shot to the other side: they tell of it mirrored,
-// by ear and by what they felt.
+// TestTremorsOfLiars catches liars who move a shot across the line with mirrored acoustic and seismic reports.
 func TestTremorsOfLiars(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 7, nil)

@@ -6,60 +6,64 @@ import (
 	"truceline/treaty"
 )
 
-// The nouns of the packages below, as types of this one: those may change, and these stay.
+// The public types are distinct from those of the subpackages, so that the subpackages can change without breaking this
+// package's API.
 
 type (
-	// Component is one place an event may have been at.
+	// Component is one candidate position of an event, with its probability.
 	Component event.Component
-	// Evidence is one detection with its place in the ledger.
+	// Evidence is one detection with its reference in the ledger.
 	Evidence event.Evidence
 	// Params are the physical constants of the method. None is fitted to a recording.
 	Params sound.Params
 )
 
-// Event is something that happened, as far as a set of detections can say.
+// Event is a shot, blast or movement, as estimated from a set of detections.
 type Event struct {
 	Time      treaty.Time
 	TimeSigma int64 // ns
 	Position  treaty.Position
-	// Covariance is around Position. Its 95 % ellipse holds the other places of the mixture, unless they are very
-	// unlikely.
+	// Covariance is the uncertainty of Position. Its 95 % ellipse also contains the other positions of Mixture, unless
+	// they are very unlikely.
 	Covariance treaty.Covariance
-	// Mixture are up to four places that fit, best first; more than one when the sensors cannot tell mirror places
-	// apart.
+	// Mixture holds up to four candidate positions, best first. It has several if the sensors cannot resolve a mirror
+	// ambiguity.
 	Mixture []Component
-	// Members are the arrivals the place was computed from, or where no microphones heard it what did tell of it;
-	// Corroborating is what else fits it, and has its part in the place too. Both rising.
+	// Members are the arrivals that located the event or, if no microphone heard it, the other detections that did.
+	// Corroborating are further detections that fit the event and refine its position. Both are sorted.
 	Members       []treaty.Ref
 	Corroborating []treaty.Ref
-	// OfOthers are arrivals that would fit it too, and are those of surer events. Rising.
+	// OfOthers are arrivals that fit this event but are assigned to events with higher scores. They are sorted.
 	OfOthers []treaty.Ref
-	// Borrowed are members that another event explains as well: they do not confirm a finding. Rising.
+	// Borrowed are members that another event explains equally well, so they do not confirm a finding. They are sorted.
 	Borrowed []treaty.Ref
-	// Tracks are the radar tracks of its shell, rising; Landing is where the best of them says that it comes down.
+	// Tracks are the radar tracks of the event's shell, sorted. Landing is the impact point that the best track
+	// predicts.
 	Tracks  []treaty.Ref
 	Landing *Component
-	// Nations of the members, rising.
+	// Nations are the nations that reported the members, sorted.
 	Nations []treaty.Nation
-	// Score is the log odds against chance, nats. Misfit is the reduced chi squared of the members.
+	// Score is the log odds, in nats, that the event is real and not a coincidence. Misfit is the reduced chi-squared
+	// of the members' residuals.
 	Score, Misfit float64
-	// Quiet is how many sensors within half their range heard nothing.
+	// Quiet is the number of sensors that detected nothing although the event was within half their range.
 	Quiet int
 	// MayBeNoise marks an event that may be thunder, a gust, or false reports that agree by chance.
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
-	// Act is what was seen done, 0 for what goes off: fire, and what only sounds like it.
+	// Act is the act that sensors saw, such as a crossing. It is 0 for a blast.
 	Act treaty.Act
-	// LatestArrival is when the last known sensor in range could still hear it: from then on the event is complete.
+	// LatestArrival is the last time at which a known sensor in range could detect the event. No later detection can
+	// belong to it.
 	LatestArrival treaty.Time
 }
 
-// SameShot reports whether one shell made both events: a radar followed it from the one to the other.
-func (e *Event) SameShot(o *Event) bool { return e.below().SameShot(o.below()) }
+// SameShot reports whether the two events are the launch and the impact of one shell, according to a radar track.
+func (e *Event) SameShot(o *Event) bool { return e.toInternal().SameShot(o.toInternal()) }
 
-// below is an event as the packages below have it.
-func (e *Event) below() *event.Event {
+// toInternal converts e to the type that the subpackages use.
+func (e *Event) toInternal() *event.Event {
 	out := &event.Event{
 		Time: e.Time, TimeSigma: e.TimeSigma, Position: e.Position, Covariance: e.Covariance, Members: e.Members,
 		Corroborating: e.Corroborating,
@@ -75,8 +79,8 @@ func (e *Event) below() *event.Event {
 	return out
 }
 
-// above is an event as users of this package have it.
-func above(e *event.Event) Event {
+// fromInternal converts an event of the subpackages to the public type.
+func fromInternal(e *event.Event) Event {
 	out := Event{
 		Time: e.Time, TimeSigma: e.TimeSigma, Position: e.Position, Covariance: e.Covariance, Members: e.Members,
 		Corroborating: e.Corroborating,
@@ -92,7 +96,7 @@ func above(e *event.Event) Event {
 	return out
 }
 
-func below(ev []Evidence) []event.Evidence {
+func internalEvidence(ev []Evidence) []event.Evidence {
 	out := make([]event.Evidence, len(ev))
 	for i := range ev {
 		out[i] = event.Evidence(ev[i])

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a field of an event that is lost between this package and those below.
+// Would catch a field of Event that is lost in the conversion to or from the subpackages' type.
 func TestEventsKeepTheirFields(t *testing.T) {
 	t.Parallel()
 	place := Component{Weight: 7, Time: 8, Position: treaty.Position{LatE7: 1}, Covariance: treaty.Covariance{EE: 2}}
@@ -25,7 +25,7 @@ func TestEventsKeepTheirFields(t *testing.T) {
 			t.Errorf("%s is not set: this tests nothing of it", v.Type().Field(i).Name)
 		}
 	}
-	if back := above(e.below()); !reflect.DeepEqual(back, e) {
+	if back := fromInternal(e.toInternal()); !reflect.DeepEqual(back, e) {
 		t.Errorf("%+v came back as %+v", e, back)
 	}
 }

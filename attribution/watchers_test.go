@@ -34,7 +34,7 @@ func outsiders(seed uint64, fromKm, toKm float64, play func(*worldtest.World)) [
 		w.At[i][0] += (fromKm + toKm) * 500
 	}
 	play(w)
-	ev := make([]Evidence, len(w.Evidence)) // without the distant nations: the watchers' evidence has those
+	ev := make([]Evidence, len(w.Evidence)) // omit the distant nations, which the watchers' evidence already has
 	for i := range ev {
 		ev[i] = Evidence(w.Evidence[i])
 		ev[i].Nation = treatytest.Names[4+slices.Index(treatytest.Names, ev[i].Nation)]
@@ -63,7 +63,7 @@ func breachesIn(as []treaty.Assessment) (n int) {
 	return n
 }
 
-// watchedShot is a howitzer that four nations hear.
+// watchedShot returns a world in which four nations hear a howitzer.
 func watchedShot(seed uint64) *worldtest.World {
 	w := worldtest.New(seed, 4, 20, 9_000, 3_500)
 	w.Weather(12_000)
@@ -101,8 +101,8 @@ func TestOutsidersChangeNothing(t *testing.T) {
 	}
 }
 
-// Three nations hear a shot 2 km inside another stretch. Would catch neighbours who are not heard, and nations that are
-// heard although they watch nothing, whether their event comes from the search or from a proposal.
+// Three nations hear a shot 2 km inside another stretch. Would catch neighbouring watchers that do not count, and
+// nations that count although they watch no stretch, whether the event comes from the search or from a proposal.
 func TestNeighboursCountOutsidersDoNot(t *testing.T) {
 	t.Parallel()
 	ev := outsiders(3, 0.2, 7, func(w *worldtest.World) {
@@ -113,7 +113,7 @@ func TestNeighboursCountOutsidersDoNot(t *testing.T) {
 	if as := assessAll(t, neighbours, ev); breachesIn(as) != 1 {
 		t.Fatalf("heard by neighbours: %+v", as)
 	}
-	// East of the stretch nobody is named, so there the microphones may stand.
+	// No watchers are named east of the stretch, so any nation's microphones may stand there.
 	strangers := newJudge(t, 8, watchedBy(stretch(-30, 0, 0, 4)))
 	if es := strangers.Associate(ev); len(es) != 0 {
 		t.Errorf("outsiders made %d events", len(es))
@@ -124,8 +124,8 @@ func TestNeighboursCountOutsidersDoNot(t *testing.T) {
 	}
 }
 
-// Would catch an e that follows the number of nations nearby instead of the accord, or a finding that was tested under
-// the lower e of the stretch next door.
+// Would catch a fault bound e that follows the number of nearby nations instead of the accord, or a finding that was
+// tested with the lower e of the adjacent stretch.
 func TestResilienceIsTheStretchs(t *testing.T) {
 	t.Parallel()
 	w := worldtest.New(5, 8, 40, 9_000, 3_500)
@@ -147,7 +147,8 @@ func TestResilienceIsTheStretchs(t *testing.T) {
 	}
 }
 
-// Three nations' cameras see a vehicle cross the line. Would catch outsiders who accuse with what they claim to see.
+// Three nations' cameras report a vehicle crossing the line. Would catch an accusation by nations that do not watch
+// that stretch.
 func TestOutsidersSeeNothing(t *testing.T) {
 	t.Parallel()
 	ev := outsiders(1, -1, 1, func(w *worldtest.World) {
@@ -167,8 +168,8 @@ func TestOutsidersSeeNothing(t *testing.T) {
 	}
 }
 
-// Some of a stretch's watchers report a shot that the others, who listen, do not hear. Would catch a judge that fewer
-// nations can deceive than accord lint and docs/governments/trust.md say: e+2.
+// Some of a stretch's watchers report a shot that the other watchers do not hear. Would catch a judge that fewer than
+// e+2 nations can deceive, the number that accord lint and docs/governments/trust.md state.
 func TestItTakesTwoMoreThanEToInvent(t *testing.T) {
 	t.Parallel()
 	for e := 1; e <= 2; e++ {

@@ -7,8 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestWindOfLiars catches a wind that only e of many nations tell, who chose it so that a gun near the line seems to be
-// across it.
+// TestWindOfLiars catches a false wind that only e of many nations report, chosen to move a gun across the line.
 func TestWindOfLiars(t *testing.T) {
 	t.Parallel()
 	const n = 16

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestKinds catches a classifier that blames the weather or a quarry, or calls a gun thunder: the usual sources at
-// their usual levels and periods, sensors saying little.
+// TestKinds catches a classifier that takes thunder or a quarry blast for fire, or a gun for thunder. The sources have
+// typical levels and periods, and the sensors give few classes.
 func TestKinds(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -49,7 +49,7 @@ func TestKinds(t *testing.T) {
 		},
 	} {
 		right, breach, events := 0, 0, 0
-		for seed := range max(20, worldtest.Scenes(t, 20)) { // small arms are heard in every second scene only
+		for seed := range max(20, worldtest.Scenes(t, 20)) { // small arms are heard in only half of the scenes
 			w := worldtest.New(uint64(seed)+77, 6, 24, 10_000, 4_000)
 			w.Weather(15_000)
 			w.Shoot((w.Rand.Float64()-0.5)*6_000, 2500, 100, k.Source, nil)
@@ -80,7 +80,7 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// TestWitnesses catches a gate that lets in what does not fit, or shuts out what does.
+// TestWitnesses catches a gate that accepts a detection that does not fit, or rejects one that does.
 func TestWitnesses(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)
@@ -88,7 +88,7 @@ func TestWitnesses(t *testing.T) {
 	w.Weather(15_000)
 	w.Shoot(1000, 3000, 100, worldtest.Howitzer, nil)
 	put := func(name string, off float64, set func(d *treaty.Detection, az int64)) {
-		// A witness at the first sensor; az points at the gun, turned by off radians.
+		// A detection at the first sensor, whose bearing to the gun is wrong by off radians.
 		d := w.Base(0, 100)
 		d.Sensor = treaty.SensorID(name)
 		d.Modality, d.Time.SigmaNs = treaty.ModalityCamera, 1e8
@@ -155,7 +155,7 @@ func TestWitnesses(t *testing.T) {
 	}
 }
 
-// TestWrongDate catches an association that one wrong clock or one made-up place can spoil.
+// TestWrongDate catches an association that one wrong clock or one false position can corrupt.
 func TestWrongDate(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 6, nil)

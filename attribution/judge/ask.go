@@ -5,8 +5,8 @@ import (
 	"truceline/treaty"
 )
 
-// Ask says what the accord's rules make of something done at a place that is known, the drawn line's uncertainty aside:
-// the charges, and the way to them in words. Its places are read off the map here.
+// Ask applies the accord's rules to hypothetical conduct at an exact position. It returns the charges, and an
+// explanation of them in words. It replaces did.Places and did.Region by the map's values at that position.
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	f := ground.NewFrame(at)
 	s := j.atlas.At(&f, did.Time).Here()

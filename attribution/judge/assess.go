@@ -13,14 +13,13 @@ import (
 	"truceline/treaty"
 )
 
-// Method names this code and its default parameters in every assessment.
+// Method identifies this version of the algorithm and its default parameters. Every assessment records it.
 const Method = "truceline/attribution/37"
 
-// noBreachBelow is how unlikely a breach must be for NO_BREACH.
+// noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
 
-// Judge decides: on whose ground an event was, which clause it breaks and whether that stands, under one accord. It is
-// immutable.
+// Judge assesses events under one accord. It is immutable.
 type Judge struct {
 	accord *treaty.Accord
 	rules  *treaty.Rules
@@ -31,27 +30,28 @@ type Judge struct {
 	flights *flight.Finder
 }
 
-// New needs the accord's rules and map, and what finds events.
+// New returns a Judge that uses the accord's rules and map, and the given event finders.
 func New(a *treaty.Accord, rules *treaty.Rules, atlas *ground.Atlas, shots *sound.Finder, movers *sight.Finder) *Judge {
 	return &Judge{a, rules, atlas, shots, movers, flight.New(a, atlas)}
 }
 
-// Assess judges one event that was found in some evidence.
+// Assess judges an event that a search found in the evidence m.
 func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.Docket) treaty.Assessment {
 	return j.AssessIn(j.Prepare(m), &e, docket)
 }
 
-// assessSound judges a blast. It finds the event again among the arrivals near e, once with all nations and once
-// without every set of those that may lie.
+// assessSound judges a blast. It locates the event again from the arrivals near e: once with all nations, and then in
+// the leave-out runs.
 func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
-	q := j.inquire(s, e, docket, c)
+	q := j.newExamination(s, e, docket, c)
 	a := q.assess(e)
 	if a.Finding != treaty.Breach {
 		return Result{a, q.awaitsLanding}
 	}
-	// Sensors with spoofed clocks date one shot twice, and so do radars that disagree on its flight.
+	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If such a twin is a
+	// breach, this event must not count as a second one.
 	for _, twin := range slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e)) {
-		if j.inquire(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
+		if j.newExamination(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 			slices.Sort(a.Reasons)
@@ -61,10 +61,10 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	return Result{a, q.awaitsLanding}
 }
 
-// assess judges the inquiry's blast by itself.
-func (q *inquiry) assess(e *event.Event) treaty.Assessment {
+// assess judges the blast e on its own, without checking whether it duplicates another event.
+func (q *examination) assess(e *event.Event) treaty.Assessment {
 	j, ev := q.judge, q.scene.Sounds.Evidence()
-	base := q.proveByLanding(q.hear(q.review.Everybody()))
+	base := q.proveByLanding(q.findAndJudge(q.review.Everybody()))
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
@@ -77,7 +77,7 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	}
 	out := base.shot.Event()
 	a.Class, a.Time, a.Position, a.Covariance = base.class, out.Time, out.Position, out.Covariance
-	a.Control = base.odds
+	a.Control = base.control
 	a.Likelihood = num.PPM(base.likelihood)
 	a.Cites = treaty.NewCites(event.Citable(append(slices.Clone(out.Members), out.Corroborating...)))
 	a.Contributors, a.Modalities = base.shot.Contributors()
@@ -85,28 +85,30 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 		base.reasons[treaty.ReasonPoorFit] = true
 	}
 
-	q.doubt(base.shot)
-	if base.finding == treaty.Breach && !slices.Contains(a.Modalities, treaty.ModalityAcoustic) && len(q.tracers(&base)) > 0 {
+	q.prepareLeaveOut(base.shot)
+	if base.finding == treaty.Breach && !slices.Contains(a.Modalities, treaty.ModalityAcoustic) &&
+		len(q.landingTrackers(&base)) > 0 {
 		a.Modalities = slices.Sorted(slices.Values(append(a.Modalities, treaty.ModalityAcoustic)))
 	}
-	j.corroboration(&a, base.reasons, len(out.Nations), q.watch)
+	j.checkCorroboration(&a, base.reasons, len(out.Nations), q.watch)
 	if !j.satisfiesWatch(&a, q.nations, q.watch.Resilience) {
 		base.reasons[treaty.ReasonNotResilient] = true
 	}
-	// Those who shoot at a drone do not blow up with it.
+	// Small-arms fire near a drone is fire at the drone, never the drone's own explosion.
 	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out) {
-		hits := j.movers.Dived(counting(q.scene.dronesNear(&out), q.watch), &out)
+		hits := j.movers.Dived(countedEvidence(q.scene.dronesNear(&out), q.watch), &out)
 		if len(hits) >= q.watch.Resilience+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
 	}
 	q.leaveOut(&a, &base)
 	fire := q.strike == nil
-	if a.Finding == treaty.Breach && fire && q.echoes(&base, q.watch.Resilience) && q.watch.Honest(q.tracers(&base)) == 0 {
+	if a.Finding == treaty.Breach && fire && q.mayBeEcho(&base, q.watch.Resilience) &&
+		q.watch.Honest(q.landingTrackers(&base)) == 0 {
 		base.reasons[treaty.ReasonMirrorSolution] = true
 		a.Finding = treaty.Inconclusive
 	}
-	if blocks(base.reasons) {
+	if blocksFinding(base.reasons) {
 		a.Finding = treaty.Inconclusive
 	}
 	if a.Finding == treaty.Breach && fire {
@@ -125,23 +127,23 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	return a
 }
 
-// poorMisfit is the misfit above which arrivals agree on their place only roughly.
+// poorMisfit is the reduced chi-squared above which the arrivals fit their position poorly.
 const poorMisfit = 3
 
-// isFragment reports whether an event beside a surer one is most likely made of that one's sounds and echoes: it fits
-// poorly, or the assessment has left it for a shot of other arrivals.
+// isFragment reports whether e is probably made of the arrivals and echoes of a stronger event nearby. That is so if e
+// competes with such an event for arrivals, and the relocated shot (found) fits poorly or has mostly other members.
 func isFragment(e, found *event.Event) bool {
 	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
 	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
 }
 
-// blocks reports whether a reason forbids any finding.
-func blocks(r map[treaty.Reason]bool) bool {
+// blocksFinding reports whether the set r has a reason that forces INCONCLUSIVE.
+func blocksFinding(r map[treaty.Reason]bool) bool {
 	return r[treaty.ReasonSingleNation] || r[treaty.ReasonNotIndependent] || r[treaty.ReasonOneModality] ||
 		r[treaty.ReasonNotResilient] || r[treaty.ReasonPoorFit]
 }
 
-// confidence grades the grounds: how many nations, how many ways of sensing, and how well they agree.
+// confidence grades a finding by its numbers of nations and modalities, and by the quality of the fit.
 func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	switch {
 	case a.Finding == treaty.Inconclusive || len(a.Contributors) < 3 || e.Misfit > poorMisfit:
@@ -153,18 +155,20 @@ func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// allExcluded reports whether all of an event's members are of a mode that does not count.
+// allExcluded reports whether no member of e counts as evidence of fire under the accord, as with simulated data.
 func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 	for i := range ev {
-		if _, ok := slices.BinarySearchFunc(e.Members, ev[i].Ref, treaty.Ref.Compare); ok && event.IsWitness(j.accord, ev[i].Detection) {
+		if _, ok := slices.BinarySearchFunc(e.Members, ev[i].Ref, treaty.Ref.Compare); ok &&
+			event.IsWitness(j.accord, ev[i].Detection) {
 			return false
 		}
 	}
 	return true
 }
 
-// corroboration says what is wanting in the number and kind of witnesses.
-func (j *Judge) corroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
+// checkCorroboration adds a reason to why for each shortfall in the assessment's nations and modalities. heardBy is the
+// number of nations that detected the event, including those whose evidence was sealed late.
+func (j *Judge) checkCorroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
 	n, honest := len(a.Contributors), w.Honest(a.Contributors)
 	if heardBy < 2 {
 		why[treaty.ReasonSingleNation] = true
@@ -181,8 +185,8 @@ func (j *Judge) corroboration(a *treaty.Assessment, why map[treaty.Reason]bool, 
 	}
 }
 
-// makeDroneStrike makes a finding one of a drone strike. The ground says nothing of whose drone it was, and least that
-// it was theirs who were hit.
+// makeDroneStrike reclassifies the blast as a drone strike by an unknown party. The holder of the ground is the likely
+// victim, so the place does not identify the drone's owner.
 func (c *outcome) makeDroneStrike(a *treaty.Assessment, hits []treaty.Ref) {
 	c.class, c.finding, c.party, c.clause = treaty.ClassDroneStrike, treaty.Inconclusive, "", nil
 	c.reasons[treaty.ReasonOwnerUnknown] = true

@@ -11,41 +11,42 @@ import (
 	"truceline/treaty"
 )
 
-// flightBounds are those within which a blast can be the landing of a shot.
+// flightBounds holds the greatest range, speed and time of flight of a kind of round.
 type flightBounds struct {
-	metres  float64
-	speed   float64 // m/s along the ground
-	longest time.Duration
+	rangeM   float64
+	speedMps float64 // mean speed over the ground
+	longest  time.Duration
 }
 
 var (
 	// mortarFlight encloses the mortar table of attribution/barrage.
 	mortarFlight = flightBounds{9000, 300, 60 * time.Second}
-	shellFlight  = flightBounds{25_000, fastestRound, event.LandingWait}
+	shellFlight  = flightBounds{25_000, fastestRoundMps, event.LandingWait}
 )
 
 const (
-	// Launches more than otherWeapon metres apart are of different weapons.
-	otherWeapon = 500
+	// Launches more than otherWeaponM apart come from different weapons.
+	otherWeaponM = 500
 	// maxLandings bounds the blasts that are examined as the landing of one shot.
 	maxLandings = 8
 )
 
 // heardLanding reports whether a party's shot was heard to land on the other party's ground.
-func (q *inquiry) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
+func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
 	impacts := q.impacts(func(e *event.Event) bool { return e.Impact && bounds.fit(shot, e) })
 	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
-		// Amid shelling some impact fits every shot by chance, so one that another weapon explains proves nothing.
+		// During shelling some impact fits every shot by chance, so an impact that another weapon explains proves
+		// nothing.
 		explained := func(e event.Event) bool {
 			return e.Act == 0 && !e.Impact && mortarFlight.fit(&e, impact) &&
-				apart(e.Position, shot.Position) > otherWeapon && q.isLaunch(&e, party)
+				groundDistanceM(e.Position, shot.Position) > otherWeaponM && q.isLaunch(&e, party)
 		}
 		return q.isLanding(landing{impact, party, false}) && !slices.ContainsFunc(q.blasts(), explained)
 	})
 }
 
-// impacts returns the surest maxLandings blasts that fit.
-func (q *inquiry) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
+// impacts returns the blasts for which fit is true: at most maxLandings, highest score first.
+func (q *examination) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
 	events := q.blasts()
 	for i := range events {
 		if e := &events[i]; e.Act == 0 && fit(e) {
@@ -56,9 +57,9 @@ func (q *inquiry) impacts(fit func(*event.Event) bool) (impacts []*event.Event) 
 	return impacts[:min(len(impacts), maxLandings)]
 }
 
-// blasts returns the events around the inquiry's. If the context has none, it searches the evidence from nearby.
-func (q *inquiry) blasts() []event.Event {
-	const reach = 50_000 // metres: the range of a gun, and of the sound of its round
+// blasts returns the events around the examined event. If the context has none, it searches the nearby evidence once.
+func (q *examination) blasts() []event.Event {
+	const reachM = 50_000 // a gun's range, plus the distance at which its impact is audible
 	if q.context.Events != nil {
 		return q.context.Events
 	}
@@ -66,34 +67,34 @@ func (q *inquiry) blasts() []event.Event {
 		near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
 			d := e.Detection
 			return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
-				apart(d.Pose.Position, q.event.Position) > reach
+				groundDistanceM(d.Pose.Position, q.event.Position) > reachM
 		})
 		q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
 	}
 	return q.searched
 }
 
-// fit reports whether a blast follows a shot as its landing would.
+// fit reports whether the distance and delay from shot to blast are within the bounds.
 func (b flightBounds) fit(shot, blast *event.Event) bool {
 	flown := blast.Time.Sub(shot.Time)
 	if flown <= 0 || flown > b.longest {
 		return false
 	}
-	return apart(shot.Position, blast.Position) <= min(b.metres, num.Mul(b.speed, flown.Seconds()))
+	return groundDistanceM(shot.Position, blast.Position) <= min(b.rangeM, num.Mul(b.speedMps, flown.Seconds()))
 }
 
 // landing is a blast that may be the landing of a party's round.
 type landing struct {
 	blast *event.Event
 	party treaty.Party
-	// predicted is set if a radar's track leads to the blast. Its class then does not matter: classifiers can mishear
-	// an impact together.
+	// predicted is set if a radar track leads to the blast. The blast then need not be classified as an impact, because
+	// all classifiers can make the same mistake.
 	predicted bool
 }
 
-// isLanding reports whether a blast is an impact on the ground of the party's enemy, without any liars. A strike does
-// not count.
-func (q *inquiry) isLanding(l landing) bool {
+// isLanding reports whether the blast is an impact on the opposing party's ground, also in the leave-out runs. The
+// strike of a drone or missile does not count. Results are cached.
+func (q *examination) isLanding(l landing) bool {
 	is, known := q.landings[l]
 	if !known {
 		is = q.testLanding(l)
@@ -102,35 +103,35 @@ func (q *inquiry) isLanding(l landing) bool {
 	return is
 }
 
-func (q *inquiry) testLanding(l landing) bool {
-	r := q.judge.inquire(q.scene, l.blast, q.docket, q.context)
+func (q *examination) testLanding(l landing) bool {
+	r := q.judge.newExamination(q.scene, l.blast, q.docket, q.context)
 	base, enemy := r.review.Find(r.review.Everybody()), q.judge.accord.Parties[1-q.judge.accord.Party(l.party)].Code
 	landed := func(o *sound.Shot) bool {
-		return o != nil && (o.Landed() || l.predicted && o.Heard()) && o.Proof() >= proof && base.SamePlace(o) &&
+		return o != nil && (o.Landed() || l.predicted && o.Heard()) && o.Proof() >= minProofNats && base.SamePlace(o) &&
 			r.holds(enemy, o.Places)
 	}
 	if !landed(base) {
 		return false
 	}
-	if classes := base.Classes(); classes.Heavy() <= noBreachBelow { // a quarry, thunder or a grenade
+	if classes := base.Classes(); classes.Heavy() <= noBreachBelow { // a quarry blast, thunder or a grenade
 		return false
 	}
-	r.doubt(base)
+	r.prepareLeaveOut(base)
 	sealed, _ := base.Contributors()
 	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(l.blast, r.watch) != nil {
 		return false
 	}
-	_, held := withstand(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })
+	_, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })
 	return held
 }
 
 // isLaunch reports whether a blast is proven fire of a heavy weapon from a party's ground.
-func (q *inquiry) isLaunch(blast *event.Event, party treaty.Party) bool {
-	r := q.judge.inquire(q.scene, blast, q.docket, q.context)
-	c := r.hear(r.review.Everybody())
-	if c.shot == nil || !isHeavy(&c) || q.judge.accord.Holder(c.odds) != party {
+func (q *examination) isLaunch(blast *event.Event, party treaty.Party) bool {
+	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
+	c := r.findAndJudge(r.review.Everybody())
+	if c.shot == nil || !isHeavy(&c) || q.judge.accord.Holder(c.control) != party {
 		return false
 	}
-	r.doubt(c.shot)
+	r.prepareLeaveOut(c.shot)
 	return r.watch.Honest(blast.Nations) > 0
 }

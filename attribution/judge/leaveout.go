@@ -8,25 +8,27 @@ import (
 	"truceline/treaty"
 )
 
-// A finding that is the same without every possible set of liars is the honest nations' finding, whatever the liars
-// sent. A family is a list of sets of nations of which one is surely free of liars, so a finding stands if it holds in
-// all runs of any one family.
+// A finding that stays the same without every possible set of liars is the honest nations' finding, whatever the liars
+// sent. A family is a list of leave-out runs of which at least one contains no liar. A finding therefore stands if it
+// holds in all runs of any one family.
 
-// maxSubsets bounds the runs of one family: ten nations have 1,023 subsets, a crowd three panels of maxWays at most.
+// maxSubsets bounds the runs of one family. Ten nations have 1,023 subsets, and more nations form at most three panels
+// of maxPanelRuns runs each.
 const maxSubsets = 2048
 
-// family calls test with the nations of each of its runs until one fails, and reports whether all passed.
+// family calls test for each of its leave-out runs until one fails, and reports whether all passed. keep marks the
+// nations that the run uses.
 type family func(test func(keep []bool) bool) bool
 
-// leaveOut puts the finding of base into a if it stands without the nations that may lie, and INCONCLUSIVE otherwise.
-// Where the runs differ only in the clause, the deepest clause that they share stands.
-func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome) {
+// leaveOut copies the finding of base to a if it passes the leave-out runs, and sets INCONCLUSIVE otherwise. If the
+// runs differ only in the clause, it uses their deepest common ancestor in the clause tree.
+func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	a.Finding, a.Party = base.finding, base.party
 	if a.Finding == treaty.Inconclusive {
 		return
 	}
 	test := func(keep []bool) (*outcome, bool) { return q.rerun(base, keep) }
-	runs, held := withstand(q, test)
+	runs, held := passesLeaveOut(q, test)
 	if held && a.Finding == treaty.Breach {
 		a.Clause = base.clause.ID
 		for _, c := range runs {
@@ -48,8 +50,8 @@ func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome) {
 	}
 }
 
-// partialResilience returns without how many nations a finding still stands that falls without e.
-func (q *inquiry) partialResilience(base *outcome) (e uint32) {
+// partialResilience returns how many nations can be left out without changing a finding that failed the full test.
+func (q *examination) partialResilience(base *outcome) (e uint32) {
 	stands := func(keep []bool) bool {
 		_, same := q.rerun(base, keep)
 		return same
@@ -63,20 +65,21 @@ func (q *inquiry) partialResilience(base *outcome) (e uint32) {
 	return e
 }
 
-// inEveryRun reports whether a finding stands with a further property.
-func (q *inquiry) inEveryRun(base *outcome, has func(*outcome) bool) bool {
+// inEveryRun reports whether the finding stands, and has is true, in the base run and all runs of some family.
+func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	if !has(base) {
 		return false
 	}
-	_, held := withstand(q, func(keep []bool) (*outcome, bool) {
+	_, held := passesLeaveOut(q, func(keep []bool) (*outcome, bool) {
 		c, same := q.rerun(base, keep)
 		return c, same && has(c)
 	})
 	return held
 }
 
-// withstand reports whether a test passes in all runs of some family. It returns the results of the last family tried.
-func withstand[T any](q *inquiry, test func(keep []bool) (T, bool)) (results []T, held bool) {
+// passesLeaveOut reports whether test passes in all runs of some family. It returns the results of the last family
+// tried.
+func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (results []T, held bool) {
 	for _, runAll := range q.families() {
 		results = results[:0]
 		held = runAll(func(keep []bool) bool {
@@ -91,9 +94,10 @@ func withstand[T any](q *inquiry, test func(keep []bool) (T, bool)) (results []T
 	return results, held
 }
 
-// families returns the ways to leave the liars out, the cheapest first. Near the edge of an area, any e of its own
-// watchers may lie together with some of the neighbours. It is enough if the own watchers need no neighbours at all.
-func (q *inquiry) families() []family {
+// families returns the families of leave-out runs to try, cheapest first. Near the edge of an area, any e of its own
+// watchers may lie together with some watchers of neighbouring areas. A finding also stands if the area's own watchers
+// support it without any neighbour.
+func (q *examination) families() []family {
 	var own, neighbours []treaty.Nation
 	for _, k := range q.nations {
 		if slices.Contains(q.watch.Neighbours, k) {
@@ -105,7 +109,7 @@ func (q *inquiry) families() []family {
 	home := panel{deal(own, len(own)), min(q.watch.Resilience, len(own))}
 	abroad := panel{deal(neighbours, len(neighbours)), min(q.watch.NeighbourResilience, len(neighbours))}
 	switch {
-	case len(own) > event.FewNations || int(choose(len(own), home.e)*choose(len(neighbours), abroad.e)) > maxWays:
+	case len(own) > event.FewNations || int(choose(len(own), home.e)*choose(len(neighbours), abroad.e)) > maxPanelRuns:
 		return q.crowdFamilies(q.watch.Resilience + abroad.e)
 	case abroad.e == len(neighbours):
 		return []family{q.without(home)}
@@ -113,11 +117,12 @@ func (q *inquiry) families() []family {
 	return []family{q.without(home), q.without(home, abroad)}
 }
 
-// crowdFamilies returns the families for more nations than can be left out in every way. The first leaves out those
-// that do most for each ground of the finding, and computes the place from arrivals alone: its sets hold only nations
-// that heard the shot, and one camera of another would make a mirror image the right place. Where arrivals do not carry
-// the finding, the panels leave out everybody.
-func (q *inquiry) crowdFamilies(liars int) (families []family) {
+// crowdFamilies returns the families for when there are too many nations to leave out every subset.
+//
+// The first family leaves out the nations that most support each part of the finding. It locates the shot from arrivals
+// alone, because its sets contain only nations that heard the shot, and one camera of another nation could select the
+// mirror solution. The second family, for findings that need more than arrivals, uses panels of all nations.
+func (q *examination) crowdFamilies(liars int) (families []family) {
 	shot := q.review.Doubted
 	if sets := shot.MostSupporting(liars); sets != nil {
 		families = append(families, func(test func([]bool) bool) bool {
@@ -134,9 +139,9 @@ func (q *inquiry) crowdFamilies(liars int) (families []family) {
 	})
 }
 
-// without returns the family that keeps the nations of some panels, but for any e teams of each. The teams that told
-// most of the event are left out first, since a finding that falls mostly falls without them.
-func (q *inquiry) without(ps ...panel) family {
+// without returns the family whose runs leave out every choice of e teams from each panel. The teams with the most
+// detections of the event go first, because a failing finding usually fails without them.
+func (q *examination) without(ps ...panel) family {
 	told := q.review.Doubted.Told()
 	weight := func(team []treaty.Nation) (n int) {
 		for _, k := range team {
@@ -169,17 +174,17 @@ func (q *inquiry) without(ps ...panel) family {
 
 // runKey identifies a leave-out run.
 type runKey struct {
-	keep  uint64 // a bit for each nation
+	keep  uint64 // bit i is set if the run uses nation i
 	byEar bool
 }
 
-// rerun returns what some nations alone come to, and whether it is the finding of base. They need not be as sure of it
-// as all are together: see decide and sound.Shot.Disagree. Where one round is too little for them, they are asked about
-// all rounds, and then about the radars' tracks alone (traced.go).
+// rerun returns the outcome of the leave-out run with the nations in keep, and whether it agrees with base. The run has
+// lower thresholds than the base run: see decide and sound.Shot.Disagree. If the one round does not suffice, it tries
+// all rounds fired from that place, and then the radar tracks alone (trackedround.go).
 //
-// Few hear a rifle, and what is left without some of them may fit two places, on either side of the line: liars would
-// name the wrong one. So they are asked for all places that fit.
-func (q *inquiry) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
+// Few sensors hear a rifle, so the remaining arrivals may fit a position on each side of the line, and liars could
+// select the wrong one. For small arms the run therefore considers every position that fits.
+func (q *examination) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
 	key := runKey{byEar: q.review.ByEar}
 	for i, kept := range keep {
 		if kept {
@@ -193,16 +198,17 @@ func (q *inquiry) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
 	if rifle {
 		find = q.review.Whereabouts
 	}
-	c = new(q.weigh(find(keep)))
+	c = new(q.judgeShot(find(keep)))
 	if !rifle && !sameFinding(base, c) {
 		q.review.Rounds = true
-		if all := q.hear(keep); sameFinding(base, &all) {
+		if all := q.findAndJudge(keep); sameFinding(base, &all) {
 			c = &all
 		}
 		q.review.Rounds = false
 	}
-	if base.finding == treaty.Breach && q.strike == nil && !key.byEar && !sameFinding(base, c) && len(base.shot.Tracks()) > 0 {
-		if traced := q.traced(base, keep); sameFinding(base, &traced) {
+	if base.finding == treaty.Breach && q.strike == nil && !key.byEar && !sameFinding(base, c) &&
+		len(base.shot.Tracks()) > 0 {
+		if traced := q.judgeByTracks(base, keep); sameFinding(base, &traced) {
 			c = &traced
 		}
 	}
@@ -210,8 +216,8 @@ func (q *inquiry) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
 	return c, sameFinding(base, c)
 }
 
-// allBut keeps some nations, but for a few of them.
-func (q *inquiry) allBut(all, set []treaty.Nation) []bool {
+// allBut returns a keep mask that selects the nations in all that are not in set.
+func (q *examination) allBut(all, set []treaty.Nation) []bool {
 	keep := make([]bool, len(q.review.Nations()))
 	for _, n := range all {
 		keep[slices.Index(q.review.Nations(), n)] = !slices.Contains(set, n)
@@ -219,13 +225,13 @@ func (q *inquiry) allBut(all, set []treaty.Nation) []bool {
 	return keep
 }
 
-// sameFinding reports whether a run without some nations came to the same finding, about the same shot.
+// sameFinding reports whether the leave-out run c reached the finding of base, for a shot at the same place.
 func sameFinding(base, c *outcome) bool {
 	return c.shot != nil && c.finding == base.finding && c.party == base.party && !c.reasons[treaty.ReasonPoorFit] &&
 		base.shot.SamePlace(c.shot)
 }
 
-// deepestShared is the deepest clause that is, or lies above, both.
+// deepestShared returns the deepest common ancestor of two clauses, which may be one of them, or "" if there is none.
 func deepestShared(a, b treaty.ClauseID) treaty.ClauseID {
 	for x := a; x != ""; x = x.Parent() {
 		for y := b; y != ""; y = y.Parent() {
@@ -237,7 +243,7 @@ func deepestShared(a, b treaty.ClauseID) treaty.ClauseID {
 	return ""
 }
 
-// firstSet and nextSet count through the k-subsets of n in lexical order.
+// firstSet returns the first k-subset in lexical order: 0 to k-1.
 func firstSet(k int) []int {
 	s := make([]int, k)
 	for i := range s {
@@ -246,6 +252,7 @@ func firstSet(k int) []int {
 	return s
 }
 
+// nextSet advances s in place to the next subset of 0 to n-1 in lexical order. It returns nil after the last.
 func nextSet(s []int, n int) []int {
 	for i := len(s) - 1; i >= 0; i-- {
 		if s[i] < n-len(s)+i {

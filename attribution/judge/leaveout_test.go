@@ -15,9 +15,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestLeftOutHasNoSay catches whatever a nation that is left out still decides: the run without it must be, to the last
-// bit, what the others come to who never heard of it. It sends all that could sway what runs share: weather that no air
-// has, stations at the antipodes, a flood of arrivals, bearings and tracks, from long before the others' first word on.
+// TestLeftOutHasNoSay catches any influence of a nation that is left out: the run must match, bit for bit, a run on
+// evidence that never contained that nation. The nation attacks all state that runs share. It sends impossible weather,
+// stations at the antipodes, and a flood of arrivals, bearings and tracks that starts long before the other evidence.
 func TestLeftOutHasNoSay(t *testing.T) {
 	j := testAssessor(6)
 	seen, unheard := 0, 0
@@ -25,7 +25,7 @@ func TestLeftOutHasNoSay(t *testing.T) {
 		w := worldtest.New(uint64(seed)+40, 6, 24, 16_000, 6_000)
 		gun := ground.Vec{(w.Rand.Float64() - 0.5) * 6000, 2000 + 2000*w.Rand.Float64(), 0}
 		if seed%3 > 0 {
-			if seed%3 == 1 { // else the liar alone says how warm it is
+			if seed%3 == 1 { // otherwise only the liar reports a temperature
 				w.Weather(15_000)
 			}
 			w.Shoot(gun[0], gun[1], 100, worldtest.Howitzer, nil)
@@ -69,13 +69,13 @@ func TestLeftOutHasNoSay(t *testing.T) {
 		}
 		for _, e := range j.shots.Events(j.shots.Prepare(event.Sort(honest))) {
 			run := func(ev []event.Evidence, without treaty.Nation) (outcome, event.Event) {
-				q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
+				q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
 				keep := q.review.Everybody()
-				q.hear(keep)
+				q.findAndJudge(keep)
 				if n := slices.Index(q.review.Nations(), without); n >= 0 {
 					keep[n] = false
 				}
-				c := q.hear(keep)
+				c := q.findAndJudge(keep)
 				if c.shot == nil {
 					return outcome{}, event.Event{}
 				}
@@ -101,8 +101,8 @@ func TestLeftOutHasNoSay(t *testing.T) {
 	}
 }
 
-// TestWeatherAloneSways catches a nation that is never left out, because it has no stations, and yet tells all others
-// how fast sound is.
+// TestWeatherAloneSways catches a nation that is never left out because it has no stations, although its weather report
+// sets the speed of sound for all.
 func TestWeatherAloneSways(t *testing.T) {
 	j := testAssessor(6)
 	w := worldtest.New(3, 5, 20, 16_000, 6_000)
@@ -115,13 +115,14 @@ func TestWeatherAloneSways(t *testing.T) {
 	if len(es) != 1 {
 		t.Fatalf("%d events", len(es))
 	}
-	q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
-	if all := q.review.Influential(q.hear(q.review.Everybody()).shot); len(all) != 6 || !slices.Contains(all, other) {
+	q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
+	if all := q.review.Influential(q.findAndJudge(q.review.Everybody()).shot); len(all) != 6 ||
+		!slices.Contains(all, other) {
 		t.Errorf("left out in turn: %v, want %v among them", all, other)
 	}
 }
 
-// testAssessor judges under a test accord of n nations.
+// testAssessor returns a Judge for a test accord of n nations.
 func testAssessor(n int) *Judge {
 	a := treatytest.Accord(n, nil)
 	rules, atlas := treaty.NewRules(a), ground.NewAtlas(a)

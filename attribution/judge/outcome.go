@@ -12,79 +12,80 @@ import (
 	"truceline/treaty"
 )
 
-// outcome is what one set of nations' evidence comes to: everything that must stay the same when some are taken away.
+// outcome is the result of one run: the base run with all nations, or a leave-out run.
 type outcome struct {
 	finding    treaty.Finding
 	party      treaty.Party
 	clause     *treaty.Clause
 	likelihood float64
-	odds       treaty.PartyOdds
+	control    treaty.PartyOdds
 	reasons    map[treaty.Reason]bool
-	shot       *sound.Shot // nil: they know nothing of the event
+	shot       *sound.Shot // nil if the run's evidence does not show the event
 	class      treaty.EventClass
 
-	mayHaveLanded bool // nothing proves that the blast was outgoing fire
+	mayHaveLanded bool // the blast may be an impact: nothing proves outgoing fire
 
-	someLeftOut bool // some nations are left out, and the question is whether a finding stands
+	someLeftOut bool // set in a leave-out run, which has lower thresholds
 }
 
-// inquiry is one assessment: its evidence, which is the same in every run, and what it is judged by.
-type inquiry struct {
+// examination holds the state of one assessment: the inputs that all its runs share, and their cached results.
+type examination struct {
 	judge   *Judge
 	scene   *Scene
 	event   *event.Event
 	review  *sound.Review
 	docket  *treaty.Docket
 	context *Context
-	changes ground.Times // of what is forbidden
+	changes ground.Times // times at which the rules change
 
-	// These are set by doubt.
-	watch   treaty.Watch    // with e, even where the accord names no watchers
-	nations []treaty.Nation // that may have swayed the finding
+	// prepareLeaveOut sets these fields.
+	watch   treaty.Watch    // its Resilience is set even if the accord names no watchers
+	nations []treaty.Nation // nations whose evidence may have influenced the finding
 	runs    map[runKey]*outcome
 
 	strike        *strike // set if the blast is judged as a party's strike, and not as fire
-	airDefence    bool    // set while the fire is weighed as air defence
+	airDefence    bool    // set while the shot is judged as air defence
 	awaitsLanding bool    // set if the finding depends on whether the round is heard to land
 
-	searched []event.Event // see blasts
+	searched []event.Event // cached result of blasts
 	landings map[landing]bool
 
-	frame  ground.Frame        // at the event
-	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
-	spots  []ground.Spot       // room for what every run writes again
+	frame  ground.Frame        // local frame at the event
+	maps   map[int]*ground.Map // maps in that frame, keyed by the number of earlier redrawings
+	spots  []ground.Spot       // scratch buffer that every run reuses, as is places
 	places []treaty.Spot
 }
 
-// inquire begins with an event that was found in some evidence.
-func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *inquiry {
-	return &inquiry{
-		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c, changes: j.withNotices(docket),
-		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landing]bool{},
+// newExamination starts the assessment of an event that a search found in the scene.
+func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
+	return &examination{
+		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c,
+		changes: j.changeTimes(docket),
+		frame:   ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landing]bool{},
 	}
 }
 
-// doubt prepares the leave-out runs for the shot that all nations together have found.
-func (q *inquiry) doubt(shot *sound.Shot) {
+// prepareLeaveOut prepares the leave-out runs for the shot that the base run found.
+func (q *examination) prepareLeaveOut(shot *sound.Shot) {
 	contributors, _ := shot.Contributors()
 	q.review.Doubted, q.nations, q.runs = shot, q.review.Influential(shot), map[runKey]*outcome{}
 	q.watch = q.review.Watch()
 	q.watch.Resilience = q.review.Resilience(len(contributors))
 }
 
-// weighAll judges the shot of all nations again, by the thresholds of the first run.
-func (q *inquiry) weighAll(shot *sound.Shot) outcome {
+// judgeAsBaseRun judges a shot with the thresholds of the base run, even after prepareLeaveOut.
+func (q *examination) judgeAsBaseRun(shot *sound.Shot) outcome {
 	doubted := q.review.Doubted
 	q.review.Doubted = nil
 	defer func() { q.review.Doubted = doubted }()
-	return q.weigh(shot)
+	return q.judgeShot(shot)
 }
 
-// hear finds the event again in the evidence of the nations for which keep is true, and judges it.
-func (q *inquiry) hear(keep []bool) outcome { return q.weigh(q.review.Find(keep)) }
+// findAndJudge locates the event from the evidence of the nations for which keep is true, and judges it.
+func (q *examination) findAndJudge(keep []bool) outcome { return q.judgeShot(q.review.Find(keep)) }
 
-// weigh judges what was found; nil: nothing.
-func (q *inquiry) weigh(shot *sound.Shot) outcome {
+// judgeShot classifies a shot and applies the accord to it. A nil shot is INCONCLUSIVE.
+func (q *examination) judgeShot(shot *sound.Shot) outcome {
 	c := outcome{
 		finding: treaty.Inconclusive, reasons: map[treaty.Reason]bool{}, shot: shot,
 		someLeftOut: q.review.Doubted != nil,
@@ -101,7 +102,7 @@ func (q *inquiry) weigh(shot *sound.Shot) outcome {
 		c.class = treaty.ClassImpact
 	case heavy:
 		switch {
-		case c.shot.OnlyFelt(): // and earthquakes are
+		case c.shot.OnlyFelt(): // Seismic evidence alone may be an earthquake.
 			c.class = treaty.ClassUndetermined
 		case c.mayHaveLanded:
 			c.class = treaty.ClassExplosion
@@ -109,25 +110,26 @@ func (q *inquiry) weigh(shot *sound.Shot) outcome {
 		if missile = c.shot.Missile(); missile {
 			c.class = treaty.ClassMissile
 		}
-	case c.class == treaty.ClassSmallArms && (c.mayHaveLanded || c.shot.Landed()): // or a grenade
+	// Without proof of outgoing fire, a sound like small arms may be a grenade.
+	case c.class == treaty.ClassSmallArms && (c.mayHaveLanded || c.shot.Landed()):
 		c.class = treaty.ClassUndetermined
 	}
 	what := c
-	at := func(t treaty.Time) outcome { return q.judged(what, cls, missile, t) }
+	at := func(t treaty.Time) outcome { return q.judgeAt(what, cls, missile, t) }
 	c = at(c.shot.Places[0].Time)
 	q.checkTiming(&c, at)
 	return c
 }
 
-// judged is what the map and the clauses of a moment say of what was found.
-func (q *inquiry) judged(c outcome, cls weapon.Classes, missile bool, t treaty.Time) outcome {
+// judgeAt returns c completed with the finding under the map and clauses in force at time t.
+func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t treaty.Time) outcome {
 	c.reasons = map[treaty.Reason]bool{}
 	if c.shot.Points() {
 		q.spots = q.readPoints(q.spots[:0], c.shot.Places, t)
 	} else {
 		q.spots = q.readMap(q.spots[:0], c.shot.Places, t)
 	}
-	c.odds = ground.Control(q.spots)
+	c.control = ground.Control(q.spots)
 	if q.strike != nil {
 		q.decideStrike(&c, t)
 	} else {
@@ -135,7 +137,7 @@ func (q *inquiry) judged(c outcome, cls weapon.Classes, missile bool, t treaty.T
 		q.places, did.AirDefence, did.Region = did.Places, q.airDefence, regionOf(c.shot.Places)
 		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
 	}
-	if len(c.shot.Places) > 1 && !c.shot.Points() && disagree(q.spots, c.shot.Places) {
+	if len(c.shot.Places) > 1 && !c.shot.Points() && spansBothSides(q.spots, c.shot.Places) {
 		c.reasons[treaty.ReasonMirrorSolution] = true
 	}
 	if c.shot.Disagree() {
@@ -144,8 +146,8 @@ func (q *inquiry) judged(c outcome, cls weapon.Classes, missile bool, t treaty.T
 	return c
 }
 
-// readMap reads the map of a moment all over the places that an event may have been at. It appends to out.
-func (q *inquiry) readMap(out []ground.Spot, places []sound.Place, t treaty.Time) []ground.Spot {
+// readMap samples the map in force at t over the error distribution of each place, and appends the samples to out.
+func (q *examination) readMap(out []ground.Spot, places []sound.Place, t treaty.Time) []ground.Spot {
 	m := q.mapAt(t)
 	out = slices.Grow(out, int(len(places)*ground.SpotsEach))
 	for i := range places {
@@ -155,8 +157,8 @@ func (q *inquiry) readMap(out []ground.Spot, places []sound.Place, t treaty.Time
 	return out
 }
 
-// readPoints reads the map of a moment at points. It appends to out.
-func (q *inquiry) readPoints(out []ground.Spot, points []sound.Place, t treaty.Time) []ground.Spot {
+// readPoints samples the map in force at t at each exact point, and appends the samples to out.
+func (q *examination) readPoints(out []ground.Spot, points []sound.Place, t treaty.Time) []ground.Spot {
 	at, weights := make([]ground.Vec, len(points)), make([]float64, len(points))
 	for i := range points {
 		at[i], weights[i] = q.frame.Local(points[i].Position), points[i].Weight
@@ -164,8 +166,8 @@ func (q *inquiry) readPoints(out []ground.Spot, points []sound.Place, t treaty.T
 	return q.mapAt(t).Points(out, at, weights)
 }
 
-// mapAt is the map of a moment around the event.
-func (q *inquiry) mapAt(t treaty.Time) *ground.Map {
+// mapAt returns the map around the event that is in force at t.
+func (q *examination) mapAt(t treaty.Time) *ground.Map {
 	redrawn := len(q.judge.atlas.Redrawn.Between(math.MinInt64, t))
 	m := q.maps[redrawn]
 	if m == nil {
@@ -175,8 +177,8 @@ func (q *inquiry) mapAt(t treaty.Time) *ground.Map {
 	return m
 }
 
-// disagree reports whether the places that an event may have been at lie on different sides.
-func disagree(spots []ground.Spot, places []sound.Place) bool {
+// spansBothSides reports whether the event has candidate places on both parties' ground.
+func spansBothSides(spots []ground.Spot, places []sound.Place) bool {
 	sides := [2]bool{}
 	for i := range places {
 		var sum [3]float64
@@ -192,7 +194,8 @@ func disagree(spots []ground.Spot, places []sound.Place) bool {
 	return sides[0] && sides[1]
 }
 
-// conduct is an event as the accord's rules take it: fire, of whoever holds the place. It appends the spots to places.
+// conduct describes a shot as input for the accord's rules: fire by the party that holds the place. It appends the
+// spots to places.
 func conduct(
 	places []treaty.Spot, spots []ground.Spot, cls weapon.Classes, t treaty.Time, missile bool,
 ) *treaty.Conduct {
@@ -204,20 +207,20 @@ func conduct(
 	return c
 }
 
-// regionOf returns a circle around the likeliest of some places that holds them all, with three sigmas of each.
+// regionOf returns a circle around the likeliest place that contains every place with a margin of three sigmas.
 func regionOf(places []sound.Place) treaty.Circle {
 	radius := 0.0
 	for i := range places {
 		p := &places[i]
 		spread := num.Mul(3, math.Sqrt(max(p.Cov[0][0], p.Cov[1][1])))
-		radius = max(radius, apart(places[0].Position, p.Position)+spread)
+		radius = max(radius, groundDistanceM(places[0].Position, p.Position)+spread)
 	}
 	return circleAround(places[0].Position, radius)
 }
 
-// circleAround returns a circle with a radius of at least some metres.
-func circleAround(p treaty.Position, metres float64) treaty.Circle {
-	return treaty.Circle{Centre: p, RadiusM: uint32(min(metres, 1e7)) + 1}
+// circleAround returns a circle around p with radiusM rounded up, and capped at 10,000 km.
+func circleAround(p treaty.Position, radiusM float64) treaty.Circle {
+	return treaty.Circle{Centre: p, RadiusM: uint32(min(radiusM, 1e7)) + 1}
 }
 
 // regionAround returns the circle of three sigmas around an assessment's place.

@@ -5,27 +5,29 @@ import (
 	"truceline/treaty"
 )
 
-// panel is some nations, in teams, that must come to a finding by themselves, and again without any e of the teams.
+// panel is a group of nations, divided into teams. A finding must hold on the panel's evidence alone, with any e of its
+// teams left out.
 type panel struct {
 	teams [][]treaty.Nation
 	e     int
 }
 
-// Few nations are one panel, and each is its own team. With more there would be too many ways of leaving them out: they
-// are dealt into teams, at most so many that there are maxWays, and into panels of about panelSize, where liars are
-// always among others.
+// A few nations form one panel, in which each nation is its own team. More nations would need too many leave-out runs.
+// They are dealt into panels of about panelSize nations, and within a panel into few enough teams for at most
+// maxPanelRuns runs.
 const (
-	panelSize = 13
-	maxWays   = 600
+	panelSize    = 13
+	maxPanelRuns = 600
 )
 
-// panels deals nations so that a finding that holds in all panels stands whatever any need nations send. The panels'
-// e+1 sum to more than need, so some panel has no more than e liars; those are in no more than e of its teams; and
-// without these the finding is what honest nations alone come to. It does not matter how they are dealt, nor whether a
-// liar can choose its place.
+// panels divides the nations so that a finding that holds in all panels tolerates any need liars.
+//
+// The panels' values of e+1 sum to more than need, so some panel has at most e liars. They are in at most e of its
+// teams, so one of its runs has only honest nations. This holds for any assignment, even if the liars choose their
+// teams.
 func panels(all []treaty.Nation, need int) []panel {
 	n := max(1, (len(all)+int(panelSize/2))/panelSize)
-	n = min(n, need+1) // a panel with e = 0 already takes one liar to spoil
+	n = min(n, need+1) // need+1 panels with e = 0 already tolerate need liars
 	out := make([]panel, n)
 	held := 0
 	for i, members := range deal(all, n) {
@@ -42,7 +44,7 @@ func panels(all []treaty.Nation, need int) []panel {
 	}
 	for i, members := range deal(all, n) {
 		k := len(members)
-		for k > event.FewNations && choose(k, out[i].e) > maxWays {
+		for k > event.FewNations && choose(k, out[i].e) > maxPanelRuns {
 			k--
 		}
 		out[i].teams = deal(members, k)
@@ -50,7 +52,7 @@ func panels(all []treaty.Nation, need int) []panel {
 	return out
 }
 
-// deal deals nations like cards.
+// deal distributes the nations round-robin into n groups.
 func deal(all []treaty.Nation, n int) [][]treaty.Nation {
 	out := make([][]treaty.Nation, n)
 	for i, k := range all {
@@ -59,7 +61,7 @@ func deal(all []treaty.Nation, n int) [][]treaty.Nation {
 	return out
 }
 
-// choose is the number of k-subsets of n, at most 40.
+// choose returns the binomial coefficient of n and k. n must be at most 40.
 func choose(n, k int) int {
 	c := 1
 	for i := 1; i <= min(k, n-k); i++ {

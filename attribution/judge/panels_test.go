@@ -6,12 +6,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestPanels catches a deal of nations in which some need liars have a say everywhere: then they could make up a
-// finding together.
+// TestPanels catches a division into panels in which need liars can influence every run, and so could invent a finding.
 func TestPanels(t *testing.T) {
 	for n := 2; n <= len(treatytest.Names); n++ {
 		for need := 1; need < n/2; need++ {
-			// The fewest liars that spoil every panel: one more than e in each.
+			// spoil is the fewest liars that corrupt every panel: e+1 in each.
 			spoil, members, runs := 0, 0, 0
 			for _, p := range panels(treatytest.Names[:n], need) {
 				spoil += p.e + 1

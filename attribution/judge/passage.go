@@ -11,14 +11,16 @@ import (
 	"truceline/treaty"
 )
 
-// passageEdge is how near to a change of the accord nobody can say on which side of it a passage was.
-const passageEdge = 5 * time.Second
+// passageTimeMargin is the uncertainty of a passage's time. A passage this close to a change of the rules is
+// INCONCLUSIVE.
+const passageTimeMargin = 5 * time.Second
 
-// sureSensor is how likely one nation's crossing is taken to be true.
-const sureSensor = 0.99
+// crossingProbability is the assumed probability that one honest nation's report of a crossing is true.
+const crossingProbability = 0.99
 
-// assessPassage judges a passage. A missile or a glide bomb is a BREACH by the party from whose ground it came, unless
-// it is an interceptor. Anything else may be coming home, or be no party's at all, so it names nobody.
+// assessPassage judges a flight over the line. A missile or a glide bomb is a BREACH by the party from whose ground it
+// came, unless it is an interceptor. Any other flight may be returning home or belong to neither party, so no party is
+// accused.
 func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	g := s.air.Find(e)
 	if g == nil {
@@ -30,21 +32,21 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 	a.Contributors, a.Modalities, a.Flight = g.Contributors, g.Modalities, g.Flight()
 
 	why := map[treaty.Reason]bool{}
-	j.corroboration(&a, why, len(g.Nations), g.Watch)
+	j.checkCorroboration(&a, why, len(g.Nations), g.Watch)
 	if g.Watch.Honest(g.Contributors) < event.Backing || !j.satisfiesWatch(&a, g.Nations, g.Watch.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accusePassage(&a, g, docket, why)
-	lacking := c.lackingPlots(&now, 0)
+	lacking := c.nationsMissingPlots(&now, 0)
 	switch {
 	case a.Finding != treaty.Breach:
 	case !g.Kind.IsMunition():
 		why[treaty.ReasonOwnerUnknown] = true
 	case g.Watch.Honest(union(s.air.Intercepts(g), lacking)) > 0 &&
-		!j.inquire(s, &now, docket, c).hitsGround(g, lacking):
+		!j.newExamination(s, &now, docket, c).hitsGround(g, lacking):
 		why[treaty.ReasonAirDefence] = true
 	}
-	if blocks(why) || why[treaty.ReasonOwnerUnknown] || why[treaty.ReasonAirDefence] {
+	if blocksFinding(why) || why[treaty.ReasonOwnerUnknown] || why[treaty.ReasonAirDefence] {
 		a.Finding, a.Party, a.Clause, a.Likelihood = treaty.Inconclusive, "", "", 0
 	}
 	if a.Finding != treaty.Inconclusive {
@@ -54,31 +56,34 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 	return Result{a, why[treaty.ReasonAirDefence]}
 }
 
-// hitsGround reports whether a passage ended in a blast on the ground beyond the line, which no interceptor does.
-func (q *inquiry) hitsGround(g *flight.Passage, lacking []treaty.Nation) bool {
+// hitsGround reports whether a passage ended in a blast on the ground beyond the line, which rules out an interceptor.
+// lacking lists the nations whose plots are incomplete.
+func (q *examination) hitsGround(g *flight.Passage, lacking []treaty.Nation) bool {
 	return slices.ContainsFunc(q.blasts(), func(blast event.Event) bool {
 		if blast.Act != 0 || blast.Time < g.Time || !q.scene.air.HitsGround(g, &blast, lacking) {
 			return false
 		}
-		r := q.judge.inquire(q.scene, &blast, q.docket, q.context)
+		r := q.judge.newExamination(q.scene, &blast, q.docket, q.context)
 		heard := r.review.Find(r.review.Everybody())
-		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < proof || !r.holds(g.Towards, heard.Places) {
+		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < minProofNats || !r.holds(g.Towards, heard.Places) {
 			return false
 		}
-		r.doubt(heard)
+		r.prepareLeaveOut(heard)
 		sealed, _ := heard.Contributors()
 		return r.watch.Honest(sealed) > 0
 	})
 }
 
 // accusePassage applies the clauses to a passage as if it were the flight of the party from whose ground it came.
-func (j *Judge) accusePassage(a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool) {
+func (j *Judge) accusePassage(
+	a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool,
+) {
 	party := j.accord.Party(g.CameFrom)
 	switch {
 	case party < 0:
 		why[treaty.ReasonOwnerUnknown] = true
 		return
-	case len(j.withNotices(docket).Between(g.Time.Add(-passageEdge), g.Time.Add(passageEdge))) > 0:
+	case len(j.changeTimes(docket).Between(g.Time.Add(-passageTimeMargin), g.Time.Add(passageTimeMargin))) > 0:
 		why[treaty.ReasonNearThreshold] = true
 		return
 	}
@@ -88,7 +93,7 @@ func (j *Judge) accusePassage(a *treaty.Assessment, g *flight.Passage, docket *t
 	a.Control = ground.Control(spots)
 	doubt := 1.0
 	for range g.Watch.Honest(g.Contributors) {
-		doubt = num.Mul(doubt, 1-sureSensor)
+		doubt = num.Mul(doubt, 1-crossingProbability)
 	}
 	did := flightConduct(treaty.ActPassage, g.Kind, party, g.Time, spots)
 	did.Region = regionAround(a)
@@ -102,8 +107,10 @@ func (j *Judge) accusePassage(a *treaty.Assessment, g *flight.Passage, docket *t
 	}
 }
 
-// flightConduct returns a party's passage or strike as the accord's rules take it.
-func flightConduct(act treaty.Act, kind treaty.FlightKind, party int, t treaty.Time, spots []ground.Spot) *treaty.Conduct {
+// flightConduct describes a party's passage or strike as input for the accord's rules.
+func flightConduct(
+	act treaty.Act, kind treaty.FlightKind, party int, t treaty.Time, spots []ground.Spot,
+) *treaty.Conduct {
 	c := &treaty.Conduct{Act: act, Time: t, Weapons: []treaty.Hypothesis{{Class: kind.Class(), Odds: treaty.Whole}}}
 	c.Owner[party] = treaty.Whole
 	for i := range spots {
@@ -112,17 +119,17 @@ func flightConduct(act treaty.Act, kind treaty.FlightKind, party int, t treaty.T
 	return c
 }
 
-// flightFinding is what the clauses say of a passage or a strike.
+// flightFinding is the result of applying the clauses to a passage or a strike.
 type flightFinding struct {
 	finding    treaty.Finding
 	party      treaty.Party
 	clause     *treaty.Clause
 	likelihood float64
-	reason     treaty.Reason // unless it is a BREACH
+	reason     treaty.Reason // why no party is accused; 0 for a BREACH
 }
 
-// weighFlight returns the deepest clause that a passage or a strike breaks, if it happened with some probability. The
-// thresholds are those of decide.
+// weighFlight returns the finding for a passage or a strike that occurred with the probability happened. A BREACH names
+// the deepest clause that is broken. The thresholds are the same as in decide.
 func (j *Judge) weighFlight(charges []treaty.Charge, party int, happened float64, someLeftOut bool) flightFinding {
 	p := j.accord.Policy
 	least := (p.MinLikelihood + p.Guard).Float()

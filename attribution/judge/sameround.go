@@ -9,12 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// A radar extrapolates a far gun's place and time from a few seconds of its round's flight, and can be off by more than
-// its stated error. The tracks of one round then form two events.
+// A radar extrapolates a distant gun's position and firing time from a few seconds of track, and can be off by more
+// than its stated error. The tracks of one round then form two events.
 
-// sameRound returns the surer events that may be of the same round as e, if only radars found e. Two events are of
-// different rounds if one radar has a track in each.
-func (q *inquiry) sameRound(e *event.Event) (twins []event.Event) {
+// sameRound returns the higher-scoring events that may come from the same round as e, if only radars found e. Two
+// events come from different rounds if one radar has a track in each.
+func (q *examination) sameRound(e *event.Event) (twins []event.Event) {
 	if !slices.ContainsFunc(e.Members, func(r treaty.Ref) bool { return slices.Contains(e.Tracks, r) }) {
 		return nil
 	}
@@ -23,21 +23,22 @@ func (q *inquiry) sameRound(e *event.Event) (twins []event.Event) {
 		window := sameshot.RoundWindow + time.Duration(int64(3*max(e.TimeSigma, o.TimeSigma)))
 		if surer && o.Act == 0 && !o.Impact && event.Within(o.Time, e.Time, window) &&
 			event.Match(e.Members, treaty.NewCites(o.Members)) < sameshot.MinOverlap &&
-			apart(o.Position, e.Position) <= sameshot.PlaceRadius(variance(e)+variance(&o)) && !q.trackedBoth(e, &o) {
+			groundDistanceM(o.Position, e.Position) <= sameshot.PlaceRadius(varianceM2(e)+varianceM2(&o)) &&
+			!q.trackedBoth(e, &o) {
 			twins = append(twins, o)
 		}
 	}
 	return twins
 }
 
-// variance returns the sum of the east and north variances of an event's place, in square metres.
-func variance(e *event.Event) float64 {
+// varianceM2 returns the sum of the east and north variances of an event's position.
+func varianceM2(e *event.Event) float64 {
 	c := e.PlaceCovariance()
 	return float64(c.EE+c.NN) / 1e6
 }
 
-// trackedBoth reports whether one radar has different tracks of two events.
-func (q *inquiry) trackedBoth(a, b *event.Event) bool {
+// trackedBoth reports whether one radar has a separate track for each of the two events.
+func (q *examination) trackedBoth(a, b *event.Event) bool {
 	var ofA, ofB []*event.Evidence
 	for _, x := range q.scene.Sounds.Evidence() {
 		switch {

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// Scene is evidence made ready for a search and for any number of assessments. It is immutable.
+// Scene is evidence that has been preprocessed for a search and any number of assessments. It is immutable.
 type Scene struct {
 	// Sounds holds the evidence itself.
 	Sounds *sound.PreparedEvidence
@@ -22,13 +22,14 @@ type Scene struct {
 	acts []*sight.JointAct
 	air  *flight.Picture
 
-	// Nearly every assessment needs the few of these that are near its event.
+	// drones and onGround index the sightings of drones, and of people and vehicles, which nearly every assessment
+	// searches.
 	drones, onGround []*event.Evidence
 
-	dropped []treaty.Ref // sightings that a limit has kept out of acts
+	dropped []treaty.Ref // sightings that a limit excluded from acts
 }
 
-// Prepare makes sorted evidence ready.
+// Prepare forms the tracks and joint acts of sorted evidence, and returns the scene.
 func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	ev := m.Evidence()
 	s := &Scene{Sounds: m, air: j.flights.Follow(ev)}
@@ -43,7 +44,7 @@ func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	return s
 }
 
-// dronesNear returns the reports of drones that may have flown into a blast, and some more.
+// dronesNear returns the drone reports within 30 s and about 5 km of a blast: a coarse gate for sight.Finder.Dived.
 func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 	const margin = 30 * time.Second
 	index := func(t treaty.Time) int {
@@ -52,25 +53,26 @@ func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 	return plotsWithin(s.drones[index(blast.Time.Add(-margin)):index(blast.Time.Add(margin))], blast, 5000)
 }
 
-// plotsWithin drops the plots with a range that surely lie farther from an event than some metres, besides the errors
-// of both. It does not change ev.
-func plotsWithin(ev []*event.Evidence, e *event.Event, metres float64) (near []*event.Evidence) {
-	const metresPerE7 = 0.011 // of latitude, rounded down
+// plotsWithin returns ev without the range-and-bearing plots that are certainly more than radiusM from e, allowing for
+// the errors of both. It does not change ev.
+func plotsWithin(ev []*event.Evidence, e *event.Event, radiusM float64) (near []*event.Evidence) {
+	const metresPerE7 = 0.011 // length of 1e-7 degree of latitude, rounded down
 	_, shrink := num.Sincos(num.Mul(float64(e.Position.LatE7), math.Pi/180e7))
-	metres += num.Mul(3, math.Sqrt(float64(e.Covariance.EE+e.Covariance.NN))) / 1000
+	radiusM += num.Mul(3, math.Sqrt(float64(e.Covariance.EE+e.Covariance.NN))) / 1000
 	for _, x := range ev {
 		d := x.Detection
 		north := num.Mul(metresPerE7, float64(d.Pose.Position.LatE7-e.Position.LatE7))
-		east := num.Mul(num.Mul(metresPerE7, shrink), float64((d.Pose.Position.LonE7-e.Position.LonE7+540e7)%360e7-180e7))
+		east := num.Mul(num.Mul(metresPerE7, shrink),
+			float64((d.Pose.Position.LonE7-e.Position.LonE7+540e7)%360e7-180e7))
 		r := d.RangeBearing
-		if r == nil || num.Norm3(east, north, 0) <= metres+num.Mul(2, float64(r.RangeMm+r.SigmaRangeMm))/1000 {
+		if r == nil || num.Norm3(east, north, 0) <= radiusM+num.Mul(2, float64(r.RangeMm+r.SigmaRangeMm))/1000 {
 			near = append(near, x)
 		}
 	}
 	return near
 }
 
-// WithDropped returns some evidence and the plots that the scene's limits have dropped, in evidence order.
+// WithDropped returns ev together with the plots that the scene's limits dropped, in evidence order.
 func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
 	if len(s.dropped)+len(s.air.Dropped) == 0 {
 		return ev
@@ -85,7 +87,7 @@ func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
 	return slices.DeleteFunc(slices.Clone(s.Sounds.Evidence()), func(e *event.Evidence) bool { return !dropped[e.Ref] })
 }
 
-// Seen returns the events that are not blasts: what was seen done, and passages.
+// Seen returns the events that are not blasts: acts that sensors saw, and passages.
 func (s *Scene) Seen() (events []event.Event) {
 	for _, g := range s.acts {
 		if e := g.Event(); !s.isMistakenFlight(g, &e) {
@@ -98,15 +100,15 @@ func (s *Scene) Seen() (events []event.Event) {
 	return events
 }
 
-// isMistakenFlight reports whether only radars saw an act on the ground, where other radars followed a flight. Radars
-// take one drone in some dozens for a vehicle.
+// isMistakenFlight reports whether an act on the ground was seen only by radars, at a place where other radars tracked
+// a flight. Radars misclassify one drone in a few dozen as a vehicle.
 func (s *Scene) isMistakenFlight(g *sight.JointAct, e *event.Event) bool {
 	return e.ClassGuess != treaty.ClassUAV && len(e.Corroborating) == 0 &&
 		!slices.ContainsFunc(g.Acts, func(a sight.Act) bool { return a.Modality() != treaty.ModalityRadar }) &&
 		s.air.FliesOver(e.Position, e.Time)
 }
 
-// Passages returns the passages that are events.
+// Passages returns the scene's confirmed flights over a line.
 func (s *Scene) Passages() (all treaty.Passages) {
 	for _, g := range s.air.Passages {
 		all = append(all, g.Passage)
@@ -122,7 +124,7 @@ func (s *Scene) WithHistory([]*event.Evidence) *Scene { return s }
 // Result is an assessment, and whether it is provisional.
 type Result struct {
 	treaty.Assessment
-	// AwaitsLanding says that the finding depends on evidence until event.LandingWait after the shot.
+	// AwaitsLanding is set if the finding depends on evidence up to event.LandingWait after the shot.
 	AwaitsLanding bool
 }
 
@@ -139,14 +141,15 @@ func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Cont
 		return j.assessSound(s, e, docket, c)
 	case e.Act == treaty.ActPassage:
 		return j.assessPassage(s, e, docket, c)
-	case e.Act == treaty.ActPresence && len(c.Sightings) > 0: // they may show that the weapon came over the line
+	// Older sightings may show that the weapon came over the line.
+	case e.Act == treaty.ActPresence && len(c.Sightings) > 0:
 		ev = c.withSightings(ev)
 		acts = j.movers.JointActs(ev)
 	}
 	return Result{Assessment: j.assessSeen(ev, acts, e, docket, c)}
 }
 
-// notConfirmed returns the assessment of an event that is not found again.
+// notConfirmed returns the INCONCLUSIVE assessment of an event that the judge cannot find again in the evidence.
 func notConfirmed(e *event.Event) treaty.Assessment {
 	return treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
@@ -156,7 +159,8 @@ func notConfirmed(e *event.Event) treaty.Assessment {
 	}
 }
 
-// listReasons returns a set of reasons in ascending order, each as the accord's rules have it.
+// listReasons returns the set why as a sorted list, mapping each reason to the nearest one that the accord's rules
+// define.
 func (j *Judge) listReasons(why map[treaty.Reason]bool) (reasons []treaty.Reason) {
 	for r := treaty.Reason(1); r.Valid(); r++ {
 		if why[r] {

@@ -11,9 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// AssessSeen judges what was seen done; acts are all that sight.Finder.JointActs finds in the evidence. Each nation's
-// sensors say by themselves who broke which clause, if anybody; a finding is what e+2 of them say, so it stands without
-// any e. Whose a thing is counts apart: who followed it over the line is often not who could read its markings.
+// AssessSeen judges an act that sensors saw, such as a crossing. acts is the result of sight.Finder.JointActs for ev.
+//
+// Each nation's track is judged on its own. A finding needs e+2 nations to agree, so it stands without any e. The
+// object's owner is counted separately, because the nations that track it over the line are often not those that read
+// its markings.
 func (j *Judge) AssessSeen(
 	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
 ) treaty.Assessment {
@@ -26,10 +28,10 @@ func (j *Judge) assessSeen(
 	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	if w.Named() {
-		ev = counting(ev, w)
+		ev = countedEvidence(ev, w)
 		acts = j.movers.JointActs(ev)
 	}
-	g := j.same(e, acts)
+	g := j.matchingJointAct(e, acts)
 	if g == nil {
 		return a
 	}
@@ -52,18 +54,19 @@ func (j *Judge) assessSeen(
 	a.Contributors, a.Modalities = slices.Compact(a.Contributors), slices.Compact(a.Modalities)
 	need := max(treaty.Resilience(j.movers.Onlookers(ev, m, a.Contributors)), int(j.accord.Policy.Resilience))
 	w.Resilience = w.ResilienceOr(need)
-	j.corroboration(&a, why, len(now.Nations), w)
+	j.checkCorroboration(&a, why, len(now.Nations), w)
 	if w.Honest(a.Contributors) < event.Backing || !j.satisfiesWatch(&a, now.Nations, w.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accuse(&a, g, max(w.Resilience, len(a.Contributors)-w.Honest(a.Contributors)), docket, why)
-	// A patrol cannot tell an intruder's tank from the holder's, and nor can a radar whose earlier plots are missing.
+	// A patrol cannot distinguish an intruder's tank from the defender's. Nor can a radar whose earlier plots are
+	// missing.
 	unsure := g.Reported() || e.Act == treaty.ActPresence && c.SightingsMissing
 	if a.Finding == treaty.Breach && unsure && j.contested(ev, c, &now, a.Party, w) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 		why[treaty.ReasonOwnerUnknown] = true
 	}
-	if a.Finding != treaty.Inconclusive && blocks(why) {
+	if a.Finding != treaty.Inconclusive && blocksFinding(why) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 	}
 	if a.Finding != treaty.Inconclusive {
@@ -73,7 +76,7 @@ func (j *Judge) assessSeen(
 	return a
 }
 
-// seenConfidence grades the grounds of a finding on something that was followed rather than heard.
+// seenConfidence grades a finding on a tracked object by its numbers of nations and modalities.
 func seenConfidence(a *treaty.Assessment) treaty.Confidence {
 	if len(a.Contributors) >= 5 && len(a.Modalities) >= 2 {
 		return treaty.ConfidenceHigh
@@ -81,8 +84,9 @@ func seenConfidence(a *treaty.Assessment) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// same is the group that an event is, if half of either is in the other.
-func (j *Judge) same(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
+// matchingJointAct returns the joint act that shares most detections with e, or nil if none reaches
+// sameshot.MinOverlap.
+func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
 	cites := treaty.NewCites(e.Members)
 	var best *sight.JointAct
 	most := sameshot.MinOverlap
@@ -95,18 +99,19 @@ func (j *Judge) same(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
 	return best
 }
 
-// accuse finds the deepest clause that enough nations say was broken by one party, or that they say an exception
-// allowed it.
+// accuse sets the finding of a: a BREACH of the deepest clause on which enough nations agree, or NO_BREACH if they
+// agree that an exception applies. need is the number of nations that may lie.
 func (j *Judge) accuse(
 	a *treaty.Assessment, g *sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
 ) {
 	p := j.accord.Policy
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
-	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need { // markings can be painted on
+	// Markings can be faked, so they do not count if the tracks contradict them.
+	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need {
 		owner = -1
 	}
 	atHome := owner >= 0 && g.Middle().Holds[owner] >= 0.5
-	// nobody answers for an invader's tank on his ground
+	// A party is not responsible for an invader's tank on its ground.
 	if owner < 0 && !stands || stands && len(g.Over) > need && !atHome {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
@@ -127,7 +132,7 @@ func (j *Judge) accuse(
 		for i := range all {
 			ps = append(ps, min(all[i][k].Class, says(&all[i][k])).Float())
 		}
-		return j.agreed(ps, need)
+		return j.jointProbability(ps, need)
 	}
 	allowed, claimed := 0.0, 0.0
 	var worst *treaty.Charge
@@ -160,9 +165,9 @@ func (j *Judge) accuse(
 	}
 }
 
-// agreed is how likely something is that several nations say, when the e who say it loudest are not heard: 0 where
-// fewer than two others are sure of it.
-func (j *Judge) agreed(ps []float64, need int) float64 {
+// jointProbability combines the nations' probabilities ps after discarding the need highest, which may be lies. It
+// returns 0 unless at least two of the rest reach the accord's threshold.
+func (j *Judge) jointProbability(ps []float64, need int) float64 {
 	slices.Sort(ps)
 	ps = ps[:max(0, len(ps)-need)]
 	least, doubt, n := (j.accord.Policy.MinFactor + j.accord.Policy.Guard).Float(), 1.0, 0

@@ -10,15 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// strike is the party and the kind of the passage that a blast is joined to.
+// strike identifies the passage that ended in a blast: the index of its party of origin, and its kind.
 type strike struct {
 	party int
 	kind  treaty.FlightKind
 }
 
-// asStrike makes a blast the strike of what flew into it, if anything did, and reports whether it did. The ground says
-// nothing of whose flight it was, and least that it was theirs who were hit: only its origin can name a party.
-func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Event) bool {
+// asStrike reports whether a tracked flight ended in the blast, and if so judges the blast as that flight's strike. The
+// holder of the ground is the likely victim, so only the flight's origin can identify a party.
+func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event.Event) bool {
 	if !q.judge.accord.FollowsFlights() {
 		return false
 	}
@@ -26,7 +26,8 @@ func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Eve
 	if s == nil {
 		return false
 	}
-	if !base.shot.MayHaveLanded() { // the gun that downs a drone, or a strike that the sensors take for a gun
+	// The sensors heard outgoing fire: either a gun shot the drone down, or they misclassified the strike.
+	if !base.shot.MayHaveLanded() {
 		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
 		return true
 	}
@@ -45,23 +46,25 @@ func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Eve
 		return true
 	}
 	q.strike = &strike{q.judge.accord.Party(a.Flight.CameFrom), a.Flight.Kind}
-	again := q.weighAll(base.shot)
-	for r := range base.reasons { // into a set: the order does not matter
-		again.reasons[r] = again.reasons[r] || blocks(map[treaty.Reason]bool{r: true})
+	again := q.judgeAsBaseRun(base.shot)
+	for r := range base.reasons { // map order does not matter, because the result is a set
+		again.reasons[r] = again.reasons[r] || blocksFinding(map[treaty.Reason]bool{r: true})
 	}
 	*base, a.Likelihood = again, num.PPM(again.likelihood)
 	return true
 }
 
-// joinPassage adds its passage to the flight of a strike at a time, and reports whether the origin can name a party.
-// A missile or a glide bomb needs a passage that is a breach. An aircraft's crash and an interceptor name nobody.
-func (q *inquiry) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
+// joinPassage records the passage g in f, the flight of a strike at time t. It reports whether the flight's origin can
+// be held against a party. A missile or a glide bomb needs a passage that was judged a breach. An aircraft's crash and
+// an interceptor accuse no party.
+func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
 	f.CameFrom, f.Towards = g.CameFrom, g.Towards
 	judged := new(treaty.Passage)
 	if known := flight.Judged(&g.Passage, q.docket.Passages); known != nil {
 		judged, f.Passage, f.Kind = known, known.Verdict, known.Kind
 	}
-	// A strike that is assessed again has its own verdict in the docket.
+	// A passage carries at most one strike. A recorded strike at the same time is this one, which is being assessed
+	// again.
 	struck := !judged.Strike.IsZero() && !event.Within(judged.StruckAt, t, sameshot.SplinterWindow)
 	switch {
 	case struck || f.CameFrom == "":
@@ -73,17 +76,19 @@ func (q *inquiry) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time
 		g.Watch.Honest(q.scene.air.Intercepts(g)) == 0
 }
 
-// decideStrike applies the clauses on strikes to a blast whose places have been read.
-func (q *inquiry) decideStrike(c *outcome, t treaty.Time) {
+// decideStrike applies the clauses on strikes to a blast. q.spots must hold the map's samples at the blast.
+func (q *examination) decideStrike(c *outcome, t treaty.Time) {
 	j, happened := q.judge, num.Logistic(c.shot.Proof())
-	if c.shot.Proof() < proof || !c.shot.MayHaveLanded() {
+	if c.shot.Proof() < minProofNats || !c.shot.MayHaveLanded() {
 		happened = 0
 	}
 	did := flightConduct(treaty.ActStrike, q.strike.kind, q.strike.party, t, q.spots)
 	did.Region = regionOf(c.shot.Places)
 	charges, presumed := j.rules.Weigh(did, q.docket), !q.strike.kind.IsMunition()
 	if presumed {
-		charges = slices.DeleteFunc(charges, func(ch treaty.Charge) bool { return !j.accord.BlamesOrigin(ch.Clause.ID) })
+		charges = slices.DeleteFunc(charges, func(ch treaty.Charge) bool {
+			return !j.accord.BlamesOrigin(ch.Clause.ID)
+		})
 	}
 	v := j.weighFlight(charges, q.strike.party, happened, c.someLeftOut)
 	c.finding, c.party, c.clause, c.likelihood = v.finding, v.party, v.clause, v.likelihood

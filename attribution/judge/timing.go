@@ -7,14 +7,16 @@ import (
 	"truceline/treaty"
 )
 
-// What is forbidden changes at a moment, and nobody knows an event's to the instant: clocks are off, craters are dated
-// to hours. Who fired the last shot before a ceasefire broke none.
+// Clauses, lines and notices change at exact times, but an event's time is uncertain: clocks have errors, and craters
+// are dated only to hours. A shot that may have preceded the ceasefire must not count as a breach.
 
-// maxChanges is at how many moments one event is judged. What may have been among more is not judged at all.
+// maxChanges bounds the times at which one event is judged. An event whose time interval contains this many changes of
+// the rules is INCONCLUSIVE.
 const maxChanges = 16
 
-// withNotices are the changes, and when notices that enough nations have filed begin and end.
-func (j *Judge) withNotices(d *treaty.Docket) ground.Times {
+// changeTimes returns the sorted times at which the rules change: those of the accord, and the start and end of each
+// notice that f+1 nations have filed or that was carried over from the previous accord.
+func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 	if len(d.Filings) == 0 && len(d.Carried) == 0 {
 		return j.atlas.Changed
 	}
@@ -35,8 +37,9 @@ func (j *Judge) withNotices(d *treaty.Docket) ground.Times {
 	return slices.Compact(out)
 }
 
-// checkTiming takes a finding back that would be another one had the event been a little sooner or later.
-func (q *inquiry) checkTiming(c *outcome, at func(t treaty.Time) outcome) {
+// checkTiming makes c INCONCLUSIVE if the finding varies within the uncertainty of the shot's time. The function at
+// judges the shot as if it had happened at t.
+func (q *examination) checkTiming(c *outcome, at func(t treaty.Time) outcome) {
 	from, until := c.shot.When()
 	changes := q.changes.Between(from, until)
 	if len(changes) == 0 {

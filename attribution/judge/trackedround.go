@@ -9,22 +9,24 @@ import (
 	"truceline/treaty"
 )
 
-// A gun far behind the line is heard by nobody, and few nations have weapon radars. Without e of them one may be left,
-// and one nation's sensor may err. But if microphones heard a round land where and when its track leads, it has not.
+// No microphone hears a gun far behind the line, and few nations have weapon radars. A leave-out run may therefore keep
+// only one nation's track, which could be a sensor error. An impact that microphones heard at the predicted place and
+// time rules that error out.
 
 const (
-	// A radar sees the first seconds of a flight. Its landing may be off by landingSigmas of the extrapolation, by
-	// landingPart of the range, and by landingMiss metres at most; its time by flightPart of the flight.
-	landingSigmas, landingPart, landingMiss = 3, 0.05, 3000
-	flightPart                              = 0.1
-	// fastestRound bounds the mean speed along the ground, in m/s, where the time of the landing is unknown.
-	fastestRound = 600
+	// A radar sees only the first seconds of a flight. The gate around its predicted impact is landingSigmas of the
+	// extrapolation error plus landingRangeFraction of the range, up to maxLandingMissM. The time of flight may be off
+	// by flightTimeFraction.
+	landingSigmas, landingRangeFraction, maxLandingMissM = 3, 0.05, 3000
+	flightTimeFraction                                   = 0.1
+	// fastestRoundMps bounds a round's mean speed over the ground. It applies if the time of impact is unknown.
+	fastestRoundMps = 600
 )
 
-// tracers returns the nations whose radars followed a shot's round to a landing that was heard.
-func (q *inquiry) tracers(c *outcome) (nations []treaty.Nation) {
+// landingTrackers returns the nations whose radars tracked the shot's round to an impact that microphones heard.
+func (q *examination) landingTrackers(c *outcome) (nations []treaty.Nation) {
 	for _, r := range c.shot.Tracks() {
-		if !slices.Contains(nations, r.Nation) && q.landed(c, r) {
+		if !slices.Contains(nations, r.Nation) && q.trackEndsInBlast(c, r) {
 			nations = append(nations, r.Nation)
 		}
 	}
@@ -33,12 +35,14 @@ func (q *inquiry) tracers(c *outcome) (nations []treaty.Nation) {
 
 // trackedToOwnGround reports whether all of an honest nation's tracks of a round end on the ground of the party that
 // fired it, as on a training range.
-func (q *inquiry) trackedToOwnGround(c *outcome) bool {
+func (q *examination) trackedToOwnGround(c *outcome) bool {
 	shot := &c.shot.Places[0]
 	var short, other []treaty.Nation
 	for _, t := range c.shot.Tracks() {
-		variance := num.Sq(t.Sigma + num.Mul(landingPart, apart(shot.Position, t.Landing)))
-		end := sound.Place{Weight: 1, Time: shot.Time, Position: t.Landing, Cov: [3][3]float64{{variance}, {0, variance}}}
+		variance := num.Sq(t.Sigma + num.Mul(landingRangeFraction, groundDistanceM(shot.Position, t.Landing)))
+		end := sound.Place{
+			Weight: 1, Time: shot.Time, Position: t.Landing, Cov: [3][3]float64{{variance}, {0, variance}},
+		}
 		if t.Landing.Check() == nil && q.holds(c.party, []sound.Place{end}) {
 			short = append(short, t.Nation)
 		} else {
@@ -49,36 +53,38 @@ func (q *inquiry) trackedToOwnGround(c *outcome) bool {
 	return q.watch.Honest(short) > 0
 }
 
-// proveByLanding weighs a blast again that may have been incoming, if a round was followed from it to a landing.
-func (q *inquiry) proveByLanding(c outcome) outcome {
+// proveByLanding judges a blast again as outgoing fire if it might have been an impact, but a radar tracked a round
+// from it to a landing that was heard. Otherwise it returns c.
+func (q *examination) proveByLanding(c outcome) outcome {
 	suspect := c
-	suspect.party = q.judge.accord.Holder(c.odds)
-	if !c.mayHaveLanded || suspect.party == "" || len(q.tracers(&suspect)) == 0 {
+	suspect.party = q.judge.accord.Holder(c.control)
+	if !c.mayHaveLanded || suspect.party == "" || len(q.landingTrackers(&suspect)) == 0 {
 		return c
 	}
 	c.shot.Trace()
-	return q.weigh(c.shot)
+	return q.judgeShot(c.shot)
 }
 
-// traced returns what the radars of some nations alone make of a breach, with the landings that were heard.
-func (q *inquiry) traced(base *outcome, keep []bool) outcome {
-	return q.weigh(q.review.Traced(keep, func(t sound.Track) bool { return q.landed(base, t) }))
+// judgeByTracks returns the outcome of a leave-out run that uses only radar tracks that end in a heard impact.
+func (q *examination) judgeByTracks(base *outcome, keep []bool) outcome {
+	return q.judgeShot(q.review.Traced(keep, func(t sound.Track) bool { return q.trackEndsInBlast(base, t) }))
 }
 
-// landed reports whether the track of a breach's round ends in a blast that was heard on the other party's ground.
-func (q *inquiry) landed(base *outcome, t sound.Track) bool {
+// trackEndsInBlast reports whether microphones heard a blast at the track's predicted impact, on the ground of the
+// party opposing the accused.
+func (q *examination) trackEndsInBlast(base *outcome, t sound.Track) bool {
 	q.awaitsLanding = true
 	shot := &base.shot.Places[0]
-	way := apart(shot.Position, t.Landing)
-	miss := min(landingMiss, num.Mul(landingSigmas, t.Sigma)+num.Mul(landingPart, way))
-	from, until := way/fastestRound, event.LandingWait.Seconds()
+	rangeM := groundDistanceM(shot.Position, t.Landing)
+	gateM := min(maxLandingMissM, num.Mul(landingSigmas, t.Sigma)+num.Mul(landingRangeFraction, rangeM))
+	from, until := rangeM/fastestRoundMps, event.LandingWait.Seconds()
 	if t.LandsAt != 0 {
 		flight := t.LandsAt.Sub(shot.Time).Seconds()
-		from, until = num.Mul(1-flightPart, flight)-2, num.Mul(1+flightPart, flight)+2
+		from, until = num.Mul(1-flightTimeFraction, flight)-2, num.Mul(1+flightTimeFraction, flight)+2
 	}
 	impacts := q.impacts(func(e *event.Event) bool {
 		flown := e.Time.Sub(shot.Time).Seconds()
-		return flown >= from && flown <= until && apart(e.Position, t.Landing) <= miss
+		return flown >= from && flown <= until && groundDistanceM(e.Position, t.Landing) <= gateM
 	})
 	return slices.ContainsFunc(impacts, func(e *event.Event) bool { return q.isLanding(landing{e, base.party, true}) })
 }

@@ -10,8 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// An accord's watchers apply to evidence in two steps. Before the search, Admitted drops what a nation reports from
-// places that it does not watch. An assessment then uses only the nations that count at its event.
+// The accord's lists of watchers filter the evidence in two steps. Before the search, Admitted drops a nation's
+// detections about places that it does not watch. An assessment then uses only the nations that count at the event's
+// place.
 
 // Admitted removes from ev, in place, the detections about places where their nation does not count.
 func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
@@ -24,7 +25,7 @@ func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
 		at      treaty.Position
 		redrawn int
 	}
-	known := map[site]bool{} // most evidence comes from few sites
+	known := map[site]bool{} // a cache, because most evidence comes from a few sites
 	atHome := func(e *event.Evidence) bool {
 		d := e.Detection
 		k := site{e.Nation, d.Pose.Position, len(j.atlas.Redrawn.Between(math.MinInt64, d.Time.Value))}
@@ -40,7 +41,9 @@ func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
 		switch {
 		case d.Modality == treaty.ModalityAcoustic && (d.Arrival != nil || d.Status != nil):
 			return !atHome(e)
-		case flies(d.Class) && atHome(e): // these plots are many, and whatever uses them asks who counts at its place
+		// Air plots are too numerous to test one by one. The code that uses them checks the watchers at the target's
+		// place.
+		case flies(d.Class) && atHome(e):
 			return false
 		}
 		return !admits(m, e.Nation, d)
@@ -51,39 +54,39 @@ func flies(c treaty.EventClass) bool {
 	return c == treaty.ClassUAV || c == treaty.ClassAircraft || c == treaty.ClassGlideBomb
 }
 
-// admits tests the place that a detection names or, if it names none, the place of its sensor.
+// admits reports whether nation k counts at the position that d reports or, if it reports none, at its sensor.
 func admits(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) bool {
 	counts := func(p treaty.Position) bool { return m.At(p, d.Time.Value).Counts(k) }
 	switch {
-	case d.Gap != nil: // it only concerns a sensor's other detections
+	case d.Gap != nil: // a gap only qualifies the sensor's other detections
 		return true
 	case d.Location != nil:
 		return counts(d.Location.Position)
 	case d.Thermal != nil:
 		return counts(d.Thermal.Position)
 	case d.RangeBearing != nil:
-		return counts(target(d))
+		return counts(plotPosition(d))
 	case d.Trajectory != nil:
 		t := d.Trajectory
 		return t.Launch != nil && counts(t.Launch.Position) || t.Impact != nil && counts(t.Impact.Position) ||
 			len(t.Points) > 0 && (counts(t.Points[0].Position) || counts(t.Points[len(t.Points)-1].Position))
 	case d.Status == nil && (d.Modality == treaty.ModalitySeismic || d.Modality == treaty.ModalityInfrasound):
-		// These stations may stand hundreds of kilometres from the place that they tell of. Witnessed tests that place.
+		// These stations may be hundreds of kilometres from the source. Witnessed checks the event's place after the
+		// search.
 		return true
 	}
 	return counts(d.Pose.Position)
 }
 
-// target returns the place that a range and a bearing point to.
-func target(d *treaty.Detection) treaty.Position {
+// plotPosition returns the position that a detection's range and bearing point to.
+func plotPosition(d *treaty.Detection) treaty.Position {
 	r := d.RangeBearing
 	east, north := num.Sincos(float64(r.Azimuth.Urad) / 1e6)
 	metres := float64(r.RangeMm) / 1000
 	return ground.Shifted(d.Pose.Position, num.Mul(metres, east), num.Mul(metres, north), 0)
 }
 
-// Witnessed reports whether an event that the search found is one for the watchers of its place: all its nations count
-// there, or at least event.Backing do.
+// Witnessed reports whether enough of an event's nations count at its place: all of them, or at least event.Backing.
 func (j *Judge) Witnessed(e *event.Event) bool {
 	w, n := j.atlas.Watches.At(e.Position, e.Time), 0
 	for _, k := range e.Nations {
@@ -94,8 +97,8 @@ func (j *Judge) Witnessed(e *event.Event) bool {
 	return n >= min(len(e.Nations), event.Backing)
 }
 
-// counting returns the evidence of the nations that count under a watch. It does not change ev.
-func counting(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
+// countedEvidence returns the evidence of the nations that count under w. It does not change ev.
+func countedEvidence(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
 	if !w.Named() {
 		return ev
 	}
@@ -108,8 +111,8 @@ func counting(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
 	return out
 }
 
-// satisfiesWatch reports whether an assessment that used some nations and an e is valid at the place where it ends. It
-// began under the watch of the search's place, which may lie across an edge from there.
+// satisfiesWatch reports whether the nations used and the resilience e are valid at the assessment's final position.
+// They were chosen for the search's position, which may lie in a neighbouring area with other watchers.
 func (j *Judge) satisfiesWatch(a *treaty.Assessment, used []treaty.Nation, e int) bool {
 	w := j.atlas.Watches.At(a.Position, a.Time)
 	return e >= w.Resilience && !slices.ContainsFunc(used, func(k treaty.Nation) bool { return !w.Counts(k) })

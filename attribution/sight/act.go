@@ -9,44 +9,45 @@ import (
 	"truceline/treaty"
 )
 
-// Act is what one sensor saw done, from the moment on at which a clause surely forbids it.
+// Act is a forbidden act as one sensor tracked it, from the first plot at which a clause clearly applies.
 type Act struct {
 	sighting
-	Conduct treaty.Conduct // as it may be held against somebody
-	Holds   [2]float64     // odds that each party holds the place
+	Conduct treaty.Conduct // the act as input for the accord's rules
+	Holds   [2]float64     // probability that each party holds the place
 
-	course course
-	refs   []treaty.Ref
-	depth  float64 // how surely a clause binds where it was surest
-	begun  beginning
+	course      course
+	refs        []treaty.Ref
+	probability float64 // highest probability along the track that a clause applies
+	onset       onset
 }
 
-// beginning is what a nation knows of how an act began. Only who saw it begin makes an event of it; the others are
-// witnesses.
-type beginning int
+// onset records whether a nation saw an act begin. Only an act that was seen to begin can start an event; the others
+// can only corroborate one.
+type onset int
 
 const (
-	seenToBegin beginning = iota
-	unseen                // it was beyond the line, or in the zone, when this sensor found it
-	seenBefore            // by another of the nation's sensors, or before it was lost
+	seenToBegin onset = iota
+	onsetUnseen       // the object was already beyond the line or in the zone when first plotted
+	seenBefore        // the nation had seen the act earlier, with any of its sensors
 )
 
 const (
-	// convinced is what each sensor must be by itself; confirmed is how many plots on end must say so.
-	convinced = 0.9
-	confirmed = 3
-	// tellers are how many plots of a sensor an act cites: those that confirm it, and as many before.
-	tellers = confirmed + confirmed
-	// wholeWay is how many sigmas around a place, of the sensor and of the drawn line, must all lie where a clause
-	// forbids to be.
-	wholeWay = 2.5
-	// maxActs bounds the acts of one sensor in one look, maxTracked the plots of one that are followed.
+	// minProbability is the probability that each sensor must reach on its own. confirmPlots is the number of
+	// consecutive plots that must reach it.
+	minProbability = 0.9
+	confirmPlots   = 3
+	// citedPlots is the number of plots that an act cites: those that confirm it, and as many before them.
+	citedPlots = confirmPlots + confirmPlots
+	// marginSigmas is the margin around a position, in sigmas of the sensor and of the drawn line, that must lie
+	// entirely in the forbidden area.
+	marginSigmas = 2.5
+	// maxActs bounds the acts of one sensor in one search, and maxTracked the plots of one sensor that are tracked.
 	maxActs    = 16
 	maxTracked = 4096
 )
 
-// holders are the odds that each party holds a place, at the spot around it where they are least.
-func holders(spots []ground.Spot) [2]float64 {
+// leastControl returns, for each party, the lowest probability over the spots that it holds the ground.
+func leastControl(spots []ground.Spot) [2]float64 {
 	least := [2]float64{1, 1}
 	for i := range spots {
 		for x := range least {
@@ -56,9 +57,9 @@ func holders(spots []ground.Spot) [2]float64 {
 	return least
 }
 
-// guesses are the odds of what a thing is, from what its plots took it for: as if two of them, drawn at random, were
-// two looks of their own and the rest repeated them.
-func guesses(ps []plot) (hs []treaty.Hypothesis, best treaty.EventClass) {
+// classHypotheses returns the probability of each class of object, and the most frequent class among the plots.
+// Successive classifications are correlated, so the plots count as only two independent observations.
+func classHypotheses(ps []plot) (hs []treaty.Hypothesis, best treaty.EventClass) {
 	classes := [...]treaty.EventClass{treaty.ClassVehicle, treaty.ClassUAV, treaty.ClassPerson, treaty.ClassTank}
 	var n [len(classes)]int
 	for i := range ps {
@@ -84,11 +85,12 @@ func guesses(ps []plot) (hs []treaty.Hypothesis, best treaty.EventClass) {
 	return hs, best
 }
 
-// owner is whose a thing is, where plots say so and none says otherwise: an index into Parties, or -1.
+// owner returns the index of the party whose markings the track's unambiguous plots show. It returns -1 if they show
+// none, or disagree.
 func (j *Finder) owner(tr *track) int {
 	who := treaty.Party("")
-	for i := range tr.plots[min(tr.mixed, len(tr.plots)):] {
-		switch o := tr.plots[tr.mixed+i].owner; {
+	for i := range tr.plots[min(tr.ambiguousUntil, len(tr.plots)):] {
+		switch o := tr.plots[tr.ambiguousUntil+i].owner; {
 		case o == "" || o == who:
 		case who != "":
 			return -1
@@ -99,75 +101,79 @@ func (j *Finder) owner(tr *track) int {
 	return slices.IndexFunc(j.accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == who })
 }
 
-// acts are what a sensor saw done that some clause forbids, and marks where it went on, or where its markings were read
-// before. Whoever goes over a line or into a zone must have been seen to come, by some: a vehicle that is lost and
-// found again beyond the line has not crossed it again. Drones start, and tanks come out of a wood, where they may not
-// be. dropped are the plots that exceed the sensor's limits.
-func (j *Finder) acts(w *watcher) (out []Act, marks []sighting, dropped []treaty.Ref) {
+// acts tracks a sensor's plots, and returns the forbidden acts in them. marks has a sighting for each plot that is part
+// of an act or belongs to a track with known markings. dropped lists the plots beyond the sensor's limits.
+//
+// A crossing or an entry into a zone counts as seen to begin only if the track starts outside, so a vehicle that is
+// lost and reacquired beyond the line does not cross twice. A flight or a presence needs no such start: drones take
+// off, and tanks leave cover, inside forbidden areas.
+func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.Ref) {
 	for i := maxTracked; i < len(w.plots); i++ {
 		dropped = append(dropped, w.plots[i].ref)
 	}
 	w.plots = w.plots[:min(len(w.plots), maxTracked)]
-	if len(w.plots) < confirmed {
+	if len(w.plots) < confirmPlots {
 		return nil, nil, nil
 	}
 	g := j.atlas.At(&w.frame, w.plots[0].t)
 	home := func(p *plot) int {
-		holds := holders(g.Around(p.at[0], p.at[1], p.ee+p.common, p.en, p.nn+p.common, wholeWay))
-		return slices.IndexFunc(holds[:], func(p float64) bool { return p >= convinced })
+		holds := leastControl(g.Around(p.at[0], p.at[1], p.ee+p.biasM2, p.en, p.nn+p.biasM2, marginSigmas))
+		return slices.IndexFunc(holds[:], func(p float64) bool { return p >= minProbability })
 	}
 	w.tracks = w.follow(home)
 	for _, tr := range w.tracks {
 		tr.owner = j.owner(tr)
 	}
 	for _, tr := range w.tracks {
-		if len(tr.plots) < confirmed && tr.owner < 0 { // one look is enough to read markings
+		if len(tr.plots) < confirmPlots && tr.owner < 0 { // one plot is enough to read markings
 			continue
 		}
-		ks, class := guesses(tr.plots)
+		ks, class := classHypotheses(tr.plots)
 		run, came, owner, begun := 0, false, tr.owner, tr.at(0)
 		var latest *Act
 		doing := treaty.Act(0)
 		for i := range tr.plots {
 			c := tr.at(i)
-			spots := g.Around(c.x, c.y, c.ee, c.en, c.nn, wholeWay)
-			a := Act{course: c, Holds: holders(spots)}
+			spots := g.Around(c.x, c.y, c.ee, c.en, c.nn, marginSigmas)
+			a := Act{course: c, Holds: leastControl(spots)}
 			a.sighting = sighting{
-				by: w, track: tr, class: class, owner: owner, t: tr.plots[i].t, place: w.frame.Earth(c.x, c.y),
-				speed: min(speedOf(class), math.Sqrt(num.Sq(c.vx)+num.Sq(c.vy))),
+				sensor: w, track: tr, class: class, owner: owner, t: tr.plots[i].t, place: w.frame.Earth(c.x, c.y),
+				speedMps: min(speedOf(class), math.Sqrt(num.Sq(c.vx)+num.Sq(c.vy))),
 			}
 			a.Nation, a.ref, a.sighting.Sealed = w.nation, tr.plots[i].ref, tr.plots[i].independent
-			a.off2 = c.ee + c.nn
+			a.varianceM2 = c.ee + c.nn
 			moved := num.Sq(c.x-begun.x)+num.Sq(c.y-begun.y) > float64(9*(c.ee+c.nn+begun.ee+begun.nn))
-			if a.depth = j.forbidden(&a, spots, ks, tr.home, moved); a.What != doing {
+			if a.probability = j.matchClause(&a, spots, ks, tr.startParty, moved); a.What != doing {
 				run, came, latest, doing = 0, i > 0, nil, a.What
 			}
 			if doing == 0 {
-				if owner >= 0 { // who reads markings may lose the thing before it does what it may not
+				// Keep the markings: this sensor may lose the object before it does anything forbidden.
+				if owner >= 0 {
 					marks = append(marks, a.sighting)
 				}
 				continue
 			}
 			run++
-			a.firm = run >= confirmed
+			a.confirmed = run >= confirmPlots
 			marks = append(marks, a.sighting)
-			if latest != nil && a.depth > latest.depth && a.t.Sub(latest.t) <= atOnce { // farther in, and surer
-				latest.depth, latest.Conduct, latest.Holds = a.depth, a.Conduct, a.Holds
+			// Use the later plot if it is deeper in the forbidden area.
+			if latest != nil && a.probability > latest.probability && a.t.Sub(latest.t) <= sameActWindow {
+				latest.probability, latest.Conduct, latest.Holds = a.probability, a.Conduct, a.Holds
 				latest.refs[len(latest.refs)-1] = a.ref
 			}
-			if run != confirmed {
+			if run != confirmPlots {
 				continue
 			}
 			if len(out) >= maxActs {
 				dropped = append(dropped, a.ref)
 				continue
 			}
-			if !came && a.came() {
-				a.begun = unseen
+			if !came && a.isEntry() {
+				a.onset = onsetUnseen
 			}
-			a.t = tr.plots[i+1-confirmed].t
-			a.cite(tr.plots[max(0, i+1-tellers) : i+1])
-			a.refs = append(a.refs, a.ref) // where it was surest
+			a.t = tr.plots[i+1-confirmPlots].t
+			a.cite(tr.plots[max(0, i+1-citedPlots) : i+1])
+			a.refs = append(a.refs, a.ref) // the last reference is the plot with the highest probability
 			out = append(out, a)
 			latest = &out[len(out)-1]
 		}
@@ -178,15 +184,16 @@ func (j *Finder) acts(w *watcher) (out []Act, marks []sighting, dropped []treaty
 // Time returns when the act began.
 func (a *Act) Time() treaty.Time { return a.t }
 
-// Modality is how it was seen.
-func (a *Act) Modality() treaty.Modality { return a.by.modality }
+// Modality returns the modality of the sensor that saw the act.
+func (a *Act) Modality() treaty.Modality { return a.sensor.modality }
 
-// came reports whether an act is one of coming: over a line, or into a zone.
-func (a *Act) came() bool { return a.What == treaty.ActCrossing || a.What == treaty.ActMovement }
+// isEntry reports whether the act is a crossing of a line or a movement into a zone.
+func (a *Act) isEntry() bool { return a.What == treaty.ActCrossing || a.What == treaty.ActMovement }
 
-// surer reports whether an act is better evidence than another of its nation: sealed in time, and farther in.
+// surer reports whether a is better evidence than b, an act of the same nation. A sealed act wins, and then the more
+// probable one.
 func (a *Act) surer(b *Act) bool {
-	return a.Sealed && !b.Sealed || a.Sealed == b.Sealed && a.depth > b.depth
+	return a.Sealed && !b.Sealed || a.Sealed == b.Sealed && a.probability > b.probability
 }
 
 func (a *Act) cite(ps []plot) {
@@ -197,11 +204,12 @@ func (a *Act) cite(ps []plot) {
 	}
 }
 
-// forbidden reports whether a clause forbids what is done where a sensor sees it, and fills in by whom and how. Whose a
-// thing is only its marks tell, or who saw them: it may be on its way home. For whoever came over from home it seems
-// so, which is worth a look and no accusation. A weapon that stands somewhere is the responsibility of who holds the
-// place, unless it came from the other side.
-func (j *Finder) forbidden(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, home int, moved bool) (odds float64) {
+// matchClause returns the probability that a clause forbids the sighting a, or 0, and fills in a.What and a.Conduct.
+//
+// Only markings establish an owner, because an unmarked object may be returning home. The party from whose ground the
+// track started (home) is suspected, which makes an event but no accusation. A parked weapon counts against the holder
+// of the ground, unless it came from the other side.
+func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, home int, moved bool) (odds float64) {
 	a.Conduct = treaty.Conduct{Time: a.t, Weapons: ks}
 	for i := range spots {
 		a.Conduct.Places = append(a.Conduct.Places, spots[i].Treaty())
@@ -217,7 +225,7 @@ func (j *Finder) forbidden(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, 
 	switch {
 	case flies(a.class):
 		deeds = append(deeds, treaty.ActFlight)
-	case a.class == treaty.ClassTank && a.Holds[suspect] >= convinced:
+	case a.class == treaty.ClassTank && a.Holds[suspect] >= minProbability:
 		deeds = append(deeds, treaty.ActPresence)
 	}
 	if moved && !flies(a.class) {
@@ -226,7 +234,7 @@ func (j *Finder) forbidden(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, 
 	for _, what := range deeds {
 		supposed := a.Conduct
 		supposed.Act, supposed.Owner[suspect] = what, treaty.Whole
-		if odds = binding(j.rules.Weigh(&supposed, new(treaty.Docket))); odds == 0 {
+		if odds = clauseProbability(j.rules.Weigh(&supposed, new(treaty.Docket))); odds == 0 {
 			continue
 		}
 		a.What, a.Conduct.Act = what, what
@@ -238,15 +246,15 @@ func (j *Finder) forbidden(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, 
 	return 0
 }
 
-// binding is how surely some clause binds there, whoever did it, and 0 where that is not sure enough; whether an
-// exception allows it is for the assessment to say.
-func binding(charges []treaty.Charge) (odds float64) {
+// clauseProbability returns the highest probability that a clause applies to the weapon and place, for either party. It
+// returns 0 below minProbability squared. Exceptions are left to the assessment.
+func clauseProbability(charges []treaty.Charge) (odds float64) {
 	for _, c := range charges {
 		if c.Silent == 0 {
 			odds = max(odds, float64((c.Class+c.Maybe).Float()*c.Area.Float()))
 		}
 	}
-	if odds < float64(convinced*convinced) {
+	if odds < float64(minProbability*minProbability) {
 		return 0
 	}
 	return odds

@@ -11,30 +11,30 @@ import (
 )
 
 const (
-	// A gunner's target was sensed at most targetAfter after the shot. One that the sensors lost is taken to fly on for
-	// droneLost or missileLost, on the course of its last lastLeg.
+	// A target must be detected by targetAfter after the shot. A lost track is coasted for droneLost or missileLost, on
+	// the course of its last lastLeg.
 	targetAfter, droneLost, missileLost, lastLeg = 15 * time.Second, 5 * time.Minute, time.Minute, time.Minute
-	// targetHistory is how far back a target is followed for its take-off.
+	// targetHistory is how far back a target is tracked to find its take-off.
 	targetHistory = 30 * time.Minute
-	// approach is how many seconds before it reaches the line a target is a threat.
-	approach = 120
-	// A track shorter than glimpse does not show its course. cruiseSpeed, in m/s, is assumed for it.
-	glimpse, cruiseSpeed = 10 * time.Second, 30
-	// bearingReach is how far away a drone may be of which a sensor gives only the direction, metres.
-	bearingReach = 10_000
+	// approachS is the time before reaching the line from which a target is a threat.
+	approachS = 120
+	// A track shorter than minCourseSpan gives no course, and cruiseSpeedMps is assumed for it.
+	minCourseSpan, cruiseSpeedMps = 10 * time.Second, 30
+	// bearingReachM is the greatest assumed range of a drone for which a sensor reports only a bearing.
+	bearingReachM = 10_000
 )
 
-// AirTargets returns how many nations sensed a drone, a bomb or a missile at which a shot from a party's ground may
+// AirTargets returns how many nations detected a drone, a bomb or a missile at which a shot from a party's ground may
 // have been aimed: within reach metres of the shot, and over that ground or heading for it. party is an index into the
 // accord's parties.
 //
-// Deprecated: the judge no longer asks this, since one liar's copy of a false track is enough for it.
+// Deprecated: the judge no longer uses it, because one liar's copy of a false track satisfies it.
 func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, reach float64) int {
 	var airborne []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		if (flies(d.Class) || speeds(d.Class) && d.Arrival == nil) && d.Status == nil && !d.NotFiring && !event.SelfReported(d) &&
-			event.Counts(j.accord, d) && age >= -targetAfter && age <= targetHistory {
+		if (flies(d.Class) || isFastFlyer(d.Class) && d.Arrival == nil) && d.Status == nil && !d.NotFiring &&
+			!event.SelfReported(d) && event.Counts(j.accord, d) && age >= -targetAfter && age <= targetHistory {
 			airborne = append(airborne, e)
 		}
 	}
@@ -43,7 +43,7 @@ func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, 
 	}
 	s := j.surroundingsOf(shot, party)
 	var by []treaty.Nation
-	for _, n := range s.tracks(airborne, reach+bearingReach, func(*plot) int { return 0 }) {
+	for _, n := range s.tracks(airborne, reach+bearingReachM, func(*plot) int { return 0 }) {
 		if slices.ContainsFunc(n.tracks, func(tr *track) bool { return s.threatens(tr, reach) }) {
 			by = append(by, n.nation)
 		}
@@ -66,9 +66,10 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 		return false
 	}
 	leg := tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= lastLeg }):]
-	closing, speed := float64(cruiseSpeed), float64(cruiseSpeed) // a glimpse shows no course: it may head for the shot
+	// A track too short for a course is assumed to head for the shot.
+	closing, speed := float64(cruiseSpeedMps), float64(cruiseSpeedMps)
 	dt := last.t.Sub(leg[0].t)
-	hasCourse := dt >= glimpse || start.fast && dt > 0
+	hasCourse := dt >= minCourseSpan || start.fast && dt > 0
 	if hasCourse {
 		speed = last.distance(leg[0].at) / seconds(dt)
 	}
@@ -78,31 +79,31 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 	}
 	from, to, margin := s.depth(&leg[0]), s.depth(last), float64(3*last.sigma())
 	if s.depth(start) > margin && to <= s.depth(start)+margin && tr.tookOff() {
-		return false // the party's own
+		return false // the party's own drone, which took off from its ground
 	}
 	if start.fast && to < from-margin {
-		return false // it flies towards the other party
+		return false // a munition that flies towards the other party
 	}
 	if hasCourse {
 		closing = (to - from) / seconds(dt)
 	}
 	// A drone may have come over the line and left again within its last leg.
 	wasOver := slices.ContainsFunc(leg, func(p plot) bool { return s.depth(&p) > 0 })
-	return wasOver || max(from, to, to+num.Mul(approach+seconds(lost), closing)) > -margin
+	return wasOver || max(from, to, to+num.Mul(approachS+seconds(lost), closing)) > -margin
 }
 
-// unlocatedDrone reports whether a detection is of a drone without a position, which may be within reach of the shot.
+// unlocatedDrone reports whether d reports a drone without a position that may be within reach of the shot.
 func (s *surroundings) unlocatedDrone(d *treaty.Detection, reach float64) bool {
 	if !flies(d.Class) || d.Location != nil || d.RangeBearing != nil || d.Trajectory != nil ||
 		s.time.Sub(d.Time.Value) > lastLeg {
 		return false
 	}
 	p := plot{at: s.frame.Local(d.Pose.Position)}
-	if b := d.Bearing; b != nil { // the point of the bearing that is nearest to the shot
+	if b := d.Bearing; b != nil { // use the point on the bearing that is nearest to the shot
 		sin, cos := num.Sincos(float64(b.Azimuth.Urad) / 1e6)
-		along := min(max(0, -p.at.Dot(ground.Vec{sin, cos})), bearingReach)
+		along := min(max(0, -p.at.Dot(ground.Vec{sin, cos})), bearingReachM)
 		p.at[0], p.at[1] = p.at[0]+num.Mul(along, sin), p.at[1]+num.Mul(along, cos)
-		p.common = num.Sq(float64(along*float64(b.Azimuth.SigmaUrad)) / 1e6)
+		p.biasM2 = num.Sq(float64(along*float64(b.Azimuth.SigmaUrad)) / 1e6)
 	}
 	return s.near(&p, reach)
 }

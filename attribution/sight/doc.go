@@ -1,11 +1,21 @@
 // Package sight processes visual and radar evidence.
 //
-// Finder tracks crossings, flights and parked weapons for each sensor separately, and makes an event of a sighting by
-// several nations. Under rules 2 the patrols' reports of a heavy weapon are an event too (reported.go).
+// Finder tracks crossings, flights and parked weapons for each sensor separately, and makes an event of an act that
+// several nations saw. From rules 2 on, the patrols' reports of a heavy weapon are an event too (patrolreport.go).
 //
 // Radars, cameras, direction finders, craters and people also give sight lines (Line), which package sound fits
-// together with the arrivals. Flight extrapolates a radar's plots to the gun and the impact, within a budget for each
-// nation. IntruderWitnesses tracks those who came over the line near a shot.
+// together with the arrivals. Flight extrapolates a radar's plots to the point of origin and the impact, within a
+// budget for each nation. IntruderWitnesses tracks people and vehicles that came over the line near a shot.
 //
 // A liar's detections never alter another sensor's track. Package judge decides on responsibility.
+//
+// The comments use these terms:
+//
+//	plot       one measured position of an object
+//	track      the plots of one sensor that are associated with one object
+//	act        a track's violation of a clause: a crossing, flight, movement or presence
+//	joint act  the acts of several nations that concern the same object
+//	markings   the insignia from which a sensor identifies an object's owner
+//	sealed     committed to before its nation could have copied another nation's evidence
+//	e          the number of nations that may lie at a place
 package sight

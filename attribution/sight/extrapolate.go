@@ -7,21 +7,21 @@ import (
 	"truceline/treaty"
 )
 
-// extrapolated marks a trajectory whose ends its node has computed. Their heights are guesses.
+// extrapolated marks a trajectory whose ends the node computed, not the radar. The heights of those ends are guesses.
 var extrapolated = treaty.Original{Field: "trajectory.launch_point", Value: "extrapolated from the plots by the node"}
 
-// vaguestImpact is the largest error of an impact that Extrapolate states, in metres. Five seconds of a far shell's
-// ascent give its origin to some hundred metres, but its impact only to some kilometres.
-const vaguestImpact = 6000
+// maxImpactErrorM is the largest error of an impact point that Extrapolate reports. Five seconds of a distant shell's
+// ascent give its origin to a few hundred metres, but its impact only to a few kilometres.
+const maxImpactErrorM = 6000
 
-// Extrapolate adds the missing origin and impact to a trajectory whose points are a free flight. A judge computes only
-// MaxFlights of each nation itself, and takes the others by these ends.
+// Extrapolate adds the missing origin and impact to a trajectory whose points are a free flight. A judge fits only
+// MaxFlights trajectories per nation itself, and relies on these ends for the rest.
 func Extrapolate(d *treaty.Detection) {
 	t := d.Trajectory
 	if !MayBeBallistic(d) || t.Launch != nil && t.Impact != nil {
 		return
 	}
-	f := flightOf(d, vaguestImpact)
+	f := flightOf(d, maxImpactErrorM)
 	if f == nil {
 		return
 	}

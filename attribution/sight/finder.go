@@ -5,14 +5,14 @@ import (
 	"truceline/treaty"
 )
 
-// Finder finds what is done by those who move or stand where a clause forbids it, under one accord. It is immutable.
+// Finder finds the crossings, flights, movements and parked weapons that one accord forbids. It is immutable.
 type Finder struct {
 	accord *treaty.Accord
 	rules  *treaty.Rules
 	atlas  *ground.Atlas
 }
 
-// New needs the accord's rules and map.
+// New returns a Finder for an accord, its rules and its map.
 func New(a *treaty.Accord, rules *treaty.Rules, atlas *ground.Atlas) *Finder {
 	return &Finder{a, rules, atlas}
 }

@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// Ground is contested within contestedRadius metres of where an intruder was seen, for contestedFor.
-	contestedRadius, contestedFor = 500, event.SightingLookback
-	// intruderReach is how far from a shot people and vehicles are followed, metres.
-	intruderReach = 10_000
-	// A track that begins less than borderStrip metres inside a party's ground and leads leastAdvance metres further
-	// in may have come over the line unseen.
-	borderStrip, leastAdvance = 1000, 50
-	// A track continues an intruder's if it begins within rejoinRadius metres of it and at most rejoinWithin later.
-	rejoinRadius, rejoinWithin = 150, 5 * time.Minute
-	// walksOn is how far somebody whom a sensor lost in motion is taken to go on, metres.
-	walksOn = 500
+	// Ground within contestedRadiusM of an intruder's sighting counts as contested for the duration contestedFor.
+	contestedRadiusM, contestedFor = 500, event.SightingLookback
+	// intruderReachM is the distance from a shot within which people and vehicles are tracked.
+	intruderReachM = 10_000
+	// A track that starts less than borderStripM inside a party's ground and advances by minAdvanceM may have crossed
+	// the line unseen.
+	borderStripM, minAdvanceM = 1000, 50
+	// A track continues an intruder's track if it starts within rejoinRadiusM and rejoinWithin of one of its plots.
+	rejoinRadiusM, rejoinWithin = 150, 5 * time.Minute
+	// maxCoastM is how far a lost track is extrapolated.
+	maxCoastM = 500
 	// maxIntruders bounds the tracks of one nation's intruders that later tracks are compared with.
 	maxIntruders = 64
 )
@@ -39,7 +39,8 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 	var seen []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		if event.OnGround(d) && !event.SelfReported(d) && event.Counts(j.accord, d) && age >= -targetAfter && age <= contestedFor {
+		if event.OnGround(d) && !event.SelfReported(d) && event.Counts(j.accord, d) &&
+			age >= -targetAfter && age <= contestedFor {
 			seen = append(seen, e)
 		}
 	}
@@ -47,7 +48,7 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 		return nil
 	}
 	s := j.surroundingsOf(shot, party)
-	for _, n := range s.tracks(seen, intruderReach, func(*plot) int { return 0 }) {
+	for _, n := range s.tracks(seen, intruderReachM, func(*plot) int { return 0 }) {
 		if s.contested(n.tracks, j.accord.Parties[1-party].Code) {
 			nations = append(nations, n.nation)
 		}
@@ -55,11 +56,11 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 	return nations
 }
 
-// contested reports whether some tracks show an intruder of the enemy near the shot.
+// contested reports whether the tracks show an intruder from the enemy's side near the shot.
 func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	slices.SortStableFunc(tracks, func(a, b *track) int { return cmp.Compare(a.plots[0].t, b.plots[0].t) })
-	isNear := func(p plot) bool { return s.near(&p, contestedRadius) && s.depth(&p) > 0 }
-	last := -1 // that comes near; finding the origin of later tracks would be costly and useless
+	isNear := func(p plot) bool { return s.near(&p, contestedRadiusM) && s.depth(&p) > 0 }
+	last := -1 // index of the last track near the shot; the origins of later tracks do not matter
 	for i, tr := range tracks {
 		s.extrapolate(tr, tracks[i+1:])
 		if slices.ContainsFunc(tr.plots, isNear) {
@@ -79,8 +80,8 @@ func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	return false
 }
 
-// extrapolate continues a track that the sensor lost, until the shot or for walksOn: on its last course, or towards the
-// shot if it is a mere glimpse on the enemy's ground that none of the later tracks continues.
+// extrapolate coasts a lost track until the time of the shot, by at most maxCoastM. It keeps the last course. A brief
+// track without a course on the enemy's ground is moved towards the shot, unless a later track continues it.
 func (s *surroundings) extrapolate(tr *track, later []*track) {
 	last := *tr.last()
 	from := &tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= walkerLost })]
@@ -91,37 +92,37 @@ func (s *surroundings) extrapolate(tr *track, later []*track) {
 		return
 	case last.t > from.t && length > float64(4*math.Sqrt(max(last.ee, last.nn))):
 		speed = length / seconds(last.t.Sub(from.t))
-	case from == &tr.plots[0] && s.near(&last, walksOn+contestedRadius) && s.depth(&last) < 0 &&
+	case from == &tr.plots[0] && s.near(&last, maxCoastM+contestedRadiusM) && s.depth(&last) < 0 &&
 		!slices.ContainsFunc(later, func(next *track) bool { return next.continues(tr) }):
 		course, length = ground.Vec{}.Sub(last.at), max(1, last.distance(ground.Vec{}))
 		speed = min(speed, length/lost)
 	default:
 		return
 	}
-	part := min(num.Mul(speed, lost), walksOn) / length
+	part := min(num.Mul(speed, lost), maxCoastM) / length
 	for i := range last.at {
 		last.at[i] += num.Mul(part, course[i])
 	}
 	tr.plots = append(tr.plots, last)
 }
 
-// cameOver reports whether a track reaches the party's ground and began on the enemy's, leads away from the line from
-// near it, or bears the enemy's markings.
+// cameOver reports whether a track on the party's ground is an intruder's: it started on the enemy's ground, it started
+// near the line and moved inwards, or it bears the enemy's markings.
 func (s *surroundings) cameOver(tr *track, enemy treaty.Party) bool {
 	start := s.depth(&tr.plots[0])
 	return slices.ContainsFunc(tr.plots, func(p plot) bool {
-		if start >= borderStrip && p.owner != enemy {
+		if start >= borderStripM && p.owner != enemy {
 			return false
 		}
 		depth := s.depth(&p)
-		return depth > 0 && (p.owner == enemy || start < 0 || depth-start >= leastAdvance)
+		return depth > 0 && (p.owner == enemy || start < 0 || depth-start >= minAdvanceM)
 	})
 }
 
-// continues reports whether a track may be an earlier one, lost and found again.
+// continues reports whether tr may be the object of the earlier track, lost and reacquired.
 func (tr *track) continues(earlier *track) bool {
 	first := &tr.plots[0]
 	return slices.ContainsFunc(earlier.plots, func(p plot) bool {
-		return event.Within(first.t, p.t, rejoinWithin) && first.distance(p.at) <= rejoinRadius
+		return event.Within(first.t, p.t, rejoinWithin) && first.distance(p.at) <= rejoinRadiusM
 	})
 }

@@ -14,86 +14,88 @@ import (
 )
 
 const (
-	// atOnce is how far apart in time two sensors may be sure of one act: the farther off see less sharply, and are
-	// sure later.
-	atOnce, atOnceSigma = settled / 2, 7500 * time.Millisecond
-	// goesOn is how long after it was last seen an act still goes on for a nation. Who is seen again sooner, and could
-	// have come there, has begun nothing new.
-	goesOn = 50 * time.Second
-	// standsFor is the same for what stands somewhere, as far back as there is evidence; beyond that see StillThere.
-	standsFor = time.Hour
-	// settled is how long after an act everybody's sensors are sure of it, or will not be.
-	settled = sameshot.SightingWindow
-	// nearby is how far apart two places of one act may be beyond what its speed allows, metres.
-	nearby = sameshot.SightingRadius
-	// maxSeen bounds the acts of all that one look compares, each with each; every nation has the same share.
-	// maxTogether bounds the events made of them.
-	maxSeen, maxTogether = 512, 64
-	// maxRead bounds the markings of one nation that are compared with one event.
-	maxRead = 512
+	// sameActWindow is the greatest difference between two sensors' times for one act: a distant sensor has larger
+	// errors, and confirms the act later. actTimeSigma is the error of a joint act's time.
+	sameActWindow, actTimeSigma = settleTime / 2, 7500 * time.Millisecond
+	// continuationWindow is how long after a nation's last sighting of an act a matching sighting continues that act
+	// instead of starting a new one.
+	continuationWindow = 50 * time.Second
+	// presenceWindow replaces continuationWindow for a parked weapon. StillThere covers longer gaps.
+	presenceWindow = time.Hour
+	// settleTime is the time after an act by which every sensor that will confirm it has done so.
+	settleTime = sameshot.SightingWindow
+	// sameActRadiusM is the gate between two sightings of one act, in addition to the distance travelled.
+	sameActRadiusM = sameshot.SightingRadius
+	// maxActsCompared bounds the acts that one search compares pairwise; every nation has an equal share. maxJointActs
+	// bounds the events made of them.
+	maxActsCompared, maxJointActs = 512, 64
+	// maxCluesPerNation bounds one nation's readings of markings that are compared with one event.
+	maxCluesPerNation = 512
 )
 
-// sighting is where something forbidden was seen, and what.
+// sighting is a track's state at one plot, with the forbidden act that it shows, if any.
 type sighting struct {
 	What   treaty.Act
 	Nation treaty.Nation
-	Sealed bool // before anybody could copy it
+	Sealed bool // set if the plot was sealed before it could have been copied
 
-	by    *watcher
-	track *track
-	class treaty.EventClass
-	owner int
-	t     treaty.Time
-	place ground.Vec // earth-centred
-	off2  float64    // how far that is off, m²
-	speed float64    // m/s
-	ref   treaty.Ref
-	firm  bool // as many plots on end say so as confirm it
+	sensor     *sensor
+	track      *track
+	class      treaty.EventClass
+	owner      int
+	t          treaty.Time
+	place      ground.Vec // earth-centred
+	varianceM2 float64    // sum of the east and north variances of place
+	speedMps   float64    // m/s
+	ref        treaty.Ref
+	confirmed  bool // set once confirmPlots consecutive plots show the act
 }
 
-// mayBeSame reports whether two sightings may be of one thing in one act: both drive, fly or walk, for one sensor's tank
-// is another's lorry; they have no two owners; and they are no farther apart than it goes in that time, or half as far
-// again.
+// mayBeSame reports whether two sightings gate as one object in one act. Both must be vehicles, drones or people; the
+// exact class may differ, because one sensor's tank is another's lorry. Their owners must not conflict, and their
+// distance must be within about 1.5 times the object's travel.
 func mayBeSame(a, b *sighting) bool {
 	o := a.place.Sub(b.place)
-	way := num.Mul(num.Mul(1.5, max(a.speed, b.speed))+2, seconds(a.t.Sub(b.t).Abs()))
+	way := num.Mul(num.Mul(1.5, max(a.speedMps, b.speedMps))+2, seconds(a.t.Sub(b.t).Abs()))
 	return a.What == b.What && speedOf(a.class) == speedOf(b.class) &&
-		(a.owner < 0 || b.owner < 0 || a.owner == b.owner) && num.Norm3(o[0], o[1], o[2]) <= nearby+way
+		(a.owner < 0 || b.owner < 0 || a.owner == b.owner) && num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM+way
 }
 
-// goesOnIn reports whether an act is what the same nation had seen before: not where it follows both, and they are apart.
-func (m *sighting) goesOnIn(a *Act) bool {
+// continuesIn reports whether a continues the act that the same nation saw in m. It does not if the nation tracked both
+// objects at once in different places.
+func (m *sighting) continuesIn(a *Act) bool {
 	d := a.t.Sub(m.t)
-	return m.firm && d > 0 && (d <= goesOn || a.What == treaty.ActPresence && d <= standsFor) &&
+	return m.confirmed && d > 0 && (d <= continuationWindow || a.What == treaty.ActPresence && d <= presenceWindow) &&
 		mayBeSame(m, &a.sighting) && !m.awayFrom(&a.sighting) && !a.awayFrom(m)
 }
 
-// awayFrom reports whether a thing was followed when another was seen, and was elsewhere.
+// awayFrom reports whether m's object was being tracked elsewhere at the time of the sighting o.
 func (m *sighting) awayFrom(o *sighting) bool {
-	on, followed := o.readOn(m.by, m.track)
+	on, followed := o.onTrack(m.sensor, m.track)
 	return followed && !on
 }
 
-// newActs are the acts of a window of evidence, of each nation first those that it saw begin: what one of its sensors
-// sees to go on is not a new act for another.
-// ownerClues are the sightings that say whose a thing may be: by its markings, also from who did not see the act begin,
-// or because it came over the line. dropped are plots of the acts that exceed a limit.
+// newActs returns the acts in the evidence by nation, each nation's newly begun acts first. An act that one of a
+// nation's sensors already tracks is not new for its other sensors.
+//
+// ownerClues are the sightings that indicate an owner: readings of markings, from any sensor, and confirmed crossings.
+// dropped are the plots of the acts that exceed a limit.
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting, dropped []treaty.Ref) {
-	by := map[treaty.Nation][]*watcher{}
-	var ws []*watcher
+	by := map[treaty.Nation][]*sensor{}
+	var ws []*sensor
 	if !slices.ContainsFunc(j.accord.Clauses, isOnSeenAct) {
 		return nil, nil, nil
 	}
-	if !j.bindsDrones() { // following their plots would cost most of a search
+	if !j.bindsDrones() { // tracking drones would otherwise take most of the search's time
 		ev = slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return flies(e.Detection.Class) })
 	}
-	for _, w := range j.watchers(ev) {
+	for _, w := range j.plotsBySensor(ev) {
 		ws = append(ws, j.splitAtChanges(w)...)
 	}
 	for _, w := range ws {
 		by[w.nation] = append(by[w.nation], w)
 	}
-	for i := 0; i < len(ws); i += len(by[ws[i].nation]) { // by nation
+	for i := 0; i < len(ws); i += len(by[ws[i].nation]) { // one iteration per nation
 		var own []Act
 		var marks []sighting
 		for _, w := range by[ws[i].nation] {
@@ -102,20 +104,20 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 		}
 		for i := range own {
 			a := &own[i]
-			if !a.came() && slices.ContainsFunc(marks, func(m sighting) bool { return m.goesOnIn(a) }) {
-				a.begun = seenBefore
+			if !a.isEntry() && slices.ContainsFunc(marks, func(m sighting) bool { return m.continuesIn(a) }) {
+				a.onset = seenBefore
 			}
 		}
 		slices.SortStableFunc(own, func(a, b Act) int {
-			return cmp.Or(cmp.Compare(a.begun, b.begun), cmp.Compare(a.t, b.t))
+			return cmp.Or(cmp.Compare(a.onset, b.onset), cmp.Compare(a.t, b.t))
 		})
-		kept := min(len(own), maxSeen/len(by))
+		kept := min(len(own), maxActsCompared/len(by))
 		out = append(out, own[:kept]...)
 		for _, a := range own[kept:] {
 			dropped = append(dropped, a.ref)
 		}
 		for _, m := range marks {
-			if m.owner >= 0 || m.firm && m.What == treaty.ActCrossing {
+			if m.owner >= 0 || m.confirmed && m.What == treaty.ActCrossing {
 				ownerClues = append(ownerClues, m)
 			}
 		}
@@ -133,36 +135,36 @@ func (j *Finder) bindsDrones() bool {
 // isOnSeenAct reports whether a clause forbids an act that this package finds.
 func isOnSeenAct(c treaty.Clause) bool { return !c.Act.IsFlight() && c.Act != treaty.ActFire }
 
-// JointAct are the acts of several nations that are one, the surest of each, and the marks that tell whose it was. Over
-// are the nations that saw something come over the line that may be what now stands there.
+// JointAct is one act as several nations saw it. Acts holds each nation's best track of it. For a parked weapon, Over
+// lists the nations that saw an object cross the line that may be this weapon.
 type JointAct struct {
 	Acts []Act
 	Over []treaty.Nation
 
 	middle Act
-	// reported is the time of the latest report, if the acts are single reports and not tracks (reported.go).
+	// reported is the time of the latest report if the acts are single reports (patrolreport.go), and 0 for tracks.
 	reported treaty.Time
-	owned    []ownerClue
+	clues    []ownerClue
 }
 
-// Middle is the act that liars can push least, of those that saw it begin.
+// Middle returns the median of the acts that were seen to begin. Liars have the least influence on it.
 func (g *JointAct) Middle() *Act { return &g.middle }
 
-// groupActs puts the acts that several nations saw into groups, best seen first. What one nation alone saw is nothing:
-// it could not be held against anybody, and whoever wants could fill the ledger with it. dropped are plots of the acts that are
-// left at maxTogether.
+// groupActs associates the acts of different nations into joint acts, those with the most nations first. An act that
+// only one nation saw makes no event: it could accuse no party, and a liar could flood the ledger with such acts.
+// dropped are the plots of the acts that remain when maxJointActs is reached.
 func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dropped []treaty.Ref) {
 	used := make([]bool, len(as))
 	for {
 		var best []int
 		seed, nations := 0, 1
 		for i := range as {
-			if used[i] || as[i].begun != seenToBegin {
+			if used[i] || as[i].onset != seenToBegin {
 				continue
 			}
 			var group []int
 			for k := range as {
-				if used[k] || as[k].begun != seenToBegin || as[i].t.Sub(as[k].t).Abs() > atOnce ||
+				if used[k] || as[k].onset != seenToBegin || as[i].t.Sub(as[k].t).Abs() > sameActWindow ||
 					!mayBeSame(&as[i].sighting, &as[k].sighting) {
 					continue
 				}
@@ -175,9 +177,9 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 		if best == nil {
 			return out, nil
 		}
-		if len(out) == maxTogether {
+		if len(out) == maxJointActs {
 			for i := range as {
-				if !used[i] && as[i].begun == seenToBegin {
+				if !used[i] && as[i].onset == seenToBegin {
 					dropped = append(dropped, as[i].ref)
 				}
 			}
@@ -201,8 +203,8 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 	}
 }
 
-// findMiddle finds the act that liars can push least: the nearest to the median by time that more than half of the
-// nations may have seen too. Who saw it late may have seen it anywhere, so some may tell of what was elsewhere.
+// findMiddle sets g.middle to the act nearest the median time that gates with more than half of the acts. The gate is
+// needed because a late act is compatible with distant places, and may have drawn in another object's acts.
 func (g *JointAct) findMiddle() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	g.middle = g.Acts[(len(g.Acts)-1)/2]
@@ -224,7 +226,8 @@ func (g *JointAct) findMiddle() {
 	}
 }
 
-// add takes in what a nation saw. Each speaks once, or the one with most cameras decides.
+// add adds a to the joint act, keeping only the best act of each nation, so that more sensors give a nation no more
+// votes.
 func (g *JointAct) add(a *Act) {
 	i := slices.IndexFunc(g.Acts, func(b Act) bool { return b.Nation == a.Nation })
 	switch {
@@ -235,9 +238,9 @@ func (g *JointAct) add(a *Act) {
 	}
 }
 
-// addWitnesses adds the nations that saw the act continue along the track of its first witnesses. A continuation is
-// not a separate event, whenever it is seen. It reports whether the act is new, which it is not if more nations than
-// may lie had seen it before.
+// addWitnesses adds the nations whose acts lie on the tracks of the first witnesses, and marks such continuations as
+// used, so that they make no separate event. It reports whether the joint act is new, which it is unless more than e
+// nations had seen it before.
 func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {
@@ -245,17 +248,17 @@ func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 		if used[k] || a.What != m.What || speedOf(a.class) != speedOf(m.class) {
 			continue
 		}
-		yes, no := followed(began, &a.sighting)
-		soon := a.t.Sub(m.t).Abs() <= settled
-		if a.begun == seenToBegin && a.came() && !withinReach(began, &a.sighting) {
+		yes, no := trackVotes(began, &a.sighting)
+		soon := a.t.Sub(m.t).Abs() <= settleTime
+		if a.onset == seenToBegin && a.isEntry() && !withinReach(began, &a.sighting) {
 			continue
 		}
-		used[k] = yes > no && (soon || !a.came()) ||
+		used[k] = yes > no && (soon || !a.isEntry()) ||
 			yes == no && soon && mayBeSame(&m.sighting, &a.sighting)
 		if !soon || yes <= no {
 			continue
 		}
-		if a.begun == seenBefore && !slices.ContainsFunc(g.Acts, func(b Act) bool { return a.Nation == b.Nation }) {
+		if a.onset == seenBefore && !slices.ContainsFunc(g.Acts, func(b Act) bool { return a.Nation == b.Nation }) {
 			before++
 		}
 		g.add(a)
@@ -263,11 +266,10 @@ func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	return before <= w.ResilienceOr(treaty.Resilience(len(began)+before))
 }
 
-// followed is how many of those who followed something say that it was where somebody saw something, and how many that
-// it was not.
-func followed(acts []Act, m *sighting) (yes, no int) {
+// trackVotes counts the acts whose tracks were at the sighting m at its time (yes), and those that were elsewhere (no).
+func trackVotes(acts []Act, m *sighting) (yes, no int) {
 	for i := range acts {
-		switch on, there := m.readOn(acts[i].by, acts[i].track); {
+		switch on, there := m.onTrack(acts[i].sensor, acts[i].track); {
 		case on:
 			yes++
 		case there:
@@ -277,29 +279,30 @@ func followed(acts []Act, m *sighting) (yes, no int) {
 	return yes, no
 }
 
-// addOwnerClues takes in what tells whose it was, of each nation the one reading that fewest deny.
+// addOwnerClues attaches the evidence of ownership to g. For each nation and owner, it keeps the reading of markings
+// that the fewest tracks contradict. It also fills g.Over.
 func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	m, read := g.Middle(), map[treaty.Nation]int{}
 	for i := range ownerClues {
 		t := &ownerClues[i]
-		if t.owner >= 0 && t.Sealed && t.t.Sub(m.t) <= settled && speedOf(t.class) == speedOf(m.class) &&
-			read[t.Nation] < maxRead {
-			had := slices.IndexFunc(g.owned, func(o ownerClue) bool {
+		if t.owner >= 0 && t.Sealed && t.t.Sub(m.t) <= settleTime && speedOf(t.class) == speedOf(m.class) &&
+			read[t.Nation] < maxCluesPerNation {
+			had := slices.IndexFunc(g.clues, func(o ownerClue) bool {
 				return o.Nation == t.Nation && o.owner == t.owner
 			})
-			if had >= 0 && g.owned[had].no == 0 {
+			if had >= 0 && g.clues[had].no == 0 {
 				continue
 			}
 			read[t.Nation]++
-			switch o := g.read(t); {
+			switch o := g.voteOn(t); {
 			case o.yes <= o.no:
 			case had < 0:
-				g.owned = append(g.owned, o)
-			case o.no < g.owned[had].no:
-				g.owned[had] = o
+				g.clues = append(g.clues, o)
+			case o.no < g.clues[had].no:
+				g.clues[had] = o
 			}
 		}
-		if m.What != treaty.ActPresence || t.What != treaty.ActCrossing || t.t > m.t.Add(settled) ||
+		if m.What != treaty.ActPresence || t.What != treaty.ActCrossing || t.t > m.t.Add(settleTime) ||
 			slices.Contains(g.Over, t.Nation) {
 			continue
 		}
@@ -310,7 +313,7 @@ func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	}
 }
 
-// Events are what was seen done in a window of evidence.
+// Events returns the joint acts in a window of evidence as events.
 func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 	for _, g := range j.JointActs(ev) {
 		out = append(out, g.Event())
@@ -318,7 +321,7 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 	return out
 }
 
-// JointActs are the acts that several nations saw in a window of evidence.
+// JointActs returns the acts that several nations saw in a window of evidence.
 func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct {
 	acts, _ := j.Search(ev)
 	return acts
@@ -331,14 +334,14 @@ func (j *Finder) Search(ev []*event.Evidence) (acts []*JointAct, dropped []treat
 	return append(acts, j.reportedWeapons(ev)...), append(dropped, left...)
 }
 
-// Event is their public form.
+// Event returns the joint act as an event, at the position of its middle act.
 func (g *JointAct) Event() event.Event {
 	m := g.Middle()
-	t := max(m.t, g.reported) // a search looks only for recent events
+	t := max(m.t, g.reported) // use the latest report's time, because a search ignores old events
 	e := event.Event{
-		Time: t, TimeSigma: int64(atOnceSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
+		Time: t, TimeSigma: int64(actTimeSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
 		Covariance:    m.covariance(),
-		LatestArrival: t.Add(settled), Score: float64(len(g.Acts)), Misfit: 1,
+		LatestArrival: t.Add(settleTime), Score: float64(len(g.Acts)), Misfit: 1,
 	}
 	e.Mixture = []event.Component{{
 		Weight: treaty.Certain, Time: e.Time, Position: e.Position,
@@ -348,9 +351,9 @@ func (g *JointAct) Event() event.Event {
 		e.Members = append(e.Members, g.Acts[i].refs...)
 		e.Nations = append(e.Nations, g.Acts[i].Nation)
 	}
-	for i := range g.owned {
-		if i == 0 || g.owned[i-1].Nation != g.owned[i].Nation {
-			e.Corroborating = append(e.Corroborating, g.owned[i].ref)
+	for i := range g.clues {
+		if i == 0 || g.clues[i-1].Nation != g.clues[i].Nation {
+			e.Corroborating = append(e.Corroborating, g.clues[i].ref)
 		}
 	}
 	slices.SortFunc(e.Corroborating, treaty.Ref.Compare)
@@ -361,8 +364,8 @@ func (g *JointAct) Event() event.Event {
 	return e
 }
 
-// StillThere reports whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
-// there, however much later, or the same act within the time in which one look would have taken both for one.
+// StillThere reports whether e is a repeated sighting of a breach, given that breach's assessment: the same parked
+// weapon at any later time, or the same act within the window in which a search merges sightings.
 func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	i := slices.IndexFunc(j.accord.Clauses, func(c treaty.Clause) bool { return c.ID == was.Clause })
 	if e.Act == 0 || i < 0 || j.accord.Clauses[i].Act != e.Act || speedOf(e.ClassGuess) != speedOf(was.Class) {
@@ -371,28 +374,29 @@ func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	o := ground.ECEF(e.Position).Sub(ground.ECEF(was.Position))
 	if e.Act == treaty.ActPresence && j.accord.Policy.JudgesSightings() {
 		variance := float64(e.Covariance.EE+e.Covariance.NN+was.Covariance.EE+was.Covariance.NN) / 1e6
-		return num.Norm3(o[0], o[1], o[2]) <= max(nearby, num.Mul(wholeWay, math.Sqrt(variance))) &&
+		return num.Norm3(o[0], o[1], o[2]) <= max(sameActRadiusM, num.Mul(marginSigmas, math.Sqrt(variance))) &&
 			e.Time > was.Time.Add(-sameshot.ReportWindow)
 	}
-	return num.Norm3(o[0], o[1], o[2]) <= nearby &&
-		(event.Within(e.Time, was.Time, settled) || e.Act == treaty.ActPresence && e.Time > was.Time)
+	return num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM &&
+		(event.Within(e.Time, was.Time, settleTime) || e.Act == treaty.ActPresence && e.Time > was.Time)
 }
 
 func (a *Act) position() treaty.Position {
-	return a.by.frame.Position(ground.Vec{a.course.x, a.course.y, 0})
+	return a.sensor.frame.Position(ground.Vec{a.course.x, a.course.y, 0})
 }
 
 func (a *Act) covariance() treaty.Covariance {
 	return event.RoundCovariance([3][3]float64{{a.course.ee, a.course.en, 0}, {a.course.en, a.course.nn, 0}, {0, 0, 1}})
 }
 
-// Onlookers is how many nations ought to have seen an act: who did, and who says that a radar, a camera or a direction
-// finder of its own reaches there. The silence of the others counts, or those who speak could be all liars.
+// Onlookers returns how many nations should have seen the act m: those in saw, and those that report a radar, camera or
+// direction finder in range. Silent nations must count, because the reporting nations could all be liars.
 func (j *Finder) Onlookers(ev []*event.Evidence, m *Act, saw []treaty.Nation) int {
 	all := slices.Clone(saw)
 	for _, e := range ev {
 		d := e.Detection
-		if s := d.Status; s == nil || !event.Counts(j.accord, d) || d.Modality == treaty.ModalityAcoustic || d.Modality == treaty.ModalityInfrasound ||
+		if s := d.Status; s == nil || !event.Counts(j.accord, d) ||
+			d.Modality == treaty.ModalityAcoustic || d.Modality == treaty.ModalityInfrasound ||
 			d.Modality == treaty.ModalitySeismic || d.Modality == treaty.ModalityHuman ||
 			s.RangeM == 0 && len(s.Sectors) == 0 ||
 			slices.Contains(all, e.Nation) {

@@ -7,61 +7,64 @@ import (
 	"truceline/attribution/num"
 )
 
-// Line is what anything but a lone microphone says of a shot: a direction, a distance, a time, a place, or some of
-// them. Each has its measurement model in residuals; a sigma of 0 says that it does not tell.
+// Line is a sight line: a measurement of a shot other than a single microphone's time of arrival. It has any of a
+// bearing, a range, a time and a position. A sigma of 0 marks a quantity as not measured. Residuals is the measurement
+// model.
 type Line struct {
 	End    End
-	At     ground.Vec // where the sensor stands, or the place that it names
+	At     ground.Vec // the sensor's position, or the shot's if hasPosition is set
 	T      float64    // seconds
 	SigmaT float64
-	Flight *Flight // of a shell, where a radar's plots gave one
+	Flight *Flight // the shell's fitted trajectory, or nil
 
-	early, late   float64 // how long before and after t the shot may have been, seconds, beyond the sound's way
-	speed, spread float64 // of the wave that it senses, m/s, and its sigma as a part of that; 0: light
-	east, north   ground.Vec
-	az, sigmaAz   float64 // radians
-	r, sigmaR     float64 // metres
-	guessed       bool    // r and sigmaR are of the distance's logarithm
-	named         bool    // at is the shot's place
-	felt          bool    // by a seismic station
-	perSecond     float64 // metres for each second between its waves
-	ownR          float64 // what of sigmaR no other station shares
-	ee, en, nn    float64 // with this covariance
-	round         *round  // of a track or a crater
+	earlyS, lateS  float64 // how long before and after T the shot may have been, excluding travel time
+	speed, spread  float64 // speed of the sensed wave in m/s (0 for light), and its relative sigma
+	east, north    ground.Vec
+	az, sigmaAz    float64 // azimuth and its sigma, radians
+	r, sigmaR      float64 // range and its sigma, metres
+	logRange       bool    // set if r and sigmaR describe the logarithm of an estimated range
+	hasPosition    bool    // set if At is the shot's position
+	seismic        bool    // set if a seismic station measured the line
+	rangePerLagMps float64 // range per second of lag between the P and S waves
+	ownSigmaR      float64 // the part of sigmaR that is independent of other stations
+	ee, en, nn     float64 // covariance of At if hasPosition is set, m²
+	round          *round  // the projectile's flight, if a track or a crater shows it
 
-	// Whoever gathers lines fills in the rest.
-	Evidence int     // the evidence it comes from
-	Nation   int     // whose it is
-	ID       int     // its own number
-	InFit    int     // how many its nation has in the same fit
-	Interval float64 // in how long a time its nation makes one such report, seconds
+	// The caller that collects the lines sets the remaining fields.
+	Evidence int     // index of the source detection
+	Nation   int     // index of the reporting nation
+	ID       int     // index of this line
+	InFit    int     // number of the same nation's lines in the fit
+	Interval float64 // mean time between such reports by the nation, seconds
 }
 
-// What a nation's instruments have in common, one sigma: so many of them together say no more than this lets them.
+// Sigmas of the bearing, position and time errors that all instruments of one nation share. More lines from one nation
+// do not average them out.
 const (
-	commonAz    = math.Pi / 360
-	commonPlace = 15.0
-	commonTime  = 0.02
+	sharedSigmaRad = math.Pi / 360
+	sharedSigmaM   = 15.0
+	sharedSigmaS   = 0.02
 )
 
-// Guess is where and when a shot may have been, metres and seconds, and the wind on the way, m/s.
+// Guess is a hypothesis for a shot: its position (m), its time (s), and the wind along the path (m/s).
 type Guess struct {
 	At          ground.Vec
 	T           float64
 	East, North float64
 }
 
-// Residual is one number of a measurement model: measured less predicted, its sigma, the prediction's derivatives by
-// each number of the guess, and over how wide a span a false report would lie anywhere.
+// Residual is one component of a measurement model. R is the measured minus the predicted value, and Sigma its error.
+// Span is the width of the interval over which false reports are uniform. By holds the prediction's partial derivatives
+// with respect to the guess.
 type Residual struct {
 	R, Sigma, Span float64
 	By             Guess
 }
 
-// MaxResiduals is how many numbers one line has: azimuth, distance, time; or place and time.
+// MaxResiduals is the most residuals that one line has: azimuth, range and time, or east, north and time.
 const MaxResiduals = 3
 
-// Residuals compares a line with a guess, and says how many numbers that are.
+// Residuals writes the line's residuals for the guess g to out, and returns their number.
 func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 	n := 0
 	add := func(r, sigma, span float64) *Residual {
@@ -72,11 +75,11 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 	share := float64(max(1, w.InFit))
 	d := g.At.Sub(w.At)
 	far := max(1, num.Norm3(d[0], d[1], d[2]))
-	if w.named {
-		ee, nn := w.ee+float64(share*num.Sq(commonPlace)), w.nn+float64(share*num.Sq(commonPlace))
+	if w.hasPosition {
+		ee, nn := w.ee+float64(share*num.Sq(sharedSigmaM)), w.nn+float64(share*num.Sq(sharedSigmaM))
 		b := w.en / ee
-		add(-d[0], math.Sqrt(ee), anywhere).By.At[0] = 1
-		l := add(-d[1]+num.Mul(b, d[0]), math.Sqrt(max(1e-4, nn-num.Mul(b, w.en))), anywhere)
+		add(-d[0], math.Sqrt(ee), clutterSpanM).By.At[0] = 1
+		l := add(-d[1]+num.Mul(b, d[0]), math.Sqrt(max(1e-4, nn-num.Mul(b, w.en))), clutterSpanM)
 		l.By.At[0], l.By.At[1] = -b, 1
 	}
 	if w.sigmaAz > 0 {
@@ -84,19 +87,19 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 		h2 := max(1, num.Sq(e)+num.Sq(no))
 		sa, ca := num.Sincos(w.az)
 		l := add(-num.Atan2(num.Mul(e, ca)-num.Mul(no, sa), num.Mul(e, sa)+num.Mul(no, ca)),
-			math.Sqrt(num.Sq(w.sigmaAz)+float64(share*num.Sq(commonAz))), 2*math.Pi)
+			math.Sqrt(num.Sq(w.sigmaAz)+float64(share*num.Sq(sharedSigmaRad))), 2*math.Pi)
 		for k := range 3 {
 			l.By.At[k] = (num.Mul(no, w.east[k]) - num.Mul(e, w.north[k])) / h2
 		}
 		if w.speed > 0 {
-			// A side wind carries the wave along: it seems to come from further downwind.
+			// A crosswind deflects the wave, so the source appears further downwind.
 			l.By.East, l.By.North = ca/w.speed, -sa/w.speed
 			l.R -= num.Mul(l.By.East, g.East) + num.Mul(l.By.North, g.North)
 		}
 	}
 	if w.sigmaR > 0 {
-		r, by, span := w.r-far, far, anywhere
-		if w.guessed {
+		r, by, span := w.r-far, far, clutterSpanM
+		if w.logRange {
 			r, by, span = w.r-num.Log(far), num.Sq(far), 3
 		}
 		l := add(r, w.sigmaR, span)
@@ -110,7 +113,7 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 			travel, slow = far/w.speed, 1/float64(far*w.speed)
 		}
 		l := add(w.T-g.T-travel, math.Sqrt(num.Sq(w.SigmaT)+num.Sq(num.Mul(w.spread, travel))+
-			float64(share*num.Sq(commonTime))), w.Interval)
+			float64(share*num.Sq(sharedSigmaS))), w.Interval)
 		for k := range 3 {
 			l.By.At[k] = num.Mul(d[k], slow)
 		}
@@ -119,19 +122,20 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 	return n
 }
 
-// anywhere is how wide the ground is on which a false report may lie, metres.
-const anywhere = 50_000.0
+// clutterSpanM is the width of the area over which false reports are assumed to be uniform.
+const clutterSpanM = 50_000.0
 
-// off is the squared distance, in sigmas, of a line from a guess that is known as well as cov (east, north, time) and
-// the wind's sigma say, and how many numbers that is over. Each is compared with what the ones before it leave open.
-func (w *Line) off(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numbers int) {
+// mahalanobis2 returns the squared Mahalanobis distance between the line and a guess, and its degrees of freedom. cov
+// is the guess's covariance of east, north and time, and wind is the wind's sigma in m/s. The residuals are applied one
+// at a time, as in a Kalman update.
+func (w *Line) mahalanobis2(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numbers int) {
 	travel := 0.0
 	if w.speed > 0 {
 		d := g.At.Sub(w.At)
 		travel = num.Norm3(d[0], d[1], d[2]) / w.speed
 	}
 	slack := float64(4*math.Sqrt(num.Sq(w.SigmaT)+cov[2][2])) + float64(4*w.spread*travel)
-	if dt := w.T - travel - g.T; dt > w.early+slack || -dt > w.late+slack {
+	if dt := w.T - travel - g.T; dt > w.earlyS+slack || -dt > w.lateS+slack {
 		return math.Inf(1), 0
 	}
 	var ls [MaxResiduals]Residual
@@ -162,28 +166,30 @@ func (w *Line) off(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numb
 	return d2, n
 }
 
-// Agrees reports whether a line fits the guess of a shot, or of a shell that came down.
+// Agrees reports whether the line passes the chi-squared gate around a guess. down is set if the guess is an impact.
 func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) bool {
 	if w.End == Muzzle && down || w.End == Landing && !down {
 		return false
 	}
-	d2, n := w.off(g, cov, wind)
+	d2, n := w.mahalanobis2(g, cov, wind)
 	return n > 0 && d2 < num.ChiSquared[n]
 }
 
-// NamesPlace reports whether a line names a place by itself.
-func (w *Line) NamesPlace() bool { return w.named || w.sigmaAz > 0 && w.sigmaR > 0 && !w.guessed }
+// NamesPlace reports whether the line alone determines a position.
+func (w *Line) NamesPlace() bool {
+	return w.hasPosition || w.sigmaAz > 0 && w.sigmaR > 0 && !w.logRange
+}
 
-// GivesDirection reports whether a line gives a direction and no place.
-func (w *Line) GivesDirection() bool { return !w.NamesPlace() && w.sigmaAz > 0 && !w.guessed }
+// GivesDirection reports whether the line is a bearing without a range.
+func (w *Line) GivesDirection() bool { return !w.NamesPlace() && w.sigmaAz > 0 && !w.logRange }
 
-// Cov is how well a line knows the place that it names: of east and north, m².
+// Cov returns the east-north covariance of the line's position, in m².
 func (w *Line) Cov() [3][3]float64 { return [3][3]float64{{w.ee, w.en}, {w.en, w.nn}} }
 
-// Spread2 is how far the place that a line names may be off, m².
+// Spread2 returns the sum of the east and north variances of the line's position, in m².
 func (w *Line) Spread2() float64 { return w.ee + w.nn }
 
-// Origin is when something happened that a line tells of, if it was at a place.
+// Origin returns the time of emission, in seconds, that the line implies for a source at the given position.
 func (w *Line) Origin(at ground.Vec) float64 {
 	if w.speed == 0 {
 		return w.T
@@ -191,7 +197,7 @@ func (w *Line) Origin(at ground.Vec) float64 {
 	return w.T - num.Norm3(w.At[0]-at[0], w.At[1]-at[1], w.At[2]-at[2])/w.speed
 }
 
-// PlaceOf is the place that the first of some lines names, or at which the first two cross.
+// PlaceOf returns the position that the first line determines or, failing that, the intersection of the first two.
 func PlaceOf(ws []Line) (x, y float64, ok bool) {
 	if len(ws) == 0 {
 		return 0, 0, false
@@ -199,7 +205,7 @@ func PlaceOf(ws []Line) (x, y float64, ok bool) {
 	w := &ws[0]
 	x, y = w.At[0], w.At[1]
 	switch {
-	case w.named:
+	case w.hasPosition:
 	case w.sigmaAz > 0 && w.sigmaR > 0:
 		sa, ca := num.Sincos(w.az)
 		x += float64(w.r * (num.Mul(sa, w.east[0]) + num.Mul(ca, w.north[0])))
@@ -212,8 +218,8 @@ func PlaceOf(ws []Line) (x, y float64, ok bool) {
 	return x, y, true
 }
 
-// Intersection is where two directions cross in the plane, if they do so ahead of both at more than three sigmas'
-// angle.
+// Intersection returns the point at which two bearings cross in the plane. ok is false unless they cross ahead of both
+// sensors, within 1,000 km, and at an angle of more than three sigmas.
 func Intersection(a, b *Line) (x, y float64, ok bool) {
 	way := func(w *Line) (x, y float64) {
 		sa, ca := num.Sincos(w.az)

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// TestLooks catches a measurement model whose derivatives are not those of its prediction: every kind of witness,
-// around where it points at.
+// TestLooks catches a measurement model whose Jacobian differs from the numerical derivative of its prediction, for
+// every kind of sensor.
 func TestLooks(t *testing.T) {
 	gun := ground.Vec{1000, 6000, 0}
 	seen := 0
@@ -31,7 +31,7 @@ func TestLooks(t *testing.T) {
 				f = FlightOf(e.Detection)
 			}
 			lines := append(from.Read(e.Detection, f), tremors[n]...)
-			// a station's first waves speak for all
+			// A seismic station's first onset carries the line, so its later onsets may have none.
 			if says += len(lines); len(lines) == 0 && e.Detection.Modality != treaty.ModalitySeismic {
 				t.Errorf("%s: says nothing", name)
 			}
@@ -53,7 +53,7 @@ func TestLooks(t *testing.T) {
 					x.Residuals(&up, &hi)
 					x.Residuals(&down, &lo)
 					for l := range n {
-						got := -(hi[l].R - lo[l].R) / (2 * step) // measured less predicted
+						got := -(hi[l].R - lo[l].R) / (2 * step) // R is measured minus predicted, hence the sign
 						if want := *numbers(&ls[l].By)[k]; math.Abs(got-want) > 1e-5*math.Abs(want)+1e-9 {
 							t.Errorf("%s, line %d by number %d: %g, by differences %g", name, l, k, want, got)
 						}

@@ -8,12 +8,12 @@ import (
 	"truceline/treaty"
 )
 
-// Two liars tell of a drone 1.7 km from where four nations saw it. A fifth was sure of it half a minute later, when it
-// might have come from either place. Would catch a finding whose place and time are the liars'.
+// Two liars report a drone 1.7 km from where four nations saw it. A fifth nation confirms it 30 s later, when it gates
+// with both places. Would catch a finding with the liars' place and time.
 func TestLateWitnessLeavesNoPlaceToLiars(t *testing.T) {
 	saw := func(nation treaty.Nation, north float64, after time.Duration) Act {
 		return Act{sighting: sighting{
-			What: treaty.ActFlight, Nation: nation, class: treaty.ClassUAV, owner: -1, speed: 28,
+			What: treaty.ActFlight, Nation: nation, class: treaty.ClassUAV, owner: -1, speedMps: 28,
 			t: treaty.Time(1e18).Add(after * time.Second), place: ground.Vec{north, 0, 0},
 		}}
 	}

@@ -6,11 +6,11 @@ import (
 	"truceline/treaty"
 )
 
-// A liar can report an act between two true ones, or one so fast that it may be either. The acts of e+1 nations include
-// an honest one, so an event takes in only what may be the same as so many.
+// A liar can merge two real acts by reporting one between them, or one so fast that it gates with both. Any e+1 nations
+// include an honest one, so an event accepts only acts that gate with the acts of e+1 nations.
 
-// narrow returns the acts of a group that may be the same as those of e more nations than the first, around whose act
-// the group was gathered. It chooses the acts that keep most nations in the group, so that a liar cannot split it.
+// narrow returns the acts of group that also gate with the acts of e nations other than first, whose act seeded the
+// group. It picks the e acts that keep the most nations, so that a liar cannot split the group.
 func narrow(as []Act, group []int, first treaty.Nation, e int) []int {
 	asked := []treaty.Nation{first}
 	for range e {
@@ -36,7 +36,7 @@ func narrow(as []Act, group []int, first treaty.Nation, e int) []int {
 	return group
 }
 
-// nationsOf counts the nations of a group, whose acts are ordered by nation.
+// nationsOf returns the number of nations in a group, whose acts must be ordered by nation.
 func nationsOf(as []Act, group []int) (n int) {
 	for i, k := range group {
 		if i == 0 || as[group[i-1]].Nation != as[k].Nation {
@@ -46,7 +46,7 @@ func nationsOf(as []Act, group []int) (n int) {
 	return n
 }
 
-// withinReach reports whether a sighting may be the same as most of some nations' acts.
+// withinReach reports whether the sighting m gates with more than half of the acts.
 func withinReach(acts []Act, m *sighting) bool {
 	same := 0
 	for i := range acts {

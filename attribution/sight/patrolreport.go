@@ -12,16 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// A patrol reports a howitzer once, by a compass and a guess of the distance, and the patrols of other nations pass
-// later. Such a report is an act of presence if a clause forbids the weapon everywhere that the report may mean. The
-// acts of several nations within sameshot.ReportWindow are one event if their places agree within their errors.
+// A patrol reports a howitzer once, with a compass bearing and an estimated distance, and other nations' patrols pass
+// later. Such a report is an act of presence if a clause forbids the weapon throughout the report's error region. The
+// acts of several nations within sameshot.ReportWindow are one event if their positions agree within their errors.
 
 const (
-	// sureReport is the least confidence of a report that counts, and reportOdds how likely its class then is.
-	sureReport, reportOdds = 800_000, 0.98
-	// guessedRange is the relative error, one sigma, of the distance to something that a person sees.
-	guessedRange = 0.2
-	// reportGate bounds the squared distance in sigmas between two reports of one weapon: 99.7 % of them pass.
+	// minReportConfidence is the lowest confidence, in parts per million, at which a report counts. reportProbability
+	// is then the assumed probability of its class.
+	minReportConfidence, reportProbability = 800_000, 0.98
+	// relativeRangeSigma is the relative error of a distance that a person estimates by eye.
+	relativeRangeSigma = 0.2
+	// reportGate bounds the squared Mahalanobis distance between two reports of one weapon: 99.7 % of true pairs pass.
 	reportGate = 11.8
 )
 
@@ -37,12 +38,14 @@ func (j *Finder) reportedWeapons(ev []*event.Evidence) (out []*JointAct) {
 			continue
 		}
 		a, ok := j.reportedAct(e)
-		if ok && !slices.ContainsFunc(acts, func(b Act) bool { return b.Nation == a.Nation && !a.surer(&b) && sameWeapon(&a, &b) }) {
+		if ok && !slices.ContainsFunc(acts, func(b Act) bool {
+			return b.Nation == a.Nation && !a.surer(&b) && sameWeapon(&a, &b)
+		}) {
 			acts = append(acts, a)
 			count[e.Nation]++
 		}
 	}
-	for len(out) < maxTogether {
+	for len(out) < maxJointActs {
 		best := &JointAct{}
 		for i := range acts {
 			if g := reportsAround(&acts[i], acts); len(g.Acts) > len(best.Acts) {
@@ -54,49 +57,55 @@ func (j *Finder) reportedWeapons(ev []*event.Evidence) (out []*JointAct) {
 		}
 		best.findMiddleReport()
 		acts = slices.DeleteFunc(acts, func(a Act) bool {
-			return slices.ContainsFunc(best.Acts, func(b Act) bool { return a.ref == b.ref }) || sameWeapon(&a, &best.middle)
+			return slices.ContainsFunc(best.Acts, func(b Act) bool { return a.ref == b.ref }) ||
+				sameWeapon(&a, &best.middle)
 		})
 		out = append(out, best)
 	}
 	return out
 }
 
-// reportedAct returns the act that one report shows by itself.
+// reportedAct converts a single report to an act of presence. ok is false unless the report clearly shows a forbidden
+// weapon.
 func (j *Finder) reportedAct(e *event.Evidence) (a Act, ok bool) {
 	d := e.Detection
-	if !d.Class.IsHeavyWeapon() || d.Confidence < sureReport || !event.Counts(j.accord, d) ||
+	if !d.Class.IsHeavyWeapon() || d.Confidence < minReportConfidence || !event.Counts(j.accord, d) ||
 		d.Time.SigmaNs > int64(sameshot.ReportWindow/2) {
 		return a, false
 	}
 	placed := *d
 	if h := d.Human; h != nil && h.Azimuth != nil && h.DistanceMaxMm > 0 {
 		mm := (h.DistanceMinMm + h.DistanceMaxMm) / 2
-		variance := num.Sq(num.Mul(guessedRange, float64(mm))) + num.Sq(float64(h.DistanceMaxMm-h.DistanceMinMm))/12
-		placed.RangeBearing = &treaty.RangeBearing{Azimuth: *h.Azimuth, RangeMm: mm, SigmaRangeMm: num.Round(math.Sqrt(variance))}
+		variance := num.Sq(num.Mul(relativeRangeSigma, float64(mm))) +
+			num.Sq(float64(h.DistanceMaxMm-h.DistanceMinMm))/12
+		placed.RangeBearing = &treaty.RangeBearing{
+			Azimuth: *h.Azimuth, RangeMm: mm, SigmaRangeMm: num.Round(math.Sqrt(variance)),
+		}
 	}
 	if placed.Location == nil && placed.RangeBearing == nil {
 		return a, false
 	}
-	w := &watcher{nation: e.Nation, modality: d.Modality, frame: ground.NewFrame(d.Pose.Position)}
+	w := &sensor{nation: e.Nation, modality: d.Modality, frame: ground.NewFrame(d.Pose.Position)}
 	p := w.plotOf(&event.Evidence{Ref: e.Ref, Detection: &placed})
 	c := fitLine([]plot{p}, p.t)
-	spots := j.atlas.At(&w.frame, p.t).Around(c.x, c.y, c.ee, c.en, c.nn, wholeWay)
-	a = Act{course: c, Holds: holders(spots), refs: []treaty.Ref{e.Ref}}
+	spots := j.atlas.At(&w.frame, p.t).Around(c.x, c.y, c.ee, c.en, c.nn, marginSigmas)
+	a = Act{course: c, Holds: leastControl(spots), refs: []treaty.Ref{e.Ref}}
 	a.sighting = sighting{
-		What: treaty.ActPresence, Nation: e.Nation, Sealed: e.Independent, by: w, class: d.Class, owner: -1, t: p.t,
+		What: treaty.ActPresence, Nation: e.Nation, Sealed: e.Independent, sensor: w, class: d.Class, owner: -1, t: p.t,
 		place: w.frame.Earth(c.x, c.y), ref: e.Ref,
 	}
 	a.Conduct = treaty.Conduct{
-		Act: treaty.ActPresence, Time: p.t, Weapons: []treaty.Hypothesis{{Class: d.Class, Odds: num.PPB(reportOdds)}},
+		Act: treaty.ActPresence, Time: p.t,
+		Weapons: []treaty.Hypothesis{{Class: d.Class, Odds: num.PPB(reportProbability)}},
 	}
 	for i := range spots {
 		a.Conduct.Places = append(a.Conduct.Places, spots[i].Treaty())
 	}
-	a.depth = binding(j.rules.Weigh(&a.Conduct, new(treaty.Docket)))
-	return a, a.depth > 0 && max(a.Holds[0], a.Holds[1]) >= convinced
+	a.probability = clauseProbability(j.rules.Weigh(&a.Conduct, new(treaty.Docket)))
+	return a, a.probability > 0 && max(a.Holds[0], a.Holds[1]) >= minProbability
 }
 
-// reportsAround returns each nation's surest report of the weapon of one report.
+// reportsAround returns a joint act with each nation's best report of the same weapon as seed.
 func reportsAround(seed *Act, acts []Act) *JointAct {
 	g := &JointAct{}
 	for i := range acts {
@@ -107,14 +116,15 @@ func reportsAround(seed *Act, acts []Act) *JointAct {
 	return g
 }
 
-// sameWeapon reports whether two reports may be of one weapon. Their classes may differ: each is forbidden there.
+// sameWeapon reports whether two reports gate as one weapon. Their classes may differ, because both are forbidden
+// there.
 func sameWeapon(a, b *Act) bool {
-	if !event.Within(a.t, b.t, sameshot.ReportWindow) || a.distance(b) > earshot {
+	if !event.Within(a.t, b.t, sameshot.ReportWindow) || a.distance(b) > earshotM {
 		return false
 	}
-	at := a.by.frame.Local(b.position())
+	at := a.sensor.frame.Local(b.position())
 	x, y := at[0]-a.course.x, at[1]-a.course.y
-	battery := num.Sq(nearby) / reportGate
+	battery := num.Sq(sameActRadiusM) / reportGate
 	ee, en, nn := a.course.ee+b.course.ee+battery, a.course.en+b.course.en, a.course.nn+b.course.nn+battery
 	squared := num.Mul(nn, num.Sq(x)) - num.Mul(en+en, num.Mul(x, y)) + num.Mul(ee, num.Sq(y))
 	return squared <= num.Mul(reportGate, num.Mul(ee, nn)-num.Sq(en))
@@ -125,8 +135,8 @@ func (a *Act) distance(b *Act) float64 {
 	return num.Norm3(o[0], o[1], o[2])
 }
 
-// findMiddleReport takes the place of the report that is nearest to all others, and the median time and the commonest
-// class, so that a liar moves none of them far.
+// findMiddleReport sets g.middle to the position of the report nearest to all others, the median time and the most
+// frequent class, so that a liar cannot move any of them far.
 func (g *JointAct) findMiddleReport() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	least, most, class := math.Inf(1), 0, g.Acts[0].class

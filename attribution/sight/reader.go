@@ -9,21 +9,21 @@ import (
 	"truceline/treaty"
 )
 
-// Reader reads what detections say of a shot, in somebody's frame and seconds.
+// Reader converts detections to sight lines, in the caller's local frame and time base.
 type Reader struct {
 	Frame  *ground.Frame
-	Base   treaty.Time // at which the seconds begin
-	Sound  float64     // its speed, m/s
+	Base   treaty.Time // the time that is 0 s
+	Sound  float64     // speed of sound, m/s
 	Rock   Rock
-	Spread float64 // by which part the air leaves that open
+	Spread float64 // relative sigma of the speed of sound
 }
 
 func (s *Reader) seconds(t treaty.Time) float64 { return float64(t-s.Base) / 1e9 }
 
-// Read is what a detection says of a shot: one line, or both ends of a radar's track. f is that track's flight, where
-// it was computed.
+// Read returns the sight lines of a detection: at most one, or the two ends of a radar track. f is the track's fitted
+// trajectory, or nil.
 func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
-	if moves(d.Class) {
+	if isMover(d.Class) {
 		return nil
 	}
 	if d.Trajectory != nil {
@@ -35,42 +35,43 @@ func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
 	return nil
 }
 
-// moves reports whether a class is that of a vehicle, an aircraft, a bomb or a person, whose position says nothing of a
-// shot.
-func moves(c treaty.EventClass) bool {
+// isMover reports whether c is a vehicle, drone, person, aircraft or glide bomb, whose position does not locate a shot.
+func isMover(c treaty.EventClass) bool {
 	return c == treaty.ClassVehicle || c == treaty.ClassUAV || c == treaty.ClassPerson || c == treaty.ClassAircraft ||
 		c == treaty.ClassGlideBomb
 }
 
-// speeds reports whether a class is that of a shell, a bomb, a missile or an aircraft in flight.
-func speeds(c treaty.EventClass) bool {
-	return c == treaty.ClassProjectile || c == treaty.ClassMissile || c == treaty.ClassGlideBomb || c == treaty.ClassAircraft
+// isFastFlyer reports whether c is a shell, missile, glide bomb or aircraft.
+func isFastFlyer(c treaty.EventClass) bool {
+	return c == treaty.ClassProjectile || c == treaty.ClassMissile || c == treaty.ClassGlideBomb ||
+		c == treaty.ClassAircraft
 }
 
-// craterSigma is the least that a crater's azimuth is off by, radians: 5 degrees.
-const craterSigma = 0.087
+// craterSigmaRad is the smallest error of an azimuth from crater analysis: 5 degrees.
+const craterSigmaRad = 0.087
 
-// Infrasound that bends back from above has a celerity of 300 m/s, +-20 (Blom et al. 2015).
-const infraSpeed, infraSpread = 300.0, 0.067
+// Infrasound refracted by the upper atmosphere has a celerity of 300 ± 20 m/s (Blom et al. 2015).
+const infraSpeedMps, infraSpread = 300.0, 0.067
 
-// line is what any other detection than a track says; false where that is nothing of a shot's place.
+// line converts a detection other than a track. ok is false if the detection does not constrain a shot's position.
 func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
-	// The plot of a missile or a shell in flight says where that is, and not where it was fired.
-	if d.Class == treaty.ClassIllumination || speeds(d.Class) && d.Arrival == nil && d.Human == nil {
+	// The plot of a missile or shell in flight gives its current position, not its point of origin.
+	if d.Class == treaty.ClassIllumination || isFastFlyer(d.Class) && d.Arrival == nil && d.Human == nil {
 		return w, false
 	}
 	w = Line{
 		At: s.Frame.Local(d.Pose.Position),
-		T:  s.seconds(d.Time.Value), SigmaT: math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(0.1)), early: 2,
-		late: 2,
+		T:  s.seconds(d.Time.Value), SigmaT: math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(0.1)), earlyS: 2,
+		lateS: 2,
 	}
 	w.east, w.north = s.Frame.Axes(d.Pose.Position)
 	switch {
 	case Infrasound(d):
-		w.speed, w.spread = infraSpeed, infraSpread
+		w.speed, w.spread = infraSpeedMps, infraSpread
 	case d.Modality == treaty.ModalityAcoustic:
 		w.speed, w.spread = s.Sound, s.Spread
-	case d.Modality == treaty.ModalitySeismic && d.Arrival != nil: // it takes two of them to tell anything (tremor.go)
+	// A single seismic onset gives no range. Tremors pairs them (seismic.go).
+	case d.Modality == treaty.ModalitySeismic && d.Arrival != nil:
 		return w, false
 	}
 	aim := func(a treaty.Angle) { w.az, w.sigmaAz = float64(a.Urad)/1e6, float64(a.SigmaUrad)/1e6 }
@@ -86,23 +87,23 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		}
 		switch {
 		case event.Heard(d):
-			w.SigmaT = 0 // its time is in the fit as an arrival's
-		case w.speed == s.Sound: // the shock wave of a bullet comes from its path, not from the gun
+			w.SigmaT = 0 // the fit already uses this time as an arrival
+		case w.speed == s.Sound: // a bullet's shock wave comes from its path, not from the gun
 			return w, false
 		}
-		// which is so slow that its time alone fits anything
-		return w, w.sigmaAz > 0 || w.SigmaT > 0 && w.speed != infraSpeed
+		// Infrasound needs a bearing: its travel time is so uncertain that a time alone would fit any shot.
+		return w, w.sigmaAz > 0 || w.SigmaT > 0 && w.speed != infraSpeedMps
 	case d.Location != nil:
 		w.setPlace(s, &d.Location.Position, d.Location.Covariance)
 		w.End = EndSaid(d)
 	case d.Thermal != nil:
-		// Uniform over the pixel, and the satellite's own error. It burns for hours, and much that burns was not fired:
-		// what it says counts half.
+		// The variance is that of a uniform distribution over the pixel, plus the satellite's own error. It is doubled,
+		// because fires burn for hours and many are not caused by weapons.
 		t := d.Thermal
-		w.At, w.named = s.Frame.Local(t.Position), true
+		w.At, w.hasPosition = s.Frame.Local(t.Position), true
 		w.ee = float64(2 * (num.Sq(float64(t.ScanM))/12 + num.Sq(75)))
 		w.nn = float64(2 * (num.Sq(float64(t.TrackM))/12 + num.Sq(75)))
-		w.SigmaT, w.early, w.late = 0, 3*3600, 60
+		w.SigmaT, w.earlyS, w.lateS = 0, 3*3600, 60
 	case d.Human != nil:
 		return w.readReport(d)
 	default:
@@ -111,24 +112,24 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 	return w, true
 }
 
-// readReport is what a person says. A crater (FOUND, with an azimuth along which the round came) points back at the gun
-// to 5 degrees at best (ATP 3-09.12). Heard distances are guessed too short, and to a third (ARL-TR-6520); a log book's
-// times are good to some minutes.
+// readReport converts a human report. A crater (FOUND, with the azimuth from which the round came) points to the gun
+// within 5 degrees at best (ATP 3-09.12). Listeners underestimate distances, with a sigma of a third (ARL-TR-6520).
+// Times in a log book are good to a few minutes.
 func (w *Line) readReport(d *treaty.Detection) (Line, bool) {
 	h := d.Human
-	w.early, w.late = 300, 300
+	w.earlyS, w.lateS = 300, 300
 	w.SigmaT, w.speed, w.spread = math.Sqrt(num.Sq(w.SigmaT)+num.Sq(100)), 0, 0
 	if h.Azimuth != nil {
 		w.az, w.sigmaAz = float64(h.Azimuth.Urad)/1e6, float64(h.Azimuth.SigmaUrad)/1e6
 		if h.Observation == "FOUND" {
-			w.sigmaAz, w.End = max(w.sigmaAz, craterSigma), Muzzle
+			w.sigmaAz, w.End = max(w.sigmaAz, craterSigmaRad), Muzzle
 			w.round = &round{lands: w.At}
 		}
 	}
 	if h.DistanceMaxMm > 0 && h.Observation != "FOUND" {
 		hi := float64(h.DistanceMaxMm) / 1000
 		lo := max(float64(h.DistanceMinMm)/1000, float64(hi/4))
-		w.guessed = true
+		w.logRange = true
 		w.r = float64((num.Log(lo)+num.Log(hi))/2) + 0.1
 		w.sigmaR = math.Sqrt(num.Sq(0.35) + num.Sq(num.Log(hi/lo))/12)
 	}
@@ -136,19 +137,19 @@ func (w *Line) readReport(d *treaty.Detection) (Line, bool) {
 }
 
 func (w *Line) setPlace(s *Reader, p *treaty.Position, c treaty.Covariance) {
-	w.At, w.named = s.Frame.Local(*p), true
+	w.At, w.hasPosition = s.Frame.Local(*p), true
 	w.ee, w.en, w.nn = float64(c.EE)/1e6, float64(c.EN)/1e6, float64(c.NN)/1e6
 	w.speed = 0
 }
 
-// ends are both ends of a radar's track: as its plots give them, or else as the radar states them.
+// ends returns the origin and impact of a radar track: from the fitted trajectory f, or else as the radar reports them.
 func (s *Reader) ends(d *treaty.Detection, f *Flight) []Line {
 	out := s.endpoints(d, f)
-	// A launch point alone is a finished report, which is taken at its word.
+	// A launch point without plots or an impact has no flight to check, and is accepted as reported.
 	if len(out) > 1 || len(out) == 1 && len(d.Trajectory.Points) > 0 {
-		r := &round{rose: climbs(d), landsOff: -1}
+		r := &round{rose: climbs(d), landsSigmaM: -1}
 		if last := &out[len(out)-1]; last.End == Landing {
-			r.lands, r.landsOff = last.At, math.Sqrt(last.Spread2()/2)
+			r.lands, r.landsSigmaM = last.At, math.Sqrt(last.Spread2()/2)
 		}
 		out[0].round = r
 	}
@@ -159,8 +160,8 @@ func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	t := d.Trajectory
 	add := func(at End, when treaty.Time, p treaty.Position, ee, en, nn, sigma float64) {
 		out = append(out, Line{
-			End: at, At: s.Frame.Local(p), named: true, Flight: f, ee: ee, en: en, nn: nn,
-			T: s.seconds(when), SigmaT: sigma, early: 3, late: 3,
+			End: at, At: s.Frame.Local(p), hasPosition: true, Flight: f, ee: ee, en: en, nn: nn,
+			T: s.seconds(when), SigmaT: sigma, earlyS: 3, lateS: 3,
 		})
 	}
 	if f != nil {
@@ -172,39 +173,40 @@ func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	if len(t.Points) > 0 {
 		first = t.Points[0].Time
 	}
-	// A radar sees a shell some seconds after the shot; how long it flies, it does not say.
+	// A radar acquires a shell a few seconds after the shot, and does not report the time of flight.
 	if l := t.Launch; l != nil {
 		add(Muzzle, first, l.Position, float64(l.Covariance.EE)/1e6, float64(l.Covariance.EN)/1e6,
 			float64(l.Covariance.NN)/1e6, 5)
 		out[0].T -= 4
-		out[0].early = 25
+		out[0].earlyS = 25
 	}
 	if l := t.Impact; l != nil {
 		add(Landing, first, l.Position, float64(l.Covariance.EE)/1e6, float64(l.Covariance.EN)/1e6,
 			float64(l.Covariance.NN)/1e6, 0)
-		out[len(out)-1].late = 150
+		out[len(out)-1].lateS = 150
 	}
 	return out
 }
 
-// Infrasound reports whether a detection is of infrasound: microphones that are made for it may be reported as any others.
+// Infrasound reports whether d is an infrasound detection. It also checks the phase, because an infrasound microphone
+// may be reported as an ordinary one.
 func Infrasound(d *treaty.Detection) bool {
 	return d.Modality == treaty.ModalityInfrasound || d.Arrival != nil && d.Arrival.Phase == treaty.PhaseInfrasound
 }
 
-// HasLine reports whether a detection tells more than a lone microphone does.
+// HasLine reports whether d may give a sight line. Statuses, gaps and arrivals without a bearing do not.
 func HasLine(d *treaty.Detection) bool {
 	return d.Status == nil && d.Gap == nil && !(event.Heard(d) && d.Arrival.BackAzimuth == nil)
 }
 
-// OfFlight reports whether a detection is of a drone, or is an air radar's of anything but a shell. Where the sky is
-// watched there are so many that they would crowd out the evidence of fire.
+// OfFlight reports whether d is a drone, or an air radar's detection of anything but a shell. Such detections are so
+// numerous under air surveillance that they would crowd out the evidence of fire.
 func OfFlight(d *treaty.Detection) bool {
 	return d.Class == treaty.ClassUAV || d.Modality == treaty.ModalityRadar && event.Airborne(d) && !MayBeBallistic(d)
 }
 
-// TellsOfFire reports whether a detection is of a shot by its own account. Radars and cameras report all that moves, and
-// most of it is none: that may fit an event, but makes none.
+// TellsOfFire reports whether d's own class or trajectory indicates fire. Radars and cameras report every moving
+// object, so an unclassified detection may corroborate an event but cannot start one.
 func TellsOfFire(d *treaty.Detection) bool {
 	switch d.Class {
 	case treaty.ClassUndetermined, treaty.ClassOther, treaty.ClassThermal:
@@ -213,8 +215,8 @@ func TellsOfFire(d *treaty.Detection) bool {
 	return true
 }
 
-// OnlySeen reports whether somebody only saw a weapon, or a picture shows one. It may be parked: it says where a gun is
-// that was fired, and not that it was. Whoever found a crater, or heard a gun, says more.
+// OnlySeen reports whether d is a sighting or an image of a weapon, with no sign of firing. The weapon may be parked,
+// so d can locate a shot but does not prove one. A crater or a heard shot does indicate fire.
 func OnlySeen(d *treaty.Detection) bool {
 	switch d.Class {
 	case treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery, treaty.ClassSmallArms:

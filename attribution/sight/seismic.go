@@ -10,36 +10,35 @@ import (
 	"truceline/treaty"
 )
 
-// An explosion shakes the ground, and its P wave arrives before its S wave: by 0.11 s for each kilometre where the rock
-// is as most is. So the two together say how far off it was and when. One alone says nothing: a station that listens
-// for explosions triggers some times an hour, and whatever was heard elsewhere would find one of those that fits.
+// An explosion's P wave precedes its S wave by about 0.11 s per kilometre in typical rock, so the pair gives a range
+// and an origin time. A single onset is not used: a station triggers several times an hour, so some onset would fit any
+// blast by chance.
 
-// Rock is how fast waves go below a region, m/s.
+// Rock holds the speeds of a region's P and S waves, in m/s.
 type Rock struct{ P, S float64 }
 
-// RockOf is what an accord says of it.
+// RockOf returns the seismic wave speeds that the accord specifies.
 func RockOf(a *treaty.Accord) Rock {
 	p, s := a.Policy.SeismicWaves()
 	return Rock{float64(p) / 1000, float64(s) / 1000}
 }
 
 const (
-	// TremorReach is how far off a station feels an explosion, metres.
+	// TremorReach is the greatest range at which a seismic station detects an explosion, in metres.
 	TremorReach = 250_000.0
-	// regionSigma is by which part the waves of a region may be faster or slower than the accord says, and waySpread by
-	// how much more or less so on the way to one station.
-	regionSigma, waySpread = 0.04, 0.02
-	// siteSigma is by how much the ground below one station holds either wave up more than below others, seconds. lateS
-	// is by how much all S waves may seem later than they are: soft ground holds them up more, and the end of the P
-	// wave hides how they begin.
-	siteSigma, lateS = 0.15, 0.3
-	// tremorTries is how many onsets after a P wave may be its S wave: others triggered in between.
+	// regionSigma is the relative error of the accord's wave speeds over the whole region. pathSigma is the additional
+	// relative error along the path to one station.
+	regionSigma, pathSigma = 0.04, 0.02
+	// siteSigmaS is the sigma of the delay in the ground below one station. sWaveDelayS is the sigma of a delay common
+	// to all S picks: soft ground slows S waves more, and the P coda hides their onset.
+	siteSigmaS, sWaveDelayS = 0.15, 0.3
+	// tremorTries is the number of onsets after a P wave that are tried as its S wave, since false triggers may
+	// intervene.
 	tremorTries = 3
 )
 
-// Tremors are what the onsets of seismic stations say two by two, by the place in ev of the first. Pickers seldom know
-// which wave they have found: any two of a station that are no further apart than the waves can be are taken for a
-// pair, and the fit decides.
+// Tremors pairs each station's onsets into P-S lines, keyed by the index in ev of the earlier onset. Pickers seldom
+// identify the phase, so any two onsets with a plausible lag form a pair, and the fit selects among them.
 func (s *Reader) Tremors(ev []*event.Evidence, onsets []int) map[int][]Line {
 	var felt []int
 	for _, i := range onsets {
@@ -69,52 +68,54 @@ func (s *Reader) Tremors(ev []*event.Evidence, onsets []int) map[int][]Line {
 	return out
 }
 
-// tremor is what a P wave and the S wave after it say; false where they cannot be that.
+// tremor returns the line for a P onset and a later S onset. ok is false if they cannot be such a pair.
 func (s *Reader) tremor(p, after *treaty.Detection) (w Line, ok bool) {
 	apart := after.Time.Value.Sub(p.Time.Value).Seconds()
-	metres := s.Rock.P / (s.Rock.P/s.Rock.S - 1) // for each second between them
+	metres := s.Rock.P / (s.Rock.P/s.Rock.S - 1) // range per second of lag
 	r := num.Mul(apart, metres)
 	if p.Arrival.Phase == treaty.PhaseS || r <= 0 || r > TremorReach {
 		return w, false
 	}
 	sigmaP, sigmaS := float64(p.Time.SigmaNs)/1e9, float64(after.Time.SigmaNs)/1e9
-	pick := math.Sqrt(num.Sq(sigmaP) + num.Sq(sigmaS) + float64(2*num.Sq(siteSigma)))
-	own := math.Sqrt(num.Sq(num.Mul(pick, metres)) + num.Sq(num.Mul(waySpread, r)))
-	shared := math.Sqrt(num.Sq(num.Mul(lateS, metres)) + num.Sq(num.Mul(regionSigma, r)))
+	pick := math.Sqrt(num.Sq(sigmaP) + num.Sq(sigmaS) + float64(2*num.Sq(siteSigmaS)))
+	own := math.Sqrt(num.Sq(num.Mul(pick, metres)) + num.Sq(num.Mul(pathSigma, r)))
+	shared := math.Sqrt(num.Sq(num.Mul(sWaveDelayS, metres)) + num.Sq(num.Mul(regionSigma, r)))
 	return Line{
-		At: s.Frame.Local(p.Pose.Position), r: r, sigmaR: math.Sqrt(num.Sq(own) + num.Sq(shared)), ownR: own,
-		T: s.seconds(p.Time.Value), SigmaT: math.Sqrt(num.Sq(sigmaP) + num.Sq(siteSigma)), early: 2, late: 2,
-		speed: s.Rock.P, spread: math.Sqrt(num.Sq(waySpread) + num.Sq(regionSigma)), felt: true, perSecond: metres,
+		At: s.Frame.Local(p.Pose.Position), r: r, sigmaR: math.Sqrt(num.Sq(own) + num.Sq(shared)), ownSigmaR: own,
+		T: s.seconds(p.Time.Value), SigmaT: math.Sqrt(num.Sq(sigmaP) + num.Sq(siteSigmaS)), earlyS: 2, lateS: 2,
+		speed: s.Rock.P, spread: math.Sqrt(num.Sq(pathSigma) + num.Sq(regionSigma)),
+		seismic: true, rangePerLagMps: metres,
 	}, true
 }
 
-// Own leaves of what a station's line may be off by only its own part. Whoever asks what all stations together say
-// counts the other part once, by SharedErrors.
+// Own reduces a seismic line's errors to those of its own station. A caller that combines stations then adds the common
+// errors once, with SharedErrors.
 func (w *Line) Own() {
-	if w.felt {
-		w.sigmaR, w.spread = w.ownR, waySpread
+	if w.seismic {
+		w.sigmaR, w.spread = w.ownSigmaR, pathSigma
 	}
 }
 
-// SharedErrors make a station's line what it would be if something that all stations are off by were one sigma more.
+// SharedErrors has a function for each error that all seismic stations share. Each shifts a line by one sigma of that
+// error.
 var SharedErrors = [...]func(w *Line){
 	func(w *Line) {
-		if w.felt {
+		if w.seismic {
 			w.speed, w.r = num.Mul(w.speed, 1+regionSigma), num.Mul(w.r, 1+regionSigma)
 		}
 	},
 	func(w *Line) {
-		if w.felt {
-			w.r = max(0, w.r-num.Mul(lateS, w.perSecond))
+		if w.seismic {
+			w.r = max(0, w.r-num.Mul(sWaveDelayS, w.rangePerLagMps))
 		}
 	},
 }
 
-// Felt reports whether a line is of a station that felt the ground shake.
-func (w *Line) Felt() bool { return w.felt }
+// Felt reports whether the line comes from a seismic station.
+func (w *Line) Felt() bool { return w.seismic }
 
-// Crossings are the two places that are as far from two stations as these say, or the one between or beside them where
-// no place is.
+// Crossings returns the two intersections of two stations' range circles. If the circles do not meet, it returns one
+// point on the stations' baseline twice.
 func Crossings(a, b *Line) (at [2][2]float64) {
 	dx, dy := b.At[0]-a.At[0], b.At[1]-a.At[1]
 	far := max(1, math.Sqrt(num.Sq(dx)+num.Sq(dy)))
@@ -129,8 +130,7 @@ func Crossings(a, b *Line) (at [2][2]float64) {
 	}
 }
 
-// SameTremor reports whether two stations may have felt the same thing: what each says of when it was is not too
-// different.
+// SameTremor reports whether the origin times of two seismic lines agree within four sigmas.
 func SameTremor(a, b *Line) bool {
 	when := func(w *Line) (t, v float64) {
 		return w.T - w.r/w.speed, num.Sq(w.SigmaT) + num.Sq(w.sigmaR/w.speed)

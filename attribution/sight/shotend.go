@@ -2,16 +2,17 @@ package sight
 
 import "truceline/treaty"
 
-// End is which end of a shot something speaks of.
+// End identifies the end of a trajectory that a detection refers to.
 type End int
 
 const (
-	Either  End = iota // nobody can tell
-	Muzzle             // where it was fired
-	Landing            // where the shell came down
+	Either  End = iota // unknown: the launch or the impact
+	Muzzle             // the point of origin
+	Landing            // the point of impact
 )
 
-// EndSaid is which end of a shot a detection says it comes from. Most microphones only hear a bang.
+// EndSaid returns the end of the trajectory that a detection reports. Most microphones cannot classify, and give
+// Either.
 func EndSaid(d *treaty.Detection) End {
 	if d.Arrival != nil {
 		switch d.Arrival.Phase {

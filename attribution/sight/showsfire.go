@@ -8,32 +8,32 @@ import (
 	"truceline/treaty"
 )
 
-// A sight line that fits a blast and calls it fire may still be about something else: a radar extrapolates a falling
-// bomb back to a gun that does not exist, and an observer's gun may stand beyond the impact of its own shell.
+// A sight line that fits a blast and reports fire may still be wrong. A radar can extrapolate a falling bomb back to a
+// gun that does not exist, and the gun that an observer heard may stand beyond the impact of its own shell.
 
 // round is a projectile's flight, as a track or a crater shows it.
 type round struct {
-	rose     bool       // it was seen to climb from the ground
-	lands    ground.Vec // where it comes down
-	landsOff float64    // the sigma of that, metres; negative: the place is unknown
+	rose        bool       // set if the track climbs from the ground
+	lands       ground.Vec // point of impact
+	landsSigmaM float64    // sigma of lands; negative if the impact is unknown
 }
 
 const (
-	// sharpTime is the largest sigma, in seconds, of a time that ties a direction to one blast.
-	sharpTime = 2
-	// footprintSigmas is how far from a vague report its subject may lie.
+	// sharpTimeS is the largest time sigma at which a bearing is tied to a single blast.
+	sharpTimeS = 2
+	// footprintSigmas is the size of a vague report's error region, in sigmas.
 	footprintSigmas = 2.5
-	// earshot is how far away the subject of a report without a distance may be, metres.
-	earshot = 15_000
-	// leastClimb is the smallest gain of height that shows a launch, metres.
-	leastClimb = 100
+	// earshotM is the greatest assumed range of a report without a distance.
+	earshotM = 15_000
+	// minClimbM is the smallest gain of height that shows a launch.
+	minClimbM = 100
 )
 
-// Vague reports whether a line has neither a place nor a sharp time, so that it may fit several blasts.
-func (w *Line) Vague() bool { return !w.NamesPlace() && (w.SigmaT == 0 || w.SigmaT > sharpTime) }
+// Vague reports whether the line has neither a position nor a precise time, so that it may fit several blasts.
+func (w *Line) Vague() bool { return !w.NamesPlace() && (w.SigmaT == 0 || w.SigmaT > sharpTimeS) }
 
-// ShowsFire reports whether a line that says fire can be held against the party on whose ground a blast was. overLine
-// returns how far a point lies beyond the contact line from that ground, in metres.
+// ShowsFire reports whether a line that reports fire can be held against the party on whose ground the blast was.
+// overLine returns how far a point lies beyond the contact line from that ground, in metres.
 func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	if w.round != nil {
 		return w.round.rose || w.LandsOver(overLine)
@@ -48,24 +48,24 @@ func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	return true
 }
 
-// LandsOver reports whether the round that a line tells of surely comes down beyond the contact line.
+// LandsOver reports whether the line's round lands beyond the contact line by more than two sigmas.
 func (w *Line) LandsOver(overLine func(ground.Vec) float64) bool {
 	r := w.round
-	return r != nil && r.landsOff >= 0 && overLine(r.lands) > float64(2*r.landsOff)
+	return r != nil && r.landsSigmaM >= 0 && overLine(r.lands) > float64(2*r.landsSigmaM)
 }
 
-// Lands returns where the round that a line tells of comes down, and the sigma of that in metres, if it is known.
+// Lands returns the impact point of the round whose origin the line gives, and its sigma in metres, if they are known.
 func (w *Line) Lands() (at ground.Vec, sigma float64, known bool) {
-	if r := w.round; r != nil && r.landsOff >= 0 && w.End == Muzzle {
-		return r.lands, r.landsOff, true
+	if r := w.round; r != nil && r.landsSigmaM >= 0 && w.End == Muzzle {
+		return r.lands, r.landsSigmaM, true
 	}
 	return at, 0, false
 }
 
-// footprint returns points that outline the area in which the subject of a vague line may lie.
+// footprint returns points that outline the error region of a vague line.
 func (w *Line) footprint() (out []ground.Vec) {
-	near, far := 0.0, float64(earshot)
-	if w.guessed {
+	near, far := 0.0, float64(earshotM)
+	if w.logRange {
 		near, far = num.Exp(w.r-num.Mul(footprintSigmas, w.sigmaR)), num.Exp(w.r+num.Mul(footprintSigmas, w.sigmaR))
 	}
 	half := math.Pi
@@ -86,15 +86,15 @@ func (w *Line) footprint() (out []ground.Vec) {
 	return out
 }
 
-// climbs reports whether a track shows a launch: it gains more height than its errors explain, and at least half of
-// the height above the radar at which it begins. A bomb that is tossed from an aircraft gains less.
+// climbs reports whether a track shows a launch: it gains more height than its errors explain, and at least half of its
+// initial height above the radar. A bomb that is tossed from an aircraft gains less.
 func climbs(d *treaty.Detection) bool {
 	points := d.Trajectory.Points
 	for i := range points {
 		first, p := &points[0], &points[i]
 		gain := p.Position.HAEmm - first.Position.HAEmm
 		aloft := first.Position.HAEmm - d.Pose.Position.HAEmm
-		if gain >= max(int64(leastClimb*1000), int64(4*(first.SigmaMm+p.SigmaMm)), aloft/2) {
+		if gain >= max(int64(minClimbM*1000), int64(4*(first.SigmaMm+p.SigmaMm)), aloft/2) {
 			return true
 		}
 	}

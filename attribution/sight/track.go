@@ -10,29 +10,29 @@ import (
 	"truceline/treaty"
 )
 
-// track is one thing as one sensor followed it, or one of several that came from the same side: who is who among them
-// does not matter then.
+// track is the sequence of one sensor's plots of one object. Objects that came from the same side may be swapped within
+// it, which does not affect who crossed.
 type track struct {
-	plots []plot
-	home  int      // the party on whose ground it was first seen, an index; -1: on nobody's for sure
-	end   int      // the same of where it was last seen
-	mixed int      // plots before this one may be of another: their markings do not count
-	met   []*track // those others
-	owner int      // whose it is by its markings, an index; -1: nobody knows
+	plots          []plot
+	startParty     int      // index of the party that holds the ground at the track's start; -1 if uncertain
+	endParty       int      // like startParty, for the last plot
+	ambiguousUntil int      // plots before this index may be another object's, so their markings do not count
+	confusedWith   []*track // tracks that competed with this one for a plot
+	owner          int      // index of the party whose markings it bears; -1 if unknown
 }
 
 const (
-	// lostAfter is how long a track goes on without a plot, walkerLost that of somebody on foot. Longer, and who
-	// appears may be another than who vanished.
+	// A track is dropped after lostAfter without a plot, or walkerLost for a person on foot. After a longer gap, a new
+	// plot may be a different object.
 	lostAfter, walkerLost = 10 * time.Second, 30 * time.Second
-	// scan is how soon after another a plot shows another thing, or the same once more.
-	scan = time.Second
-	// Speeds (m/s) and acceleration (m/s²) of what drives, flies and walks.
-	groundSpeed, airSpeed, walkSpeed = 40.0, 80.0, 4.0
-	missileSpeed                     = 2500.0
-	agility                          = 4.0
-	// smooth is how far before and after a moment plots tell of it.
-	smooth = 6 * time.Second
+	// Plots less than scanInterval apart belong to one scan: they are different objects, or duplicates.
+	scanInterval = time.Second
+	// Top speeds of vehicles, drones, people and missiles, and the greatest acceleration of any target.
+	groundSpeedMps, airSpeedMps, walkSpeedMps = 40.0, 80.0, 4.0
+	missileSpeedMps                           = 2500.0
+	maxAccelMps2                              = 4.0
+	// smoothingWindow is the time on each side of a plot over which its course is fitted.
+	smoothingWindow = 6 * time.Second
 )
 
 func flies(c treaty.EventClass) bool { return c == treaty.ClassUAV }
@@ -40,49 +40,51 @@ func flies(c treaty.EventClass) bool { return c == treaty.ClassUAV }
 func speedOf(c treaty.EventClass) float64 {
 	switch c {
 	case treaty.ClassUAV:
-		return airSpeed
+		return airSpeedMps
 	case treaty.ClassPerson:
-		return walkSpeed
+		return walkSpeedMps
 	}
-	return groundSpeed
+	return groundSpeedMps
 }
 
-// topSpeed returns how fast the subject of a plot may move, if it is of a class.
+// topSpeed returns the greatest speed, in m/s, of the plotted object if it is of class c.
 func (p *plot) topSpeed(c treaty.EventClass) float64 {
 	if p.fast {
-		return missileSpeed
+		return missileSpeedMps
 	}
 	return speedOf(c)
 }
 
-// mostTakenFor is what most of the last plots take a thing for.
-func mostTakenFor(ps []plot) treaty.EventClass {
-	_, best := guesses(ps[max(0, len(ps)-6):])
+// majorityClass returns the most frequent class among the last six plots.
+func majorityClass(ps []plot) treaty.EventClass {
+	_, best := classHypotheses(ps[max(0, len(ps)-6):])
 	return best
 }
 
-// lost reports whether a track has gone on without a plot for too long.
+// lost reports whether, at time t, the track has had no plot for too long.
 func (tr *track) lost(t treaty.Time) bool {
 	idle := t.Sub(tr.last().t)
-	return idle > lostAfter && (idle > walkerLost || mostTakenFor(tr.plots) != treaty.ClassPerson)
+	return idle > lostAfter && (idle > walkerLost || majorityClass(tr.plots) != treaty.ClassPerson)
 }
 
 func seconds(d time.Duration) float64 { return float64(d) / 1e9 }
 
 func (tr *track) last() *plot { return &tr.plots[len(tr.plots)-1] }
 
-// before are a track's plots from before a plot's scan.
+// before returns the track's plots from before the scan of p.
 func (tr *track) before(p *plot) []plot {
-	if p.t.Sub(tr.last().t) < scan {
+	if p.t.Sub(tr.last().t) < scanInterval {
 		return tr.plots[:len(tr.plots)-1]
 	}
 	return tr.plots
 }
 
-// follow joins a sensor's plots into tracks. home says on whose ground a plot is. Where a plot may continue tracks that
-// came from different sides, or a track may be continued by two plots, nobody can say any more who came from where:
-// those tracks end, and new ones begin with nothing known. Vehicles that meet must not be swapped.
-func (w *watcher) follow(home func(p *plot) int) (out []*track) {
+// follow associates the sensor's plots into tracks. home returns the index of the party on whose ground a plot lies.
+//
+// If a plot gates with tracks from different sides, or two plots compete for a track of unknown origin, the association
+// is ambiguous. Those tracks then end and new ones start without a history, so that vehicles that meet are never
+// swapped.
+func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 	var open []*track
 	for i := range w.plots {
 		p := &w.plots[i]
@@ -90,40 +92,40 @@ func (w *watcher) follow(home func(p *plot) int) (out []*track) {
 		if slices.ContainsFunc(open, func(tr *track) bool { return tr.repeats(p) }) {
 			continue
 		}
-		takers := slices.DeleteFunc(slices.Clone(open), func(tr *track) bool {
+		candidates := slices.DeleteFunc(slices.Clone(open), func(tr *track) bool {
 			_, ok := offCourse(tr.before(p), p)
 			return !ok
 		})
-		var own *track // that p begins
-		switch best := nearest(takers, p); {
-		case len(takers) == 0:
-			own = &track{plots: []plot{*p}, home: home(p)}
-		case slices.ContainsFunc(takers, func(tr *track) bool {
-			return tr.home != takers[0].home
-		}), best == nil && takers[0].home < 0:
-			own = &track{plots: []plot{*p}, home: home(p)}
-			open = slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(takers, tr) })
-			for _, tr := range takers { // what this scan added to one of them is as unknown
+		var own *track // the new track that p starts, if any
+		switch best := nearest(candidates, p); {
+		case len(candidates) == 0:
+			own = &track{plots: []plot{*p}, startParty: home(p)}
+		case slices.ContainsFunc(candidates, func(tr *track) bool {
+			return tr.startParty != candidates[0].startParty
+		}), best == nil && candidates[0].startParty < 0:
+			own = &track{plots: []plot{*p}, startParty: home(p)}
+			open = slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(candidates, tr) })
+			for _, tr := range candidates { // plots that this scan already added are ambiguous too
 				if n := len(tr.before(p)); n < len(tr.plots) {
-					other := &track{plots: slices.Clone(tr.plots[n:]), home: home(tr.last())}
+					other := &track{plots: slices.Clone(tr.plots[n:]), startParty: home(tr.last())}
 					tr.plots = tr.plots[:n]
 					open, out = append(open, other), append(out, other)
 				}
 			}
-		case best == nil: // all that could be this one go on already: another one of theirs
-			own = &track{plots: []plot{*p}, home: takers[0].home}
+		case best == nil: // every candidate already has a plot in this scan: p is another object from their side
+			own = &track{plots: []plot{*p}, startParty: candidates[0].startParty}
 		default:
 			best.plots = append(best.plots, *p)
-			if best.home < 0 {
-				best.home = home(p)
+			if best.startParty < 0 {
+				best.startParty = home(p)
 			}
 		}
-		if len(takers) > 1 {
-			for _, tr := range takers {
-				tr.mixed = len(tr.plots)
-				for _, o := range takers {
-					if !slices.Contains(tr.met, o) {
-						tr.met = append(tr.met, o)
+		if len(candidates) > 1 {
+			for _, tr := range candidates {
+				tr.ambiguousUntil = len(tr.plots)
+				for _, o := range candidates {
+					if !slices.Contains(tr.confusedWith, o) {
+						tr.confusedWith = append(tr.confusedWith, o)
 					}
 				}
 			}
@@ -133,32 +135,34 @@ func (w *watcher) follow(home func(p *plot) int) (out []*track) {
 		}
 	}
 	for _, tr := range out {
-		tr.end = home(tr.last())
+		tr.endParty = home(tr.last())
 	}
 	for _, tr := range out {
-		if !slices.ContainsFunc(tr.met, func(o *track) bool { return !tr.goesWith(o) }) {
-			tr.mixed = 0
+		if !slices.ContainsFunc(tr.confusedWith, func(o *track) bool { return !tr.travelsWith(o) }) {
+			tr.ambiguousUntil = 0
 		}
 	}
 	return out
 }
 
-// goesWith reports whether two things on the ground came from one side and went to one: whose the one is, the other is as
-// well. Where drones come from says nothing, as they start anywhere.
-func (tr *track) goesWith(o *track) bool {
-	return tr == o || !flies(tr.last().class) && tr.home >= 0 && tr.home == o.home && tr.end == o.end
+// travelsWith reports whether two ground tracks start on the same side and end on the same side, so that they are taken
+// to have one owner. Drones never qualify, because they can take off anywhere.
+func (tr *track) travelsWith(o *track) bool {
+	return tr == o ||
+		!flies(tr.last().class) && tr.startParty >= 0 && tr.startParty == o.startParty && tr.endParty == o.endParty
 }
 
-// repeats reports whether a plot is the track's last once more: video has many a second.
+// repeats reports whether p duplicates the track's last plot. Video produces many plots per second.
 func (tr *track) repeats(p *plot) bool {
 	l := tr.last()
 	dt := p.t.Sub(l.t)
 	off := math.Sqrt(num.Sq(p.at[0]-l.at[0]) + num.Sq(p.at[1]-l.at[1]))
-	return dt < scan && dt > 0 && flies(l.class) == flies(p.class) &&
+	return dt < scanInterval && dt > 0 && flies(l.class) == flies(p.class) &&
 		off <= num.Mul(2, l.noise())+num.Mul(p.topSpeed(p.class)/2, seconds(dt))
 }
 
-// nearest is the track that a plot continues best, of those that have none from its scan yet; nil if all have.
+// nearest returns the track whose prediction is closest to p, among those without a plot in p's scan. It returns nil if
+// there is none.
 func nearest(trs []*track, p *plot) (best *track) {
 	least := 0.0
 	for _, tr := range trs {
@@ -171,7 +175,7 @@ func nearest(trs []*track, p *plot) (best *track) {
 	return best
 }
 
-// offCourse returns the distance of a plot from the prediction of some plots, and whether it may be their next.
+// offCourse returns the distance of p from the position that ps predict, and whether p is within the gate.
 func offCourse(ps []plot, p *plot) (off float64, ok bool) {
 	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) || ps[0].fast != p.fast {
 		return 0, false
@@ -180,32 +184,32 @@ func offCourse(ps []plot, p *plot) (off float64, ok bool) {
 	if len(recent) >= 3 && last.t.Sub(recent[0].t) >= 2*time.Second {
 		c := fit(recent)
 		off = p.distance(c.At(p.t))
-		return off, off <= c.Gate(p.t, p.noise(), agility)
+		return off, off <= c.Gate(p.t, p.noise(), maxAccelMps2)
 	}
-	// Without a course it may have gone anywhere at its top speed.
+	// Too few plots for a course: the object may have moved in any direction at its top speed.
 	c := fit(ps[len(ps)-1:])
 	off = p.distance(last.at)
-	reach := num.Mul(last.topSpeed(mostTakenFor(ps)), motion.Elapsed(last.t, p.t))
-	return off, off <= c.Gate(p.t, p.noise(), agility)+reach
+	reach := num.Mul(last.topSpeed(majorityClass(ps)), motion.Elapsed(last.t, p.t))
+	return off, off <= c.Gate(p.t, p.noise(), maxAccelMps2)+reach
 }
 
 // noise returns the radial error of a plot, in metres.
 func (p *plot) noise() float64 { return math.Sqrt(p.ee + p.nn) }
 
-// fit returns the course through some plots.
+// fit returns the least-squares course through the plots.
 func fit(ps []plot) motion.Course {
 	return motion.Fit(len(ps), func(i int) motion.Fix {
 		return motion.Fix{Time: ps[i].t, At: ps[i].at, Noise: ps[i].noise()}
 	})
 }
 
-// course is where and how fast something went at a moment, in the frame of who saw it.
+// course is an object's position (m) and velocity (m/s) at one time, in the sensor's frame.
 type course struct {
 	x, y, vx, vy float64
-	ee, en, nn   float64 // m²: of one plot, for what is off in one is mostly off in the next as well
+	ee, en, nn   float64 // covariance of a single plot, m²: errors are correlated, so averaging does not reduce it
 }
 
-// fitLine returns the course through some plots at a time, with their mean covariance.
+// fitLine returns the course through the plots at time t, with their mean covariance plus their largest bias.
 func fitLine(ps []plot, t treaty.Time) course {
 	line, n := fit(ps), float64(len(ps))
 	at := line.At(t)
@@ -213,19 +217,19 @@ func fitLine(ps []plot, t treaty.Time) course {
 	var common float64
 	for i := range ps {
 		p := &ps[i]
-		c.ee, c.en, c.nn, common = c.ee+p.ee/n, c.en+p.en/n, c.nn+p.nn/n, max(common, p.common)
+		c.ee, c.en, c.nn, common = c.ee+p.ee/n, c.en+p.en/n, c.nn+p.nn/n, max(common, p.biasM2)
 	}
 	c.ee, c.nn = c.ee+common, c.nn+common
 	return c
 }
 
-// at is the track's course at one of its plots.
+// at returns the smoothed course at plot i.
 func (tr *track) at(i int) course {
 	from, to := i, i+1
-	for from > 0 && tr.plots[i].t.Sub(tr.plots[from-1].t) <= smooth {
+	for from > 0 && tr.plots[i].t.Sub(tr.plots[from-1].t) <= smoothingWindow {
 		from--
 	}
-	for to < len(tr.plots) && tr.plots[to].t.Sub(tr.plots[i].t) <= smooth {
+	for to < len(tr.plots) && tr.plots[to].t.Sub(tr.plots[i].t) <= smoothingWindow {
 		to++
 	}
 	return fitLine(tr.plots[from:to], tr.plots[i].t)

@@ -10,45 +10,45 @@ import (
 	"truceline/treaty"
 )
 
-// A radar's plots are worth a calculation of our own: what the radar itself makes of them has its nation's word only,
-// and a covariance that nobody can check. But a flight costs as much as thousands of arrivals, and whoever sends tracks
-// decides how many. So the work is bounded by counts alone: of each nation so many flights a call, each from so many
-// plots, with long steps. What lies beyond is taken as a finished report, by the launch point that the radar states.
+// The judge fits a radar's plots itself, because it cannot check the radar's own solution and covariance. But one fit
+// costs as much as thousands of arrivals, and the sender chooses the number of tracks. These limits bound the work. For
+// further tracks the judge uses the launch point that the radar reports.
 const (
-	MaxFlights  = 8  // of one nation, a call: about 25 ms of a slow core
-	flightPlots = 16 // spread evenly over the track
-	flightStep  = 0.25
+	MaxFlights  = 8  // MaxFlights is the number of fits per nation and call: about 25 ms on a slow core.
+	flightPlots = 16 // plots per fit, spread evenly over the track
+	flightStepS = 0.25
 )
 
-// Priors of a flight of which nothing else is known. Half a step either way from the middle of ln K lie the shells of
-// the 155 mm gun (2.1e-4 m²/kg) and the 120 mm mortar (3.5e-4), two sigmas off the 82 mm mortar (8.5e-4) and the 122 mm
-// rocket (0.9e-4).
+// Priors for an unknown projectile. The mean of ln K, the drag constant, lies between the 155 mm shell (2.1e-4 m²/kg)
+// and the 120 mm mortar bomb (3.5e-4). The 82 mm mortar bomb (8.5e-4) and the 122 mm rocket (0.9e-4) are two sigmas
+// from it.
 const (
 	shellLogK, shellLogKSigma = -8.2, 0.6
-	northSigma                = 0.001 // radians, a mil
-	surveySigma               = 5.0   // metres
-	// Where the radar does not say how high the ground is, it is as high as the radar.
-	groundStated, groundGuessed = 10.0, 40.0
+	northSigmaRad             = 0.001 // error of the radar's north alignment: one mil
+	surveySigmaM              = 5.0   // error of the radar's position
+	// Errors of the ground's height at the trajectory's ends. If the radar reports no height, its own is assumed.
+	statedGroundSigmaM, guessedGroundSigmaM = 10.0, 40.0
 )
 
-// endpoint is a place and time that a report names, with the covariance of east and north, m².
+// endpoint is the time and position of one end of a trajectory, with the east-north covariance in m².
 type endpoint struct {
 	time       treaty.Time
 	at         treaty.Position
 	ee, en, nn float64
 }
 
-// Flight is a shell's way as a radar's plots give it.
+// Flight is a shell's trajectory, fitted to a radar's plots.
 type Flight struct {
 	origin, landing endpoint
 	Speed           float64 // at the origin, m/s
-	Elevation       float64 // there, radians
+	Elevation       float64 // at the origin, radians
 }
 
-// FlightOf is nil where the plots are not a shell's free flight, or say too little.
+// FlightOf fits a trajectory to the plots of d. It returns nil if they are not a free flight, or locate its ends too
+// poorly.
 func FlightOf(d *treaty.Detection) *Flight { return flightOf(d, 0) }
 
-// flightOf is FlightOf with ballistic.Track.VaguestImpact.
+// flightOf is like FlightOf, but accepts an impact error of up to vaguestImpact metres (see ballistic.Track).
 func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 	f := ground.NewFrame(d.Pose.Position)
 	ps := d.Trajectory.Points
@@ -59,13 +59,13 @@ func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 		return float64(l.Position.HAEmm-d.Pose.Position.HAEmm) / 1000
 	}
 	tr := ballistic.Track{
-		LogK: shellLogK, LogKSigma: shellLogKSigma, WindSigma: 5, NorthSigma: northSigma,
-		SurveySigma:  min(1000, math.Sqrt(num.Sq(surveySigma)+num.Sq(float64(d.Pose.SigmaMm)/1000))),
+		LogK: shellLogK, LogKSigma: shellLogKSigma, WindSigma: 5, NorthSigma: northSigmaRad,
+		SurveySigma:  min(1000, math.Sqrt(num.Sq(surveySigmaM)+num.Sq(float64(d.Pose.SigmaMm)/1000))),
 		OriginHeight: height(d.Trajectory.Launch), ImpactHeight: height(d.Trajectory.Impact),
-		GroundSigma: groundGuessed, VaguestImpact: vaguestImpact,
+		GroundSigma: guessedGroundSigmaM, VaguestImpact: vaguestImpact,
 	}
 	if d.Trajectory.Launch != nil && d.Trajectory.Impact != nil && !slices.Contains(d.Originals, extrapolated) {
-		tr.GroundSigma = groundStated
+		tr.GroundSigma = statedGroundSigmaM
 	}
 	n := min(len(ps), flightPlots)
 	for i := range n {
@@ -81,7 +81,7 @@ func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 		})
 	}
 	w := ballistic.World{
-		Latitude: f.Lat, Height: f.Height, Air: &ballistic.Air{}, Curve: ballistic.G7(), Step: flightStep,
+		Latitude: f.Lat, Height: f.Height, Air: &ballistic.Air{}, Curve: ballistic.G7(), Step: flightStepS,
 	}
 	fix, err := w.Locate(&tr)
 	if err != nil {
@@ -98,11 +98,11 @@ func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 	return &Flight{place(&fix.Origin, tr.OriginHeight), place(&fix.Impact, tr.ImpactHeight), fix.Speed, fix.Elevation}
 }
 
-// MayBeBallistic reports whether a detection has a track that may be a shell's. An air radar follows all that flies, and
-// a track that does not bend under gravity leads back to no gun. One that is too short to show that must rise or fall,
-// unless the radar itself reports a launch or an impact.
+// MayBeBallistic reports whether a detection has a track that may be a shell's. An air radar tracks every flying
+// object, and only a track that bends under gravity leads back to a gun. A track too short to show that bend must climb
+// or descend, unless the radar itself reports a launch or an impact.
 func MayBeBallistic(d *treaty.Detection) bool {
-	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || moves(d.Class) {
+	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || isMover(d.Class) {
 		return false
 	}
 	ps := d.Trajectory.Points
@@ -111,17 +111,19 @@ func MayBeBallistic(d *treaty.Detection) bool {
 	}
 	first, mid, last := &ps[0], &ps[len(ps)/2], &ps[len(ps)-1]
 	before, after := seconds(mid.Time.Sub(first.Time)), seconds(last.Time.Sub(mid.Time))
-	freeFall := num.Mul(9810/2, num.Mul(before, after)) // how far the middle lies above the chord, millimetres
+	// freeFall is the height of the middle point above the chord in a vacuum, in millimetres.
+	freeFall := num.Mul(9810/2, num.Mul(before, after))
 	if freeFall <= float64(8*mid.SigmaMm) {
 		rise := last.Position.HAEmm - first.Position.HAEmm
 		return d.Trajectory.Launch != nil || d.Trajectory.Impact != nil ||
-			max(rise, -rise) >= max(int64(leastClimb*1000), int64(4*(first.SigmaMm+last.SigmaMm)))
+			max(rise, -rise) >= max(int64(minClimbM*1000), int64(4*(first.SigmaMm+last.SigmaMm)))
 	}
 	chord := num.Mul(float64(last.Position.HAEmm-first.Position.HAEmm), before/(before+after))
 	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4 // drag straightens a shell's fall
 }
 
-// SpeedAlong is the median speed between neighbouring points of a radar's track, m/s, each as slow as its errors allow.
+// SpeedAlong returns the median speed between consecutive track points in m/s, taking each step as the shortest that
+// its errors allow. It returns 0 for fewer than five points.
 func SpeedAlong(ps []treaty.TrackPoint) float64 {
 	var vs []float64
 	for i := 1; i < len(ps); i++ {
@@ -135,5 +137,5 @@ func SpeedAlong(ps []treaty.TrackPoint) float64 {
 	return num.Median(vs)
 }
 
-// LandsAt returns when the flight ends.
+// LandsAt returns the predicted time of impact.
 func (f *Flight) LandsAt() treaty.Time { return f.landing.time }

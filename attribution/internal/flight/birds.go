@@ -12,26 +12,26 @@ import (
 	"truceline/treaty"
 )
 
-// How near a flight a sensor must be that reports a drone without a place, in metres.
+// Greatest distances between a flight and a sensor that reports a drone without a position.
 const (
-	bearingReach = 8000 // with a direction
-	earshot      = 500  // without one
-	sureReach    = 3000 // so that it must hear the flight's radio, if it hears any
+	bearingReachM = 8000 // for a report with a bearing
+	earshotM      = 500  // for a report without a bearing
+	sureReachM    = 3000 // a working receiver this close must detect the drone's radio
 )
 
-// sign is the report of a drone by a sensor other than a radar.
+// sign is a report of a drone by a sensor other than a radar. It distinguishes a drone from birds.
 type sign struct {
 	*event.Evidence
-	from ground.Vec // the sensor's place
+	from ground.Vec // the sensor's position
 }
 
 // maxSigns bounds the reports of one nation that are compared with one passage.
 const maxSigns = 4096
 
-// signsOf returns one report of each nation that has seen a passage with something other than a radar, or has heard its
+// signsOf returns one report from each nation that saw the passage with a sensor other than a radar, or heard its
 // engine or radio (rule F3). It returns none unless the reports fix a position: receivers stand along the line, so a
 // distant drone often lies in the same direction as a flock. Bearings do not count either if a nearby receiver of an
-// honest nation hears drones in other directions only.
+// honest nation detects drones in other directions only.
 func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
 		func(s sign, t treaty.Time) int { return cmp.Compare(s.Detection.Time.Value, t) })
@@ -44,13 +44,13 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
 			break
 		}
-		far := away > float64(2*bearingReach) && !event.Airborne(e.Detection)
+		far := away > float64(2*bearingReachM) && !event.Airborne(e.Detection)
 		if far || !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
 			continue
 		}
 		compared[e.Nation]++
 		k := sensorKey{e.Nation, e.Detection.Sensor}
-		if away <= sureReach && e.Detection.Bearing != nil {
+		if away <= sureReachM && e.Detection.Bearing != nil {
 			nearby = append(nearby, k)
 		}
 		if fix.found && agrees[k] || !g.confirms(signOf(e.Detection)) {
@@ -71,16 +71,16 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 }
 
 const (
-	degree = 17_453 // microradians
-	// minCrossing is the angle, in degrees, at which two bearings must cross to fix a position.
-	minCrossing = 60
+	degreeUrad = 17_453 // microradians
+	// minCrossingDeg is the smallest angle at which two bearings must intersect to fix a position.
+	minCrossingDeg = 60
 )
 
-// positionFix tests whether reports that fit a track also exclude other positions.
+// positionFix accumulates the reports that fit a track, and records whether they determine a position.
 type positionFix struct {
 	found    bool
-	direct   bool    // a report has a position, or comes from within earshot
-	bearings []int64 // distinct, in whole degrees below 180
+	direct   bool    // set if a report has a position, or comes from within earshotM
+	bearings []int64 // distinct bearings, in whole degrees modulo 180
 }
 
 func (f *positionFix) add(d *treaty.Detection) {
@@ -89,26 +89,27 @@ func (f *positionFix) add(d *treaty.Detection) {
 		f.found = true
 		return
 	}
-	azimuth := d.Bearing.Azimuth.Urad / degree % 180
+	azimuth := d.Bearing.Azimuth.Urad / degreeUrad % 180
 	f.found = slices.ContainsFunc(f.bearings, func(other int64) bool {
 		angle := max(azimuth-other, other-azimuth)
-		return min(angle, 180-angle) >= minCrossing
+		return min(angle, 180-angle) >= minCrossingDeg
 	})
 	if !slices.Contains(f.bearings, azimuth) {
 		f.bearings = append(f.bearings, azimuth)
 	}
 }
 
-// isDrone reports whether enough nations have a sign that a slow passage is no flock of birds.
+// isDrone reports whether two nations, at least one of them honest, have non-radar evidence that the passage is a
+// drone.
 func (g *Passage) isDrone() bool {
 	by := nationsOf(g.signs, func(e *event.Evidence) treaty.Nation { return e.Nation })
 	return len(by) >= 2 && g.Watch.Honest(by) > 0
 }
 
-// isFlock reports whether a passage is slow, has no sign of a drone, and an honest nation has a radar that takes one of
-// its legs for birds. That radar need not have followed it over the line.
+// isFlock reports whether a passage is slow, has no sign of a drone, and an honest nation's radar classifies one of its
+// tracks (legs) as birds. That radar need not have tracked it over the line.
 func (p *Picture) isFlock(g *Passage, legs []*track) bool {
-	if g.isDrone() || measure(g.tracks(), g.Time, g.Watch).speed >= birdSpeed {
+	if g.isDrone() || measure(g.tracks(), g.Time, g.Watch).speed >= birdSpeedMps {
 		return false
 	}
 	var birds []*track
@@ -131,8 +132,8 @@ func (tr *track) calledBirds() bool {
 	return isRadar(tr.sensor.modality) && other > len(tr.plots)-other
 }
 
-// confirms reports whether the track of an honest nation fits a report. A liar's own track must not carry another
-// drone's radio over to a flock of birds.
+// confirms reports whether fits is true for an honest nation's track of the passage. Otherwise a liar's own track could
+// link another drone's radio to a flock of birds.
 func (g *Passage) confirms(fits func(*track) bool) bool {
 	var by []treaty.Nation
 	for _, c := range g.best {
@@ -143,7 +144,7 @@ func (g *Passage) confirms(fits func(*track) bool) bool {
 	return g.Watch.Honest(by) > 0
 }
 
-// signOf returns a test of whether a detection is about a track.
+// signOf returns a predicate that reports whether d gates with a track.
 func signOf(d *treaty.Detection) func(*track) bool {
 	if event.Airborne(d) {
 		var s sensor
@@ -155,18 +156,18 @@ func signOf(d *treaty.Detection) func(*track) bool {
 	frame := ground.NewFrame(d.Pose.Position)
 	return func(tr *track) bool {
 		t := d.Time.Value
-		if !tr.covers(t, overhang) {
+		if !tr.covers(t, overhangS) {
 			return false
 		}
 		c := fit(tr.around(t, 2))
 		v := frame.FromECEF(c.At(t))
 		away := num.Norm3(v[0], v[1], 0)
 		if d.Bearing == nil {
-			return away <= earshot && v[2] > -bearingReach
+			return away <= earshotM && v[2] > -bearingReachM
 		}
 		east, north := num.Sincos(float64(d.Bearing.Azimuth.Urad) / 1e6)
 		along, across := num.Mul(v[0], east)+num.Mul(v[1], north), num.Mul(v[0], north)-num.Mul(v[1], east)
 		sigma := num.Mul(away, float64(d.Bearing.Azimuth.SigmaUrad)/1e6)
-		return along > 0 && length(v) <= bearingReach && math.Abs(across) <= gate(sigma, c.Noise, c.Speed())
+		return along > 0 && length(v) <= bearingReachM && math.Abs(across) <= gate(sigma, c.Noise, c.Speed())
 	}
 }

@@ -9,29 +9,30 @@ import (
 	"truceline/treaty"
 )
 
-// sides is where a track has surely been.
+// sides records on which sides of the line a track has been confirmed.
 type sides struct {
 	origin, current ground.Side
-	currentAt       int         // the last plot that was surely on the current side
-	pending         ground.Side // of the last sure plot
-	redrawn         int         // how often the map had changed by then
+	currentAt       int         // index of the last plot that was clearly on the current side
+	pending         ground.Side // side of the last plot that was clear of the line
+	redrawn         int         // number of redrawings of the map before the last plot
 }
 
 var noSides = sides{origin: ground.Unsure, current: ground.Unsure, pending: ground.Unsure}
 
-// differs reports whether two tracks surely came from different sides, or are on different sides.
+// differs reports whether two tracks have known origins, and differ in their origin or their current side.
 func (s *sides) differs(o *sides) bool {
 	return s.origin != ground.Unsure && o.origin != ground.Unsure && (s.origin != o.origin || s.current != o.current)
 }
 
-// farSigmas is how many sigmas from the line one plot is as sure as two. Radars have outliers, but none so large.
+// farSigmas is the distance from the line, in sigmas, at which a single plot confirms a side. Radars have outliers, but
+// none so large.
 const farSigmas = 15
 
-// noteSide takes in the side of the track's newest plot (rule F1). A change of side needs two sure plots, so a drone
-// that hovers over the line does not cross it again and again.
+// noteSide updates the track's side from its newest plot, and records a crossing if it changed (rule F1). A change
+// needs two plots that are clear of the line, so a drone that hovers over the line does not cross it repeatedly.
 func (tr *track) noteSide(redrawn int) {
 	p, i := tr.last(), len(tr.plots)-1
-	if redrawn != tr.redrawn { // the line has moved, and not the drone
+	if redrawn != tr.redrawn { // a redrawn line must not look like a crossing
 		tr.sides = noSides
 		tr.redrawn = redrawn
 	}
@@ -51,25 +52,25 @@ func (tr *track) noteSide(redrawn int) {
 	tr.current, tr.currentAt = p.side, i
 }
 
-// crossing is one sensor's word that something went over a line.
+// crossing is the point at which one sensor's track went over a line.
 type crossing struct {
 	track         *track
 	from, to      ground.Side
 	t             treaty.Time
 	at            ground.Vec
 	sigma         float64
-	before, after *plot    // the plots that show it
-	passage       *Passage // that it belongs to, or nil
+	before, after *plot    // plots that are clear of the line on each side
+	passage       *Passage // the passage that it belongs to, or nil
 }
 
 func (c *crossing) nation() treaty.Nation { return c.track.nation() }
 
-// sealed reports whether the crossing was reported before anybody could copy it.
+// sealed reports whether both plots of the crossing were sealed before they could have been copied.
 func (c *crossing) sealed() bool { return c.before.source.Independent && c.after.source.Independent }
 
 func (c *crossing) position() treaty.Position { return c.track.sensor.position(c.at, c.before.height) }
 
-// crossing returns where the track went over the line between two sure plots.
+// crossing interpolates the point at which the track went over the line between the plots at two indices.
 func (tr *track) crossing(before, after int) *crossing {
 	c := &crossing{track: tr, before: tr.plots[before], after: tr.plots[after]}
 	c.from, c.to = c.before.side, c.after.side

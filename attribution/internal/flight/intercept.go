@@ -10,20 +10,20 @@ import (
 	"truceline/treaty"
 )
 
-// Times in seconds, distances in metres.
+// Gates that link a round's track to its launch and to its target.
 const (
-	// A round is first seen at most roundSeen after its launch, and at most launchNear from where its course leads back to.
-	roundSeen, launchNear = 15, 1500
-	// A round has ended at a target if its course passes within hitNear of it, at most hitWithin after its last plot.
-	hitNear, hitWithin = 200, 5
+	// A round's track starts at most roundSeenS after the launch, and extrapolates back to within launchNearM of it.
+	roundSeenS, launchNearM = 15, 1500
+	// A round hit a target if its course passes within hitNearM of it, at most hitWithinS after its last plot.
+	hitNearM, hitWithinS = 200, 5
 )
 
-// Interceptions returns the nations that followed a shot's round until it ended at something else that flew.
+// Interceptions returns the nations that tracked a shot's round until it ended at another flying object.
 func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	return p.hits(p.roundsOf(shot, w))
 }
 
-// MissilesFrom returns the nations that followed a shot's round and take it for a missile.
+// MissilesFrom returns the nations that tracked a shot's round and classified it as a missile.
 func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	other := func(tr *track) bool { return commonClass(tr) != treaty.ClassMissile }
 	return nationsOf(slices.DeleteFunc(p.roundsOf(shot, w), other), (*track).nation)
@@ -33,18 +33,18 @@ func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Natio
 func (p *Picture) roundsOf(shot *event.Event, w treaty.Watch) (rounds []*track) {
 	for _, tr := range p.tracks {
 		seen := motion.Elapsed(shot.Time, tr.first().t)
-		if seen < -diveAfter || seen > roundSeen || !w.Counts(tr.nation()) || !tr.last().source.Independent {
+		if seen < -diveAfterS || seen > roundSeenS || !w.Counts(tr.nation()) || !tr.last().source.Independent {
 			continue
 		}
 		c := fit(tr.plots[:min(len(tr.plots), fitPlots)])
-		if c.Speed() > fastSpeed && distance(c.At(shot.Time), surface(shot.Position)) <= launchNear {
+		if c.Speed() > fastSpeedMps && distance(c.At(shot.Time), surface(shot.Position)) <= launchNearM {
 			rounds = append(rounds, tr)
 		}
 	}
 	return rounds
 }
 
-// Intercepts returns the nations that saw a passage end at something else that flew, as an interceptor does.
+// Intercepts returns the nations that saw a passage end at another flying object, as an interceptor does.
 func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
 	if !g.Kind.IsMunition() && g.Kind != treaty.FlightUnknown {
 		return nil
@@ -52,8 +52,8 @@ func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
 	return p.hits(g.tracks())
 }
 
-// hits returns the nations that have a track among rounds that ends at something else that they tracked. A track without
-// heights counts only if its nation has no better one, since it seems to hit all that it flies over.
+// hits returns the nations whose track in rounds ends at another of their own tracks. A track without heights counts
+// only if its nation has none with heights, because it appears to hit everything that it flies over.
 func (p *Picture) hits(rounds []*track) []treaty.Nation {
 	hit := func(round *track) bool {
 		better := func(tr *track) bool { return tr.nation() == round.nation() && tr.last().hasHeight }
@@ -66,32 +66,33 @@ func (p *Picture) hits(rounds []*track) []treaty.Nation {
 				!slices.ContainsFunc(rounds, itself)
 		})
 	}
-	return nationsOf(slices.DeleteFunc(slices.Clone(rounds), func(round *track) bool { return !hit(round) }), (*track).nation)
+	return nationsOf(slices.DeleteFunc(slices.Clone(rounds), func(round *track) bool { return !hit(round) }),
+		(*track).nation)
 }
 
-// endsAt reports whether a round's last course meets a target. Their velocities must differ, or both are one thing.
+// endsAt reports whether a round's last course meets a target. Their velocities must differ, or they are one object.
 func (tr *track) endsAt(target *track) bool {
 	t := tr.last().t
-	if target == tr || !target.covers(t, overhang) {
+	if target == tr || !target.covers(t, overhangS) {
 		return false
 	}
 	ps := target.around(t, 2)
 	c, own := fit(ps), &tr.course
 	apart, closing := own.At(t).Sub(c.At(t)), own.Velocity.Sub(c.Velocity)
-	if length(closing) < max(fastSpeed, own.Speed()/2) {
+	if length(closing) < max(fastSpeedMps, own.Speed()/2) {
 		return false
 	}
-	nearest := min(max(0, -apart.Dot(closing)/closing.Dot(closing)), hitWithin)
+	nearest := min(max(0, -apart.Dot(closing)/closing.Dot(closing)), hitWithinS)
 	sigma := num.Norm3(own.Sigma(motion.Later(t, nearest)), own.Bias, 0)
-	return length(motion.Advance(apart, closing, nearest)) <= hitNear+gate(sigma, ps[0].sigma(), 0)
+	return length(motion.Advance(apart, closing, nearest)) <= hitNearM+gate(sigma, ps[0].sigma(), 0)
 }
 
-// groundHeight is how far above a radar the ground at a blast may be, in metres, besides the errors of its heights.
-const groundHeight = 100
+// groundHeightM is how far above a radar the ground at a blast may be, in addition to the radar's height error.
+const groundHeightM = 100
 
-// HitsGround reports whether two honest nations followed a passage down to the ground at a blast. An interceptor that
-// explodes at a low target looks the same, so nothing else may have flown there. The nations of assumed, whose plots
-// are incomplete, count as if they had tracked what another nation has.
+// HitsGround reports whether two honest nations tracked a passage down to the ground at a blast. An interceptor that
+// explodes at a low target looks the same, so no other object may have flown there. The nations in assumed have
+// incomplete plots, and count as confirming any such object that another nation tracked.
 func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Nation) bool {
 	own := g.tracks()
 	var dives []*track
@@ -107,7 +108,7 @@ func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Na
 	at := surface(blast.Position)
 	var targets []*track
 	for _, tr := range p.tracks {
-		if len(tr.plots) < 3 || !g.Watch.Counts(tr.nation()) || !tr.passes(blast.Time, at, hitNear/3) {
+		if len(tr.plots) < 3 || !g.Watch.Counts(tr.nation()) || !tr.passes(blast.Time, at, hitNearM/3) {
 			continue
 		}
 		c := fit(tr.around(blast.Time, 2))
@@ -120,7 +121,7 @@ func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Na
 	return len(targets) == 0 || g.Watch.Honest(slices.Compact(slices.Sorted(slices.Values(by)))) == 0
 }
 
-// isDownBy reports whether the track's last heights lead to the ground by a time.
+// isDownBy reports whether the track's last heights extrapolate to the ground by time t.
 func (tr *track) isDownBy(t treaty.Time) bool {
 	ps := tr.plots[max(0, len(tr.plots)-fitPlots):]
 	if slices.ContainsFunc(ps, func(p *plot) bool { return !p.hasHeight }) {
@@ -129,5 +130,5 @@ func (tr *track) isDownBy(t treaty.Time) bool {
 	c := motion.Fit(len(ps), func(i int) motion.Fix {
 		return motion.Fix{Time: ps[i].t, At: ground.Vec{ps[i].height}, Noise: ps[i].noise}
 	})
-	return c.At(t)[0] <= groundHeight+num.Mul(2, min(c.Sigma(t), groundHeight))
+	return c.At(t)[0] <= groundHeightM+num.Mul(2, min(c.Sigma(t), groundHeightM))
 }

@@ -10,29 +10,30 @@ import (
 	"truceline/treaty"
 )
 
-// Speeds in m/s, heights in metres above the sensor.
+// Thresholds that classify a flight. Heights are above the sensor.
 const (
-	birdSpeed = 40 // birds are slower over the ground; ducks with a tailwind reach 34
-	// A small drone is slower than smallSpeed and lower than smallHeight. A winged one reaches wingedSpeed or
-	// wingedHeight. In between it may be either.
-	smallSpeed, wingedSpeed   = 35, 45
-	smallHeight, wingedHeight = 500, 800
-	jetSpeed                  = 700  // aircraft and glide bombs are slower
-	shellSpeed                = 1100 // shells and artillery rockets are slower
-	// Something without a class flies if it is faster than roadSpeed or higher than treeHeight.
-	roadSpeed, treeHeight = 50, 30
-	// freeFall is the downward acceleration, in m/s², from which a flight is ballistic: half of gravity.
-	freeFall = 5
-	// Speed and height come from measuredPlots on each side of a time, or from measuredFor seconds if those have more.
-	measuredPlots, measuredFor = 6, 15
+	birdSpeedMps = 40 // birds are slower over the ground; ducks with a tailwind reach 34 m/s
+	// A small drone stays below smallSpeedMps and smallHeightM. A winged drone reaches wingedSpeedMps or wingedHeightM.
+	// A drone in between may be either.
+	smallSpeedMps, wingedSpeedMps = 35, 45
+	smallHeightM, wingedHeightM   = 500, 800
+	jetSpeedMps                   = 700  // aircraft and glide bombs are slower
+	shellSpeedMps                 = 1100 // shells and artillery rockets are slower
+	// An unclassified object is airborne if it exceeds roadSpeedMps or treeHeightM.
+	roadSpeedMps, treeHeightM = 50, 30
+	// freeFallMps2 is the downward acceleration above which a flight is ballistic: half of gravity.
+	freeFallMps2 = 5
+	// Speed and height are measured over measuredPlots plots or measuredForS on each side of a time, whichever is
+	// longer.
+	measuredPlots, measuredForS = 6, 15
 )
 
-// classes are the sensors' classes that tell a kind.
+// classes are the sensor classes that indicate a kind of flight.
 var classes = [...]treaty.EventClass{
 	treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile,
 }
 
-// commonClass returns the class that most plots of some tracks have; 0 if that is not one of classes.
+// commonClass returns the most frequent class among the tracks' plots, or 0 if most plots have none of classes.
 func commonClass(tracks ...*track) treaty.EventClass {
 	var votes [len(classes) + 1]int
 	for _, tr := range tracks {
@@ -46,14 +47,14 @@ func commonClass(tracks ...*track) treaty.EventClass {
 	return 0
 }
 
-// flies reports whether a track is of something in the air, and not of traffic that a radar has not classified.
+// flies reports whether the track is of an airborne object, and not of road traffic that a radar left unclassified.
 func (tr *track) flies() bool {
 	if commonClass(tr) != 0 {
 		return true
 	}
 	height, known := medianHeight(tr.plots)
 	c := fit(tr.plots)
-	return len(tr.plots) >= 3 && (c.Speed() > roadSpeed || known && height > treeHeight)
+	return len(tr.plots) >= 3 && (c.Speed() > roadSpeedMps || known && height > treeHeightM)
 }
 
 func medianHeight(ps []*plot) (height float64, known bool) {
@@ -66,7 +67,7 @@ func medianHeight(ps []*plot) (height float64, known bool) {
 	return num.Median(heights), len(heights) > 0
 }
 
-// verticalAcceleration compares the rates of climb in the two halves of some plots.
+// verticalAcceleration returns the acceleration in m/s², from the rates of climb in the two halves of ps.
 func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	first, mid, last := ps[0], ps[len(ps)/2], ps[len(ps)-1]
 	if len(ps) < 3 || !first.hasHeight || !mid.hasHeight || !last.hasHeight {
@@ -81,25 +82,25 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 // explains. A few seconds of a rocket's track often seem level.
 func excludesFreeFall(a float64, ps []*plot, noise float64) bool {
 	const gravity, sigmas = 9.81, 2.5
-	const gain = 9.8 // of the noise in verticalAcceleration over one second: 4·√6
+	const gain = 9.8 // noise gain of verticalAcceleration over one second: 4·√6
 	sigma := num.Mul(gain, noise) / num.Sq(motion.Elapsed(ps[0].t, ps[len(ps)-1].t))
 	return a+gravity > num.Mul(sigmas, sigma)
 }
 
-// measured returns the plots that give the track's speed and height at a time.
+// measured returns the plots from which the track's speed and height at time t are measured.
 func (tr *track) measured(t treaty.Time) []*plot {
 	ps := tr.around(t, measuredPlots)
-	from, until := min(ps[0].t, motion.Later(t, -measuredFor)), max(ps[len(ps)-1].t, motion.Later(t, measuredFor))
+	from, until := min(ps[0].t, motion.Later(t, -measuredForS)), max(ps[len(ps)-1].t, motion.Later(t, measuredForS))
 	return tr.plots[tr.index(from):tr.index(until+1)]
 }
 
-// measurement combines several nations' tracks of one flight. An honest nation has measured at least its speed and
-// its height.
+// measurement combines several nations' tracks of one flight. Its speed and height are lower bounds that an honest
+// nation has measured.
 type measurement struct {
 	watch         treaty.Watch
 	speed, height float64
-	said          map[treaty.EventClass][]treaty.Nation
-	level, falls  []treaty.Nation // measured a steady rate of climb, or a free fall
+	byClass       map[treaty.EventClass][]treaty.Nation
+	level, falls  []treaty.Nation // nations that measured a steady rate of climb, and a free fall
 }
 
 // reading is one nation's value of a quantity.
@@ -108,20 +109,22 @@ type reading struct {
 	value  float64
 }
 
-// measure combines tracks of one thing at a time. Each nation counts once, with its longest track.
+// measure combines the tracks of one object at time t. Each nation counts once, with its longest track.
 func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
-	m := measurement{watch: w, said: map[treaty.EventClass][]treaty.Nation{}}
+	m := measurement{watch: w, byClass: map[treaty.EventClass][]treaty.Nation{}}
 	var speeds, heights []reading
 	for _, k := range nationsOf(tracks, (*track).nation) {
 		own := slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.nation() != k })
 		class := commonClass(own...)
-		m.said[class] = append(m.said[class], k)
-		ps := slices.MaxFunc(own, func(a, b *track) int { return cmp.Compare(a.length(), b.length()) }).measured(t)
+		m.byClass[class] = append(m.byClass[class], k)
+		ps := slices.MaxFunc(own, func(a, b *track) int {
+			return cmp.Compare(a.durationS(), b.durationS())
+		}).measured(t)
 		c := fit(ps)
 		height, _ := medianHeight(ps)
 		speeds, heights = append(speeds, reading{k, c.Speed()}), append(heights, reading{k, height})
 		switch a, known := verticalAcceleration(ps); {
-		case known && a < -freeFall:
+		case known && a < -freeFallMps2:
 			m.falls = append(m.falls, k)
 		case known && excludesFreeFall(a, ps, c.Noise):
 			m.level = append(m.level, k)
@@ -131,7 +134,7 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 	return m
 }
 
-// honestMaximum returns the largest value that an honest nation has surely reached, or 0. It sorts readings.
+// honestMaximum returns the largest value that at least one honest nation's reading reaches, or 0. It sorts readings.
 func honestMaximum(readings []reading, w treaty.Watch) float64 {
 	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(b.value, a.value) })
 	var by []treaty.Nation
@@ -146,21 +149,22 @@ func honestMaximum(readings []reading, w treaty.Watch) float64 {
 
 // kind returns the kind of flight, or 0 for a shell (rule F4).
 func (m *measurement) kind() treaty.FlightKind {
-	drone, aircraft := m.said[treaty.ClassUAV], m.said[treaty.ClassAircraft]
-	missile, bomb, shell := m.said[treaty.ClassMissile], m.said[treaty.ClassGlideBomb], m.said[treaty.ClassProjectile]
+	drone, aircraft := m.byClass[treaty.ClassUAV], m.byClass[treaty.ClassAircraft]
+	missile, bomb, shell := m.byClass[treaty.ClassMissile], m.byClass[treaty.ClassGlideBomb],
+		m.byClass[treaty.ClassProjectile]
 	some := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) > 0 }
 	sure := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) >= event.Backing }
 	oneWay := sure(missile, bomb, shell) && !some(drone, aircraft)
 	switch {
-	case m.speed >= shellSpeed:
+	case m.speed >= shellSpeedMps:
 		return treaty.FlightMissile
-	case m.speed < fastSpeed && !some(shell):
+	case m.speed < fastSpeedMps && !some(shell):
 		return m.slowKind()
 	case sure(missile) && oneWay:
 		return treaty.FlightMissile
 	case some(m.falls) || some(shell) && !sure(m.level):
 		return 0
-	case m.speed >= jetSpeed:
+	case m.speed >= jetSpeedMps:
 		return treaty.FlightMissile
 	case sure(bomb) && oneWay:
 		return treaty.FlightGlideBomb
@@ -175,15 +179,15 @@ func (m *measurement) kind() treaty.FlightKind {
 }
 
 func (m *measurement) slowKind() treaty.FlightKind {
-	drone, aircraft := m.said[treaty.ClassUAV], m.said[treaty.ClassAircraft]
+	drone, aircraft := m.byClass[treaty.ClassUAV], m.byClass[treaty.ClassAircraft]
 	switch {
 	case m.watch.Honest(aircraft) > 0 && len(aircraft) > len(drone):
 		return treaty.FlightAircraft
-	case m.speed >= wingedSpeed && m.watch.Honest(drone) == 0: // it may be a helicopter
+	case m.speed >= wingedSpeedMps && m.watch.Honest(drone) == 0: // it may be a helicopter
 		return treaty.FlightUnknown
-	case m.speed >= wingedSpeed || m.height >= wingedHeight:
+	case m.speed >= wingedSpeedMps || m.height >= wingedHeightM:
 		return treaty.FlightWingedDrone
-	case m.speed < smallSpeed && m.height < smallHeight:
+	case m.speed < smallSpeedMps && m.height < smallHeightM:
 		return treaty.FlightSmallDrone
 	}
 	return treaty.FlightDrone

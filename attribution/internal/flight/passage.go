@@ -11,26 +11,28 @@ import (
 	"truceline/treaty"
 )
 
-// Passage is one flying thing going over a line, as two honest nations followed it.
+// Passage is one object's flight over a line, as tracked by at least two honest nations.
 type Passage struct {
 	treaty.Passage
-	// Watch is that of its place. It has e even where the accord names no watchers.
+	// Watch lists the nations that count at the crossing point. Its Resilience is set even if the accord names no
+	// watchers.
 	Watch treaty.Watch
-	// Nations followed it over the line. Contributors did so in evidence that nobody could copy. Both are ascending.
+	// Nations are those that tracked the object over the line, and Contributors those that did so in sealed evidence.
+	// Both are sorted.
 	Nations, Contributors []treaty.Nation
 	Modalities            []treaty.Modality
 
-	crossings []*crossing // at most one of each sensor
-	best      []*crossing // one of each nation
+	crossings []*crossing // at most one per sensor
+	best      []*crossing // one per nation
 	middle    *crossing
-	signs     []*event.Evidence // that it is not a bird, one of each nation
+	signs     []*event.Evidence // non-radar evidence of a drone, one report per nation
 }
 
 // maxCrossings bounds the crossings of one nation in one picture: four times what the busiest nation has on a day of
 // 20,000 passages.
 const maxCrossings = 1024
 
-// findPassages groups the crossings (rule F2). The crossing that most nations confirm goes first.
+// findPassages groups the crossings into passages (rule F2), starting with the crossing that most nations confirm.
 func (p *Picture) findPassages() {
 	all := p.crossings()
 	near := neighbours(all)
@@ -67,16 +69,17 @@ func (p *Picture) findPassages() {
 		if g.Kind == 0 {
 			continue
 		}
-		if m.speed < birdSpeed {
+		if m.speed < birdSpeedMps {
 			g.signs = p.signsOf(g)
 		}
-		if m.speed >= birdSpeed || g.isDrone() {
+		if m.speed >= birdSpeedMps || g.isDrone() {
 			p.Passages = append(p.Passages, g)
 		}
 	}
 }
 
-// crossings returns the crossings onto a party's ground, by time. Two plots alone may be two false alarms.
+// crossings returns the crossings onto a party's ground, sorted by time. It skips tracks of only two plots, which may
+// be false alarms.
 func (p *Picture) crossings() (all []*crossing) {
 	count := map[treaty.Nation]int{}
 	for _, tr := range p.tracks {
@@ -95,8 +98,9 @@ func (p *Picture) crossings() (all []*crossing) {
 	return all
 }
 
-// neighbours returns for each crossing those that may be of the same thing, itself included. At a shallow angle sensors
-// differ widely on where the line was crossed, so it tests whether each track passes through the other's crossing.
+// neighbours returns, for each crossing, the crossings that may be of the same object, itself included. At a shallow
+// angle sensors differ widely on the crossing point, so it tests whether each track passes through the other's
+// crossing.
 func neighbours(byTime []*crossing) [][]*crossing {
 	near := make([][]*crossing, len(byTime))
 	for i, a := range byTime {
@@ -106,7 +110,8 @@ func neighbours(byTime []*crossing) [][]*crossing {
 			if v := a.at.Sub(b.at); a.from != b.from || a.to != b.to || v.Dot(v) > num.Sq(sameshot.PassageReach) {
 				continue
 			}
-			if a.track.sensor != b.track.sensor && a.track.passes(b.t, b.at, b.sigma) && b.track.passes(a.t, a.at, a.sigma) {
+			if a.track.sensor != b.track.sensor &&
+				a.track.passes(b.t, b.at, b.sigma) && b.track.passes(a.t, a.at, a.sigma) {
 				near[i], near[k] = append(near[i], b), append(near[k], a)
 			}
 		}
@@ -114,11 +119,15 @@ func neighbours(byTime []*crossing) [][]*crossing {
 	return near
 }
 
-// gather returns the passage of a crossing and its free neighbours, or nil if too few nations count there.
+// gather forms a passage from seed and its unassigned neighbours. It returns nil unless two honest nations support it.
 func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	w := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
-	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool { return c.passage != nil || !w.Counts(c.nation()) })
-	slices.SortStableFunc(near, func(a, b *crossing) int { return cmp.Compare(seed.apart(a), seed.apart(b)) })
+	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool {
+		return c.passage != nil || !w.Counts(c.nation())
+	})
+	slices.SortStableFunc(near, func(a, b *crossing) int {
+		return cmp.Compare(seed.separationM(a), seed.separationM(b))
+	})
 	g := &Passage{Watch: w}
 	for _, c := range near {
 		if !g.hasSensor(c.track.sensor) {
@@ -136,8 +145,8 @@ func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	return g
 }
 
-// apart returns how far apart two crossings are in place and time, in metres of flight.
-func (c *crossing) apart(o *crossing) float64 {
+// separationM returns the distance between two crossings, with their time difference converted to metres of flight.
+func (c *crossing) separationM(o *crossing) float64 {
 	return num.Norm3(distance(c.at, o.at), num.Mul(c.track.course.Speed(), motion.Elapsed(c.t, o.t)), 0)
 }
 
@@ -145,8 +154,8 @@ func (g *Passage) hasSensor(s *sensor) bool {
 	return slices.ContainsFunc(g.crossings, func(c *crossing) bool { return c.track.sensor == s })
 }
 
-// chooseBest gives each nation one voice: the sealed crossing that was complete first, which later evidence does not
-// change. The middle is the one nearest to all others.
+// chooseBest selects one crossing per nation: the sealed one that was complete first, so that later evidence does not
+// change the choice. It sets g.middle to the selected crossing nearest to all others.
 func (g *Passage) chooseBest() {
 	for _, k := range g.Nations {
 		var best *crossing
@@ -175,10 +184,10 @@ func (g *Passage) chooseBest() {
 	}
 }
 
-// repeats reports whether g is an earlier passage once more: the two are close, and no honest nation has a sensor that
+// repeats reports whether g duplicates an earlier passage: the two are close, and no honest nation has a sensor that
 // saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
 func (g *Passage) repeats(earlier *Passage) bool {
-	const highest = 50_000 // metres; spares measuring the height of distant passages
+	const highest = 50_000 // metres; a bound that avoids measuring the height of distant passages
 	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
 		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+highest {
 		return false
@@ -202,14 +211,15 @@ func (g *Passage) tracks() (tracks []*track) {
 	return tracks
 }
 
-// The path of a passage goes from pathBefore seconds before it to pathAfter seconds after it, as far as it was followed.
-const pathBefore, pathAfter = 60, 30
+// A passage's published path runs from pathBeforeS before the crossing to pathAfterS after it, as far as it was
+// tracked.
+const pathBeforeS, pathAfterS = 60, 30
 
 // Flight returns the passage as an assessment describes it.
 func (g *Passage) Flight() *treaty.Flight {
 	return &treaty.Flight{
 		Act: treaty.ActPassage, Kind: g.Kind, CameFrom: g.CameFrom, Towards: g.Towards,
-		Path: path(g.tracks(), motion.Later(g.Time, -pathBefore), motion.Later(g.Time, pathAfter), g.Watch),
+		Path: path(g.tracks(), motion.Later(g.Time, -pathBeforeS), motion.Later(g.Time, pathAfterS), g.Watch),
 	}
 }
 
@@ -221,7 +231,9 @@ func (g *Passage) Event() event.Event {
 		Covariance: event.RoundCovariance([3][3]float64{{variance}, {0, variance}}), Nations: g.Nations,
 		Score: float64(len(g.Nations)), Misfit: 1, LatestArrival: g.Time.Add(sameshot.SightingWindow),
 	}
-	e.Mixture = []event.Component{{Weight: treaty.Certain, Time: e.Time, Position: e.Position, Covariance: e.Covariance}}
+	e.Mixture = []event.Component{{
+		Weight: treaty.Certain, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
+	}}
 	for _, c := range g.best {
 		e.Members = append(e.Members, c.before.source.Ref, c.after.source.Ref)
 	}
@@ -234,11 +246,12 @@ func (g *Passage) Event() event.Event {
 	return e
 }
 
-// Find returns the passage that an event is, or nil.
+// Find returns the passage that corresponds to the event e, or nil.
 func (p *Picture) Find(e *event.Event) (found *Passage) {
 	cites, most := treaty.NewCites(e.Members), 0.0
 	for _, g := range p.Passages {
 		if !event.Within(g.Time, e.Time, sameshot.SightingWindow) {
+			// One trajectory can contain both a flight out and its return. The passage nearer in time then wins.
 			continue
 		}
 		// One trajectory can hold a flight out and its return: then the nearer in time is meant.

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// path returns treaty.PathPoints positions, evenly spaced in time, of the thing that some tracks follow; nil if they have
-// too little in common. It spans only the time that an honest nation covers, and each point is a median over nations.
+// path returns treaty.PathPoints positions of the tracked object, evenly spaced in time, or nil if the tracks overlap
+// too little. It spans only the time that an honest nation covers, and each point is a median over nations.
 func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []treaty.Position) {
 	nations := nationsOf(tracks, (*track).nation)
 	e := liars(w, nations)
@@ -40,12 +40,12 @@ func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []tr
 	return points
 }
 
-// medianPlace returns the median over nations of where their tracks are at a time.
+// medianPlace returns the median over nations of the tracks' positions at time t.
 func medianPlace(tracks []*track, t treaty.Time) (p treaty.Position, ok bool) {
 	var lat, lon, hae []float64
 	var asked []treaty.Nation
 	for _, tr := range tracks {
-		if !tr.covers(t, overhang) || slices.Contains(asked, tr.nation()) {
+		if !tr.covers(t, overhangS) || slices.Contains(asked, tr.nation()) {
 			continue
 		}
 		ps := tr.around(t, 2)

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Finder follows what flies under one accord. It is immutable.
+// Finder tracks flying objects under one accord. It is immutable.
 type Finder struct {
 	accord *treaty.Accord
 	atlas  *ground.Atlas
@@ -19,18 +19,19 @@ type Finder struct {
 // New returns a Finder for an accord and its map.
 func New(a *treaty.Accord, atlas *ground.Atlas) *Finder { return &Finder{a, atlas} }
 
-// Picture is the air picture of some evidence. It is immutable and safe for concurrent use.
+// Picture is the air picture: the tracks and passages in a window of evidence. It is immutable and safe for concurrent
+// use.
 type Picture struct {
 	*Finder
-	// Passages are those that are events, by time.
+	// Passages are the passages that count as events, sorted by time.
 	Passages []*Passage
 	// Dropped are the plots that a limit has kept out of tracks or passages.
 	Dropped []*event.Evidence
 
 	tracks   []*track
-	followed []*Passage        // over the line, including birds and shells
-	signs    []sign            // by time
-	statuses []*event.Evidence // and gaps, of sensors that see what flies
+	followed []*Passage        // all flights over the line, including birds and shells
+	signs    []sign            // sorted by time
+	statuses []*event.Evidence // statuses and gaps of air-surveillance sensors
 }
 
 // Follow returns the air picture of sorted evidence. It has passages only if a clause needs them.
@@ -81,8 +82,8 @@ func isRadar(m treaty.Modality) bool {
 	return m == treaty.ModalityRadar || m == treaty.ModalityWeaponRadar || m == treaty.ModalityLidar
 }
 
-// watchAt returns whose evidence counts at a place, and e there. Without watchers, e follows from the nations that saw
-// something there and those whose sensors reach it, so the silence of the others counts.
+// watchAt returns whose evidence counts at a place, and how many of those nations may lie. If the accord names no
+// watchers, that number follows from the nations in saw and those with a sensor in range, so silent nations count too.
 func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.Watch {
 	w := p.atlas.Watches.At(at, t)
 	if w.Named() {
@@ -106,14 +107,14 @@ func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation
 	return w
 }
 
-// FliesOver reports whether an honest nation followed something that flies over a place, at a time that is known to
-// some seconds. A radar without elevation misplaces a flight by up to its height.
+// FliesOver reports whether an honest nation tracked a flying object over a place, within a few seconds of t. The gate
+// grows with height, because a radar without elevation misplaces a flight by up to its height.
 func (p *Picture) FliesOver(at treaty.Position, t treaty.Time) bool {
 	const sigma = 50 // metres
 	var over []*track
 	here := surface(at)
 	for _, tr := range p.tracks {
-		if len(tr.plots) < 3 || !tr.covers(t, overhang) {
+		if len(tr.plots) < 3 || !tr.covers(t, overhangS) {
 			continue
 		}
 		height, _ := medianHeight(tr.around(t, 2))
@@ -132,8 +133,8 @@ func (f *Finder) party(s ground.Side) treaty.Party {
 	return ""
 }
 
-// surface returns the earth-centred point of the ellipsoid below a position. All places in this package are such points,
-// so that sensors with and without a height can be compared.
+// surface returns the earth-centred point of the ellipsoid below a position. All positions in this package are such
+// points, so that sensors with and without a height can be compared.
 func surface(p treaty.Position) ground.Vec {
 	p.HAEmm = 0
 	return ground.ECEF(p)
@@ -143,7 +144,7 @@ func distance(a, b ground.Vec) float64 { return length(a.Sub(b)) }
 
 func length(v ground.Vec) float64 { return num.Norm3(v[0], v[1], v[2]) }
 
-// nationsOf returns the distinct nations of some things, ascending.
+// nationsOf returns the distinct nations of the elements, sorted.
 func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treaty.Nation) {
 	for _, x := range things {
 		if k := nation(x); !slices.Contains(nations, k) {
@@ -154,8 +155,8 @@ func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treat
 	return nations
 }
 
-// honest returns how many of the nations with one of some tracks are surely honest.
+// honest returns how many of the tracks' nations remain after subtracting the possible liars.
 func honest(w treaty.Watch, tracks []*track) int { return w.Honest(nationsOf(tracks, (*track).nation)) }
 
-// liars returns how many of some distinct nations may lie.
+// liars returns how many of the given distinct nations may lie.
 func liars(w treaty.Watch, nations []treaty.Nation) int { return len(nations) - w.Honest(nations) }

@@ -9,26 +9,26 @@ import (
 	"truceline/treaty"
 )
 
-// plot is one fix of something that may fly.
+// plot is one measured position of an object that may be flying.
 type plot struct {
 	source *event.Evidence
 	t      treaty.Time
 	at     ground.Vec
-	noise  float64 // one sigma of the error that differs from plot to plot, metres
-	bias   float64 // and of the error that does not: the sensor's survey and north
-	height float64 // above the sensor, metres; only if hasHeight
-	depth  float64 // from the nearest line, metres, positive on its left
+	noise  float64 // sigma of the random error, metres
+	bias   float64 // sigma of the systematic error (survey and north alignment), metres
+	height float64 // above the sensor, metres; valid only if hasHeight is set
+	depth  float64 // distance from the nearest line, metres, positive on its left
 	name   trackName
 
 	hasHeight bool
-	continued bool // a later plot has the same name
+	continued bool // set if a later plot has the same track name
 	side      ground.Side
 }
 
-// trackName tells which plots the sensor itself has joined. The zero value joins none.
+// trackName identifies the track to which the sensor itself assigned a plot. The zero value means none.
 type trackName struct {
-	number     string          // the sensor's own
-	trajectory *event.Evidence // for the points of a trajectory without a number
+	number     string          // the sensor's track number
+	trajectory *event.Evidence // identifies the points of a trajectory that has no number
 }
 
 func (p *plot) sigma() float64 { return math.Sqrt(num.Sq(p.noise) + num.Sq(p.bias)) }
@@ -37,19 +37,19 @@ func (p *plot) sigma() float64 { return math.Sqrt(num.Sq(p.noise) + num.Sq(p.bia
 type sensor struct {
 	nation   treaty.Nation
 	modality treaty.Modality
-	reports  []*event.Evidence // until readAll
+	reports  []*event.Evidence // raw detections, until readAll converts them
 	plots    []plot
 	pose     treaty.Position
-	frame    *ground.Frame // at pose; nil before the first plot
+	frame    *ground.Frame // local frame at pose; nil before the first plot
 }
 
 const (
-	// northSigma is how far a radar's north may be off, in radians: 0.2 degree.
-	northSigma = 0.0035
-	// surveySigma is the least error of a sensor's own position, in metres.
-	surveySigma = 5
-	// vaguest is the largest error of a plot that is followed, in metres.
-	vaguest = 1500
+	// northSigmaRad is the error of a radar's north alignment: 0.2 degree.
+	northSigmaRad = 0.0035
+	// surveySigmaM is the smallest error of a sensor's own position.
+	surveySigmaM = 5
+	// maxPlotSigmaM is the largest error of a plot that is still tracked.
+	maxPlotSigmaM = 1500
 )
 
 // readAll turns the sensor's reports into plots. It allocates them once, as they are most of a picture's memory.
@@ -74,7 +74,7 @@ func (s *sensor) read(e *event.Evidence) {
 		f := ground.NewFrame(d.Pose.Position)
 		s.frame, s.pose = &f, d.Pose.Position
 	}
-	p := plot{source: e, t: d.Time.Value, bias: surveySigma, name: trackName{number: d.Track()}}
+	p := plot{source: e, t: d.Time.Value, bias: surveySigmaM, name: trackName{number: d.Track()}}
 	switch {
 	case d.Location != nil:
 		s.add(s.located(p, d.Location.Position, locationSigma(d.Location)))
@@ -93,7 +93,7 @@ func (s *sensor) read(e *event.Evidence) {
 }
 
 func (s *sensor) add(p plot) {
-	if p.sigma() <= vaguest {
+	if p.sigma() <= maxPlotSigmaM {
 		s.plots = append(s.plots, p)
 	}
 }
@@ -102,15 +102,15 @@ func locationSigma(l *treaty.Location) float64 {
 	return math.Sqrt(float64(max(l.Covariance.EE, l.Covariance.NN))) / 1000
 }
 
-// located completes a plot at a position. A height of exactly zero means that the sensor has none.
+// located completes a plot from a reported position. A height of exactly zero means that the sensor measures none.
 func (s *sensor) located(p plot, at treaty.Position, sigma float64) plot {
 	p.at, p.noise = surface(at), sigma
 	p.height, p.hasHeight = float64(at.HAEmm-s.pose.HAEmm)/1000, at.HAEmm != 0
 	return p
 }
 
-// ranged completes a plot at a range and bearing. Without an elevation the slant range stands for the distance, and
-// the unknown height is one more error.
+// ranged completes a plot from a range and bearing. Without an elevation it uses the slant range as the ground range,
+// and adds the unknown height to the bias.
 func (s *sensor) ranged(p plot, r *treaty.RangeBearing, surveyMm int64) plot {
 	slant := float64(r.RangeMm) / 1000
 	level := slant
@@ -122,16 +122,16 @@ func (s *sensor) ranged(p plot, r *treaty.RangeBearing, surveyMm int64) plot {
 	east, north := num.Sincos(float64(r.Azimuth.Urad) / 1e6)
 	p.at = s.frame.Surface(num.Mul(level, east), num.Mul(level, north), p.height)
 	p.noise = max(float64(r.SigmaRangeMm)/1000, num.Mul(level, float64(r.Azimuth.SigmaUrad)/1e6))
-	p.bias = num.Norm3(num.Mul(level, northSigma), surveySigma, float64(surveyMm)/1000)
+	p.bias = num.Norm3(num.Mul(level, northSigmaRad), surveySigmaM, float64(surveyMm)/1000)
 	if r.Elevation == nil {
-		nearest := math.Sqrt(max(0, num.Sq(slant)-num.Sq(ceiling(p.source.Detection.Class))))
+		nearest := math.Sqrt(max(0, num.Sq(slant)-num.Sq(ceilingM(p.source.Detection.Class))))
 		p.bias = num.Norm3(p.bias, (slant-nearest)/sideSigmas, 0)
 	}
 	return p
 }
 
-// ceiling returns how high something of a class commonly flies at most, in metres.
-func ceiling(c treaty.EventClass) float64 {
+// ceilingM returns the greatest height at which an object of class c commonly flies.
+func ceilingM(c treaty.EventClass) float64 {
 	switch c {
 	case treaty.ClassAircraft:
 		return 12_000
@@ -141,11 +141,11 @@ func ceiling(c treaty.EventClass) float64 {
 	return 500
 }
 
-// position converts a place of this package, at a height above the sensor.
+// position converts a surface point and a height above the sensor to a geodetic position.
 func (s *sensor) position(at ground.Vec, height float64) treaty.Position {
 	p := s.frame.Position(s.frame.FromECEF(at))
 	p.HAEmm = s.pose.HAEmm + num.Round(float64(height*1000))
-	if p.Check() != nil { // a liar's height
+	if p.Check() != nil { // only a liar reports an impossible height
 		p.HAEmm = 0
 	}
 	return p
@@ -167,24 +167,25 @@ type tile struct {
 	air   *ground.Airspace
 }
 
-// A tile is a cube of tileSize metres in earth-centred coordinates. Its airspace is exact within tileReach of any point
-// in it.
-const tileSize, tileReach = 4000, 7000
+// A tile is a cube with edges of tileSizeM in earth-centred coordinates. Its airspace is exact within tileReachM of its
+// anchor, which covers the whole cube.
+const tileSizeM, tileReachM = 4000, 7000
 
 func newTiles(atlas *ground.Atlas) *tiles { return &tiles{atlas, map[tileKey]*tile{}} }
 
-// redrawn returns how often the map has changed by a time.
+// redrawn returns how many times the map has changed up to t.
 func (m *tiles) redrawn(t treaty.Time) int { return len(m.atlas.Redrawn.Between(math.MinInt64, t)) }
 
 func (m *tiles) at(s *sensor, p *plot) *tile {
-	cell := func(v float64) int32 { return int32(math.Floor(v / tileSize)) }
+	cell := func(v float64) int32 { return int32(math.Floor(v / tileSizeM)) }
 	k := tileKey{cell(p.at[0]), cell(p.at[1]), cell(p.at[2]), m.redrawn(p.t)}
 	if m.known[k] == nil {
 		anchor := s.position(p.at, 0)
 		anchor.HAEmm = 0
 		t := &tile{frame: ground.NewFrame(anchor)}
-		t.air = m.atlas.Airspace(&t.frame, p.t, tileReach)
-		if distance(surface(anchor), p.at) > tileSize { // a sensor on the other side of the earth must spoil no tile
+		t.air = m.atlas.Airspace(&t.frame, p.t, tileReachM)
+		// A sensor on the far side of the earth gives an inaccurate anchor. Do not cache its tile for other sensors.
+		if distance(surface(anchor), p.at) > tileSizeM {
 			return t
 		}
 		m.known[k] = t
@@ -192,7 +193,7 @@ func (m *tiles) at(s *sensor, p *plot) *tile {
 	return m.known[k]
 }
 
-// sideSigmas is how many sigmas a plot must lie from the line to be surely on one side.
+// sideSigmas is how many sigmas from the line a plot must lie to be clearly on one side.
 const sideSigmas = 3
 
 // place sets the side and the depth of a plot.

@@ -8,13 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// Same reports whether two records may be of one passage.
+// Same reports whether two records may describe the same passage.
 func Same(a, b *treaty.Passage) bool {
 	return a.Towards == b.Towards && event.Within(a.Time, b.Time, sameshot.PassageWindow) &&
 		distance(surface(a.Position), surface(b.Position)) <= sameshot.PassageRadius
 }
 
-// Judged returns the entry of known that has the verdict on a passage, or nil. Of several it returns the nearest.
+// Judged returns the entry of known that holds the verdict on the passage g, or nil. If several match, it returns the
+// nearest.
 func Judged(g *treaty.Passage, known treaty.Passages) (found *treaty.Passage) {
 	least := 0.0
 	for i := range known {
@@ -23,7 +24,8 @@ func Judged(g *treaty.Passage, known treaty.Passages) (found *treaty.Passage) {
 			continue
 		}
 		away := distance(surface(o.Position), surface(g.Position))
-		if cost := num.Norm3(away, num.Mul(birdSpeed, motion.Elapsed(o.Time, g.Time)), 0); found == nil || cost < least {
+		cost := num.Norm3(away, num.Mul(birdSpeedMps, motion.Elapsed(o.Time, g.Time)), 0)
+		if found == nil || cost < least {
 			found, least = o, cost
 		}
 	}

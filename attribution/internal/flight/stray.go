@@ -6,22 +6,22 @@ import (
 	"truceline/attribution/internal/motion"
 )
 
-// longestStray bounds a radar's tracks of birds, cars and nothing at all, in seconds. A real counter-drone radar had 96
+// longestStrayS bounds the duration of a radar's stray tracks: birds, cars and noise. A real counter-drone radar had 96
 // an hour. One in 17 lasted over 20 s, and the longest 62 s.
-const longestStray = 120
+const longestStrayS = 120
 
-// mayBeStray reports whether a track is slow, of one radar alone among its nation's sensors, and has no class that
-// flies. A liar that copies it must not make a target of it.
+// mayBeStray reports whether tr is a slow, short, unclassified radar track that no other sensor of its nation confirms.
+// A liar's copy must not turn such a track into a target.
 func (p *Picture) mayBeStray(tr *track) bool {
-	if !isRadar(tr.sensor.modality) || tr.length() >= longestStray || commonClass(tr) != 0 {
+	if !isRadar(tr.sensor.modality) || tr.durationS() >= longestStrayS || commonClass(tr) != 0 {
 		return false
 	}
-	if c := fit(tr.plots); c.Speed() >= birdSpeed {
+	if c := fit(tr.plots); c.Speed() >= birdSpeedMps {
 		return false
 	}
 	return !slices.ContainsFunc(p.tracks, func(o *track) bool {
 		common := motion.Elapsed(max(tr.first().t, o.first().t), min(tr.last().t, o.last().t))
-		return common >= resolvedFor && o.nation() == tr.nation() && o.sensor != tr.sensor &&
+		return common >= resolvedForS && o.nation() == tr.nation() && o.sensor != tr.sensor &&
 			o.coincides(tr) && o.passesPlot(tr.around(o.first().t, 1)[0])
 	})
 }

@@ -10,28 +10,30 @@ import (
 	"truceline/treaty"
 )
 
-// Times in seconds, distances in metres.
+// Gates and limits for linking tracks to a blast.
 const (
-	// The last plot of what made a blast is at most diveBefore earlier, or diveAfter later by the sensor's clock.
-	diveBefore, diveAfter = 12, 3
-	// diveNear is how near to the blast its course must lead, besides the errors of both and diveAgility in m/s².
-	diveNear, diveAgility = 100, 2
-	// diveHeight is how far above the sensor the ground at the blast may be.
-	diveHeight = 100
-	// legGap is the longest time between two tracks of a chain.
-	legGap = 20
-	// Two tracks of one sensor that overlap for so long are two things.
-	resolvedFor = 5
-	// maxLegs bounds the tracks of one nation that a chain is looked for in.
+	// The last plot of the object that caused a blast is at most diveBeforeS before it, or diveAfterS after it by the
+	// sensor's clock.
+	diveBeforeS, diveAfterS = 12, 3
+	// The object's course must lead to within diveNearM of the blast, plus both position errors and a manoeuvre of
+	// diveAccelMps2.
+	diveNearM, diveAccelMps2 = 100, 2
+	// diveHeightM is how far above the sensor the ground at the blast may be.
+	diveHeightM = 100
+	// legGapS is the longest gap between two consecutive tracks of a chain.
+	legGapS = 20
+	// Two tracks of one sensor that overlap for resolvedForS are different objects.
+	resolvedForS = 5
+	// maxLegs bounds the tracks of one nation that are searched for a chain.
 	maxLegs = 64
 )
 
-// Strike is a flight that an honest nation followed into a blast.
+// Strike is a flight that an honest nation tracked into a blast.
 type Strike struct {
 	Kind treaty.FlightKind
-	// Passage is where it came over the line, or nil if no chain leads there.
+	// Passage is the flight's passage over the line, or nil if no chain of tracks leads back to one.
 	Passage *Passage
-	// LastPlots has one of each nation.
+	// LastPlots holds each nation's last plot of the flight.
 	LastPlots []treaty.Ref
 	Path      []treaty.Position
 }
@@ -53,12 +55,12 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	if s.Kind == 0 {
 		return nil
 	}
-	for i, tr := range dives { // tracks are in the order of their nations
+	for i, tr := range dives { // dives is sorted by nation
 		if i == 0 || dives[i-1].nation() != tr.nation() {
 			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
 		}
 	}
-	from := motion.Later(blast.Time, -pathBefore)
+	from := motion.Later(blast.Time, -pathBeforeS)
 	legs, g := p.traceBack(dives, w, counts)
 	if g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) &&
 		!p.isFlock(g, legs.tracks) {
@@ -72,23 +74,23 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 func (tr *track) endsIn(blast *event.Event) bool {
 	l, c := tr.last(), &tr.course
 	gap := motion.Elapsed(l.t, blast.Time)
-	if gap > diveBefore || gap < -diveAfter || len(tr.plots) < 3 {
+	if gap > diveBeforeS || gap < -diveAfterS || len(tr.plots) < 3 {
 		return false
 	}
 	gap = max(0, gap)
-	if l.hasHeight && l.height > diveHeight+num.Mul(c.Speed(), gap+1) {
+	if l.hasHeight && l.height > diveHeightM+num.Mul(c.Speed(), gap+1) {
 		return false
 	}
 	blastSigma := math.Sqrt(float64(max(blast.Covariance.EE, blast.Covariance.NN))) / 1000
-	near := diveNear + gate(blastSigma, num.Norm3(c.Sigma(blast.Time), c.Bias, 0), c.Speed()) - leastGate
-	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAgility/2*num.Sq(gap))
+	near := diveNearM + gate(blastSigma, num.Norm3(c.Sigma(blast.Time), c.Bias, 0), c.Speed()) - minGateM
+	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAccelMps2/2*num.Sq(gap))
 }
 
-// fliesOn reports whether an honest nation still followed, after a time, what the others had lost.
+// fliesOn reports whether an honest nation kept tracking the object of the lost tracks after time t.
 func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range p.tracks {
-		if motion.Elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
+		if motion.Elapsed(t, tr.last().t) <= diveAfterS || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
 			continue
 		}
 		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) && !p.mayBeStray(tr) {
@@ -98,15 +100,15 @@ func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	return w.Honest(by) > 0
 }
 
-// legs is the graph of the tracks that may lead to a blast. The first of them end in it.
+// legs is the graph of the tracks that may lead to a blast. The first dives elements of tracks end in the blast.
 type legs struct {
 	tracks  []*track
 	dives   int
-	earlier [][]int // by track: those that it may continue
+	earlier [][]int // for each track, the indices of the tracks that it may continue
 }
 
 // traceBack follows tracks back in time, one leg at a time, until they lead to a passage. It stops there, because every
-// further leg may bring in the tracks of something else that flew nearby.
+// further leg may bring in the tracks of another object nearby.
 func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) bool) (*legs, *Passage) {
 	g := &legs{tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
 	taken := map[treaty.Nation]int{}
@@ -140,13 +142,13 @@ func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[t
 	}
 }
 
-// precedes reports whether a later track may be of the same thing: they coincide at both ends of their common time, or
-// the speed and turn of each allow the gap between them.
+// precedes reports whether the later track next may be of the same object: the two coincide at both ends of their
+// overlap, or each one's course extrapolates across the gap to the other.
 func (tr *track) precedes(next *track) bool {
 	begin := next.first()
 	gap := motion.Elapsed(tr.last().t, begin.t)
 	switch {
-	case tr.first().t >= begin.t || gap > legGap:
+	case tr.first().t >= begin.t || gap > legGapS:
 		return false
 	case gap > 0:
 		end, start := tr.last(), fit(next.plots[:min(len(next.plots), fitPlots)])
@@ -158,13 +160,13 @@ func (tr *track) precedes(next *track) bool {
 	return tr.passesPlot(begin) && tr.passesPlot(next.last())
 }
 
-// ambiguous reports whether an honest nation has a sensor that saw two things at once among the legs.
+// ambiguous reports whether an honest nation has a sensor that tracked two objects at once among the legs.
 func (g *legs) ambiguous(w treaty.Watch) bool {
 	var twice []*track
 	for i, a := range g.tracks {
 		if slices.ContainsFunc(g.tracks[:i], func(b *track) bool {
 			return a.sensor == b.sensor &&
-				motion.Elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedFor
+				motion.Elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedForS
 		}) {
 			twice = append(twice, a)
 		}
@@ -172,8 +174,8 @@ func (g *legs) ambiguous(w treaty.Watch) bool {
 	return honest(w, twice) > 0
 }
 
-// passage returns the passage that an honest chain surely leads to, or nil: it takes more chains without a common
-// nation than there may be liars in them. The chains of single nations go first.
+// passage returns the passage to which an honest chain of tracks leads, or nil. It requires more chains with disjoint
+// nations than there may be liars in them. It tries the chains of single nations first.
 func (g *legs) passage(w treaty.Watch) *Passage {
 	var spent []treaty.Nation
 	chains, in := map[*Passage]int{}, map[*Passage][]treaty.Nation{}
@@ -197,9 +199,10 @@ func (g *legs) passage(w treaty.Watch) *Passage {
 	}
 }
 
-// chain returns the passage that the shortest chain of some nations' tracks leads to, and the nations in that chain.
+// chain returns the passage at the end of the shortest chain of tracks whose nations satisfy may, and the chain's
+// nations.
 func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
-	next := map[int]int{} // towards the blast; -1 at its end
+	next := map[int]int{} // each track's successor towards the blast; -1 for the last
 	var queue []int
 	visit := func(i, from int) {
 		if _, seen := next[i]; !seen && may(g.tracks[i].nation()) {

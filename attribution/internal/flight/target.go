@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	// A radar's false tracks with a class are shorter than targetTrack seconds, so a liar that copies one makes no
-	// target of it. Those without a class last longer (stray.go).
-	targetTrack = 20
-	// targetAfter is how many seconds after a shot its target may first be plotted.
-	targetAfter = 15
-	// targetDrift is how fast a target is taken to approach the shot since a plot, in m/s.
-	targetDrift = 30
+	// A radar's false tracks that have a class are shorter than minTargetTrackS, so a liar cannot make a target by
+	// copying one. False tracks without a class last longer (stray.go).
+	minTargetTrackS = 20
+	// targetAfterS is the latest time after a shot at which its target may first be plotted.
+	targetAfterS = 15
+	// targetDriftMps is the speed at which a target is assumed to have approached the shot since it was plotted.
+	targetDriftMps = 30
 	// maxTargets bounds the tracks of one nation that are compared for one shot.
 	maxTargets = 64
 )
@@ -26,7 +26,7 @@ const (
 // Aim describes where and when the target of a shot may have been.
 type Aim struct {
 	Shot *event.Event
-	// Side is the ground that it was fired from.
+	// Side is the side from which the shot was fired.
 	Side ground.Side
 	// Reach is the range of the weapon as air defence, in metres.
 	Reach float64
@@ -36,8 +36,8 @@ type Aim struct {
 	IgnoreFixedClutter bool
 }
 
-// HasTarget reports whether something flew at which a shot may have been aimed (rule F6). The nations of assumed, whose
-// plots are incomplete, count as if they had tracked it.
+// HasTarget reports whether a flying object was present at which the shot may have been aimed (rule F6). The nations in
+// assumed have incomplete plots, and count as if they had tracked it.
 func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
 	var lasting, brief []*track
 	at := surface(aim.Shot.Position)
@@ -63,7 +63,7 @@ func appendWithinLimit(list []*track, tr *track) []*track {
 	return append(list, tr)
 }
 
-// confirmed reports whether the tracks of so many honest nations, those of assumed included, are of one object.
+// confirmed reports whether the given number of honest nations, counting those in assumed, tracked one object.
 func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations int) bool {
 	for _, seed := range tracks {
 		by := slices.Clone(assumed)
@@ -79,27 +79,27 @@ func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations
 	return w.Honest(assumed) >= nations
 }
 
-// comesNear reports whether a sealed plot of the track lies within reach of a shot at a place.
+// comesNear reports whether a sealed plot of the track lies within aim.Reach of the shot's position at.
 func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	t := aim.Shot.Time
-	recent := tr.between(t.Add(-aim.Within), motion.Later(t, targetAfter))
+	recent := tr.between(t.Add(-aim.Within), motion.Later(t, targetAfterS))
 	return slices.ContainsFunc(recent, func(p *plot) bool {
 		return p.source.Independent &&
-			distance(p.at, at) <= aim.Reach+num.Mul(targetDrift, max(0, motion.Elapsed(p.t, t)))
+			distance(p.at, at) <= aim.Reach+num.Mul(targetDriftMps, max(0, motion.Elapsed(p.t, t)))
 	})
 }
 
-// mayBeClutter reports whether the track is a radar's, and as brief and slow as its false tracks.
+// mayBeClutter reports whether tr is a radar track that is as brief and slow as a false track.
 func (tr *track) mayBeClutter() bool {
 	c := fit(tr.plots)
-	return isRadar(tr.sensor.modality) && c.Speed() <= fastSpeed &&
-		motion.Elapsed(tr.first().t, tr.last().t) < targetTrack
+	return isRadar(tr.sensor.modality) && c.Speed() <= fastSpeedMps &&
+		motion.Elapsed(tr.first().t, tr.last().t) < minTargetTrackS
 }
 
 // mayBeTarget reports whether the track is of a flying object other than the party's own round.
 func (tr *track) mayBeTarget(aim *Aim) bool {
 	first, last, c := tr.first(), tr.last(), fit(tr.plots)
-	fast, class := c.Speed() > fastSpeed, commonClass(tr)
+	fast, class := c.Speed() > fastSpeedMps, commonClass(tr)
 	if len(tr.plots) < 3 || !tr.flies() {
 		return false
 	}
@@ -114,7 +114,7 @@ func (tr *track) mayBeTarget(aim *Aim) bool {
 	return first.t < aim.Shot.Time && outwards < distance(first.at, last.at)/4
 }
 
-// coincides reports whether two tracks are of one thing: they agree in the middle of their common time.
+// coincides reports whether two tracks are of one object: they agree in the middle of their overlap.
 func (tr *track) coincides(o *track) bool {
 	from, until := max(tr.first().t, o.first().t), min(tr.last().t, o.last().t)
 	middle := o.plots[min(o.index(motion.Later(from, motion.Elapsed(from, until)/2)), len(o.plots)-1)]

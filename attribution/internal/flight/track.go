@@ -12,11 +12,11 @@ import (
 	"truceline/treaty"
 )
 
-// track is one thing as one sensor followed it.
+// track is the sequence of one sensor's plots of one object.
 type track struct {
 	sensor    *sensor
 	plots     []*plot
-	course    motion.Course // at its last plot
+	course    motion.Course // fitted at the last plot
 	crossings []*crossing
 	sides
 }
@@ -25,27 +25,27 @@ func (tr *track) nation() treaty.Nation { return tr.sensor.nation }
 func (tr *track) first() *plot          { return tr.plots[0] }
 func (tr *track) last() *plot           { return tr.plots[len(tr.plots)-1] }
 
-// length returns how long the track lasts, in seconds.
-func (tr *track) length() float64 { return motion.Elapsed(tr.first().t, tr.last().t) }
+// durationS returns the time from the track's first plot to its last.
+func (tr *track) durationS() float64 { return motion.Elapsed(tr.first().t, tr.last().t) }
 
-// Times in seconds, distances in metres.
+// Parameters of the tracker.
 const (
-	// minStep is the least time between two plots of a track. Video has many a second.
-	minStep = 0.9
-	// A track ends after lostAfter without a plot, or after three of its own intervals, but after longestGap at the
-	// latest. After that, what appears may be another thing.
-	lostAfter, longestGap = 13, 40
-	// Accelerations in m/s² of things below and above fastSpeed, in m/s.
-	slowAgility, fastAgility, fastSpeed = 5, 25, 110
-	// heightGate is how far apart in height two plots of a track may be, besides what it can climb.
-	heightGate = 400
-	// fitPlots is how many plots give a course.
+	// minStepS is the shortest time between two plots of a track. Video produces many plots per second.
+	minStepS = 0.9
+	// A track is dropped after lostAfterS or three of its own update intervals without a plot, whichever is longer, but
+	// after longestGapS at the latest. A later plot may be a different object.
+	lostAfterS, longestGapS = 13, 40
+	// Objects slower than fastSpeedMps manoeuvre with up to slowAccelMps2, and faster ones with up to fastAccelMps2.
+	slowAccelMps2, fastAccelMps2, fastSpeedMps = 5, 25, 110
+	// heightGateM is the allowed height difference between consecutive plots, in addition to the possible climb.
+	heightGateM = 400
+	// fitPlots is the number of plots to which a course is fitted.
 	fitPlots = 5
-	// maxOpen bounds the tracks of one sensor at one time.
+	// maxOpen bounds the simultaneous tracks of one sensor.
 	maxOpen = 512
 )
 
-// topSpeed returns how fast something of a class may fly, in m/s.
+// topSpeed returns the greatest speed of an object of class c, in m/s.
 func topSpeed(c treaty.EventClass) float64 {
 	switch c {
 	case treaty.ClassUAV:
@@ -56,7 +56,8 @@ func topSpeed(c treaty.EventClass) float64 {
 	return 700
 }
 
-// follow joins the sensor's plots into tracks of at least two plots. It also returns the plots beyond maxOpen.
+// follow associates the sensor's plots into tracks of at least two plots. It also returns the plots that it dropped
+// because maxOpen tracks were open.
 func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 	slices.SortStableFunc(s.plots, func(a, b plot) int { return cmp.Compare(a.t, b.t) })
 	s.markContinued()
@@ -67,7 +68,7 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 		tr := named[p.name]
 		if tr == nil || !tr.mayReach(p) {
 			open = slices.DeleteFunc(open, func(tr *track) bool { return tr.lost(p.t) })
-			tr, open = pick(open, p)
+			tr, open = associate(open, p)
 		}
 		switch {
 		case tr == nil && len(open) >= maxOpen:
@@ -76,7 +77,7 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 		case tr == nil:
 			tr = &track{sensor: s, sides: noSides}
 			open, all = append(open, tr), append(all, tr)
-		case motion.Elapsed(tr.last().t, p.t) < minStep:
+		case motion.Elapsed(tr.last().t, p.t) < minStepS:
 			tr.last().continued = p.continued
 			if p.name != (trackName{}) && !p.continued && p.t > tr.last().t {
 				land.place(s, p)
@@ -93,37 +94,38 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 	return slices.DeleteFunc(all, func(tr *track) bool { return len(tr.plots) < 2 }), dropped
 }
 
-// markContinued marks the plots whose name the sensor uses again soon.
+// markContinued marks each plot whose track name the sensor uses again within longestGapS.
 func (s *sensor) markContinued() {
 	next := map[trackName]treaty.Time{}
 	for i := range slices.Backward(s.plots) {
 		if p := &s.plots[i]; p.name != (trackName{}) {
 			t, ok := next[p.name]
-			p.continued, next[p.name] = ok && motion.Elapsed(p.t, t) <= longestGap, p.t
+			p.continued, next[p.name] = ok && motion.Elapsed(p.t, t) <= longestGapS, p.t
 		}
 	}
 }
 
-// mayReach reports whether a plot can continue the track that the sensor has given it to. Sensors reuse numbers.
+// mayReach reports whether p can physically continue the track to which the sensor assigned it. The check is needed
+// because sensors reuse track numbers.
 func (tr *track) mayReach(p *plot) bool {
 	l := tr.last()
 	dt := motion.Elapsed(l.t, p.t)
 	reach := num.Mul(topSpeed(p.source.Detection.Class), dt) + num.Mul(motion.GateSigmas, l.noise+p.noise)
-	return l.name == p.name && dt <= longestGap && distance(l.at, p.at) <= reach
+	return l.name == p.name && dt <= longestGapS && distance(l.at, p.at) <= reach
 }
 
 func (tr *track) lost(t treaty.Time) bool {
-	idle := float64(lostAfter)
+	idle := float64(lostAfterS)
 	if n := len(tr.plots); n > 1 {
-		idle = min(max(idle, num.Mul(3.2, motion.Elapsed(tr.plots[n-2].t, tr.last().t))), longestGap)
+		idle = min(max(idle, num.Mul(3.2, motion.Elapsed(tr.plots[n-2].t, tr.last().t))), longestGapS)
 	}
 	return motion.Elapsed(tr.last().t, t) > idle
 }
 
-// pick returns the open track that a plot continues, or nil, and the tracks that stay open. Longer tracks go first. If
-// the plot fits tracks that came from different sides, nobody can say which is which: they all end.
-func pick(open []*track, p *plot) (best *track, stillOpen []*track) {
-	var takers []*track
+// associate returns the open track that p continues, or nil, and the tracks that stay open. Longer tracks have
+// priority. If p gates with established tracks from different sides, the association is ambiguous, and they all end.
+func associate(open []*track, p *plot) (best *track, stillOpen []*track) {
+	var candidates []*track
 	least, tier := 0.0, 0
 	for _, tr := range open {
 		rank := min(len(tr.plots), 3)
@@ -135,27 +137,27 @@ func pick(open []*track, p *plot) (best *track, stillOpen []*track) {
 			continue
 		}
 		if rank > tier {
-			takers, best, tier = takers[:0], nil, rank
+			candidates, best, tier = candidates[:0], nil, rank
 		}
-		takers = append(takers, tr)
+		candidates = append(candidates, tr)
 		if best == nil || off < least {
 			best, least = tr, off
 		}
 	}
-	if tier == 3 && slices.ContainsFunc(takers, func(tr *track) bool { return tr.differs(&best.sides) }) {
-		return nil, slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(takers, tr) })
+	if tier == 3 && slices.ContainsFunc(candidates, func(tr *track) bool { return tr.differs(&best.sides) }) {
+		return nil, slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(candidates, tr) })
 	}
 	return best, open
 }
 
-// offCourse returns how far a plot lies from the track's prediction, and whether it may be the track's next.
+// offCourse returns the distance of p from the track's prediction, and whether p is within the gate.
 func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 	l := tr.last()
 	dt := motion.Elapsed(l.t, p.t)
-	if l.continued || dt == 0 || dt < minStep && l.name != p.name {
+	if l.continued || dt == 0 || dt < minStepS && l.name != p.name {
 		return 0, false
 	}
-	// Under another number and another class it is one of the radar's many stray tracks.
+	// A plot with both a different number and a different class belongs to one of the radar's many stray tracks.
 	if l.name.number != "" && p.name.number != l.name.number && p.source.Detection.Class != l.source.Detection.Class {
 		return 0, false
 	}
@@ -167,7 +169,7 @@ func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 		speed = tr.course.Speed()
 		off, slack = distance(tr.course.At(p.t), p.at), courseGate(&tr.course, p.t, p.noise)
 	}
-	climbs := !l.hasHeight || !p.hasHeight || math.Abs(p.height-l.height) <= heightGate+num.Mul(speed, dt)
+	climbs := !l.hasHeight || !p.hasHeight || math.Abs(p.height-l.height) <= heightGateM+num.Mul(speed, dt)
 	return off, off <= slack && climbs
 }
 
@@ -177,8 +179,9 @@ func (tr *track) add(p *plot, redrawn int) {
 	tr.noteSide(redrawn)
 }
 
-// endWith takes the last plot of a track although it follows the one before within minStep: a missile flies a kilometre
-// in that time. It replaces that plot, which keeps the steps long enough for a course, unless both tell of a side.
+// endWith adds a track's final plot although it follows the previous plot within minStepS, because a missile flies a
+// kilometre in that time. It replaces the previous plot, to keep the steps long enough for a course, unless the two
+// show different sides.
 func (tr *track) endWith(p *plot, redrawn int) {
 	switch l := tr.last(); {
 	case len(tr.plots) < 2:
@@ -190,19 +193,19 @@ func (tr *track) endWith(p *plot, redrawn int) {
 	}
 }
 
-// fit returns the course through some plots.
+// fit returns the least-squares course through the plots.
 func fit(ps []*plot) motion.Course {
 	return motion.Fit(len(ps), func(i int) motion.Fix {
 		return motion.Fix{Time: ps[i].t, At: ps[i].at, Noise: ps[i].noise, Bias: ps[i].bias}
 	})
 }
 
-// courseGate returns how far from its prediction a plot with some noise may lie, after any manoeuvre.
+// courseGate returns the gate radius at time t for a plot with the given noise, allowing for any manoeuvre.
 func courseGate(c *motion.Course, t treaty.Time, noise float64) float64 {
-	if c.Speed() > fastSpeed {
-		return c.Gate(t, noise, fastAgility)
+	if c.Speed() > fastSpeedMps {
+		return c.Gate(t, noise, fastAccelMps2)
 	}
-	return c.Gate(t, noise, slowAgility)
+	return c.Gate(t, noise, slowAccelMps2)
 }
 
 // index returns the index of the first plot at or after a time.
@@ -217,32 +220,33 @@ func (tr *track) around(t treaty.Time, n int) []*plot {
 	return tr.plots[max(0, i-n):min(len(tr.plots), i+n)]
 }
 
-// covers reports whether a time lies between the track's ends, give or take some seconds.
+// covers reports whether t lies between the track's ends, give or take margin seconds.
 func (tr *track) covers(t treaty.Time, margin float64) bool {
 	return motion.Elapsed(t, tr.first().t) <= margin && motion.Elapsed(tr.last().t, t) <= margin
 }
 
 const (
-	// overhang is how far beyond its ends a track is compared with another, in seconds.
-	overhang = 5
-	// Two sensors' places of one thing may differ by leastGate metres and by clockError seconds of flight, besides their
-	// errors. These count up to widestError, so that a vague report does not fit everything.
-	leastGate, clockError, widestError = 50, 0.5, 400
+	// overhangS is how far a track is extrapolated beyond its ends for comparison with another.
+	overhangS = 5
+	// Two sensors' positions of one object may differ by minGateM, by clockErrorS of flight, and by their errors. Each
+	// error counts up to maxGateSigmaM, so that a vague report does not gate with everything.
+	minGateM, clockErrorS, maxGateSigmaM = 50, 0.5, 400
 )
 
-// gate returns how far apart two sensors may place one thing.
+// gate returns the greatest distance, in metres, between two sensors' positions of one object.
 func gate(sigma1, sigma2, speed float64) float64 {
-	sigma := num.Norm3(min(sigma1, widestError), min(sigma2, widestError), 0)
-	return leastGate + num.Mul(3, sigma) + num.Mul(clockError, speed)
+	sigma := num.Norm3(min(sigma1, maxGateSigmaM), min(sigma2, maxGateSigmaM), 0)
+	return minGateM + num.Mul(3, sigma) + num.Mul(clockErrorS, speed)
 }
 
-// passes reports whether the track was at a place, known to some sigma, at a time.
+// passes reports whether the track at time t gates with the position at, whose error is sigma metres.
 func (tr *track) passes(t treaty.Time, at ground.Vec, sigma float64) bool {
-	if !tr.covers(t, overhang) {
+	if !tr.covers(t, overhangS) {
 		return false
 	}
 	ps := tr.around(t, 2)
-	const farthest = float64(2500*longestGap) + vaguest // rejects nearly all tracks of a long line without a fit
+	// This coarse gate rejects nearly all tracks along a long line without the cost of a fit.
+	const farthest = float64(2500*longestGapS) + maxPlotSigmaM
 	if v := ps[0].at.Sub(at); v.Dot(v) > num.Sq(farthest) {
 		return false
 	}

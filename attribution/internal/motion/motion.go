@@ -12,31 +12,31 @@ import (
 	"truceline/treaty"
 )
 
-// GateSigmas is how many sigmas from its prediction a plot may lie.
+// GateSigmas is the gate size: how many sigmas from its prediction a plot may lie.
 const GateSigmas = 3.5
 
 // Fix is a measured position, in any Cartesian frame and in metres.
 type Fix struct {
 	Time treaty.Time
 	At   ground.Vec
-	// Noise is one sigma of the error that differs from fix to fix, and Bias of the error that does not.
+	// Noise is the sigma of the random error, and Bias the sigma of the systematic error, in metres.
 	Noise, Bias float64
 }
 
-// Course is the least-squares line through some fixes.
+// Course is the least-squares line through a sequence of fixes.
 type Course struct {
 	Velocity ground.Vec
-	// Noise is the mean of the fixes', and Bias the largest.
+	// Noise is the mean noise of the fixes, and Bias their largest bias.
 	Noise, Bias float64
 
-	mid, end treaty.Time // the mean time of the fixes, and the last one's
-	place    ground.Vec  // at mid
+	mid, end treaty.Time // the mean time of the fixes, and the time of the last
+	place    ground.Vec  // position at the time mid
 	n        float64
 	spread   float64 // sum of the squared times from mid, s²
 }
 
-// minSpread is the spread of times, in s², up to which fixes give no velocity.
-const minSpread = 0.25
+// minSpreadS2 is the value of Course.spread up to which the fixes are too close in time to give a velocity.
+const minSpreadS2 = 0.25
 
 // Fit returns the course through n > 0 fixes in ascending time.
 func Fit(n int, fix func(i int) Fix) Course {
@@ -57,7 +57,7 @@ func Fit(n int, fix func(i int) Fix) Course {
 		c.spread += num.Sq(dt)
 		moment = Advance(moment, f.At.Sub(c.place), dt)
 	}
-	if c.spread > minSpread {
+	if c.spread > minSpreadS2 {
 		c.Velocity = Advance(ground.Vec{}, moment, 1/c.spread)
 	}
 	return c
@@ -71,13 +71,13 @@ func (c *Course) At(t treaty.Time) ground.Vec { return Advance(c.place, c.Veloci
 
 // Sigma returns the error of the position at a time, without the bias.
 func (c *Course) Sigma(t treaty.Time) float64 {
-	if c.spread <= minSpread {
+	if c.spread <= minSpreadS2 {
 		return c.Noise
 	}
 	return num.Mul(c.Noise, math.Sqrt(1/c.n+num.Sq(Elapsed(c.mid, t))/c.spread))
 }
 
-// Gate returns how far from At(t) a fix with some noise may lie, if the object accelerates by up to agility m/s².
+// Gate returns how far from At(t) a fix with the given noise may lie, if the object accelerates by up to agility m/s².
 func (c *Course) Gate(t treaty.Time, noise, agility float64) float64 {
 	turn := float64(agility / 2 * math.Abs(Elapsed(c.end, t)) * math.Abs(Elapsed(c.mid, t)))
 	return num.Mul(GateSigmas, math.Sqrt(num.Sq(noise)+num.Sq(c.Sigma(t)))) + turn
@@ -91,7 +91,7 @@ func Advance(from, by ground.Vec, k float64) ground.Vec {
 // Elapsed returns the seconds from one time to another.
 func Elapsed(from, to treaty.Time) float64 { return float64(to-from) / 1e9 }
 
-// Later returns the time so many seconds after t.
+// Later returns t plus the given seconds.
 func Later(t treaty.Time, seconds float64) treaty.Time {
 	return t + treaty.Time(num.Round(float64(seconds*1e9)))
 }
