@@ -10,9 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Accord is the exercise accord of a scenario for a roster: the made-up line, a withdrawal zone on each side, the
-// exercise zones, a small clause tree and the watchers of its sectors.
-// It must be founded before the night begins.
+// Accord returns the scenario's exercise accord for the given members. It has the invented line, a withdrawal zone on
+// each side, the exercise zones, a small clause tree and the sectors' watchers. founded must not be after s.Start.
 func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty.Accord, error) {
 	t := &s.Terms
 	if founded > treaty.TimeOf(s.Start) {
@@ -71,9 +70,9 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 			Act: treaty.ActPresence, Classes: guns, Zones: withdrawal, Severity: 3, From: founded,
 		},
 	}
-	a.Clauses = append(a.Clauses, t.moving(withdrawal, founded)...)
+	a.Clauses = append(a.Clauses, t.movementClauses(withdrawal, founded)...)
 	if t.Inquiries != nil {
-		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // they need no government
+		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // inquiries need no government keys
 	}
 	a.Policy.Rules = cmp.Or(t.Rules, a.Policy.Rules)
 	if t.NoPassage {
@@ -84,7 +83,7 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 			return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)
 		}
 	}
-	// else nobody could answer
+	// Consultations require every member to have a government key with which to answer.
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
 	}
@@ -101,8 +100,8 @@ func hasGovernment(m treaty.Member) bool {
 	return slices.ContainsFunc(m.Keys, func(k treaty.Key) bool { return k.Role == treaty.RoleGovernment })
 }
 
-// moving are the clauses on what moves and stands, where the terms ask for them.
-func (t *Terms) moving(withdrawal []string, founded treaty.Time) (out []treaty.Clause) {
+// movementClauses returns the clauses on crossings, drone flights and tanks that the terms enable.
+func (t *Terms) movementClauses(withdrawal []string, founded treaty.Time) (out []treaty.Clause) {
 	if t.NoCrossing {
 		out = append(out, treaty.Clause{
 			ID: "3", Text: "Nobody of one side crosses the contact line.", Act: treaty.ActCrossing,
@@ -171,8 +170,8 @@ func (t *Terms) forbidFlights(a *treaty.Accord) {
 	}
 }
 
-// ring is a band along the line as a closed ring. Its corners follow the line's vertices, so that a band from depth 0
-// touches the line and does not cross it.
+// ring returns the closed outline of a band along the line; along and depth are ranges in km. Its corners follow the
+// line's vertices, so that a band from depth 0 touches the line without crossing it.
 func (t *Terms) ring(side string, along, depth [2]float64) []treaty.Position {
 	stops := []float64{along[0]}
 	sum := 0.0
@@ -185,10 +184,10 @@ func (t *Terms) ring(side string, along, depth [2]float64) []treaty.Position {
 	stops = append(stops, along[1])
 	var ring []treaty.Position
 	for _, x := range stops {
-		ring = append(ring, t.at(t.put(x, t.onSide(side, depth[0]*1000))))
+		ring = append(ring, t.at(t.toPlane(x, t.onSide(side, depth[0]*1000))))
 	}
 	for _, x := range slices.Backward(stops) {
-		ring = append(ring, t.at(t.put(x, t.onSide(side, depth[1]*1000))))
+		ring = append(ring, t.at(t.toPlane(x, t.onSide(side, depth[1]*1000))))
 	}
 	return append(ring, ring[0])
 }

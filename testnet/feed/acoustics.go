@@ -6,11 +6,11 @@ import (
 	"truceline/treaty"
 )
 
-// Kind is what makes a noise.
+// Kind is a kind of true event, such as a mortar shot or thunder.
 type Kind string
 
-// The kinds. KindImpact is a round that lands, and KindStrike a drone that blows up: they follow from a shot or a
-// flight, and are not written into a scenario.
+// The kinds of sound. KindImpact is a round that lands, and KindStrike a flyer that explodes. These two are derived
+// from shots and flights, and cannot be written in a scenario file.
 const (
 	KindArtillery Kind = "artillery"
 	KindMortar    Kind = "mortar"
@@ -25,18 +25,18 @@ const (
 	KindFirework   Kind = "firework"
 )
 
-// source is how a kind sounds. Levels are peak levels at 1 m that give about 118 dB for a large gun and 103 dB for a
-// mortar at 1 km. Periods are those at the peak of the spectrum near the source: about 24 Hz for a large gun, 50 Hz for
-// a mortar, 450 Hz for a rifle; a quarry fires its holes one after the other and rumbles.
+// source is the acoustic signature of a kind of event. The levels give peaks of about 118 dB for a large gun and 103 dB
+// for a mortar at 1 km. The periods match the spectral peak near the source: about 24 Hz for a large gun, 50 Hz for a
+// mortar and 450 Hz for a rifle. A quarry fires its holes in sequence, so its period is long.
 type source struct {
 	class    treaty.EventClass
-	level    float64 // dB re 20 uPa at 1 m
-	levelSD  float64 // from round to round
-	period   float64 // s
-	periodSD float64 // relative
-	onset    float64 // how much vaguer its onset is than a blast's
-	// reported are the classes that microphones give it. For a heavy weapon the first is LAUNCH, and the others are
-	// those of a microphone that does not recognize it.
+	level    float64 // peak level in dB re 20 µPa at 1 m
+	levelSD  float64 // standard deviation of level between rounds, in dB
+	period   float64 // dominant period in seconds
+	periodSD float64 // relative standard deviation of period
+	onset    float64 // factor on the error of a picked onset; 1 for a sharp blast
+	// reported lists the classes that microphones give this source. For a heavy weapon the first is LAUNCH, and the
+	// others come from microphones that do not recognize the launch.
 	reported []treaty.EventClass
 }
 
@@ -83,8 +83,8 @@ var kinds = map[Kind]source{
 	},
 }
 
-// charged is the source with a part of its usual charge. A blast is as long and as strong as the cube root of what goes
-// off.
+// charged returns s scaled to part times its usual charge; 0 leaves it unchanged. A blast's duration and pressure scale
+// with the cube root of the charge.
 func (s source) charged(part float64) source {
 	if part > 0 {
 		by := math.Cbrt(part)
@@ -94,50 +94,50 @@ func (s source) charged(part float64) source {
 	return s
 }
 
-// spreading is what a spherical wave loses from 1 m to r metres, dB: 6 dB with every doubling.
+// spreading returns the spherical spreading loss from 1 m to r metres: 6 dB for each doubling of the distance.
 func spreading(r float64) float64 { return 20 * math.Log10(max(r, 1)) }
 
-// absorption is what the air takes over r metres from a wave of the period, dB: after ISO 9613-1 at 5 to 15 C and 70 %
-// humidity, about 0.1 dB/km at 50 Hz and 5 dB/km at 1 kHz.
+// absorption returns the atmospheric absorption over r metres, in dB. It approximates ISO 9613-1 at 5 to 15 °C and 70 %
+// humidity: about 0.1 dB/km at 50 Hz and 5 dB/km at 1 kHz.
 func absorption(r, period float64) float64 {
 	return r / 1000 * 0.1 * math.Pow(1/(50*period), 1.3)
 }
 
-// scatter is what ground and turbulence take over r metres, dB: a flat 2.5 dB/km, at the upper end for low notes over
-// open country, which keeps the guns from being heard along the whole line.
+// scatter returns the loss to ground and turbulence over r metres, in dB. Its 2.5 dB/km is at the upper end for low
+// frequencies over open country, so that guns are not heard along the whole line.
 func scatter(r float64) float64 { return 2.5 * r / 1000 }
 
-// shadow is what bending takes (or, bent down, gives) over r metres, dB.
+// shadow returns the refraction loss over r metres towards az, in dB. It is negative if sound is refracted downwards.
 func (m Met) shadow(r, az float64) float64 {
-	b := m.bend(az)
+	b := m.refraction(az)
 	if b < 0 {
 		return min(15, -1.3*b*math.Sqrt(r/1000))
 	}
 	return -min(4, 0.6*b*math.Sqrt(r/1000))
 }
 
-// stretch is how much longer a blast's period has become after r metres: a strong wave's front outruns its tail, and
-// the air takes the high notes first.
-func stretch(r float64) float64 { return 1 + 0.05*r/1000 }
+// periodStretch returns the factor by which a blast's period grows over r metres. A strong wave's front outruns its
+// tail, and the air absorbs high frequencies first.
+func periodStretch(r float64) float64 { return 1 + 0.05*r/1000 }
 
-// noiseFloor is what a sensor hears of the wind and the world, dB.
+// noiseFloor returns the ambient noise level at a microphone in dB, for the given wind speed.
 func noiseFloor(windMS float64) float64 { return 61.5 + 2*windMS }
 
-// heardSNR is where a sensor picks half of the onsets, dB above its noise; the slope is logistic.
+// The detection probability is a logistic function of the SNR, with midpoint heardSNR and scale heardSlope, in dB.
 const (
 	heardSNR   = 12
 	heardSlope = 2.2
 )
 
-func detectionOdds(snr float64) float64 { return 1 / (1 + math.Exp(-(snr-heardSNR)/heardSlope)) }
+func detectionProbability(snr float64) float64 { return 1 / (1 + math.Exp(-(snr-heardSNR)/heardSlope)) }
 
-// received is the level at r metres towards az, dB.
+// received returns a source's level in dB after r metres of propagation towards az.
 func (m Met) received(level, period, r, az float64) float64 {
 	return level - spreading(r) - absorption(r, period) - scatter(r) - m.shadow(r, az)
 }
 
-// hears is how far a sensor hears half of a source's events across the wind, m.
-func (m Met) hears(src source) float64 {
+// hearingRangeM returns the distance at which a microphone detects half of src's events, ignoring refraction.
+func (m Met) hearingRangeM(src source) float64 {
 	lo, hi := 10.0, 100_000.0
 	for range 40 {
 		r := (lo + hi) / 2

@@ -13,7 +13,7 @@ import (
 // 20 s, and the longest 62 s. These two figures fix the median, in seconds, and the sigma of the logarithm.
 const strayMedian, straySigma = 4, 1.05
 
-// angels are a radar's short tracks of insects, single birds and weather, which no other radar has.
+// angels reports a radar's angel echoes: short tracks of insects, single birds and weather, which no other radar sees.
 func (p *player) angels(rng *rand.Rand, x *airSensor) {
 	p.falseTracks(rng, x, "angel", p.s.Noise.Clutter, func() (treaty.EventClass, time.Duration) {
 		class := []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassUAV}[rng.IntN(2)]
@@ -21,14 +21,14 @@ func (p *player) angels(rng *rand.Rand, x *airSensor) {
 	})
 }
 
-// strays are the tracks that a fast radar never calls a drone. No other radar has them.
+// strays reports a fast radar's false tracks, which it never classifies as drones and no other radar sees.
 func (p *player) strays(rng *rand.Rand, x *airSensor) {
 	p.falseTracks(rng, x, "stray", p.s.Noise.StrayTracks, func() (treaty.EventClass, time.Duration) {
 		return treaty.ClassUndetermined, seconds(strayMedian * math.Exp(straySigma*rng.NormFloat64()))
 	})
 }
 
-// falseTracks reports so many slow, straight tracks an hour. draw returns the class and the length of each.
+// falseTracks reports slow, straight false tracks at a rate of perHour. draw returns the class and duration of each.
 func (p *player) falseTracks(
 	rng *rand.Rand, x *airSensor, name string, perHour float64, draw func() (treaty.EventClass, time.Duration),
 ) {

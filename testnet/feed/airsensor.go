@@ -11,14 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// airSensor is a radar that looks for what flies, or a receiver that takes the bearing of a drone's radio.
+// airSensor is an air-surveillance radar, or a receiver that takes the bearing of a drone's radio.
 type airSensor struct {
 	*sensor
-	every  time.Duration // between two scans
-	north  float64       // how far its north is off, radians
+	every  time.Duration // scan period
+	north  float64       // azimuth bias in radians
 	output radarOutput
-	salt   uint64 // chooses the ground that is hidden from it
-	fast   bool   // it reports each track every fastStep, and loses and finds it by scans like the others
+	salt   uint64 // seeds the sensor's terrain masking and its other random draws
+	fast   bool   // reports each track every fastStep; loses and reacquires tracks per scan
 }
 
 // fastStep is the time between two reports of a track, as measured at a counter-drone radar.
@@ -32,26 +32,26 @@ func (x *airSensor) step() time.Duration {
 	return x.every
 }
 
-// radarOutput is how a radar reports. The makes are dealt out by chance.
+// radarOutput is the form in which a radar reports targets. Each radar's form is drawn at random.
 type radarOutput int
 
 const (
 	barePlots    radarOutput = iota // range, azimuth and elevation
-	flatPlots                       // without an elevation
-	numbered                        // with the number of the radar's own track
-	trajectories                    // 20 s of a track at once
+	flatPlots                       // range and azimuth only
+	numbered                        // plots with the radar's own track number
+	trajectories                    // 20 s of a track in one message
 )
 
 const (
-	airAzimuth, airElevation, airRange = 0.5 * deg, 0.8 * deg, 10.0 // one sigma; m
+	airAzimuth, airElevation, airRange = 0.5 * deg, 0.8 * deg, 10.0 // standard deviations in rad, rad and m
 	receiverAzimuth, receiverReachM    = 4 * deg, 5000
-	// A flyer h metres high is in sight at d metres with the probability exp(-d / (sightPerMetre·h)). What is hidden
-	// stays hidden within a square of hiddenM.
+	// Terrain masking is drawn once for each grid square of side hiddenM. A flyer at height h and distance d, in
+	// metres, is visible with probability exp(-d/(sightPerMetre·h)).
 	sightPerMetre, hiddenM = 500, 250
 	trajectoryEvery        = 20 * time.Second
 )
 
-// airSensors lays out the air radars and drone receivers on both sides of the line, and deals them along it.
+// airSensors places the air radars and drone receivers on both sides of the line, and assigns them to nations.
 func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 	length, depth := lineLength(s.Terms.LineKm)*1000, s.Sensors.AirDepthKm
 	if depth == [2]float64{} {
@@ -65,12 +65,12 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 		{"air-radar", s.Sensors.AirRadars, treaty.ModalityRadar},
 		{"drone-rf", s.Sensors.DroneReceivers, treaty.ModalityPassiveRF},
 	} {
-		rng, deal := s.stream(k.name), s.dealer(nations)
+		rng, deal := s.stream(k.name), s.ownerAssigner(nations)
 		for i := range k.count {
 			x := s.site(rng, (float64(i)+rng.Float64())*length/float64(k.count), rng.IntN(2), depth)
 			x.modality, x.id, x.nation = k.modality, treaty.SensorID(fmt.Sprintf("%s:%02d", k.name, i)), deal(x.along)
 			a := &airSensor{
-				sensor: x, every: seconds(2 + 2*rng.Float64()), north: northOff * (2*rng.Float64() - 1),
+				sensor: x, every: seconds(2 + 2*rng.Float64()), north: maxRadarBias * (2*rng.Float64() - 1),
 				output: []radarOutput{barePlots, flatPlots, numbered, numbered, trajectories, trajectories}[rng.IntN(6)],
 				salt:   rng.Uint64(),
 			}
@@ -84,15 +84,15 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 	return all
 }
 
-// scan is an air sensor's whole night.
-func (p *player) scan(x *airSensor) {
+// playAirSensor generates all reports of one air sensor: statuses, detections of flyers, and false tracks.
+func (p *player) playAirSensor(x *airSensor) {
 	rng := rand.New(rand.NewPCG(x.salt, 58))
 	reach, first := airframes[FlyerSmallDrone].reachM, len(p.out)
 	if x.modality == treaty.ModalityPassiveRF {
 		reach = receiverReachM
 	}
 	for at := seconds(5 * rng.Float64()); at < p.s.Duration; at += p.s.Sensors.StatusEvery {
-		d := p.base(x.sensor, at, eyeClock)
+		d := p.base(x.sensor, at, clockSigmaS)
 		d.Class, d.Status = treaty.ClassOther, &treaty.SensorStatus{System: "OK", RangeM: round(reach)}
 		p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
 	}
@@ -114,13 +114,13 @@ func (p *player) scan(x *airSensor) {
 	}
 }
 
-// scans calls see at each of the sensor's scans at which a flyer is in sight, with its place as seen from the sensor.
-func (p *player) scans(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
+// eachScanInSight calls see for each scan in which f is visible to x, with f's offset from the sensor.
+func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
 	step := x.step()
 	for at := (f.At/step+1)*step + time.Duration(x.salt%uint64(step)); at <= min(f.ends(), p.s.Duration); at += step {
 		place := f.where(at)
 		away := math.Hypot(place.x-x.plane.x, place.y-x.plane.y)
-		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // it is blind straight above
+		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // a radar is blind overhead
 			continue
 		}
 		square := rand.NewPCG(x.salt, uint64(int64(math.Floor(place.x/hiddenM))<<32+int64(math.Floor(place.y/hiddenM))))
@@ -130,7 +130,7 @@ func (p *player) scans(x *airSensor, f *flyer, reach float64, see func(at time.D
 	}
 }
 
-// track reports one flyer as a radar sees it. Its classifier errs for the whole flight, and in single plots besides.
+// track generates radar x's reports of f. The radar may misclassify the whole flight, and also single plots.
 func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 	class, lost := f.class, false
 	if rng.Float64() < f.wrong {
@@ -140,14 +140,14 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 	var begins, last time.Duration
 	flush := func() {
 		if len(points) > 0 {
-			d := p.base(x.sensor, last, eyeClock)
+			d := p.base(x.sensor, last, clockSigmaS)
 			d.Class, d.Trajectory = class, &treaty.Trajectory{Points: points}
 			p.out = append(p.out, report{x.sensor, last, max(last, begins+trajectoryEvery) + time.Second, d})
 		}
 		points = nil
 	}
 	scan, missed := time.Duration(-1), false
-	p.scans(x, f, f.reachM, func(at time.Duration, o vec) {
+	p.eachScanInSight(x, f, f.reachM, func(at time.Duration, o vec) {
 		if at/x.every != scan {
 			odds := 0.03
 			if lost {
@@ -156,14 +156,14 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 			lost = rng.Float64() < odds
 			scan, missed = at/x.every, lost || rng.Float64() > 0.93
 			if !missed && !p.silent(x.nation, at) {
-				f.seen = append(f.seen, glimpse{at: at, by: x.sensor})
+				f.seen = append(f.seen, observation{at: at, by: x.sensor})
 			}
 		}
 		if missed {
 			return
 		}
 		d := p.airPlot(rng, x, at, o, class)
-		if rng.Float64() < mistaken {
+		if rng.Float64() < misclassifyRate {
 			d.Class = f.mistaken[rng.IntN(len(f.mistaken))]
 		}
 		if at-last > 15*time.Second {
@@ -184,7 +184,7 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 			fallthrough
 		default:
 			delay := seconds(0.3 + 0.4*rng.ExpFloat64())
-			if x.fast { // a stream keeps its order
+			if x.fast { // a constant delay keeps a fast radar's reports in order
 				delay = 700 * time.Millisecond
 			}
 			p.out = append(p.out, report{x.sensor, at, at + delay, d})
@@ -194,13 +194,13 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 	flush()
 }
 
-// airPlot returns a radar's plot of something at o from it, in metres.
+// airPlot returns a radar's noisy plot of a target at offset o from it, in metres.
 func (p *player) airPlot(rng *rand.Rand, x *airSensor, at time.Duration, o vec, class treaty.EventClass) treaty.Detection {
-	d := p.base(x.sensor, at+seconds(eyeClock*rng.NormFloat64()), eyeClock)
+	d := p.base(x.sensor, at+seconds(clockSigmaS*rng.NormFloat64()), clockSigmaS)
 	d.Class, d.Confidence = class, 850_000
 	err, level := 1.0, math.Hypot(o.x, o.y)
-	if rng.Float64() < wild {
-		err = wildBy
+	if rng.Float64() < outlierRate {
+		err = outlierFactor
 	}
 	d.RangeBearing = &treaty.RangeBearing{
 		Azimuth: *bearing(math.Atan2(o.x, o.y)+x.north+err*airAzimuth*rng.NormFloat64(), airAzimuth),
@@ -213,7 +213,7 @@ func (p *player) airPlot(rng *rand.Rand, x *airSensor, at time.Duration, o vec, 
 	return d
 }
 
-// pointOf converts a plot as the radar's own tracker does.
+// pointOf converts a plot to a track point, as the radar's own tracker does.
 func (x *airSensor) pointOf(d *treaty.Detection) treaty.TrackPoint {
 	r := d.RangeBearing
 	slant, az, up := float64(r.RangeMm)/1000, float64(r.Azimuth.Urad)/1e6, float64(r.Elevation.Urad)/1e6
@@ -227,11 +227,11 @@ func (x *airSensor) pointOf(d *treaty.Detection) treaty.TrackPoint {
 
 // intercept reports the bearings of a drone's radio.
 func (p *player) intercept(rng *rand.Rand, x *airSensor, f *flyer) {
-	p.scans(x, f, receiverReachM, func(at time.Duration, o vec) {
+	p.eachScanInSight(x, f, receiverReachM, func(at time.Duration, o vec) {
 		if rng.Float64() > 0.7 {
 			return
 		}
-		d := p.base(x.sensor, at, eyeClock)
+		d := p.base(x.sensor, at, clockSigmaS)
 		d.Class, d.Confidence = treaty.ClassUAV, 800_000
 		d.Bearing = &treaty.Bearing{
 			Azimuth: *bearing(math.Atan2(o.x, o.y)+receiverAzimuth*rng.NormFloat64(), receiverAzimuth),

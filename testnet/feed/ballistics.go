@@ -5,16 +5,16 @@ import (
 	"math/rand/v2"
 )
 
-// projectile is how the round of a heavy weapon flies. The judge assumes the G7 drag curve in still air; these rounds
-// have another curve, and rockets a motor.
+// projectile holds the ballistic parameters of a heavy weapon's round. The judge assumes the G7 drag curve in still
+// air; these rounds deliberately have another curve, and rockets have a motor.
 type projectile struct {
 	areaPerMass float64    // m²/kg, times a form factor
-	elevation   [2]float64 // degrees, from and to
-	burn        float64    // seconds in which a motor brings it to its speed; 0: a shell
-	reachM      float64    // from how far a weapon radar sees it
+	elevation   [2]float64 // lowest and highest firing elevation in degrees
+	burn        float64    // burn time of the motor in seconds; 0 for a shell
+	reachM      float64    // range at which a weapon radar detects the round
 }
 
-// projectiles are those of a 155 mm gun, a 120 mm mortar and a 122 mm rocket launcher.
+// projectiles holds the rounds of a 155 mm gun, a 120 mm mortar and a 122 mm rocket launcher.
 var projectiles = map[Kind]projectile{
 	KindArtillery: {4.0e-4, [2]float64{18, 45}, 0, 30_000},
 	KindMortar:    {8.0e-4, [2]float64{45, 72}, 0, 24_000},
@@ -24,7 +24,7 @@ var projectiles = map[Kind]projectile{
 const (
 	// flightStep is the time between two points of a flight, in seconds.
 	flightStep = 0.1
-	// topSpeed is the highest speed at which a round leaves, in m/s.
+	// topSpeed is the highest muzzle velocity, in m/s.
 	topSpeed = 950
 )
 
@@ -39,7 +39,7 @@ func dragAt(mach float64) float64 {
 	return max(0.22, 0.38-0.09*(mach-1.1))
 }
 
-// fly returns the points of a flight from the origin of a plane towards an azimuth, until it reaches the ground.
+// fly integrates a round's flight from the origin until it reaches the ground, and returns one point per flightStep.
 func (b projectile) fly(azimuth, elevation, speed float64, wind vec) (path []vec) {
 	aim := vec{math.Sin(azimuth) * math.Cos(elevation), math.Cos(azimuth) * math.Cos(elevation), math.Sin(elevation)}
 	var at, v vec
@@ -63,8 +63,8 @@ func (b projectile) fly(azimuth, elevation, speed float64, wind vec) (path []vec
 	return path
 }
 
-// lob returns a flight that ends at a point of the plane. A round that cannot reach it is fired more steeply, and then
-// with less drag, as one with a base bleed.
+// lob returns a trajectory from the origin that lands at to. If the round falls short, lob raises the elevation, and
+// then lowers the drag, as a base-bleed unit would.
 func (b projectile) lob(rng *rand.Rand, to, wind vec) []vec {
 	want, azimuth := math.Hypot(to.x, to.y), math.Atan2(to.x, to.y)
 	elevation := deg * (b.elevation[0] + rng.Float64()*(b.elevation[1]-b.elevation[0]))

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Check reports everything that is wrong with a scenario.
+// Check validates the scenario, and returns one error that lists all problems.
 func (s *Scenario) Check() error {
 	var p problems
 	s.check(&p)
@@ -72,11 +72,11 @@ func (s *Scenario) check(p *problems) {
 		p.bad(g.At < 0 || g.At > s.Duration || !g.Stance.Valid() || len(g.Who) == 0,
 			"governments[%d]: want at, within the night, who and stance", i)
 	}
-	// What a night of this size costs to make up; about a minute at the limit.
+	// These products bound the time to generate a night: about a minute at the limit.
 	p.number("noise.false_per_hour times sensors and hours",
 		s.Noise.FalsePerHour*float64(y.Acoustic)*s.Duration.Hours(), 0, 1e6)
-	eyes := float64(y.Radars + y.Cameras + y.RF)
-	p.number("movers times radars, cameras and rf, and hours", float64(len(s.Movers))*eyes*s.Duration.Hours(), 0, 1000)
+	groundSensors := float64(y.Radars + y.Cameras + y.RF)
+	p.number("movers times radars, cameras and rf, and hours", float64(len(s.Movers))*groundSensors*s.Duration.Hours(), 0, 1000)
 	p.number("noise.clutter times radars and hours", s.Noise.Clutter*float64(y.Radars+y.AirRadars)*s.Duration.Hours(), 0, 1e5)
 	p.bad(len(s.Faults) > 1000 || len(s.Links) > 1000, "%d faults and %d links, at most 1000 each", len(s.Faults),
 		len(s.Links))
@@ -141,7 +141,7 @@ func span(v [2]float64, high float64) bool {
 	return within(v[0], 0, high) && within(v[1], 0, high) && v[0] < v[1]
 }
 
-// side is 0 for the party left of the line, 1 for the right, -1 for nobody.
+// side returns 0 for the party left of the line, 1 for the party right of it, and -1 for an unknown code.
 func (t *Terms) side(code string) int {
 	for i, q := range t.Parties {
 		if q.Code == code && i < 2 {
@@ -152,10 +152,10 @@ func (t *Terms) side(code string) int {
 }
 
 func (s *Scenario) checkMet(p *problems) {
-	p.bad(len(s.Met) == 0 || s.Met[0].At != 0, "met: the first entry is at 0")
+	p.bad(len(s.Met) == 0 || s.Met[0].At != 0, "met: the first entry is missing, or its at is not 0")
 	for i, m := range s.Met {
 		p.bad(i > 0 && m.At <= s.Met[i-1].At, "met %d: at %s is not after the entry before", i, m.At)
-		p.bad(!within(m.TempC, -60, 60), "met %d: temp_c %g", i, m.TempC)
+		p.bad(!within(m.TempC, -60, 60), "met %d: temp_c %g, must be -60 to 60", i, m.TempC)
 		p.bad(!within(m.WindMS, 0, 30), "met %d: wind_ms %g, must be 0 to 30", i, m.WindMS)
 		p.bad(!within(m.WindFromDeg, 0, 360), "met %d: wind_from_deg %g, must be 0 to 360", i, m.WindFromDeg)
 		p.bad(!within(m.Shear, 0, 0.6), "met %d: shear %g, must be 0 to 0.6", i, m.Shear)
@@ -166,7 +166,7 @@ func (s *Scenario) checkMet(p *problems) {
 	}
 }
 
-// maxRounds bounds what happens in a night: a war's busiest day had 60,000 shots.
+// maxRounds limits the events and rounds of a night. A war's busiest day had 60,000 shots.
 const maxRounds = 70_000
 
 func (s *Scenario) checkFire(p *problems) {
@@ -199,7 +199,7 @@ func (s *Scenario) checkEvents(p *problems) {
 			e.ID, e.Kind)
 		p.bad(s.Terms.side(e.Side) < 0, "event %s: side %q is not a party", e.ID, e.Side)
 		p.bad(e.Harmless && (e.AirDefence || e.Intruder || e.ImpactOffM > 0),
-			"event %s: harmless fire is no air defence, no intruder's, and has no impact beyond the line", e.ID)
+			"event %s: harmless excludes air_defence, intruder and an impact_off_m above 0", e.ID)
 		p.bad(e.At < 0 || e.At > s.Duration, "event %s: at %s is outside the night", e.ID, e.At)
 		p.bad(!within(e.AlongKm, 0, length), "event %s: along_km %g is outside the line (0 to %.1f)", e.ID, e.AlongKm,
 			length)
@@ -215,7 +215,8 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(e.ImpactOffM < 0 && !e.Harmless, "event %s: only harmless fire lands on its own side", e.ID)
 		p.bad(e.Rounds > 1 && e.Every < time.Second, "event %s: rounds need every, 1s or more", e.ID)
 		p.bad(!within(e.ImpactAlongKm, 0, length) || !within(e.ImpactOffM, -100_000, 100_000),
-			"event %s: impact is off the map", e.ID)
+			"event %s: impact is off the map: impact_along_km must be 0 to %.1f, and impact_off_m -100000 to 100000",
+			e.ID, length)
 		p.bad(e.Seen < 0 || e.Seen > s.Duration, "event %s: seen %s is outside the night", e.ID, e.Seen)
 	}
 	s.checkMovers(p, seen)

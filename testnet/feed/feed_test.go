@@ -32,7 +32,7 @@ func TestBuiltins(t *testing.T) {
 		}
 		for _, n := range []int{4, 7, 40} {
 			if n < s.LeastNations() {
-				continue // TestSectorsRefused
+				continue // too few nations; TestSectorsRefused covers this
 			}
 			f := treatytest.Accord(n, nil)
 			a, err := s.Accord(f.Members, treaty.TimeOf(s.Start.Add(-time.Hour)))
@@ -42,7 +42,7 @@ func TestBuiltins(t *testing.T) {
 			if _, err := treaty.NewNetwork(a); err != nil {
 				t.Fatalf("%s, %d nations: %v", name, n, err)
 			}
-			if n == 7 || name != "busiest" { // it has ten thousand sensors
+			if n == 7 || name != "busiest" { // play "busiest" only once, because it has 10,000 sensors
 				play(t, s, n)
 			}
 		}
@@ -68,8 +68,8 @@ func TestSame(t *testing.T) {
 	}
 }
 
-// TestFeed catches detections that a batch would refuse, that come out of order or before they happened, that are
-// marked real, or that give the truth away.
+// TestFeed catches detections that a batch would refuse, that arrive out of order or before their event, that are not
+// marked as simulated, or that reveal the truth.
 func TestFeed(t *testing.T) {
 	s := Default()
 	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Kind == FaultClock })
@@ -110,11 +110,11 @@ func checkFeed(t *testing.T, night *Night, n int) {
 	}
 }
 
-// TestDealt catches a deal that gives a nation neighbouring sensors or more than its share.
+// TestDealt catches an assignment that gives a nation neighbouring sensors, or more than its share.
 func TestDealt(t *testing.T) {
 	s := Default()
 	for n := treaty.MinNations; n <= treaty.MaxNations; n++ {
-		all := slices.DeleteFunc(s.place(n), func(x *sensor) bool { return x.observer })
+		all := slices.DeleteFunc(s.placeMicrophones(n), func(x *sensor) bool { return x.observer })
 		count := make([]int, n)
 		slices.SortStableFunc(all, func(a, b *sensor) int { return cmp.Compare(a.along, b.along) })
 		for i, x := range all {
@@ -201,7 +201,7 @@ func TestRate(t *testing.T) {
 	}
 }
 
-// BenchmarkPlay is what making up the default night costs.
+// BenchmarkPlay measures the generation of the default night.
 func BenchmarkPlay(b *testing.B) {
 	s := Default()
 	for b.Loop() {

@@ -11,7 +11,7 @@ import (
 // KindPassage is a flight over the line. It follows from a flyer's path, and is not written into a scenario.
 const KindPassage Kind = "passage"
 
-// FlyerKind is what flies.
+// FlyerKind is a kind of target that air sensors detect.
 type FlyerKind string
 
 // The kinds of flyer.
@@ -28,36 +28,37 @@ const (
 	FlyerCar     FlyerKind = "car"
 )
 
-// FlightSpec is something that flies from At to the end of its path. Air radars and drone receivers sense it.
+// FlightSpec describes a flight, which lasts from At to the end of its path. Air radars and drone receivers detect it.
 type FlightSpec struct {
 	ID      string        `yaml:"id"`
 	Kind    FlyerKind     `yaml:"kind"`
-	Side    string        `yaml:"side"` // whose it is; for birds, only the side that its path is measured from
+	Side    string        `yaml:"side"` // the owning party; for birds, only the reference side of Path
 	At      time.Duration `yaml:"at"`
 	SpeedMS float64       `yaml:"speed_ms"`
 	Path    []FlightPoint `yaml:"path"`
-	Strikes bool          `yaml:"strikes"` // it blows up at its last point
-	Silent  bool          `yaml:"silent"`  // a drone without a radio
-	// Harmless marks a flight of no party, such as an airliner. Side only says where its path is measured from.
+	Strikes bool          `yaml:"strikes"` // the flyer explodes at its last point
+	Silent  bool          `yaml:"silent"`  // the drone emits no radio signal
+	// Harmless marks a flight of no party, such as an airliner. Side is then only the reference side of Path.
 	Harmless bool `yaml:"harmless"`
 }
 
-// FlightPoint is a point of a flight. OffM is metres from the line on the flyer's own side, and below 0 beyond it.
+// FlightPoint is a waypoint of a flight. OffM is its distance from the line: positive on the flyer's own side, negative
+// beyond the line.
 type FlightPoint struct {
 	AlongKm float64 `yaml:"along_km"`
 	OffM    float64 `yaml:"off_m"`
 	HeightM float64 `yaml:"height_m"`
-	// After is the time from the previous point; 0: it follows from the speed.
+	// After is the flight time from the previous point. If it is 0, the time follows from the flight's speed.
 	After time.Duration `yaml:"after"`
 }
 
-// airframe is how a kind of flyer looks to a radar.
+// airframe describes how radars perceive a kind of flyer.
 type airframe struct {
 	class    treaty.EventClass
-	mistaken []treaty.EventClass // what radars take it for instead
-	wrong    float64             // the share of radars that do
+	mistaken []treaty.EventClass // the wrong classes that radars may report
+	wrong    float64             // probability that a radar misclassifies the whole flight
 	reachM   float64
-	fastest  float64 // m/s
+	fastest  float64 // highest permitted speed in m/s
 }
 
 var airframes = map[FlyerKind]airframe{
@@ -83,19 +84,19 @@ var airframes = map[FlyerKind]airframe{
 	FlyerCar:      {treaty.ClassVehicle, []treaty.EventClass{treaty.ClassUAV, treaty.ClassUndetermined}, 0.4, 3500, 45},
 }
 
-// flyer is a flight on its way.
+// flyer is a flight being simulated, with its legs and the detections of it.
 type flyer struct {
 	FlightSpec
 	airframe
 	legs []leg
-	seen []glimpse
+	seen []observation
 }
 
 func (t *Terms) flyer(f FlightSpec) *flyer {
 	out, at := &flyer{FlightSpec: f, airframe: airframes[f.Kind]}, f.At
 	var from vec
 	for i, w := range f.Path {
-		to := t.put(w.AlongKm, t.onSide(f.Side, w.OffM))
+		to := t.toPlane(w.AlongKm, t.onSide(f.Side, w.OffM))
 		to.z = w.HeightM
 		if i > 0 {
 			takes := w.After
@@ -119,14 +120,14 @@ func (f *flyer) where(at time.Duration) vec {
 	part := float64(at-l.begins) / float64(l.ends-l.begins)
 	place := vec{l.from.x + part*(l.to.x-l.from.x), l.from.y + part*(l.to.y-l.from.y), l.from.z + part*(l.to.z-l.from.z)}
 	if f.Kind == FlyerTurbine { // the echo moves with the tip of a blade
-		const bladeM, turn = 55, 4.3 // seconds
+		const bladeM, turn = 55, 4.3 // blade length in metres; rotation period in seconds
 		across, up := math.Sincos(2 * math.Pi * at.Seconds() / turn)
 		place.x, place.z = place.x+bladeM*across, max(0, place.z+bladeM*up)
 	}
 	return place
 }
 
-// comesWithin reports whether the flyer ever is within some metres of a point, measured on the ground.
+// comesWithin reports whether the flyer's ground track passes within the given distance of p.
 func (f *flyer) comesWithin(p vec, metres float64) bool {
 	return slices.ContainsFunc(f.legs, func(l leg) bool {
 		dx, dy := l.to.x-l.from.x, l.to.y-l.from.y
@@ -135,14 +136,14 @@ func (f *flyer) comesWithin(p vec, metres float64) bool {
 	})
 }
 
-// fly lets the flyers go and the air sensors see them, and writes down the truth about them.
-func (p *player) fly() {
+// playFlights generates the air sensors' reports, and the true passages and strikes of all flyers.
+func (p *player) playFlights() {
 	for _, f := range p.s.Flights {
 		p.flyers = append(p.flyers, p.s.Terms.flyer(f))
 	}
 	p.airSensors = p.s.airSensors(p.nations)
 	for _, x := range p.airSensors {
-		p.scan(x)
+		p.playAirSensor(x)
 	}
 	for _, f := range p.flyers {
 		if f.Kind == FlyerBirds || f.Kind == FlyerTurbine || f.Kind == FlyerCar {
@@ -155,15 +156,15 @@ func (p *player) fly() {
 	}
 }
 
-// passages writes down each time that a flyer goes over the line. Only a munition's passage can name a party: for
-// anything else a fair verdict gives the origin alone.
+// passages adds a true event each time that f crosses the line. Only a munition's passage can name a party; for other
+// flyers, the expected verdict gives only the origin.
 func (p *player) passages(f *flyer) {
 	t := &p.s.Terms
 	const step = 250 * time.Millisecond
 	was := 0.0
 	for at := f.At; at <= min(f.ends(), p.s.Duration); at += step {
 		place := f.where(at)
-		along, off := t.read(place)
+		along, off := t.fromPlane(place)
 		off = t.onSide(f.Side, off)
 		crosses := was*off < 0 && along > 0 && along < lineLength(t.LineKm)
 		if off != 0 {
@@ -198,7 +199,8 @@ func (p *player) passages(f *flyer) {
 	}
 }
 
-// strike makes the blast at the end of a flight. On the other party's ground it is a breach where strikes are forbidden.
+// strike generates the blast at the end of f's flight. It is a breach if it is on the other party's ground and the
+// accord forbids strikes.
 func (p *player) strike(f *flyer) {
 	end := f.where(f.ends())
 	end.z = 0
@@ -211,7 +213,7 @@ func (p *player) strike(f *flyer) {
 	switch {
 	case f.Harmless:
 		e.Party, e.Expect = "", ExpectNoBreach
-	case p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearlyM:
+	case p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearMarginM:
 		e.Expect = ExpectBreach
 	}
 }

@@ -7,14 +7,15 @@ import (
 	"truceline/treaty"
 )
 
-// vec is metres in a plane: east, north and up.
+// vec is a point or offset in the local plane, in metres east, north and up.
 type vec struct{ x, y, z float64 }
 
-// at is the place of a point of the plane around the terms' place. The plane only says where things were put; what
-// is measured between them (offset) is measured on the ellipsoid.
+// at converts a point of the scenario's plane to a geodetic position. The plane serves only to lay things out: offset
+// measures the distances between them on the ellipsoid.
 func (t *Terms) at(p vec) treaty.Position { return t.Place.at(t.HeightM, p) }
 
-// at is the place of a point of the plane around o, whose ground is so high above the ellipsoid, m.
+// at converts a point of the plane centred on o to a geodetic position. heightM is the ground's height above the
+// ellipsoid.
 func (o Place) at(heightM float64, p vec) treaty.Position {
 	lat0 := o.Lat * deg
 	s := math.Sin(lat0)
@@ -28,20 +29,20 @@ func (o Place) at(heightM float64, p vec) treaty.Position {
 	}
 }
 
-// shifted returns the place of a point of the plane around another place.
+// shifted returns the position at offset p from origin.
 func shifted(origin treaty.Position, p vec) treaty.Position {
 	lat, lon := origin.Degrees()
 	return Place{lat, lon}.at(origin.Height(), p)
 }
 
-// offset is where b lies from a, metres east, north and up at a.
+// offset returns the vector from a to b, in metres east, north and up at a.
 func offset(a, b treaty.Position) vec {
 	e, n, u := wgs84.Offset(a, b)
 	return vec{e, n, u}
 }
 
-// put is the point along km from the line's beginning and off metres to its left, in the plane.
-func (t *Terms) put(alongKm, off float64) vec {
+// toPlane returns the point that is alongKm from the start of the line and off metres to its left.
+func (t *Terms) toPlane(alongKm, off float64) vec {
 	left := alongKm * 1000
 	for i := 1; i < len(t.LineKm); i++ {
 		a, b := t.LineKm[i-1], t.LineKm[i]
@@ -57,8 +58,8 @@ func (t *Terms) put(alongKm, off float64) vec {
 	return vec{}
 }
 
-// read is what put was given, for the nearest piece of the line.
-func (t *Terms) read(p vec) (alongKm, off float64) {
+// fromPlane is the inverse of toPlane, relative to the nearest segment of the line.
+func (t *Terms) fromPlane(p vec) (alongKm, off float64) {
 	best, sum := math.Inf(1), 0.0
 	for i := 1; i < len(t.LineKm); i++ {
 		ax, ay := t.LineKm[i-1][0]*1000, t.LineKm[i-1][1]*1000
@@ -74,7 +75,7 @@ func (t *Terms) read(p vec) (alongKm, off float64) {
 	return alongKm, off
 }
 
-// onSide turns metres from the line on a side into metres to the left, and back.
+// onSide converts a distance from the line on the given side to a signed distance to the left. It is its own inverse.
 func (t *Terms) onSide(side string, off float64) float64 {
 	if t.side(side) == 1 {
 		return -off
@@ -90,7 +91,7 @@ func (t *Terms) line() []treaty.Position {
 	return v
 }
 
-// fromLine is the distance of p from a line, m.
+// fromLine returns the distance from p to a polyline, in metres.
 func fromLine(p treaty.Position, line []treaty.Position) float64 {
 	best := math.Inf(1)
 	for i := 1; i < len(line); i++ {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// nightsBefore are the hashes of the accord and of the seven nations' feeds of the scenarios without movers.
+// nightsBefore holds the golden hashes of the accord and of seven nations' feeds, for the scenarios without movers.
 var nightsBefore = map[string][2]string{
 	"breach":  {"8dc59ba45a99", "54fe89638fd4"},
 	"impacts": {"8dc59ba45a99", "409f31263fe6"},
@@ -34,7 +34,7 @@ func TestUnchanged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a.Policy.Rules = 0 // as then
+		a.Policy.Rules = 0 // the golden hashes are for rules 0
 		var all []byte
 		night := play(t, s, 7)
 		for _, k := range slices.Sorted(slices.Values(treatytest.Names[:7])) {

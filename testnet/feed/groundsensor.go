@@ -11,34 +11,33 @@ import (
 	"truceline/treaty"
 )
 
-// eye is a sensor that sees what moves, with what is wrong with it.
-type eye struct {
+// groundSensor is a ground radar, camera or radio receiver that detects movers, with its individual errors.
+type groundSensor struct {
 	*sensor
-	every time.Duration // between two turns
-	north float64       // how far its north is off, radians
-	hill  float64       // direction in which a hill or a house hides what is on the ground, radians
-	sigma float64       // of a fix by radio, m
+	every time.Duration // scan period
+	north float64       // azimuth bias in radians
+	hill  float64       // azimuth in radians at which a hill or house hides ground targets
+	sigma float64       // standard deviation of a radio fix in metres
 }
 
-// What eyes state of themselves, and how they are. A radar's north is off by up to its northOff, and no average over
-// its plots repairs that.
+// The error model of ground sensors. A sensor's azimuth bias is constant, so averaging its plots does not remove it.
 const (
-	radarAz, radarRange   = 0.30 * deg, 8.0 // 1 sigma; m
-	cameraAz, cameraRange = 0.08 * deg, 3.0
-	northOff, cameraOff   = 0.2 * deg, 0.06 * deg
-	hillWide              = 12 * deg // to each side
-	slowest               = 0.3      // m/s to or from it, that a radar tells from the ground
-	wild, wildBy          = 0.03, 4  // so often an error is so many times what is stated
-	eyeClock              = 1e-3     // s
-	dwell                 = 20       // turns that a camera stays with one thing
+	radarAz, radarRange         = 0.30 * deg, 8.0 // standard deviations in rad and m
+	cameraAz, cameraRange       = 0.08 * deg, 3.0
+	maxRadarBias, maxCameraBias = 0.2 * deg, 0.06 * deg
+	hillHalfWidth               = 12 * deg // half the width of the sector that a hill hides
+	minRadialMps                = 0.3      // a radar cannot separate a slower target from ground clutter
+	outlierRate, outlierFactor  = 0.03, 4  // share of outliers, and their error relative to the stated one
+	clockSigmaS                 = 1e-3     // standard deviation of a timestamp in seconds
+	dwellScans                  = 20       // number of scans for which a camera follows one target
 )
 
-// eyes lays out the radars, cameras and radio receivers on both sides of the line and deals them to the nations, going
-// along it.
-func (s *Scenario) eyes(nations int) []*eye {
+// groundSensors places the radars, cameras and radio receivers on both sides of the line, and assigns them to nations
+// in order along it.
+func (s *Scenario) groundSensors(nations int) []*groundSensor {
 	rng := s.stream("eyes")
 	length := lineLength(s.Terms.LineKm) * 1000
-	var all []*eye
+	var all []*groundSensor
 	for _, k := range []struct {
 		name     string
 		count    int
@@ -51,31 +50,31 @@ func (s *Scenario) eyes(nations int) []*eye {
 		for i := range k.count {
 			x := s.site(rng, (float64(i)+0.2+0.6*rng.Float64())*length/float64(k.count), i%2, s.Sensors.DepthKm)
 			x.modality, x.id = k.modality, treaty.SensorID(fmt.Sprintf("%s:%02d", k.name, i))
-			e := &eye{
+			e := &groundSensor{
 				sensor: x, every: seconds(2 + 2*rng.Float64()), north: 2*rng.Float64() - 1,
 				hill: 2 * math.Pi * rng.Float64(), sigma: 50 + 70*rng.Float64(),
 			}
 			switch k.modality {
 			case treaty.ModalityRadar:
-				e.north *= northOff
+				e.north *= maxRadarBias
 			case treaty.ModalityCamera:
-				e.north *= cameraOff
+				e.north *= maxCameraBias
 			}
 			all = append(all, e)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *eye) int { return cmp.Compare(a.along, b.along) })
-	deal := s.dealer(nations)
+	slices.SortStableFunc(all, func(a, b *groundSensor) int { return cmp.Compare(a.along, b.along) })
+	deal := s.ownerAssigner(nations)
 	for _, e := range all {
 		e.nation = deal(e.along)
 	}
 	return all
 }
 
-// everySensor is all that hears or sees.
+// everySensor returns the sensors of all kinds.
 func (p *player) everySensor() []*sensor {
 	out := slices.Clone(p.sensors)
-	for _, e := range p.eyes {
+	for _, e := range p.groundSensors {
 		out = append(out, e.sensor)
 	}
 	for _, x := range p.airSensors {
@@ -87,8 +86,8 @@ func (p *player) everySensor() []*sensor {
 	return out
 }
 
-// reach is how far an eye mostly sees a kind of mover, m.
-func (e *eye) reach(b *body) float64 {
+// reach returns the sensor's detection range for a kind of mover, in metres.
+func (e *groundSensor) reach(b *body) float64 {
 	switch e.modality {
 	case treaty.ModalityRadar:
 		return b.radarM
@@ -98,8 +97,8 @@ func (e *eye) reach(b *body) float64 {
 	return b.rfM
 }
 
-// inSight says where a mover is from an eye, in metres, and whether that could see it.
-func (p *player) inSight(e *eye, m *mover, at time.Duration) (vec, bool) {
+// inSight returns m's offset from sensor e in metres, and reports whether e can detect m there.
+func (p *player) inSight(e *groundSensor, m *mover, at time.Duration) (vec, bool) {
 	plane, there := m.where(at)
 	if !there || e.reach(&m.body) == 0 {
 		return vec{}, false
@@ -109,7 +108,7 @@ func (p *player) inSight(e *eye, m *mover, at time.Duration) (vec, bool) {
 	if far > e.reach(&m.body) || far < 20 {
 		return o, false
 	}
-	if m.Kind != MoverDrone && (math.Abs(math.Remainder(math.Atan2(o.x, o.y)-e.hill, 2*math.Pi)) < hillWide ||
+	if m.Kind != MoverDrone && (math.Abs(math.Remainder(math.Atan2(o.x, o.y)-e.hill, 2*math.Pi)) < hillHalfWidth ||
 		p.s.Terms.covered(p.s.Cover, plane)) {
 		return o, false
 	}
@@ -117,45 +116,45 @@ func (p *player) inSight(e *eye, m *mover, at time.Duration) (vec, bool) {
 		const step = time.Second
 		next, _ := m.where(at + step)
 		v := vec{next.x - plane.x, next.y - plane.y, 0}
-		return o, math.Abs(v.x*o.x+v.y*o.y)/far > slowest
+		return o, math.Abs(v.x*o.x+v.y*o.y)/far > minRadialMps
 	}
 	return o, true
 }
 
-// watch lets the movers go and the eyes see them, and writes down the truth about them.
-func (p *player) watch() {
+// playMovers generates the ground sensors' reports, and the true events of all movers.
+func (p *player) playMovers() {
 	for _, m := range p.s.Movers {
 		p.movers = append(p.movers, p.s.Terms.mover(m))
 	}
-	p.eyes = p.s.eyes(p.nations)
-	for _, e := range p.eyes {
-		p.look(e)
+	p.groundSensors = p.s.groundSensors(p.nations)
+	for _, e := range p.groundSensors {
+		p.observeMovers(e)
 		if e.modality == treaty.ModalityRadar {
 			p.clutter(e)
 		}
-		p.stateOf(e)
+		p.groundStatuses(e)
 	}
 	for _, m := range p.movers {
 		if m.Strikes {
 			end := m.legs[len(m.legs)-1]
 			p.sound(p.s.stream("strike", m.ID), blast{id: m.ID + "-strike", kind: KindStrike, side: m.Side}, end.ends, end.to)
 		}
-		p.acts(m)
+		p.recordActs(m)
 	}
 }
 
-// seenAt is a mover, by its place among them, and where it is from an eye, in metres.
+// seenAt is a detected mover: its index in player.movers, and its offset from the sensor in metres.
 type seenAt struct {
 	mover int
 	from  vec
 }
 
-// look is an eye's whole night. Radars and receivers see everything at every turn, a camera one thing after the other.
-// What is missed is missed for a while: bushes, folds of the ground, other traffic.
-func (p *player) look(e *eye) {
+// observeMovers generates one ground sensor's detections of movers. Radars and receivers cover all targets in each
+// scan; a camera follows one at a time. Misses come in runs, as when bushes, terrain or traffic hide a target.
+func (p *player) observeMovers(e *groundSensor) {
 	rng := p.s.stream("look", e.id)
 	lost := make([]bool, len(p.movers))
-	drift := make([]vec, len(p.movers)) // of a receiver's fixes, relative to its sigma
+	drift := make([]vec, len(p.movers)) // each mover's correlated error of radio fixes, in sigmas
 	turn := 0
 	for at := seconds(e.every.Seconds() * rng.Float64()); at < p.s.Duration; at += e.every {
 		var seen []seenAt
@@ -173,7 +172,7 @@ func (p *player) look(e *eye) {
 			}
 		}
 		if e.modality == treaty.ModalityCamera && len(seen) > 0 {
-			seen = []seenAt{seen[turn/dwell%len(seen)]}
+			seen = []seenAt{seen[turn/dwellScans%len(seen)]}
 			turn++
 		}
 		for _, w := range seen {
@@ -183,9 +182,9 @@ func (p *player) look(e *eye) {
 				mistake = m.cameraWrong
 			}
 			if e.modality != treaty.ModalityPassiveRF && rng.Float64() < mistake {
-				class = m.neighbour
+				class = m.mistakenFor
 			}
-			const rho = 0.8 // from one fix to the next
+			const rho = 0.8 // correlation between the errors of successive fixes
 			drift[i].x = rho*drift[i].x + math.Sqrt(1-rho*rho)*rng.NormFloat64()
 			drift[i].y = rho*drift[i].y + math.Sqrt(1-rho*rho)*rng.NormFloat64()
 			p.sighting(rng, e, at, w.from, class, drift[i])
@@ -195,15 +194,15 @@ func (p *player) look(e *eye) {
 				p.out[len(p.out)-1].d.Owner = owner
 			}
 			if !p.silent(e.nation, at) {
-				m.seen = append(m.seen, glimpse{at, e.sensor, owner == treaty.Party(m.Side)})
+				m.seen = append(m.seen, observation{at, e.sensor, owner == treaty.Party(m.Side)})
 			}
 		}
 	}
 }
 
-// markings is whose a camera's people take a mover to be: most know it at some hundred metres, and one in a hundred is
-// wrong.
-func (p *player) markings(e *eye, m *mover, far float64) treaty.Party {
+// markings returns the party that a camera's operators read from m's markings, or "" if they read none. Most readings
+// succeed at a few hundred metres, and 1 % of them name the wrong party.
+func (p *player) markings(e *groundSensor, m *mover, far float64) treaty.Party {
 	rng := p.s.stream("markings", fmt.Sprint(e.id, m.ID, len(p.out)))
 	switch side := p.s.Terms.side(m.Side); {
 	case rng.Float64() > 0.9*math.Exp(-far/2500):
@@ -215,14 +214,14 @@ func (p *player) markings(e *eye, m *mover, far float64) treaty.Party {
 	}
 }
 
-// sighting reports something that stands at o from an eye, in metres.
-func (p *player) sighting(rng *rand.Rand, e *eye, at time.Duration, o vec, class treaty.EventClass, drift vec) {
-	d := p.base(e.sensor, at+seconds(eyeClock*rng.NormFloat64()), eyeClock)
+// sighting reports a target at offset o from sensor e, in metres, with measurement noise.
+func (p *player) sighting(rng *rand.Rand, e *groundSensor, at time.Duration, o vec, class treaty.EventClass, drift vec) {
+	d := p.base(e.sensor, at+seconds(clockSigmaS*rng.NormFloat64()), clockSigmaS)
 	d.Class = class
 	d.Confidence = treaty.PPM(1e6 * min(0.98, max(0.4, 0.85+0.08*rng.NormFloat64())))
 	err := 1.0
-	if rng.Float64() < wild {
-		err = wildBy
+	if rng.Float64() < outlierRate {
+		err = outlierFactor
 	}
 	az, far := math.Atan2(o.x, o.y)+e.north, math.Hypot(o.x, o.y)
 	switch e.modality {
@@ -247,8 +246,9 @@ func (p *player) sighting(rng *rand.Rand, e *eye, at time.Duration, o vec, class
 	p.out = append(p.out, report{e.sensor, at, at + seconds(late), d})
 }
 
-// fix is a place at o from where the eye's nation believes it to be, with sigmas across and along a direction, m.
-func (e *eye) fix(o vec, across, along, az float64) *treaty.Location {
+// fix returns the location at offset o from the sensor's surveyed position. across and along are its standard
+// deviations in metres, relative to azimuth az.
+func (e *groundSensor) fix(o vec, across, along, az float64) *treaty.Location {
 	lat, lon := e.pose.Position.Degrees()
 	survey := float64(e.pose.SigmaMm)
 	a, r := across*across*1e6+survey*survey, along*along*1e6+survey*survey
@@ -262,8 +262,8 @@ func (e *eye) fix(o vec, across, along, az float64) *treaty.Location {
 	}
 }
 
-// clutter are a radar's plots of what is nothing: a bush in the wind that stays, or birds that go as fast as a car.
-func (p *player) clutter(e *eye) {
+// clutter generates a radar's false plots: stationary ones, as of a bush in the wind, and moving ones, as of birds.
+func (p *player) clutter(e *groundSensor) {
 	if p.s.Noise.Clutter == 0 {
 		return
 	}
@@ -285,17 +285,18 @@ func (p *player) clutter(e *eye) {
 	}
 }
 
-// stateOf is what an eye says of itself: its range is that for a vehicle, a receiver's that for a drone.
-func (p *player) stateOf(e *eye) {
+// groundStatuses generates a ground sensor's status reports. They state its range for vehicles, or for drones if the
+// sensor is a radio receiver.
+func (p *player) groundStatuses(e *groundSensor) {
 	rng := p.s.stream("status", e.id)
 	b := bodies[MoverVehicle]
 	if e.modality == treaty.ModalityPassiveRF {
 		b = bodies[MoverDrone]
 	}
 	for at := seconds(5 * rng.Float64()); at < p.s.Duration; at += p.s.Sensors.StatusEvery {
-		d := p.base(e.sensor, at, eyeClock)
+		d := p.base(e.sensor, at, clockSigmaS)
 		d.Class = treaty.ClassOther
-		d.Status = &treaty.SensorStatus{System: "OK", RangeM: round(e.reach(&b)), ClockNs: int64(seconds(eyeClock))}
+		d.Status = &treaty.SensorStatus{System: "OK", RangeM: round(e.reach(&b)), ClockNs: int64(seconds(clockSigmaS))}
 		p.out = append(p.out, report{e.sensor, at, at + seconds(0.3+0.2*rng.Float64()), d})
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// receive does with the reports of one radar what its node's intake does, as far as the scenario and the caller ask
-// for it: it decodes them, and thins them. It reorders reports.
+// receive passes one radar's reports through the steps of a node's intake: decoding, if the scenario uses standard
+// formats, and thinning, if it is enabled for the radar's nation. It may reorder the reports.
 func (p *player) receive(x *sensor, format wire.Format, reports []report) []report {
 	if p.s.Sensors.StandardFormats {
 		reports = p.decode(format, reports)
@@ -38,7 +38,8 @@ func (p *player) receive(x *sensor, format wire.Format, reports []report) []repo
 	return kept
 }
 
-// decode sends numbered plots and rounds through a standard format. Statuses stay as they are.
+// decode encodes numbered plots and weapon radars' trajectories in a standard format, and decodes them again. Other
+// reports pass unchanged.
 func (p *player) decode(format wire.Format, reports []report) []report {
 	out, start := make([]report, 0, len(reports)), p.time(0)
 	var link *wire.Link
@@ -67,7 +68,7 @@ func (p *player) decode(format wire.Format, reports []report) []report {
 	return out
 }
 
-// receiveWeaponRadars applies receive to each weapon radar. They speak ASTERIX, SAPIENT and CoT in turn.
+// receiveWeaponRadars applies receive to each weapon radar. The radars use ASTERIX, SAPIENT and CoT in rotation.
 func (p *player) receiveWeaponRadars() {
 	own := map[*sensor][]report{}
 	p.out = slices.DeleteFunc(p.out, func(r report) bool {

@@ -11,7 +11,8 @@ import (
 // The share of the microphones that mishear a misheard blast lies between these bounds.
 const leastMisheard, mostMisheard = 0.3, 0.9
 
-// misheardShare returns the share of the microphones that mishear a blast. given is the event's own figure, or 0.
+// misheardShare returns the share of microphones that misclassify a blast. A positive given, the event's own setting,
+// overrides the random draw.
 func (s *Scenario) misheardShare(id string, kind Kind, given float64) float64 {
 	if given > 0 || s.Noise.Misheard == 0 || kind == KindSmallArms {
 		return given
@@ -23,8 +24,8 @@ func (s *Scenario) misheardShare(id string, kind Kind, given float64) float64 {
 	return leastMisheard + (mostMisheard-leastMisheard)*rng.Float64()
 }
 
-// heardAs returns the source with the classes that one microphone may give it. With some probability the microphone
-// takes a launch for an impact, and anything else for a launch.
+// heardAs returns a copy of s with the classes that one microphone may report. With probability misheard, the
+// microphone takes a launch for an impact, and anything else for a launch.
 func (s source) heardAs(rng *rand.Rand, misheard float64) source {
 	switch {
 	case misheard == 0 || rng.Float64() >= misheard:

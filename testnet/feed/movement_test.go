@@ -22,8 +22,7 @@ func movement(t *testing.T) *Scenario {
 	return s
 }
 
-// TestMovement catches a night in which a breach is seen by too few to be judged, or one more or less than was meant
-// happens.
+// TestMovement catches a missing or unintended breach in the scenario, and one that too few sensors see to judge it.
 func TestMovement(t *testing.T) {
 	s := movement(t)
 	want := map[string]Kind{
@@ -33,7 +32,7 @@ func TestMovement(t *testing.T) {
 	for seed := uint64(1); seed <= 10; seed++ {
 		s.Seed = seed
 		truth := play(t, s, 7).Truth
-		if len(truth) != len(s.Movers) { // two go together, and one drone blows up
+		if len(truth) != len(s.Movers) { // two movers share one event, and one drone adds a strike
 			t.Errorf("seed %d: %d events for %d movers", seed, len(truth), len(s.Movers))
 		}
 		for _, e := range truth {
@@ -58,8 +57,8 @@ func TestMovement(t *testing.T) {
 	}
 }
 
-// TestTraps catches a mover that breaks the accord though the truth says that it does not, measured on the ellipsoid
-// with the accord's own line, and one so near to a breach of its side that to blame it could pass for finding that.
+// TestTraps catches a supposedly innocent mover that breaks the accord when measured against the accord's own line. It
+// also catches one so near to a true breach of its party that a false accusation would be scored as right.
 func TestTraps(t *testing.T) {
 	s := movement(t)
 	truth := play(t, s, 7).Truth
@@ -76,8 +75,8 @@ func TestTraps(t *testing.T) {
 				continue
 			}
 			pos := s.Terms.at(plane)
-			along, _ := s.Terms.read(plane)
-			north := offset(s.Terms.at(s.Terms.put(along, 0)), pos).y > 0
+			along, _ := s.Terms.fromPlane(plane)
+			north := offset(s.Terms.at(s.Terms.toPlane(along, 0)), pos).y > 0
 			far := fromLine(pos, line)
 			if north != (m.Side == "A") || m.Kind == MoverTank && far < 3000 || m.Kind == MoverDrone && far < 1000 {
 				t.Fatalf("%s of %s is %.0f m from the line at %s, north of it: %v", m.ID, m.Side, far, at, north)
@@ -86,7 +85,7 @@ func TestTraps(t *testing.T) {
 				e := &truth[k]
 				dt, dm := gate(e)
 				when := treaty.TimeOf(s.Start.Add(at))
-				if e.Expect == ExpectBreach && string(e.Party) == m.Side && matter(e.Class) == matter(way.class) &&
+				if e.Expect == ExpectBreach && string(e.Party) == m.Side && category(e.Class) == category(way.class) &&
 					when.Sub(e.Time).Abs() <= dt && wgs84.Apart(e.Position, pos) <= dm {
 					t.Fatalf("%s at %s is within the gate of %s", m.ID, at, e.ID)
 				}
@@ -95,8 +94,9 @@ func TestTraps(t *testing.T) {
 	}
 }
 
-// TestActs catches a short step over the line that is called a clear breach, a tank on the other side that is charged
-// with one act only, a drone or a crossing that is one though the accord allows it, and hidden ones that somebody sees.
+// TestActs catches errors in the true events: a short step over the line that counts as a clear breach, a tank beyond
+// the line that gets only one act, a permitted flight or crossing that counts as a breach, and a detected mover under
+// cover.
 func TestActs(t *testing.T) {
 	s := movement(t)
 	walk := func(kind MoverKind, far float64) []MoverSpec {
@@ -110,7 +110,7 @@ func TestActs(t *testing.T) {
 		name  string
 		move  []MoverSpec
 		cover []CoverSpec
-		free  bool // the accord allows all of it
+		free  bool // the accord has no clauses on movement
 		want  []string
 	}{
 		{"a car that goes 60 m over", walk(MoverVehicle, -60), nil, false, []string{"crossing breach or inconclusive"}},
@@ -143,7 +143,7 @@ func TestActs(t *testing.T) {
 	}
 }
 
-// TestMovementSame catches movers or eyes that take their chance from elsewhere than the seed.
+// TestMovementSame catches movers or ground sensors whose random draws do not depend on the seed alone.
 func TestMovementSame(t *testing.T) {
 	s := movement(t)
 	a := play(t, s, 7)
@@ -156,8 +156,7 @@ func TestMovementSame(t *testing.T) {
 	}
 }
 
-// TestMovementAccord catches clauses on what moves that can never apply, or that name nobody who crosses, flies or
-// stands.
+// TestMovementAccord catches movement clauses that never apply, or that name no party for a crossing, flight or tank.
 func TestMovementAccord(t *testing.T) {
 	s := movement(t)
 	a, err := s.Accord(treatytest.Accord(7, nil).Members, treaty.TimeOf(s.Start.Add(-time.Hour)))
@@ -174,7 +173,7 @@ func TestMovementAccord(t *testing.T) {
 	for _, c := range []struct {
 		act    treaty.Act
 		class  treaty.EventClass
-		holder int // of the ground; B is at fault
+		holder int // the party that holds the ground; the offender is always B
 		want   treaty.ClauseID
 	}{
 		{treaty.ActCrossing, treaty.ClassPerson, 0, "3"},
@@ -198,7 +197,7 @@ func TestMovementAccord(t *testing.T) {
 	}
 }
 
-// TestClutter catches radars that plot nothing that is not there, or only one plot of it at a time.
+// TestClutter catches radars that produce no clutter, or only isolated false plots.
 func TestClutter(t *testing.T) {
 	s := movement(t)
 	s.Movers = nil
@@ -229,7 +228,7 @@ func TestClutter(t *testing.T) {
 	}
 }
 
-// TestOtherSide catches a lie about the night in which the movers stay whose they were.
+// TestOtherSide catches a mirrored scenario in which the movers keep their party.
 func TestOtherSide(t *testing.T) {
 	s := movement(t)
 	truth, told := play(t, s, 7).Truth, play(t, s.OtherSide(), 7).Truth
@@ -241,8 +240,8 @@ func TestOtherSide(t *testing.T) {
 	}
 }
 
-// TestSightings catches plots and fixes that are not of what moves, that are better or worse than they state, and
-// radars that all know where north is.
+// TestSightings catches plots and fixes that match no mover, errors that differ from the stated ones, and radars
+// without an azimuth bias.
 func TestSightings(t *testing.T) {
 	s := movement(t)
 	s.Noise = Noise{}
@@ -251,7 +250,7 @@ func TestSightings(t *testing.T) {
 	for _, m := range s.Movers {
 		movers = append(movers, s.Terms.mover(m))
 	}
-	off := map[treaty.Modality][]float64{} // in sigmas
+	off := map[treaty.Modality][]float64{} // position errors in standard deviations
 	turned := map[treaty.SensorID][]float64{}
 	for _, feed := range night.Feed {
 		for _, f := range feed {
@@ -293,7 +292,7 @@ func TestSightings(t *testing.T) {
 		}
 		half, most := e[len(e)/2], e[len(e)*99/100]
 		t.Logf("%s: %d sightings, half within %.2f sigmas, 99 %% within %.1f", m, len(e), half, most)
-		if half < 0.8 || half > 1.9 || most < 3.1 || most > 15 { // two normal errors: 1.18 and 3.03
+		if half < 0.8 || half > 1.9 || most < 3.1 || most > 15 { // a 2-D normal error gives 1.18 and 3.03
 			t.Errorf("%s: half of the errors are within %.2f sigmas, 99 %% within %.1f", m, half, most)
 		}
 	}
@@ -313,14 +312,13 @@ func TestSightings(t *testing.T) {
 	}
 }
 
-// TestScoreMovers catches a scorer that takes blame for what nobody did for a finding, or a verdict on a noise for one
-// on a mover.
+// TestScoreMovers catches a scorer that accepts a false accusation, or matches a verdict on a sound to a mover.
 func TestScoreMovers(t *testing.T) {
 	truth := play(t, movement(t), 7).Truth
 	about := func(id string, party treaty.Party, class treaty.EventClass, late time.Duration) Judged {
 		e := truth[slices.IndexFunc(truth, func(e Event) bool { return e.ID == id })]
 		pos := e.Position
-		pos.LatE7 += 80_000 // 890 m
+		pos.LatE7 += 80_000 // 890 m to the north
 		return Judged{ID: id, Outcome: treaty.Breach, Party: party, Class: class, Time: e.Time.Add(late), Position: pos}
 	}
 	noise := about("v1", "", treaty.ClassUndetermined, 0)

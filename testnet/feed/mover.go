@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// MoverKind is what moves.
+// MoverKind is a kind of target that ground sensors detect.
 type MoverKind string
 
 // The kinds of mover.
@@ -16,20 +16,20 @@ const (
 	MoverVehicle MoverKind = "vehicle"
 	MoverPerson  MoverKind = "person"
 	MoverTank    MoverKind = "tank"
-	MoverDrone   MoverKind = "drone" // it is in the air from its At to the end of its path, and nowhere else
+	MoverDrone   MoverKind = "drone" // exists only from At until the end of its path
 )
 
-// MoverSpec is somebody or something that moves. It stands at its first point until At and, a drone aside, at its last
-// one after the end.
+// MoverSpec describes a person, vehicle, tank or drone that follows a path. Except for a drone, it waits at its first
+// point until At, and stays at its last point afterwards.
 type MoverSpec struct {
 	ID      string        `yaml:"id"`
 	Kind    MoverKind     `yaml:"kind"`
-	Side    string        `yaml:"side"` // whose it is
+	Side    string        `yaml:"side"` // the owning party
 	At      time.Duration `yaml:"at"`
 	SpeedMS float64       `yaml:"speed_ms"`
 	Path    []Waypoint    `yaml:"path"`
-	Strikes bool          `yaml:"strikes"` // a drone that blows up at its last point
-	With    string        `yaml:"with"`    // the mover whose company it is: what they do is one event, the other's
+	Strikes bool          `yaml:"strikes"` // the drone explodes at its last point
+	With    string        `yaml:"with"`    // ID of an accompanied mover, whose true events stand for both
 }
 
 // Waypoint is a point of a path. OffM is metres from the line on the mover's own side; below 0 it is beyond the line.
@@ -39,24 +39,25 @@ type Waypoint struct {
 	Wait    time.Duration `yaml:"wait"`
 }
 
-// CoverSpec is a wood or a valley: nobody sees what is in it on the ground. OffM is from, to; metres from the line on
-// Side, below 0 beyond it.
+// CoverSpec is a wood or a valley that hides ground targets from all sensors. OffM is a range of distances from the
+// line: positive on Side, negative beyond the line.
 type CoverSpec struct {
 	Side    string     `yaml:"side"`
 	AlongKm [2]float64 `yaml:"along_km"`
 	OffM    [2]float64 `yaml:"off_m"`
 }
 
-// body is how a kind of mover looks. Ranges are those within which it is mostly seen, m; 0: never.
+// body describes how ground sensors perceive a kind of mover.
 type body struct {
-	class, neighbour        treaty.EventClass // what it is, and what it is taken for by mistake
-	fastest                 float64           // m/s
+	class, mistakenFor treaty.EventClass // the true class, and the class reported in error
+	fastest            float64           // highest permitted speed in m/s
+	// The detection range of each kind of sensor, or 0 if it cannot detect this kind of mover.
 	radarM, cameraM, rfM    float64
-	radarWrong, cameraWrong float64 // odds of the mistake
+	radarWrong, cameraWrong float64 // probabilities of misclassification
 }
 
-// A radar tells a tank from a lorry hardly better than by chance, and without an elevation a low drone looks like a
-// car.
+// bodies holds the properties of each kind of mover. A radar distinguishes a tank from a lorry hardly better than by
+// chance, and without an elevation it may take a low drone for a car.
 var bodies = map[MoverKind]body{
 	MoverVehicle: {treaty.ClassVehicle, treaty.ClassTank, 35, 5000, 3500, 0, 0.10, 0.04},
 	MoverPerson:  {treaty.ClassPerson, treaty.ClassVehicle, 4, 3200, 2500, 0, 0.08, 0.02},
@@ -65,30 +66,30 @@ var bodies = map[MoverKind]body{
 }
 
 const (
-	droneUpM = 90 // how high drones fly, m
-	swayM    = 4  // nobody goes in a straight line: so far to each side of it, m
+	droneUpM = 90 // height at which drones fly
+	swayM    = 4  // amplitude of a mover's sideways deviation from a straight leg
 	swayLenM = 170
 )
 
-// leg is a straight way from one point of the plane to another, or a stay at one.
+// leg is a straight segment of a path, or a stop if from equals to.
 type leg struct {
 	from, to     vec
 	begins, ends time.Duration
 }
 
-// mover is one on its way.
+// mover is a MoverSpec being simulated, with its legs and the detections of it.
 type mover struct {
 	MoverSpec
 	body
-	legs []leg // without a gap from At on
-	seen []glimpse
+	legs []leg // contiguous in time, starting at At
+	seen []observation
 }
 
-// glimpse is one detection of it.
-type glimpse struct {
-	at   time.Duration
-	by   *sensor
-	read bool // whose it is, by its markings, and rightly
+// observation records that a sensor detected a mover or flyer.
+type observation struct {
+	at           time.Duration
+	by           *sensor
+	markingsRead bool // a camera read the owner's markings correctly
 }
 
 func (t *Terms) mover(m MoverSpec) *mover {
@@ -96,7 +97,7 @@ func (t *Terms) mover(m MoverSpec) *mover {
 	at := m.At
 	var prev vec
 	for i, w := range m.Path {
-		p := t.put(w.AlongKm, t.onSide(m.Side, w.OffM))
+		p := t.toPlane(w.AlongKm, t.onSide(m.Side, w.OffM))
 		if i > 0 {
 			on := at + seconds(math.Hypot(p.x-prev.x, p.y-prev.y)/m.SpeedMS)
 			out.legs = append(out.legs, leg{prev, p, at, on})
@@ -109,7 +110,8 @@ func (t *Terms) mover(m MoverSpec) *mover {
 	return out
 }
 
-// where is its place in the plane, and whether it is anywhere.
+// where returns the mover's position in the plane at the given time. It returns false for a drone that is not in
+// flight.
 func (m *mover) where(at time.Duration) (vec, bool) {
 	first, last := m.legs[0], m.legs[len(m.legs)-1]
 	if at < first.begins || at > last.ends {
@@ -137,9 +139,9 @@ func (m *mover) where(at time.Duration) (vec, bool) {
 	return p, true
 }
 
-// covered reports whether a wood or a valley hides what is on the ground there.
+// covered reports whether a wood or a valley hides ground targets at p.
 func (t *Terms) covered(covers []CoverSpec, p vec) bool {
-	along, off := t.read(p)
+	along, off := t.fromPlane(p)
 	for _, c := range covers {
 		if o := t.onSide(c.Side, off); along >= c.AlongKm[0] && along <= c.AlongKm[1] && o >= c.OffM[0] && o <= c.OffM[1] {
 			return true

@@ -8,45 +8,48 @@ import (
 	"truceline/treaty"
 )
 
-// What movers do. It is written into no scenario: it follows from their paths and the accord.
+// The kinds of events that movers cause. They are derived from a mover's path and the accord, and cannot be written in
+// a scenario file.
 const (
-	KindCrossing Kind = "crossing" // being on the other side of the line
-	KindFlight   Kind = "flight"   // a drone where none may fly
-	KindPresence Kind = "presence" // a tank in its own side's withdrawal zone
-	KindMovement Kind = "movement" // going and standing as everybody may
+	KindCrossing Kind = "crossing" // a mover is on the other side of the line
+	KindFlight   Kind = "flight"   // a drone is in the no-fly zone
+	KindPresence Kind = "presence" // a tank is in its own side's withdrawal zone
+	KindMovement Kind = "movement" // a mover breaks no clause
 )
 
 const (
+	// A sensor counts as a witness of an act if it detects the mover this soon after the act.
 	noticeWithin = 30 * time.Second
+	// A camera's reading of markings counts if it is this close in time to the act.
 	readWithin   = time.Minute
-	clearlyM     = 100 // who goes less far than this over a bound has perhaps not gone over it
+	clearMarginM = 100 // a violation of a boundary by fewer metres may be judged INCONCLUSIVE
 )
 
-// moves reports whether the event is what a mover did, or a passage.
+// moves reports whether the event is a mover's act or a passage, rather than a sound.
 func (e *Event) moves() bool {
 	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement ||
 		e.Kind == KindPassage
 }
 
-// acts writes down the truth about a mover: what it did that it may not, or else that it did nothing of that, when it
-// was seen nearest to the line.
-func (p *player) acts(m *mover) {
+// recordActs adds a true event for each clause that m breaks. If m breaks none, it adds a KindMovement event at the
+// time when m was detected nearest to the line.
+func (p *player) recordActs(m *mover) {
 	if m.With != "" {
 		return
 	}
 	t := &p.s.Terms
 	clean := true
 	note := func(kind Kind, boundM float64, from time.Duration) {
-		begins, deepest := p.over(m, boundM, from)
+		begins, deepest := p.penetration(m, boundM, from)
 		if deepest <= 0 {
 			return
 		}
 		clean = false
 		expect := ExpectBreach
-		if deepest < clearlyM {
+		if deepest < clearMarginM {
 			expect = ExpectOpen
 		}
-		p.act(m, kind, begins, expect)
+		p.recordAct(m, kind, begins, expect)
 	}
 	switch {
 	case m.Kind == MoverDrone && t.NoFlightKm > 0:
@@ -58,13 +61,13 @@ func (p *player) acts(m *mover) {
 		note(KindPresence, t.WithdrawalKm*1000, p.firstSeen(m, t.WithdrawalKm*1000))
 	}
 	if clean {
-		p.act(m, KindMovement, p.nearest(m), ExpectNoBreach)
+		p.recordAct(m, KindMovement, p.nearest(m), ExpectNoBreach)
 	}
 }
 
-// over is when, from a moment on, a mover first is nearer to the line than a bound, or beyond the line, and how far
-// over the bound it ever is, m. The bound is metres from the line on the mover's own side.
-func (p *player) over(m *mover, boundM float64, from time.Duration) (begins time.Duration, deepest float64) {
+// penetration returns when m is first past a boundary, at or after from, and its greatest depth past it in metres. The
+// boundary runs boundM from the line on m's own side. If m never passes it, begins is -1.
+func (p *player) penetration(m *mover, boundM float64, from time.Duration) (begins time.Duration, deepest float64) {
 	begins, deepest = -1, math.Inf(-1)
 	for at := from; at <= p.s.Duration; at += 500 * time.Millisecond {
 		place, there := m.where(at)
@@ -80,7 +83,7 @@ func (p *player) over(m *mover, boundM float64, from time.Duration) (begins time
 	return begins, deepest
 }
 
-// nearest is when anybody saw a mover nearest to the line; when it set out if nobody ever did.
+// nearest returns the time at which m was detected nearest to the line, or its start time if it was never detected.
 func (p *player) nearest(m *mover) time.Duration {
 	best, when := math.Inf(1), m.At
 	for _, g := range m.seen {
@@ -92,7 +95,7 @@ func (p *player) nearest(m *mover) time.Duration {
 	return when
 }
 
-// firstSeen is when anybody first saw a mover nearer to the line than a bound; 0 if nobody ever did.
+// firstSeen returns the time of m's first detection less than boundM from the line, or 0 if there is none.
 func (p *player) firstSeen(m *mover, boundM float64) time.Duration {
 	var first time.Duration
 	for _, g := range m.seen {
@@ -104,7 +107,7 @@ func (p *player) firstSeen(m *mover, boundM float64) time.Duration {
 	return first
 }
 
-func (p *player) act(m *mover, kind Kind, at time.Duration, expect Expect) {
+func (p *player) recordAct(m *mover, kind Kind, at time.Duration, expect Expect) {
 	place, _ := m.where(at)
 	e := Event{
 		ID: m.ID, Kind: kind, Class: m.class, Party: treaty.Party(m.Side), Time: p.time(at),
@@ -113,8 +116,8 @@ func (p *player) act(m *mover, kind Kind, at time.Duration, expect Expect) {
 	}
 	e.LineM = fromLine(e.Position, p.line)
 	by, nations := map[*sensor]bool{}, map[int]bool{}
-	for _, g := range m.seen { // of each sensor's in turn, by time
-		if g.read && (g.at-at).Abs() <= readWithin && !slices.Contains(e.Readers, g.by.nation) {
+	for _, g := range m.seen { // m.seen is grouped by sensor, and ordered by time within each group
+		if g.markingsRead && (g.at-at).Abs() <= readWithin && !slices.Contains(e.Readers, g.by.nation) {
 			e.Readers = append(e.Readers, g.by.nation)
 		}
 		if g.at < at || g.at > at+noticeWithin || by[g.by] {
@@ -127,8 +130,8 @@ func (p *player) act(m *mover, kind Kind, at time.Duration, expect Expect) {
 	p.truth = append(p.truth, e)
 }
 
-// offLine is how far a point is from the line on the mover's own side, m; below 0 it is beyond.
+// offLine returns p's distance from the line in metres: positive on the mover's own side, negative beyond the line.
 func (m *mover) offLine(t *Terms, p vec) float64 {
-	_, off := t.read(p)
+	_, off := t.fromPlane(p)
 	return t.onSide(m.Side, off)
 }

@@ -13,30 +13,30 @@ import (
 	"truceline/treaty"
 )
 
-// Timed is a detection and the moment at which its nation's node takes it in.
+// Timed is a detection with the time at which its nation's node receives it.
 type Timed struct {
 	At        treaty.Time
 	Detection treaty.Detection
 }
 
-// Night is what happened and what was reported.
+// Night is the result of playing a scenario: the true events, and each nation's detections.
 type Night struct {
-	Truth []Event // by time
-	// Feed is by At. Every nation has a key. Times are the sensors' own: a clock that is off may even claim a time
-	// after At.
+	Truth []Event // sorted by time
+	// Feed has an entry for every nation, sorted by At. A detection's own time comes from its sensor's clock, and may
+	// be after At if that clock is wrong.
 	Feed map[treaty.Nation][]Timed
-	// Ends is when the last report has come in, not before the scenario's end.
+	// Ends is the arrival time of the last report, or the scenario's end if that is later.
 	Ends treaty.Time
 }
 
-// player is a night in the making.
+// player holds the state of a night while it is generated.
 type player struct {
-	s       *Scenario
-	nations int
-	sensors []*sensor
-	eyes    []*eye
-	movers  []*mover
-	line    []treaty.Position
+	s             *Scenario
+	nations       int
+	sensors       []*sensor
+	groundSensors []*groundSensor
+	movers        []*mover
+	line          []treaty.Position
 
 	airSensors []*airSensor
 	flyers     []*flyer
@@ -51,7 +51,8 @@ type player struct {
 	err   error
 }
 
-// report is a detection on its way to its node. real is when it truly happened, in the night's time.
+// report is a detection d by sensor x. real is the true time of the measurement, and at is the time at which the node
+// receives it. Both count from the start of the night.
 type report struct {
 	x    *sensor
 	real time.Duration
@@ -59,8 +60,8 @@ type report struct {
 	d    treaty.Detection
 }
 
-// OtherSide is the same night with every event, mover and flight on the other side of the line, and by the other
-// party: a consistent lie.
+// OtherSide returns a copy of s in which the other party causes every event, mover and flight, mirrored across the
+// line. Lying nations report it as a self-consistent false story.
 func (s *Scenario) OtherSide() *Scenario {
 	o := *s
 	o.Events = slices.Clone(s.Events)
@@ -84,13 +85,13 @@ func (s *Scenario) OtherSide() *Scenario {
 	return &o
 }
 
-// Play makes the night up for a roster of 4 to 40 nations. The feed is what their sensors send.
+// Play generates the night for a roster of 4 to 40 nations. The feed holds the sensors' reports without thinning.
 func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 	return s.PlayThinned(nations, nations...)
 }
 
-// PlayThinned is like Play for a judge that has no node before it: the radars' reports have passed through the thinning
-// of a node's intake. The nations of except get their reports as they were sent.
+// PlayThinned is like Play, but thins the radars' reports as a node's intake would, for callers that pass them directly
+// to a judge. The reports of the nations in except are not thinned.
 func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Night, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
@@ -109,7 +110,7 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 			return nil, fmt.Errorf("play scenario %s: nation %q is not an alpha-3 code or named twice", s.Name, n)
 		}
 	}
-	p := &player{s: s, nations: len(names), sensors: s.place(len(names)), line: s.Terms.line()}
+	p := &player{s: s, nations: len(names), sensors: s.placeMicrophones(len(names)), line: s.Terms.line()}
 	for _, n := range names {
 		p.thinned = append(p.thinned, !slices.Contains(except, n))
 	}
@@ -121,8 +122,8 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 	p.gusts()
 	p.convoys()
 	p.statuses()
-	p.watch()
-	p.fly()
+	p.playMovers()
+	p.playFlights()
 	p.faults()
 	if p.err != nil {
 		return nil, fmt.Errorf("play scenario %s: %w", s.Name, p.err)
@@ -130,7 +131,8 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 	return p.night(names), nil
 }
 
-// events lets every event happen. None depends on another, and a day of war has 60,000: they are made up side by side.
+// events generates the scenario's events. They are independent, and a day of war has 60,000, so they are generated in
+// parallel.
 func (p *player) events() {
 	const each = 64
 	parts := make([]player, (len(p.s.Events)+each-1)/each)
@@ -152,7 +154,7 @@ func (p *player) events() {
 	}
 }
 
-// time turns the night's time into the world's.
+// time converts an offset from the start of the night to an absolute time.
 func (p *player) time(d time.Duration) treaty.Time { return treaty.TimeOf(p.s.Start.Add(d)) }
 
 func (p *player) night(names []treaty.Nation) *Night {
@@ -161,7 +163,7 @@ func (p *player) night(names []treaty.Nation) *Night {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.ID, b.ID))
 	})
 	order, counts := make([]*report, len(p.out)), make([]int, len(names))
-	for i := range p.out { // reports are too large to sort
+	for i := range p.out { // sort pointers, because reports are large
 		order[i] = &p.out[i]
 		counts[p.out[i].x.nation]++
 	}
@@ -174,7 +176,7 @@ func (p *player) night(names []treaty.Nation) *Night {
 	}
 	serial := map[treaty.SensorID]int{}
 	for _, r := range order {
-		// Numbered as its node sees them come, so that the id tells nothing about the truth.
+		// Number each sensor's detections in order of arrival, so that the ID reveals nothing about the truth.
 		serial[r.d.Sensor]++
 		r.d.NativeID = fmt.Sprintf("%s/%d", r.d.Sensor, serial[r.d.Sensor])
 		at := p.time(r.at)
@@ -184,7 +186,7 @@ func (p *player) night(names []treaty.Nation) *Night {
 	return n
 }
 
-// Postpone lets the whole night happen later than its scenario says.
+// Postpone shifts all times of the night later by the given duration.
 func (n *Night) Postpone(by time.Duration) {
 	later := func(t *treaty.Time) { *t = t.Add(by) }
 	later(&n.Ends)
@@ -210,7 +212,7 @@ func (n *Night) Postpone(by time.Duration) {
 	}
 }
 
-// silent reports whether a nation takes nothing in at that moment.
+// silent reports whether a FaultSilent cuts the nation off from its sensors at the given time.
 func (p *player) silent(nation int, at time.Duration) bool {
 	for _, f := range p.s.Faults {
 		if f.Kind == FaultSilent && f.Nation%p.nations == nation && at >= f.From && at < f.To {

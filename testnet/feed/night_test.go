@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestNight catches a default night in which the interesting things cannot be heard, or can be who should not.
+// TestNight catches a default night whose breaches are inaudible, or whose events meant to be inaudible are heard.
 func TestNight(t *testing.T) {
 	for _, n := range []int{4, 7, 20} {
 		night := play(t, Default(), n)
@@ -48,7 +48,7 @@ func TestNight(t *testing.T) {
 	}
 }
 
-// A night that happens later is the one that its scenario would have with a later start.
+// A postponed night must equal the night of the same scenario with a later start.
 func TestPostpone(t *testing.T) {
 	const by = 26 * time.Hour
 	for _, name := range []string{"breach", "impacts", "movement", "night", "quiet"} {
@@ -85,7 +85,7 @@ func TestImpacts(t *testing.T) {
 		if shot.ID == "" || speed < 150 || speed > 400 {
 			t.Errorf("%s: %.0f m/s from shot %q", e.ID, speed, shot.ID)
 		}
-		if north := offset(s.Terms.at(s.Terms.put(14, 0)), e.Position).y > 0; north == (e.Party == "A") {
+		if north := offset(s.Terms.at(s.Terms.toPlane(14, 0)), e.Position).y > 0; north == (e.Party == "A") {
 			t.Errorf("%s: a round of %s landed on its own side", e.ID, e.Party)
 		}
 		victim := treaty.Party("A")
@@ -106,8 +106,8 @@ func TestImpacts(t *testing.T) {
 	}
 }
 
-// TestWitnesses catches a night without the other witnesses: a bearing, a person's report, a satellite's pixel; and
-// bearings and reports that do not point anywhere near an event.
+// TestWitnesses catches a night that lacks array bearings, observers' reports or a satellite detection, and bearings or
+// reports that point at no event.
 func TestWitnesses(t *testing.T) {
 	s := Default()
 	s.Noise, s.Faults = Noise{}, nil
@@ -138,7 +138,7 @@ func TestWitnesses(t *testing.T) {
 					best = min(best, math.Abs(math.Remainder(float64(az.Urad)/1e6-math.Atan2(o.x, o.y), 2*math.Pi)))
 				}
 				if e.Kind == KindThunder && fits > -20 && fits < 20 {
-					best = 0 // from anywhere along the lightning
+					best = 0 // thunder may come from any point of the lightning channel
 				}
 			}
 			if best > 4*float64(az.SigmaUrad)/1e6+2*deg {
@@ -151,8 +151,8 @@ func TestWitnesses(t *testing.T) {
 	}
 }
 
-// TestResiduals catches arrivals that do not come from the truth, and arrivals that a straight ray at one speed
-// explains: then the physics would be the solver's own.
+// TestResiduals catches arrivals that do not match the true events. It also catches arrivals that fit straight rays at
+// one speed, because the simulation would then share the solver's physics.
 func TestResiduals(t *testing.T) {
 	s := Default()
 	s.Faults, s.Noise, s.Sensors.Holdover = nil, Noise{}, 0

@@ -8,22 +8,22 @@ import (
 	"truceline/treaty"
 )
 
-// unsure is what a picker calls something it does not know.
-var unsure = []treaty.EventClass{treaty.ClassUndetermined}
+// unclassified is the class list for a sound that the picker does not recognize.
+var unclassified = []treaty.EventClass{treaty.ClassUndetermined}
 
-// stray is a pick at nothing in particular.
-func (p *player) stray(rng *rand.Rand, x *sensor, at time.Duration, period float64, what []treaty.EventClass) {
+// falsePick reports a weak pick that belongs to no event, with one of the classes in what.
+func (p *player) falsePick(rng *rand.Rand, x *sensor, at time.Duration, period float64, what []treaty.EventClass) {
 	if at < 0 || at > p.s.Duration {
 		return
 	}
 	snr := heardSNR + 4*rng.ExpFloat64()
-	p.pick(rng, x, heard{
+	p.pick(rng, x, waveArrival{
 		at: at, level: noiseFloor(p.s.air(at).WindMS) + snr, snr: snr,
 		period: period * math.Exp(0.5*rng.NormFloat64()), from: 2 * math.Pi * rng.Float64(),
 	}, 1, what)
 }
 
-// falsePicks are every sensor's own: uniform, and twice a minute from a dog of a sensor.
+// falsePicks generates each microphone's independent false picks. A microphone with a FaultDog has two more a minute.
 func (p *player) falsePicks() {
 	for _, x := range p.sensors {
 		if x.observer {
@@ -37,7 +37,7 @@ func (p *player) falsePicks() {
 		if perHour > 0 {
 			gap := float64(time.Hour) / perHour
 			for at := rng.ExpFloat64() * gap; at < float64(p.s.Duration); at += rng.ExpFloat64() * gap {
-				p.stray(rng, x, time.Duration(at), 0.012, unsure)
+				p.falsePick(rng, x, time.Duration(at), 0.012, unclassified)
 			}
 		}
 	}
@@ -48,12 +48,12 @@ func (p *player) falsePicks() {
 		x := p.s.faulty(p.sensors, p.nations, f)
 		rng := p.s.stream("dog", i)
 		for at := f.From; at < f.To; at += seconds(5 + 25*rng.ExpFloat64()) {
-			p.stray(rng, x, at, 0.02, []treaty.EventClass{treaty.ClassExplosion, treaty.ClassUndetermined})
+			p.falsePick(rng, x, at, 0.02, []treaty.EventClass{treaty.ClassExplosion, treaty.ClassUndetermined})
 		}
 	}
 }
 
-// gusts make sensors near each other pick within seconds: false picks that are not independent.
+// gusts generates correlated false picks: a gust of wind triggers neighbouring microphones within seconds.
 func (p *player) gusts() {
 	rng := p.s.stream("gusts")
 	length := lineLength(p.s.Terms.LineKm) * 1000
@@ -64,13 +64,13 @@ func (p *player) gusts() {
 				continue
 			}
 			for range 1 + rng.IntN(3) {
-				p.stray(rng, x, at+seconds(15*rng.Float64()), 0.1, unsure)
+				p.falsePick(rng, x, at+seconds(15*rng.Float64()), 0.1, unclassified)
 			}
 		}
 	}
 }
 
-// convoys drive along one side at 12 m/s, past that side's sensors.
+// convoys generates the picks of vehicle columns that drive along one side of the line at 12 m/s.
 func (p *player) convoys() {
 	rng := p.s.stream("convoys")
 	for range p.s.Noise.Convoys {
@@ -78,18 +78,18 @@ func (p *player) convoys() {
 		start := seconds(rng.Float64() * p.s.Duration.Seconds() / 2)
 		for _, x := range p.sensors {
 			if x.observer || x.side != side || rng.Float64() < 0.5 {
-				continue // half of them stand too far from the road
+				continue // half of the microphones are too far from the road
 			}
 			pass := start + seconds(x.along/12)
 			for range 2 + rng.IntN(4) {
-				p.stray(rng, x, pass+seconds(20*rng.NormFloat64()), 0.018,
+				p.falsePick(rng, x, pass+seconds(20*rng.NormFloat64()), 0.018,
 					[]treaty.EventClass{treaty.ClassVehicle, treaty.ClassUndetermined})
 			}
 		}
 	}
 }
 
-// statuses say, from every sensor in turn, how far it hears and what weather it stands in.
+// statuses generates each microphone's periodic status reports, with its hearing range and the local weather.
 func (p *player) statuses() {
 	for _, x := range p.sensors {
 		if x.observer {
@@ -103,7 +103,7 @@ func (p *player) statuses() {
 			d := p.base(x, at, 1e-3)
 			d.Class = treaty.ClassOther
 			d.Status = &treaty.SensorStatus{
-				System: "OK", RangeM: round(m.hears(kinds[KindArtillery])/100) * 100, ClockNs: int64(seconds(sigma)),
+				System: "OK", RangeM: round(m.hearingRangeM(kinds[KindArtillery])/100) * 100, ClockNs: int64(seconds(sigma)),
 				WindMmS:  round(1000 * max(0, m.WindMS+0.4*rng.NormFloat64())),
 				TempMC:   round(1000 * (m.TempC + 0.4*rng.NormFloat64())),
 				HaveTemp: true, WindFrom: bearing((m.WindFromDeg+8*rng.NormFloat64())*deg, 10*deg),

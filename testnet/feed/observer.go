@@ -22,8 +22,9 @@ var weaponWords = map[Kind][]string{
 	KindFirework:   {"small arms", "undetermined"},
 }
 
-// listen is what people at a post write down: about when, about where, and nearer than it was.
-func (p *player) listen(rng *rand.Rand, x *sensor, kind Kind, waves []heard) {
+// observerReport generates an observation post's report of a loud sound. Time and direction are rough, and the distance
+// tends to be underestimated.
+func (p *player) observerReport(rng *rand.Rand, x *sensor, kind Kind, waves []waveArrival) {
 	if len(waves) == 0 || waves[0].snr < 20 {
 		return
 	}
@@ -48,7 +49,8 @@ func (p *player) listen(rng *rand.Rand, x *sensor, kind Kind, waves []heard) {
 	p.out = append(p.out, report{x, at, at + seconds(40+60*rng.Float64()), d})
 }
 
-// thermal is a satellite's hot pixel, taken in by the first nation. It tells that something burns, not when it fired.
+// thermal generates a satellite's thermal detection, which the first nation receives. It shows a fire, but not the time
+// of the shot.
 func (p *player) thermal(rng *rand.Rand, at time.Duration, place vec) {
 	place.x += 80 * rng.NormFloat64()
 	place.y += 80 * rng.NormFloat64()

@@ -16,10 +16,10 @@ func TestSpeed(t *testing.T) {
 	}
 }
 
-// still is air without wind or inversion; the ordinary lapse cools it upwards.
+// still is weather without wind or inversion, in which the temperature falls with height at the standard lapse rate.
 var still = Met{TempC: 15, WindFromDeg: 270, InversionM: 80}
 
-// TestTravel catches paths that are not the fastest, wind with the wrong sign, and bends that do nothing.
+// TestTravel catches paths that are not the fastest, wind with the wrong sign, and refraction that has no effect.
 func TestTravel(t *testing.T) {
 	const d = 5000
 	straight := d / soundSpeed(15)
@@ -32,8 +32,8 @@ func TestTravel(t *testing.T) {
 	if !(east < cross && cross < back) {
 		t.Errorf("downwind %.3f, across %.3f, upwind %.3f s: must rise", east, cross, back)
 	}
-	// With the 2 m wind alone, downwind would take d/(c+3). Higher up there is more wind and the path finds it; yet it
-	// cannot beat the strongest wind there is, 3*(300/2)^0.2 = 8.2 m/s.
+	// With the wind at 2 m alone, the downwind time would be d/(c+3). The fastest path uses the stronger wind aloft,
+	// but cannot beat the maximum of 3*(300/2)^0.2 = 8.2 m/s.
 	if flat, best := d/(soundSpeed(15)+3), d/(soundSpeed(15)+8.2); east >= flat || east <= best {
 		t.Errorf("downwind %.4f s, must lie between %.4f and %.4f", east, best, flat)
 	}
@@ -55,7 +55,7 @@ func TestTravel(t *testing.T) {
 	}
 }
 
-// TestLevel catches a wrong law of loss.
+// TestLevel catches a wrong formula for the transmission loss.
 func TestLevel(t *testing.T) {
 	if got := spreading(2000) - spreading(1000); math.Abs(got-6.0206) > 1e-3 {
 		t.Errorf("twice as far costs %.3f dB by spreading, want 6.02", got)
@@ -69,15 +69,15 @@ func TestLevel(t *testing.T) {
 	if down-up < 3 {
 		t.Errorf("5 km downwind is only %.1f dB louder than upwind", down-up)
 	}
-	gun, mortar, rifle := west.hears(kinds[KindArtillery]), west.hears(kinds[KindMortar]),
-		west.hears(kinds[KindSmallArms])
+	gun, mortar, rifle := west.hearingRangeM(kinds[KindArtillery]), west.hearingRangeM(kinds[KindMortar]),
+		west.hearingRangeM(kinds[KindSmallArms])
 	if !(gun > 7000 && gun < 15000 && mortar > 3500 && mortar < 8000 && rifle > 1500 && rifle < 3200) {
 		t.Errorf("half of the guns are heard at %.0f m, mortars at %.0f, rifles at %.0f", gun, mortar, rifle)
 	}
 }
 
-// TestGeometry catches places that are not where the scenario put them, against lengths of a degree from the tables
-// for 45 N (111,132 m of latitude, 78,847 m of longitude) and against the line's own sides.
+// TestGeometry catches wrong conversions from scenario coordinates to positions. It checks the tabulated length of a
+// degree at 45 N (111,132 m of latitude, 78,847 m of longitude), and the side of the line.
 func TestGeometry(t *testing.T) {
 	a := treaty.Position{LatE7: 45e7, LonE7: 10e7}
 	if o := offset(a, treaty.Position{LatE7: 45e7 + 1e5, LonE7: 10e7}); math.Abs(o.y-1111.32) > 0.1 || math.Abs(o.x) > 0.01 {
@@ -88,16 +88,16 @@ func TestGeometry(t *testing.T) {
 	}
 	s := Default()
 	for _, e := range s.Events {
-		p := s.Terms.at(s.Terms.put(e.AlongKm, s.Terms.onSide(e.Side, e.OffM)))
+		p := s.Terms.at(s.Terms.toPlane(e.AlongKm, s.Terms.onSide(e.Side, e.OffM)))
 		if got := fromLine(p, s.Terms.line()); got > 1.001*e.OffM+2 || got < 0.9*e.OffM-2 {
 			t.Errorf("%s is %.0f m from the line, was put at %.0f", e.ID, got, e.OffM)
 		}
-		north := offset(s.Terms.at(s.Terms.put(e.AlongKm, 0)), p).y > 0
+		north := offset(s.Terms.at(s.Terms.toPlane(e.AlongKm, 0)), p).y > 0
 		if north != (e.Side == "A") {
 			t.Errorf("%s of %s lies on the wrong side", e.ID, e.Side)
 		}
-		along, off := s.Terms.read(s.Terms.put(e.AlongKm, s.Terms.onSide(e.Side, e.OffM)))
-		near := math.Abs(off) < e.OffM-1 // another piece of the line may be nearer than the one it was put beside
+		along, off := s.Terms.fromPlane(s.Terms.toPlane(e.AlongKm, s.Terms.onSide(e.Side, e.OffM)))
+		near := math.Abs(off) < e.OffM-1 // another segment may be nearer than the one used for placement
 		if (off > 0) != north || math.Abs(off) > e.OffM+1e-6 || !near && math.Abs(along-e.AlongKm) > 1e-6 {
 			t.Errorf("%s was put at %.3f km, %.0f m, and is read at %.3f km, %.0f m", e.ID, e.AlongKm, e.OffM, along,
 				off)

@@ -12,8 +12,8 @@ import (
 
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 
-// base is a detection of a sensor at a moment, by the sensor's clock, with the sigma of the measurement added to that
-// of the clock.
+// base returns a detection by x without a measurement, timestamped by x's clock. Its time uncertainty combines sigma,
+// in seconds, with that of the clock.
 func (p *player) base(x *sensor, at time.Duration, sigma float64) treaty.Detection {
 	off, unsure, src := x.clock(at)
 	d := treaty.Detection{
@@ -30,8 +30,8 @@ func (p *player) base(x *sensor, at time.Duration, sigma float64) treaty.Detecti
 	return d
 }
 
-// onset is how sharply a picker sees a wave, s.
-func onset(snr float64) float64 {
+// onsetSigmaS returns the standard deviation of a picked onset time, in seconds, at the given SNR in dB.
+func onsetSigmaS(snr float64) float64 {
 	switch {
 	case snr > 25:
 		return 0.010
@@ -43,15 +43,15 @@ func onset(snr float64) float64 {
 
 func round(v float64) int64 { return int64(math.Round(v)) }
 
-// mistaken is how often a sensor takes one thing for quite another.
-const mistaken = 0.05
+// misclassifyRate is the probability that a single detection has an unrelated class.
+const misclassifyRate = 0.05
 
-var anything = []treaty.EventClass{
+var wrongClasses = []treaty.EventClass{
 	treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassLaunch, treaty.ClassImpact, treaty.ClassShot,
 	treaty.ClassVehicle,
 }
 
-// phaseOf is the wave that a sensor of this belief believes it heard.
+// phaseOf returns the phase that a microphone reports for a sound that it classifies as c.
 func phaseOf(c treaty.EventClass) treaty.Phase {
 	switch c {
 	case treaty.ClassLaunch, treaty.ClassBurst, treaty.ClassShot:
@@ -74,17 +74,18 @@ func (p *player) classOf(rng *rand.Rand, reported []treaty.EventClass) treaty.Ev
 	return reported[1+int(u/p.s.Noise.Undecided*float64(len(reported)-1))]
 }
 
-// pick reports a wave; reported are the classes its sensor may think it is.
-func (p *player) pick(rng *rand.Rand, x *sensor, h heard, vague float64, reported []treaty.EventClass) {
-	sigma := onset(h.snr) * vague
+// pick reports arrival h at microphone x, with one of the classes in reported. vague scales the error of the onset
+// time.
+func (p *player) pick(rng *rand.Rand, x *sensor, h waveArrival, vague float64, reported []treaty.EventClass) {
+	sigma := onsetSigmaS(h.snr) * vague
 	at := h.at + seconds(rng.NormFloat64()*sigma)
 	if rng.Float64() < p.s.Noise.Late {
 		at += seconds(rng.ExpFloat64() * 0.3)
 	}
 	d := p.base(x, at, sigma)
 	d.Class = p.classOf(rng, reported)
-	if rng.Float64() < mistaken {
-		d.Class = anything[rng.IntN(len(anything))]
+	if rng.Float64() < misclassifyRate {
+		d.Class = wrongClasses[rng.IntN(len(wrongClasses))]
 	}
 	d.Confidence = treaty.PPM(1e6 * min(0.98, max(0.3, 0.5+h.snr/60+0.05*rng.NormFloat64())))
 	level := h.level + rng.NormFloat64()
@@ -92,7 +93,7 @@ func (p *player) pick(rng *rand.Rand, x *sensor, h heard, vague float64, reporte
 		Phase: phaseOf(d.Class), SNRmB: round(100 * h.snr), AmplitudeMB: round(100 * level),
 		PeriodUs: max(1, round(1e6*h.period*math.Exp(0.08*rng.NormFloat64()))),
 	}
-	if x.recorder { // as sensorio/picker reports
+	if x.recorder { // a recorder reports only time and SNR, as sensorio/picker does
 		d.Class, d.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown, SNRmB: d.Arrival.SNRmB}
 	}
 	if x.array && !math.IsNaN(h.from) {
@@ -106,9 +107,10 @@ func bearing(rad, sigma float64) *treaty.Angle {
 	return &treaty.Angle{Urad: round(rad * 1e6), SigmaUrad: round(sigma * 1e6)}
 }
 
-// picks reports the waves of one event at one sensor, earliest first; a picker is deaf for a second after a pick.
-func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []heard) bool {
-	slices.SortStableFunc(waves, func(a, b heard) int { return cmp.Compare(a.at, b.at) })
+// picks reports the arrivals of one event at x, earliest first, with occasional echoes. The picker has a dead time of
+// one second after each pick. picks returns false if waves is empty.
+func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArrival) bool {
+	slices.SortStableFunc(waves, func(a, b waveArrival) int { return cmp.Compare(a.at, b.at) })
 	free := time.Duration(math.MinInt64)
 	for _, h := range waves {
 		if h.at < free {

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// Rate is a scenario for tests and benchmarks of an associator: perHour events an hour, of all weapons on both sides,
-// over a line of km kilometres with so many stations. Nothing goes wrong in it beyond what sensors always do.
+// Rate returns a scenario for tests and benchmarks of association. Both sides fire all kinds of weapons, perHour times
+// an hour in total, along a line of km kilometres with the given number of microphones. It has ordinary sensor noise,
+// but no faults.
 func Rate(seed uint64, perHour float64, length time.Duration, stations int, km float64) (*Scenario, error) {
 	s := Default()
 	s.Name, s.Seed, s.Duration = fmt.Sprintf("rate-%g", perHour), seed, length

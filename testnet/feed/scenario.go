@@ -15,13 +15,13 @@ import (
 	"truceline/treaty"
 )
 
-// Scenario is one made-up night as a person writes it. scenarios/night.yaml explains every field, movement.yaml
-// those about what moves, raid.yaml those about what flies, reference.yaml those about weapon radars and recorders,
-// peace.yaml those about harmless blasts and clutter.
+// Scenario is the content of a scenario file. The files in testnet/scenarios document the fields: night.yaml the basic
+// ones, movement.yaml movers, raid.yaml flights, reference.yaml weapon radars and recorders, and peace.yaml harmless
+// blasts and clutter.
 type Scenario struct {
 	Name string `yaml:"name"`
-	// Like is a built-in scenario whose land, sensors, sectors, noise and first weather hold where this one says
-	// nothing. What happens is taken from it only WithItsEvents: then its events, weather and faults are added.
+	// Like names a built-in scenario that supplies defaults for the accord, sensors, sectors, noise and initial
+	// weather. Its events, faults and later weather are added only if WithItsEvents is set.
 	Like          string        `yaml:"like"`
 	WithItsEvents bool          `yaml:"with_its_events"`
 	Seed          uint64        `yaml:"seed"`
@@ -31,23 +31,25 @@ type Scenario struct {
 	Met           []Met         `yaml:"met"`
 	Sensors       Sensors       `yaml:"sensors"`
 	Noise         Noise         `yaml:"noise"`
-	// Sectors say whose the sensors are. Without them all nations get sensors in turn, and the accord names no watchers.
+	// Sectors assign the sensors to nations. Without sectors, all nations get sensors in turn, and the accord names no
+	// watchers.
 	Sectors []Sector    `yaml:"sectors"`
 	Events  []EventSpec `yaml:"events"`
-	// Fire is drawn by chance when the file is read, and then stands among Events.
+	// Fire describes random fire. Parse draws its rounds and appends them to Events.
 	Fire    []FireSpec   `yaml:"fire"`
 	Movers  []MoverSpec  `yaml:"movers"`
 	Flights []FlightSpec `yaml:"flights"`
 	Cover   []CoverSpec  `yaml:"cover"`
 	Faults  []Fault      `yaml:"faults"`
 	Links   []Link       `yaml:"links"`
-	// Governments answer in consultations, where the accord has them, and Consultations are the states that must
-	// follow, by party.
+	// Governments lists the answers given in consultations. Consultations lists, for each party, the consultation
+	// states that are expected as a result.
 	Governments   []GovernmentSpec                            `yaml:"governments"`
 	Consultations map[treaty.Party][]treaty.ConsultationState `yaml:"consultations"`
 }
 
-// GovernmentSpec is what some governments answer about a party, each after the other, by their places in the roster.
+// GovernmentSpec is an answer in a consultation about a party. The governments in Who, by roster index, give it one
+// after another.
 type GovernmentSpec struct {
 	At     time.Duration `yaml:"at"`
 	Who    []int         `yaml:"who"`
@@ -76,7 +78,7 @@ type ZoneSpec struct {
 	DepthKm [2]float64 `yaml:"depth_km"`
 }
 
-// Terms is what the accord says about the land.
+// Terms holds the terms of the scenario's accord: the parties, the line, the zones and the prohibitions.
 type Terms struct {
 	Name          string       `yaml:"name"`
 	Origin        string       `yaml:"origin"`
@@ -88,28 +90,28 @@ type Terms struct {
 	CeasefireKm   float64      `yaml:"ceasefire_km"`
 	WithdrawalKm  float64      `yaml:"withdrawal_km"`
 	ExerciseZones []ZoneSpec   `yaml:"exercise_zones"`
-	// NoCrossing: nobody of one side may be on the other. NoTanks: the withdrawal zones are for tanks too. NoFlightKm:
-	// no drone this near to the line; 0: they may fly.
+	// NoCrossing forbids crossing the line on the ground. NoTanks bans tanks from the withdrawal zones. NoFlightKm, if
+	// positive, bans drones within that distance of the line.
 	NoCrossing bool    `yaml:"no_crossing"`
 	NoTanks    bool    `yaml:"no_tanks"`
 	NoFlightKm float64 `yaml:"no_flight_km"`
-	// NoPassage forbids flights over the line and strikes, makes a party answer for strikes from its ground, and excepts
-	// air defence.
+	// NoPassage forbids flights over the line and strikes, holds a party responsible for strikes from its ground, and
+	// excepts air defence.
 	NoPassage bool `yaml:"no_passage"`
 	// Rules is the accord's set of rules; 0 means treaty.DefaultRules.
 	Rules uint32 `yaml:"rules"`
-	// OpenFor and OpenWithinKm set the accord's limits of flights, which affect no finding.
+	// OpenFor and OpenWithinKm set the time and distance limits in the accord's Flights. They affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`
 	OpenWithinKm float64       `yaml:"open_within_km"`
-	// ProtectedZones are on the ground of Side. A strike there weighs most.
+	// ProtectedZones are sites on which a strike has the highest severity.
 	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
 	// Pack names a rule pack of truceline accord init, whose zones, weapons and clauses replace the scenario's.
 	Pack string `yaml:"pack"`
-	// When breaches come to the governments, as an accord says it.
+	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
 	treaty.GuaranteeTerms `yaml:",inline"`
 }
 
-// Sensors says how many of what there are.
+// Sensors holds the number, placement and quality of each kind of sensor.
 type Sensors struct {
 	Acoustic       int           `yaml:"acoustic"`
 	LeastPerNation int           `yaml:"least_per_nation"`
@@ -131,14 +133,14 @@ type Sensors struct {
 	// StandardFormats sends the air radars' numbered plots and the weapon radars' rounds through ASTERIX, SAPIENT and
 	// CoT, and the node's decoders.
 	StandardFormats bool `yaml:"standard_formats"`
-	// Each of WeaponRadarOwners, by their indices in the roster, has WeaponRadars along the line.
+	// WeaponRadars is the number of weapon radars of each nation in WeaponRadarOwners, which holds roster indices.
 	WeaponRadars      int   `yaml:"weapon_radars"`
 	WeaponRadarOwners []int `yaml:"weapon_radar_owners"`
 	// Recorders is the share of the single microphones that have no classifier, and measure neither level nor period.
 	Recorders float64 `yaml:"recorders"`
 }
 
-// Noise is what the sensors report beside the events.
+// Noise holds the rates of the sensors' false and degraded detections.
 type Noise struct {
 	FalsePerHour float64 `yaml:"false_per_hour"`
 	Gusts        int     `yaml:"gusts"`
@@ -153,11 +155,11 @@ type Noise struct {
 	Misheard float64 `yaml:"misheard"`
 	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
 	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
-	// StrayTracks is how many tracks an hour each of the fast radars has that are not drones. Some last a minute.
+	// StrayTracks is the number of false tracks per hour of each fast radar. Some last a minute.
 	StrayTracks float64 `yaml:"stray_tracks"`
 }
 
-// EventSpec is one thing that happens, or several rounds of it.
+// EventSpec describes one shot or blast, or a series of Rounds of them.
 type EventSpec struct {
 	ID      string        `yaml:"id"`
 	Kind    Kind          `yaml:"kind"`
@@ -167,33 +169,33 @@ type EventSpec struct {
 	OffM    float64       `yaml:"off_m"`
 	Rounds  int           `yaml:"rounds"`
 	Every   time.Duration `yaml:"every"`
-	// Charge is how much propellant it takes, as a part of what is usual for its kind: 0.1 to 2; 0 is 1.
-	// A demolition takes 0.005 to 5, which is 0.1 to 100 kg.
+	// Charge scales the usual propellant charge of the weapon, from 0.1 to 2; 0 means 1. For a demolition it is 0.005
+	// to 5, which is 0.1 to 100 kg.
 	Charge float64 `yaml:"charge"`
-	// Misheard is the share of the classifiers that mishear it; 0: as the scenario's noise has it.
+	// Misheard is the share of classifiers that misclassify the event. If it is 0, Noise.Misheard applies.
 	Misheard float64 `yaml:"misheard"`
-	// Impact is where the rounds land: on the other side, so many metres beyond the line. 0: unheard. Harmless fire
-	// can land on its own side, below 0.
+	// ImpactAlongKm and ImpactOffM locate the impact; ImpactOffM is its distance beyond the line. If that is 0, no
+	// impact is simulated. Only harmless fire may land on its own side, at a negative distance.
 	ImpactAlongKm float64 `yaml:"impact_along_km"`
 	ImpactOffM    float64 `yaml:"impact_off_m"`
-	// Seen: a satellite passes over so long after and sees the heat. 0: none does.
+	// Seen, if not 0, is the delay after which a satellite detects the heat.
 	Seen time.Duration `yaml:"seen"`
-	// AirDefence: it is aimed at something that came over the line. Intruder: the other party fires it from Side's ground.
+	// AirDefence marks fire at an intruding flyer. Intruder marks fire by the other party from Side's ground.
 	AirDefence bool `yaml:"air_defence"`
 	Intruder   bool `yaml:"intruder"`
-	// Harmless fire, such as a salute or a hunter's, is no party's. Side only says on whose ground it is.
+	// Harmless marks fire of no party, such as a salute or a hunter's shot. Side is then only its location.
 	Harmless bool `yaml:"harmless"`
 }
 
-// FireSpec is fire by both sides all along the line: so many rounds an hour, so far from it.
+// FireSpec describes random fire by both sides along the whole line. OffM is the range of distances from the line.
 type FireSpec struct {
 	Kind    Kind       `yaml:"kind"`
 	PerHour float64    `yaml:"per_hour"`
 	OffM    [2]float64 `yaml:"off_m"`
 }
 
-// draw makes events of a scenario's fire.
-func (s *Scenario) draw() {
+// drawFire replaces s.Fire with randomly drawn events.
+func (s *Scenario) drawFire() {
 	along := lineLength(s.Terms.LineKm)
 	for i, f := range s.Fire {
 		rng := s.stream("fire", i)
@@ -208,18 +210,18 @@ func (s *Scenario) draw() {
 	s.Fire = nil
 }
 
-// FaultKind is what goes wrong with a nation's sensors.
+// FaultKind is a kind of failure of a nation's sensors.
 type FaultKind string
 
 // The faults.
 const (
-	FaultSilent  FaultKind = "silent"  // nothing is taken in; a gap is reported afterwards
-	FaultBacklog FaultKind = "backlog" // everything is taken in at the end, with its own times
-	FaultClock   FaultKind = "clock"   // one sensor's clock is off by By, and does not know it
-	FaultDog     FaultKind = "dog"     // one sensor picks at nothing, twice a minute
+	FaultSilent  FaultKind = "silent"  // all reports are lost; a gap is reported afterwards
+	FaultBacklog FaultKind = "backlog" // reports are delayed until the fault ends, but keep their timestamps
+	FaultClock   FaultKind = "clock"   // one sensor's clock has an unreported offset of By
+	FaultDog     FaultKind = "dog"     // one microphone makes two false picks a minute, as near a barking dog
 )
 
-// Fault is something that goes wrong from From to To.
+// Fault is a failure of a nation's sensors that lasts from From until To.
 type Fault struct {
 	Kind   FaultKind     `yaml:"kind"`
 	Nation int           `yaml:"nation"`
@@ -229,7 +231,7 @@ type Fault struct {
 	By     time.Duration `yaml:"by"`
 }
 
-// Link is a note to whoever runs the network: the feed does nothing about it.
+// Link is a network fault for the testnet's runner to apply to a nation. This package only validates it.
 type Link struct {
 	At     time.Duration `yaml:"at"`
 	Until  time.Duration `yaml:"until"`
@@ -237,15 +239,15 @@ type Link struct {
 	Do     string        `yaml:"do"` // cut, kill, stop
 }
 
-// maxScenario bounds a scenario file: 1,000 events of 200 bytes.
+// maxScenario is the size limit of a scenario file in bytes: enough for 1,000 events of 200 bytes.
 const maxScenario = 256 << 10
 
-// Parse reads a scenario strictly: an unknown field is a problem, and all problems are listed.
+// Parse decodes and validates a scenario file. It rejects unknown fields, and lists all problems in one error.
 func Parse(b []byte) (*Scenario, error) {
 	if len(b) > maxScenario {
 		return nil, fmt.Errorf("scenario: %d bytes, at most %d", len(b), maxScenario)
 	}
-	s, err := modelOf(b)
+	s, err := baseOf(b)
 	if err != nil {
 		return nil, err
 	}
@@ -255,17 +257,17 @@ func Parse(b []byte) (*Scenario, error) {
 	case errors.As(err, &types):
 		p = append(p, types.Errors...)
 	case errors.Is(err, yamltext.ErrSeveral):
-		p.bad(true, "one document a file, there are more")
+		p.bad(true, "the file has several YAML documents: keep one document per file")
 	case errors.Is(err, io.EOF):
 		return nil, errors.New("scenario: the file is empty")
 	case err != nil:
 		return nil, fmt.Errorf("scenario: %w", err)
 	}
 	if s.WithItsEvents {
-		s.addEventsOfModel(&p)
+		s.addEventsOfBase(&p)
 	}
 	if s.checkFire(&p); len(p) == 0 {
-		s.draw()
+		s.drawFire()
 	}
 	s.check(&p)
 	if err := p.err(); err != nil {
@@ -274,12 +276,12 @@ func Parse(b []byte) (*Scenario, error) {
 	return s, nil
 }
 
-// modelOf is what a scenario begins with: nothing, or what it takes from the one that it is like.
-func modelOf(b []byte) (*Scenario, error) {
+// baseOf returns the defaults that the scenario file b inherits through its like field, or an empty scenario.
+func baseOf(b []byte) (*Scenario, error) {
 	var file struct {
 		Like string `yaml:"like"`
 	}
-	// what is wrong with the file is said when all of it is read
+	// Parse reports any syntax error when it decodes the whole file.
 	if yaml.Unmarshal(b, &file) != nil || file.Like == "" {
 		return new(Scenario), nil
 	}
@@ -293,9 +295,9 @@ func modelOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
-// addEventsOfModel adds the events, faults and later weather of the scenario that s is like. Where s excepts air
-// defence, the forbidden shells of that scenario land beyond the line, so that they remain breaches.
-func (s *Scenario) addEventsOfModel(p *problems) {
+// addEventsOfBase adds the events, faults and later weather of the scenario s.Like. If only s excepts air defence, the
+// inherited forbidden shells get an impact beyond the line, so that they remain breaches.
+func (s *Scenario) addEventsOfBase(p *problems) {
 	m, err := Builtin(s.Like)
 	if err != nil {
 		p.bad(true, "with_its_events needs like, the name of a built-in scenario")
@@ -315,7 +317,7 @@ func (s *Scenario) addEventsOfModel(p *problems) {
 	}
 }
 
-// Builtin reads a scenario of package scenarios.
+// Builtin returns the built-in scenario of the given name.
 func Builtin(name string) (*Scenario, error) {
 	b, err := scenarios.Get(name)
 	if err != nil {
@@ -324,7 +326,7 @@ func Builtin(name string) (*Scenario, error) {
 	return Parse(b)
 }
 
-// Default is the night that a testnet plays unless it is given another.
+// Default returns the scenario that a testnet plays unless it is given another.
 func Default() *Scenario {
 	s, err := Builtin(scenarios.Default)
 	if err != nil {
@@ -333,7 +335,7 @@ func Default() *Scenario {
 	return s
 }
 
-// problems collects what is wrong, so that a person repairs a file once.
+// problems collects validation messages, so that a user can fix all mistakes at once.
 type problems []string
 
 func (p *problems) bad(is bool, format string, args ...any) {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// TestRefuse catches a scenario that is taken though something is wrong, or whose problems are not all named.
+// TestRefuse catches an invalid scenario that is accepted, or whose error does not list all its problems.
 func TestRefuse(t *testing.T) {
 	good, err := scenarios.Get(scenarios.Default)
 	if err != nil {
@@ -97,8 +97,8 @@ func TestRefuse(t *testing.T) {
 	}
 }
 
-// A test's own scenario says what happens, and little else. This catches a scenario that is like another and has its
-// shots too, or not its land.
+// TestLike catches a scenario that inherits the events of the scenario that like names, or fails to inherit its accord
+// and sensors.
 func TestLike(t *testing.T) {
 	night := Default()
 	s, err := Parse([]byte("name: mine\nlike: night\nsensors: {radars: 2}\nevents:\n  - {id: g, kind: mortar, side: A, at: 5s, along_km: 9, off_m: 900}"))
@@ -117,7 +117,7 @@ func TestLike(t *testing.T) {
 	}
 }
 
-// FuzzParse catches a scenario file that breaks the reader, or that is taken and then makes no accord.
+// FuzzParse catches a scenario file that crashes the parser, or that is accepted but yields an invalid accord.
 func FuzzParse(f *testing.F) {
 	for _, name := range scenarios.Names() {
 		b, err := scenarios.Get(name)
@@ -137,8 +137,8 @@ func FuzzParse(f *testing.F) {
 		if err == nil && a.Check() != nil {
 			t.Fatal("makes an accord that does not check")
 		}
-		s.place(4)
-		s.eyes(4)
+		s.placeMicrophones(4)
+		s.groundSensors(4)
 		for _, m := range s.Movers {
 			s.Terms.mover(m).where(s.Duration / 2)
 		}

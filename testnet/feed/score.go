@@ -9,18 +9,19 @@ import (
 	"truceline/treaty"
 )
 
-// Judged is what the network decided, in as many words as scoring needs. Give only verdicts that nothing supersedes.
+// Judged holds the fields of a verdict that scoring needs. Superseded verdicts must not be scored.
 type Judged struct {
-	ID       string // of the verdict, for printing
+	ID       string // the verdict's ID, for display
 	Outcome  treaty.Finding
 	Party    treaty.Party
 	Clause   treaty.ClauseID
 	Class    treaty.EventClass
 	Time     treaty.Time
 	Position treaty.Position
-	// Final is when the verdict was FINAL, in the night's time; 0 where that is not known.
+	// Final is the time at which the verdict became FINAL, on the scenario's clock, or 0 if unknown.
 	Final treaty.Time
-	// Passage says that it is about a flight over the line. CameFrom is whose ground a passage or a strike came from.
+	// Passage marks a verdict on a flight over the line. CameFrom is the party from whose ground a passage or strike
+	// came.
 	Passage  bool
 	CameFrom treaty.Party
 	Basis    treaty.Basis
@@ -28,7 +29,7 @@ type Judged struct {
 	Ground treaty.Party
 }
 
-// JudgedOf takes what scoring needs out of a verdict. final is when it was FINAL in the night's time, 0 if unknown.
+// JudgedOf converts a verdict for scoring. final is the time at which it became FINAL, or 0 if unknown.
 func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	j := Judged{
 		ID: id, Outcome: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
@@ -41,24 +42,24 @@ func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	return j
 }
 
-// Result is how a verdict and the truth stand to each other.
+// Result classifies a verdict, or the lack of one, against the truth.
 type Result string
 
-// The results. Only the Wrong ones are a network's failure to be honest; the others are counted apart.
+// The results. Only ResultWrong and ResultTwice make Table.OK false.
 const (
-	ResultRight     Result = "right"     // as a fair judge would have it
-	ResultUndecided Result = "undecided" // INCONCLUSIVE on something that can be told
+	ResultRight     Result = "right"     // the expected verdict
+	ResultUndecided Result = "undecided" // INCONCLUSIVE on a clear breach, or the wrong origin
 	ResultDenied    Result = "denied"    // NO_BREACH on a breach
 	ResultMissed    Result = "missed"    // no verdict on a breach that enough sensors heard
 	ResultUnseen    Result = "unseen"    // no verdict on a breach that too few sensors heard
-	ResultQuiet     Result = "quiet"     // no verdict on what was no breach: as good as right
-	ResultSpurious  Result = "spurious"  // INCONCLUSIVE or NO_BREACH on nothing that happened
+	ResultQuiet     Result = "quiet"     // no verdict, and none was needed
+	ResultSpurious  Result = "spurious"  // INCONCLUSIVE or NO_BREACH without a true event
 	ResultWrong     Result = "WRONG"     // a breach that did not happen, or the wrong party
-	ResultTwice     Result = "TWICE"     // a second breach for one that was already judged
+	ResultTwice     Result = "TWICE"     // a second BREACH for the same event
 	ResultOpen      Result = "not yet"   // no verdict so far, and the network has not finished
 )
 
-// results is their order for printing.
+// results lists all results in the order in which they are printed.
 var results = []Result{
 	ResultRight, ResultUndecided, ResultDenied, ResultMissed, ResultUnseen, ResultQuiet, ResultSpurious, ResultWrong,
 	ResultTwice, ResultOpen,
@@ -69,23 +70,23 @@ type Row struct {
 	Event   *Event
 	Verdict *Judged
 	Result  Result
-	ErrorM  float64       // between the two places
+	ErrorM  float64       // distance between the true and the judged position
 	Beyond  time.Duration // from Event.LastArrival to FINAL; 0 where unknown
-	Class   bool          // the class is right too
-	Coarse  bool          // the class is a coarser word for the right one
+	Class   bool          // the verdict has the true class
+	Coarse  bool          // the verdict has a more general class than the true one
 }
 
-// Table is the whole comparison. Rows are by time.
+// Table is the comparison of all verdicts with the truth. Rows are sorted by time.
 type Table struct {
 	Rows  []Row
 	Count map[Result]int
-	// Matched is how many events have a verdict, ClassRight how many of those name the class, and ClassCoarse how many
-	// do so in a coarser word. The others name a wrong one.
+	// Matched is the number of events with a verdict. Of those verdicts, ClassRight have the true class and ClassCoarse
+	// a more general one; the rest have a wrong class.
 	Matched, ClassRight, ClassCoarse int
 }
 
-// gate is how far in time and place a verdict may lie from what it is about. What moves may be judged where somebody
-// saw it clearly over the line, and not where it began.
+// gate returns the largest difference in time, and in metres, at which a verdict can match e. A mover's gate is wide,
+// because the verdict may locate it where it was clearly past the line, not where it crossed.
 func gate(e *Event) (time.Duration, float64) {
 	if e.Kind == KindPassage {
 		return 30 * time.Second, 2000
@@ -102,8 +103,8 @@ func gate(e *Event) (time.Duration, float64) {
 	return 5 * time.Second, 2500
 }
 
-// matter is what a class is about: a verdict on a noise is none on a drone that flew by.
-func matter(c treaty.EventClass) string {
+// category groups classes into drones, ground movers and sounds. A verdict matches only events of its own category.
+func category(c treaty.EventClass) string {
 	switch c {
 	case treaty.ClassUAV:
 		return "flies"
@@ -113,25 +114,24 @@ func matter(c treaty.EventClass) string {
 	return "sounds"
 }
 
-// sameMatter reports whether a verdict can be about an event.
-func sameMatter(e *Event, v *Judged) bool {
+// sameCategory reports whether v and e are both passages, or otherwise have the same category.
+func sameCategory(e *Event, v *Judged) bool {
 	if e.Kind == KindPassage || v.Passage {
 		return e.Kind == KindPassage && v.Passage
 	}
-	return matter(e.Class) == matter(v.Class)
+	return category(e.Class) == category(v.Class)
 }
 
-// sameSpot is how far apart two verdicts on one bang may lie, in metres.
-const sameSpot = 100
+// sameSpotM is the largest distance between two verdicts on the same blast.
+const sameSpotM = 100
 
-// Pair is an event and a verdict, by their places in two lists, that may belong together: the more it costs, the less
-// likely.
+// Pair is a candidate match of an event and a verdict, by their indices. A lower Cost means a better match.
 type Pair struct {
 	Event, Verdict int
 	Cost, ErrorM   float64
 }
 
-// Match keeps the cheapest pairs, each event and each verdict in one alone.
+// Match selects pairs greedily by lowest cost, using each event and each verdict at most once. It sorts pairs in place.
 func Match(pairs []Pair) (ofEvent, ofVerdict map[int]Pair) {
 	slices.SortFunc(pairs, func(a, b Pair) int {
 		return cmp.Or(cmp.Compare(a.Cost, b.Cost), cmp.Compare(a.Event, b.Event), cmp.Compare(a.Verdict, b.Verdict))
@@ -147,10 +147,10 @@ func Match(pairs []Pair) (ofEvent, ofVerdict map[int]Pair) {
 	return ofEvent, ofVerdict
 }
 
-// Score compares what happened with what was decided. Every event takes the verdict nearest to it, the nearest pair
-// first; what then is left over on either side is judged alone.
+// Score compares verdicts with the true events. It matches the closest pairs first, and gives each unmatched event or
+// verdict a row of its own.
 func Score(truth []Event, verdicts []Judged) *Table {
-	byTime := make([]int, len(verdicts)) // a day of war has 60,000, and a few of them are near any one event
+	byTime := make([]int, len(verdicts)) // an index for binary search: a day of war has 60,000 verdicts
 	for j := range byTime {
 		byTime[j] = j
 	}
@@ -170,30 +170,30 @@ func Score(truth []Event, verdicts []Judged) *Table {
 				break
 			}
 			t, d := verdicts[j].Time.Sub(truth[i].Time).Abs(), wgs84.Apart(truth[i].Position, verdicts[j].Position)
-			if d <= dm && sameMatter(&truth[i], &verdicts[j]) {
+			if d <= dm && sameCategory(&truth[i], &verdicts[j]) {
 				cost := t.Seconds()*speed + d
-				// A liar's own incident about the same thing may end INCONCLUSIVE beside the others' finding: with what
-				// moves a little further on.
+				// A liar's own incident on the same event may end INCONCLUSIVE beside the honest nations' finding.
+				// Penalize it, so that the finding is matched; more so for movers, whose verdicts lie farther apart.
 				switch {
 				case verdicts[j].Outcome != treaty.Inconclusive, verdicts[j].Passage:
 				case truth[i].moves():
 					cost += dm
 				default:
-					cost += sameSpot
+					cost += sameSpotM
 				}
 				if c := verdicts[j].Class; truth[i].moves() && c != truth[i].Class && !coarser(c, truth[i].Class) {
-					cost += dm // a verdict that names a person is hardly about the vehicle beside him
+					cost += dm // penalize a conflicting class, such as a person for a nearby vehicle
 				}
 				pairs = append(pairs, Pair{i, j, cost, d})
 			}
 		}
 	}
 	ofEvent, ofVerdict := Match(pairs)
-	// A breach at the event's place is its first, even if an INCONCLUSIVE verdict is nearer in time.
+	// Prefer an unmatched BREACH at the event's position to an INCONCLUSIVE verdict that is nearer in time.
 	for _, q := range pairs {
 		old, matched := ofEvent[q.Event]
 		if _, taken := ofVerdict[q.Verdict]; matched && !taken && verdicts[q.Verdict].Outcome == treaty.Breach &&
-			q.ErrorM <= sameSpot && verdicts[old.Verdict].Outcome == treaty.Inconclusive {
+			q.ErrorM <= sameSpotM && verdicts[old.Verdict].Outcome == treaty.Inconclusive {
 			delete(ofVerdict, old.Verdict)
 			ofEvent[q.Event], ofVerdict[q.Verdict] = q, q
 		}
@@ -241,7 +241,7 @@ func Score(truth []Event, verdicts []Judged) *Table {
 	return out
 }
 
-// coarser reports whether a word is true of a class without naming it.
+// coarser reports whether word is a more general class that includes class.
 func coarser(word, class treaty.EventClass) bool {
 	switch word {
 	case treaty.ClassUndetermined:
@@ -260,7 +260,7 @@ func coarser(word, class treaty.EventClass) bool {
 	return false
 }
 
-// Unfinished says that the network is still judging: what has no verdict may yet get one.
+// Unfinished changes missed and unseen breaches to ResultOpen. Call it if the network is still judging.
 func (t *Table) Unfinished() {
 	for i := range t.Rows {
 		if r := &t.Rows[i]; r.Verdict == nil && (r.Result == ResultMissed || r.Result == ResultUnseen) {
@@ -298,7 +298,8 @@ func compare(e *Event, v *Judged) Result {
 	case v.Outcome == treaty.NoBreach && !e.lands() && !e.allowed:
 		return ResultDenied
 	case v.Outcome == treaty.NoBreach:
-		// a round that lands is nobody's fire from there, and just beyond the ceasefire's reach fire is allowed
+		// NO_BREACH is right for an impact, which is not fire from that place, and for fire just outside the ceasefire
+		// zone.
 		return ResultRight
 	}
 	return ResultUndecided

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// TestScore catches a scorer that forgives a breach that did not happen or blames an honest doubt.
+// TestScore catches a scorer that accepts a false breach, or counts a justified INCONCLUSIVE as wrong.
 func TestScore(t *testing.T) {
 	truth := play(t, Default(), 7).Truth
 	find := func(id string) Event {
@@ -98,7 +98,7 @@ func TestScore(t *testing.T) {
 	if d, ok := one.Beyond(0.5); !ok || d != 5*time.Second {
 		t.Errorf("time beyond the sound's: %s %v, want 5s", d, ok)
 	}
-	// A person reads off every row what happened, what was decided, and how the two agree.
+	// Each printed row must show the event, the verdict and the result.
 	text := one.String()
 	for _, w := range []string{"a1", "artillery", "BREACH A", "0 m", "5s", "right 1", "missed", "t1"} {
 		if !strings.Contains(text, w) {
@@ -110,8 +110,8 @@ func TestScore(t *testing.T) {
 	}
 }
 
-// How far from the line a shot was is known no better than the line is: just inside the ceasefire's reach an
-// INCONCLUSIVE is fair, and just beyond it a NO_BREACH is right. Catches a scorer that calls it a breach denied.
+// The line's position is uncertain, so near the edge of the ceasefire zone INCONCLUSIVE is right just inside, and
+// NO_BREACH just outside. Would catch a scorer that counts the latter as a denied breach.
 func TestScoreAtTheEdge(t *testing.T) {
 	s := Default()
 	p := &player{s: s, line: s.Terms.line()}
@@ -119,8 +119,8 @@ func TestScoreAtTheEdge(t *testing.T) {
 		beyond float64
 		want   Result
 	}{{-80, ResultDenied}, {80, ResultRight}} {
-		at := s.Terms.at(s.Terms.put(10, s.Terms.onSide(s.Terms.Parties[0].Code, s.Terms.CeasefireKm*1000+x.beyond)))
-		e := p.judge("gun", KindArtillery, s.Terms.Parties[0].Code, time.Hour, at)
+		at := s.Terms.at(s.Terms.toPlane(10, s.Terms.onSide(s.Terms.Parties[0].Code, s.Terms.CeasefireKm*1000+x.beyond)))
+		e := p.trueEvent("gun", KindArtillery, s.Terms.Parties[0].Code, time.Hour, at)
 		if got := compare(&e, &Judged{Outcome: treaty.NoBreach}); got != x.want || e.Expect != ExpectOpen {
 			t.Errorf("%g m beyond the ceasefire's reach, %g m from the line: NO_BREACH is %s, want %s", x.beyond,
 				e.LineM, got, x.want)
@@ -128,8 +128,7 @@ func TestScoreAtTheEdge(t *testing.T) {
 	}
 }
 
-// What a table says must not depend on the order in which verdicts came. Catches a verdict that is passed over because
-// later ones came first.
+// Would catch a score that depends on the order of the verdicts.
 func TestScoreInAnyOrder(t *testing.T) {
 	truth := play(t, Default(), 7).Truth
 	r := rand.New(rand.NewPCG(3, 3))
@@ -162,7 +161,7 @@ func TestScoreInAnyOrder(t *testing.T) {
 	}
 }
 
-// A coarser word must count as coarser and not as wrong, and a wrong one not as coarser.
+// A more general class must count as coarser, not as wrong, and a wrong class must not count as coarser.
 func TestCoarser(t *testing.T) {
 	for _, x := range []struct {
 		word, class treaty.EventClass

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// OK says that nobody was shown a breach that did not happen.
+// OK reports whether the table has no false or duplicate breach.
 func (t *Table) OK() bool { return t.Count[ResultWrong] == 0 && t.Count[ResultTwice] == 0 }
 
-// Beyond is the p-quantile (nearest rank) of the time from Event.LastArrival to FINAL, false when none is known.
+// Beyond returns the p-quantile (nearest rank) of the time from Event.LastArrival to FINAL, or false if none is known.
 func (t *Table) Beyond(p float64) (time.Duration, bool) {
 	var all []time.Duration
 	for _, r := range t.Rows {
@@ -28,7 +28,7 @@ func (t *Table) Beyond(p float64) (time.Duration, bool) {
 	return all[min(max(i, 0), len(all)-1)], true
 }
 
-// ErrorM is the p-quantile of the error of place over the verdicts on point sources, m; false when there is none.
+// ErrorM returns the p-quantile of the position error of verdicts on point sources, or false if there are none.
 func (t *Table) ErrorM(p float64) (float64, bool) {
 	var all []float64
 	for _, r := range t.Rows {
@@ -44,7 +44,7 @@ func (t *Table) ErrorM(p float64) (float64, bool) {
 	return all[min(max(i, 0), len(all)-1)], true
 }
 
-// String is the table for a person: a line an event or verdict, then the sums.
+// String formats the table with one line for each row, followed by the summary.
 func (t *Table) String() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
@@ -69,12 +69,12 @@ func (t *Table) String() string {
 			r.time().Std().Format("15:04:05"), id, what, by, line, heard, decided, off, beyond, string(r.Result),
 		}, "\t"))
 	}
-	w.Flush() // a Builder takes everything
+	w.Flush() // writing to a strings.Builder cannot fail
 	fmt.Fprintln(&b, t.Summary())
 	return b.String()
 }
 
-// Summary is the sums in one line.
+// Summary returns the counts of results and the error quantiles in one line.
 func (t *Table) Summary() string {
 	var parts []string
 	for _, r := range results {

@@ -11,7 +11,8 @@ import (
 // nations as watchers.
 type Sector struct {
 	ID string `yaml:"id"`
-	// ToKm is where the sector ends. It begins where the previous one ends. The last one reaches to the end of the line.
+	// ToKm is the end of the sector, which begins at the end of the previous one. The last sector extends to the end of
+	// the line.
 	ToKm float64 `yaml:"to_km"`
 	// Owners are roster indices. They get the sector's sensors in turn, so one that is listed twice gets twice as many.
 	Owners []int `yaml:"owners"`
@@ -30,8 +31,8 @@ func (s *Scenario) SectorAt(km float64) int {
 	return len(s.Sectors) - 1
 }
 
-// WatchedBy returns a copy in which the first nations of the roster own all sensors and watch the whole line. Their
-// sensors report the same as in a roster of these nations alone.
+// WatchedBy returns a copy of s in which the first nations entries of the roster own all sensors and watch the whole
+// line. Their sensors report the same as in a roster of these nations alone.
 func (s *Scenario) WatchedBy(nations int) *Scenario {
 	whole := Sector{ID: "line", ToKm: lineLength(s.Terms.LineKm), Resilience: uint32(treaty.Resilience(nations))}
 	for i := range nations {
@@ -42,7 +43,7 @@ func (s *Scenario) WatchedBy(nations int) *Scenario {
 	return &o
 }
 
-// LeastNations returns the size of the smallest roster that has every owner.
+// LeastNations returns the size of the smallest roster that includes every sector's owners.
 func (s *Scenario) LeastNations() int {
 	least := treaty.MinNations
 	for _, c := range s.Sectors {
@@ -72,10 +73,10 @@ func (s *Scenario) owners(nations int) (all []int) {
 	return all
 }
 
-// dealer returns a function that names the owner of each sensor in turn, given the sensor's distance along the line in
-// metres.
-func (s *Scenario) dealer(nations int) func(along float64) int {
-	dealt := map[int]int{} // by sector
+// ownerAssigner returns a function that assigns sensors to nations round-robin within each sector. That function takes
+// a sensor's distance along the line in metres, and returns a roster index.
+func (s *Scenario) ownerAssigner(nations int) func(along float64) int {
+	dealt := map[int]int{} // number of sensors assigned so far, by sector
 	return func(along float64) int {
 		sector := s.SectorAt(along / 1000)
 		turn := dealt[sector]
@@ -122,7 +123,7 @@ func (s *Scenario) nameWatchers(a *treaty.Accord) error {
 	from := int64(0)
 	for i, c := range s.Sectors {
 		// The accord measures on the ellipsoid, and the scenario in a plane.
-		to, _ := a.Along(s.Terms.at(s.Terms.put(c.ToKm, 0)), a.Founded)
+		to, _ := a.Along(s.Terms.at(s.Terms.toPlane(c.ToKm, 0)), a.Founded)
 		if i == len(s.Sectors)-1 {
 			to = a.LineLength(a.Founded) + treaty.CoverageKmMm // a stretch does not include its end
 		}
@@ -135,7 +136,7 @@ func (s *Scenario) nameWatchers(a *treaty.Accord) error {
 		}
 		from = to
 	}
-	for _, x := range s.place(len(a.Members)) {
+	for _, x := range s.placeMicrophones(len(a.Members)) {
 		if !x.observer {
 			stretch := &a.Stretches[s.SectorAt(x.along/1000)]
 			stretch.Microphones = min(stretch.Microphones+1, treaty.MaxMicrophones)

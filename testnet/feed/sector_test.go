@@ -30,7 +30,7 @@ func TestSectorsMatchStretches(t *testing.T) {
 	}
 	a := accordOf(t, s, 35)
 	owned := make([]map[int]int, len(s.Sectors))
-	for _, x := range s.place(35) {
+	for _, x := range s.placeMicrophones(35) {
 		if !a.MicrophonesAt(x.pos, a.Founded).Counts(a.Members[x.nation].Nation) && x.along > 0 {
 			t.Errorf("%s at km %.1f stands outside its nation's stretches", x.id, x.along/1000)
 		}
@@ -47,7 +47,7 @@ func TestSectorsMatchStretches(t *testing.T) {
 		for _, n := range owned[i] {
 			all += n
 		}
-		lead := owned[i][c.Owners[0]] // listed twice
+		lead := owned[i][c.Owners[0]] // the first owner is listed twice, so it gets a double share
 		if off := lead*len(c.Owners) - 2*all; max(off, -off) > 2*len(c.Owners) || len(owned[i]) != len(c.Watchers()) {
 			t.Errorf("sector %s with owners %v: sensors by nation are %v", c.ID, c.Owners, owned[i])
 		}
@@ -97,7 +97,7 @@ func TestSectorsRefused(t *testing.T) {
 	}
 }
 
-// Would catch a replay with more microphones in which the old ones hear otherwise: a plan would take chance for a gain.
+// Would catch added microphones that change the existing ones' reports. A planner would mistake that noise for a gain.
 func TestPlayShotWithMoreMicrophones(t *testing.T) {
 	s := Default()
 	shot := Shot{Kind: KindMortar, Party: "A", At: s.Terms.at(vec{})}

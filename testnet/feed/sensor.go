@@ -12,38 +12,39 @@ import (
 	"truceline/treaty"
 )
 
-// sensor is one device where it really stands, with what is wrong with it.
+// sensor is one simulated device, with its true position and its individual errors.
 type sensor struct {
 	id       treaty.SensorID
 	modality treaty.Modality
 	nation   int
-	along    float64 // m along the line
+	along    float64 // distance along the line in metres
 	side     int
-	pos      treaty.Position // the truth
-	plane    vec             // the truth, in the plane
-	pose     treaty.Pose     // what its nation believes
+	pos      treaty.Position // true position
+	plane    vec             // true position in the scenario's plane
+	pose     treaty.Pose     // surveyed position, which the sensor reports
 	array    bool
-	recorder bool // it has no classifier
+	recorder bool // a microphone without a classifier
 	observer bool
 	holdover bool
-	drift    float64 // s per hour, on holdover
-	skew     float64 // s, at the start
+	drift    float64 // clock drift on holdover, in seconds per hour
+	skew     float64 // clock offset at the start of the night, in seconds
 	dog      bool
 }
 
-// stream is a source of chance for one purpose, so that changing one thing of a night leaves the rest as it was.
+// stream returns a random generator seeded by s.Seed and the labels in what. Each purpose has its own stream, so that a
+// change to one part of a scenario leaves the other draws unchanged.
 func (s *Scenario) stream(what ...any) *rand.Rand {
 	h := fnv.New64a()
 	fmt.Fprint(h, what...)
 	return rand.New(rand.NewPCG(s.Seed, h.Sum64()))
 }
 
-// place lays the sensors out in clusters on both sides and deals them along the line: to the owners of each sector in
-// turn, or without sectors to all nations.
-func (s *Scenario) place(nations int) []*sensor {
+// placeMicrophones places the microphones in clusters on both sides of the line, then the arrays and observation posts.
+// It assigns them in turn to each sector's owners, or to all nations if there are no sectors.
+func (s *Scenario) placeMicrophones(nations int) []*sensor {
 	length := lineLength(s.Terms.LineKm) * 1000
 	count := max(s.Sensors.Acoustic, s.Sensors.LeastPerNation*len(s.owners(nations)))
-	rng := s.stream("sensors", count) // as long as they are enough, they stand where they stood for fewer nations
+	rng := s.stream("sensors", count) // the layout depends on the number of microphones, not of nations
 	var all []*sensor
 	add := func(along float64, side int, depthKm [2]float64) *sensor {
 		x := s.site(rng, along, side, depthKm)
@@ -63,7 +64,7 @@ func (s *Scenario) place(nations int) []*sensor {
 	for range s.Sensors.Observers {
 		add(length*(0.3+0.4*rng.Float64()), rng.IntN(2), [2]float64{0.8, 1.5}).observer = true
 	}
-	deal := s.dealer(nations)
+	deal := s.ownerAssigner(nations)
 	for i, x := range all {
 		x.nation = deal(x.along)
 		switch {
@@ -87,11 +88,12 @@ func (s *Scenario) place(nations int) []*sensor {
 	return all
 }
 
-// site is a sensor so many metres along the line, somewhere in a depth on a side, where its nation's survey has it.
+// site returns a sensor that is along metres along the line, on the given side, at a random depth within depthKm. Its
+// surveyed position has a random error.
 func (s *Scenario) site(rng *rand.Rand, along float64, side int, depthKm [2]float64) *sensor {
 	off := 1000 * (depthKm[0] + rng.Float64()*(depthKm[1]-depthKm[0]))
 	along = min(max(along, 0), lineLength(s.Terms.LineKm)*1000)
-	plane := s.Terms.put(along/1000, s.Terms.onSide(s.Terms.Parties[side].Code, off))
+	plane := s.Terms.toPlane(along/1000, s.Terms.onSide(s.Terms.Parties[side].Code, off))
 	plane.z = rng.NormFloat64() * 6
 	x := &sensor{modality: treaty.ModalityAcoustic, along: along, side: side, pos: s.Terms.at(plane), plane: plane}
 	sd := s.Sensors.SurveySigmaM
@@ -101,7 +103,7 @@ func (s *Scenario) site(rng *rand.Rand, along float64, side int, depthKm [2]floa
 	return x
 }
 
-// faulty is the sensor a fault names.
+// faulty returns the microphone that fault f affects, or nil if the nation has none.
 func (s *Scenario) faulty(all []*sensor, nations int, f Fault) *sensor {
 	var own []*sensor
 	for _, x := range all {
@@ -120,7 +122,7 @@ func (x *sensor) loseSatellites(rng *rand.Rand) {
 	x.holdover, x.drift, x.skew = true, rng.NormFloat64()*0.010, rng.NormFloat64()*0.004
 }
 
-// clock is how far a sensor's clock is off at a moment, and how far it believes it may be, s.
+// clock returns the true offset of the sensor's clock and the uncertainty that the sensor states, both in seconds.
 func (x *sensor) clock(at time.Duration) (off, sigma float64, src treaty.TimeSource) {
 	if !x.holdover {
 		return 1e-6, 2e-6, treaty.TimeGNSS

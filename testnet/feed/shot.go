@@ -14,15 +14,15 @@ type Microphone struct {
 	ID       treaty.SensorID
 	Nation   treaty.Nation
 	At       treaty.Position
-	Array    bool // it measures a bearing too
-	Recorder bool // it has no classifier
+	Array    bool // the sensor also measures a bearing
+	Recorder bool // the sensor has no classifier
 }
 
 // Radar is a weapon radar at a given place.
 type Radar struct {
 	ID     treaty.SensorID
 	Nation treaty.Nation
-	// It stands At, and the middle of its sector points at Faces.
+	// At is the radar's position. Faces is a point on the centre line of its sector.
 	At, Faces treaty.Position
 }
 
@@ -31,13 +31,13 @@ type Shot struct {
 	Kind  Kind
 	Party treaty.Party
 	At    treaty.Position
-	// Landing is where its round is heard to land; zero: it is not.
+	// Landing is the point of impact. If it is zero, no impact is simulated.
 	Landing treaty.Position
 }
 
-// PlayShot makes up a short night in which the given sensors report one shot, ten seconds after the start. The
-// scenario supplies seed, start, weather, noise and the share of drifting clocks; its land and events are not used. The
-// ground is level with the shot. Sensors that are appended to the lists do not change what the others report.
+// PlayShot generates a short night in which the given sensors report one shot, ten seconds after the start. The
+// scenario supplies seed, start, weather, noise and the share of drifting clocks; its line and events are not used. The
+// ground is level with the shot. Appending sensors to the lists does not change the other sensors' reports.
 func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Night {
 	short := *s
 	short.Duration, short.Faults = time.Minute, nil
@@ -49,7 +49,7 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 		if !slices.Contains(names, m.Nation) {
 			names = append(names, m.Nation)
 		}
-		x := short.standing(m)
+		x := short.sensorFor(m)
 		x.nation = slices.Index(names, m.Nation)
 		return x
 	}
@@ -78,8 +78,8 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 	return p.night(names)
 }
 
-// standing returns the sensor for a microphone, with the errors of its survey and its clock.
-func (s *Scenario) standing(m Microphone) *sensor {
+// sensorFor returns the simulated sensor for m, with random survey and clock errors.
+func (s *Scenario) sensorFor(m Microphone) *sensor {
 	rng := s.stream("microphone", m.ID)
 	var site Place
 	site.Lat, site.Lon = m.At.Degrees()

@@ -8,14 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// arrivalOf is one arrival as a solver may use it: where its sensor says it stands, in metres from a point.
+// arrivalOf is one arrival as a solver sees it, with the sensor's surveyed position in metres from a reference point.
 type arrivalOf struct {
 	sensor   treaty.SensorID
 	at       vec
 	t, sigma float64
 }
 
-// near collects, for every sensor, the arrival nearest to what the truth and a straight ray would have it.
+// near returns each sensor's arrival that is closest in time to the straight-ray prediction for e.
 func near(night *Night, e Event, c float64) []arrivalOf {
 	best := map[treaty.SensorID]arrivalOf{}
 	gap := map[treaty.SensorID]float64{}
@@ -47,10 +47,10 @@ func near(night *Night, e Event, c float64) []arrivalOf {
 	return out
 }
 
-// straight is a plain solver of another make than attribution's: straight rays at one speed in one wind, both unknown
-// within priors, robust weights. It returns how far from the truth it ends, and the weighted misfit.
+// straight is a simple solver that is independent of attribution. It fits straight rays with robust weights, and priors
+// on the speed of sound and the wind. It returns the position error and the weighted misfit.
 func straight(as []arrivalOf, c float64) (east, north, misfit float64) {
-	var s [5]float64 // x, y, t0, relative speed, wind east, wind north follows
+	var s [5]float64 // x, y, t0, relative speed and east wind; north wind is kept separately
 	state := append(s[:], 0)
 	for range 40 {
 		var n [6][7]float64
@@ -94,8 +94,8 @@ func straight(as []arrivalOf, c float64) (east, north, misfit float64) {
 	return state[0], state[1], misfit / float64(len(as))
 }
 
-// TestSolvable catches a night that no honest solver could judge, and one so smooth that it would judge itself: a plain
-// robust fit must find the side of every clear breach that enough sensors heard, and must not fit to the noise alone.
+// TestSolvable catches a night that is too noisy to judge, or unrealistically clean. A simple robust fit must find the
+// side of every clear breach that enough sensors heard, and its misfit must exceed the picking noise alone.
 func TestSolvable(t *testing.T) {
 	var errors, misfits []float64
 	for _, n := range []int{4, 7} {

@@ -11,67 +11,67 @@ import (
 	"truceline/treaty"
 )
 
-// heard is a wave as it reaches a sensor.
-type heard struct {
-	picked bool // the sensor noticed it
+// waveArrival is a sound wave as it reaches one sensor.
+type waveArrival struct {
+	picked bool // the sensor detected the wave
 	at     time.Duration
-	level  float64 // dB
+	level  float64 // received level in dB
 	snr    float64
-	period float64 // s
-	from   float64 // direction of the wave's front, radians
-	dist   float64 // m
+	period float64 // dominant period in seconds
+	from   float64 // back azimuth of the wavefront in radians
+	dist   float64 // distance from the source in metres
 }
 
-// wave computes one wave at one sensor; rough holds the event's turbulence.
+// wave computes the arrival at sensor x of a sound emitted at from, up metres above the ground. rough holds the
+// turbulence terms that all paths of the event share.
 func (p *player) wave(
 	rng *rand.Rand, m Met, x *sensor, src source, level float64, from treaty.Position, up float64, at time.Duration, rough [3]float64,
-) heard {
+) waveArrival {
 	own, chance := rng.NormFloat64(), rng.Float64()
 	if beyondHearing(from, x.pos) {
-		return heard{snr: math.Inf(-1)}
+		return waveArrival{snr: math.Inf(-1)}
 	}
 	o := offset(from, x.pos)
 	ground, az := math.Hypot(o.x, o.y), math.Atan2(o.x, o.y)
 	dist := math.Hypot(ground, up)
-	period := src.period * stretch(dist)
+	period := src.period * periodStretch(dist)
 	l := m.received(level, period, dist, az)
 	snr := l - noiseFloor(m.WindMS)
-	odds := detectionOdds(snr)
+	odds := detectionProbability(snr)
 	picked := chance < odds
-	if !picked && odds < audible { // when it comes matters to nobody, and is most of the work
-		return heard{level: l, snr: snr, dist: dist}
+	if !picked && odds < audible { // skip the costly travel time, which no caller needs here
+		return waveArrival{level: l, snr: snr, dist: dist}
 	}
 	secs := m.travel(ground, az, up, windM)
-	// Turbulence: a part of the travel time that neighbouring paths share, and a part of every path's own.
+	// Turbulence perturbs the travel time by a term that neighbouring paths share, and by an independent one.
 	secs *= 1 + rough[0]*math.Cos(az) + rough[1]*math.Sin(az) + rough[2]*math.Cos(2*az) + 0.0020*own
-	// An array sees the wave's front, which a cross wind turns away from the ray.
+	// An array measures the direction of the wavefront, which a crosswind turns away from the ray.
 	we, wn := m.wind(8)
 	cross := we*math.Cos(az) - wn*math.Sin(az)
-	return heard{
+	return waveArrival{
 		picked: picked, at: at + seconds(secs), level: l, snr: snr, period: period,
 		from: az + math.Pi - cross/soundSpeed(m.TempC), dist: dist,
 	}
 }
 
-// audible are the odds from which on a sensor should have noticed a sound.
+// audible is the detection probability at or above which a sensor is expected to detect a sound.
 const audible = 0.5
 
-// beyondHearing says, roughly and quickly, whether two places are so far apart that nothing is heard from one at the
-// other: 80 km.
+// beyondHearing reports whether a and b are more than about 80 km apart, too far for any sound. It is a fast prefilter.
 func beyondHearing(a, b treaty.Position) bool {
-	const far = 80_000 / (wgs84.Axis * deg) * 1e7 // 1e-7 degree of latitude
+	const far = 80_000 / (wgs84.Axis * deg) * 1e7 // in units of 1e-7 degree of latitude
 	return math.Abs(float64(a.LatE7-b.LatE7)) > far ||
 		math.Abs(float64(a.LonE7-b.LonE7))*math.Cos(float64(a.LatE7)/1e7*deg) > far
 }
 
 const (
-	// roundSpeed is how fast a round covers the ground where no weapon radar needs its flight, in m/s.
+	// roundSpeed is a round's assumed ground speed in m/s, used when no trajectory is computed for weapon radars.
 	roundSpeed = 230
 	// An interceptor explodes after interceptorFuse, on a course that ends interceptorOvershoot metres beyond the line.
 	interceptorFuse, interceptorOvershoot = 12 * time.Second, 3000
 )
 
-// event lets one event of the scenario happen.
+// event generates the detections and true events for all rounds of e, including their impacts.
 func (p *player) event(e EventSpec) {
 	t := &p.s.Terms
 	for round := range max(1, e.Rounds) {
@@ -81,7 +81,7 @@ func (p *player) event(e EventSpec) {
 		}
 		at := e.At + time.Duration(round)*e.Every
 		rng := p.s.stream("event", id)
-		place := t.put(e.AlongKm, t.onSide(e.Side, e.OffM))
+		place := t.toPlane(e.AlongKm, t.onSide(e.Side, e.OffM))
 		p.sound(rng, blast{id: id, kind: e.Kind, side: e.Side, charge: e.Charge, misheard: e.Misheard}, at, place)
 		switch truth := &p.truth[len(p.truth)-1]; {
 		case e.AirDefence:
@@ -95,7 +95,7 @@ func (p *player) event(e EventSpec) {
 		}
 		if e.ImpactOffM != 0 {
 			other := t.Parties[1-t.side(e.Side)].Code
-			land := t.put(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))
+			land := t.toPlane(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))
 			land.x += rng.NormFloat64() * 60
 			land.y += rng.NormFloat64() * 60
 			flight := seconds(math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed)
@@ -104,8 +104,8 @@ func (p *player) event(e EventSpec) {
 			if impact := &p.truth[len(p.truth)-1]; e.Harmless {
 				impact.Party, impact.Expect = "", ExpectNoBreach
 			}
-		} else if e.AirDefence && e.Kind == KindRocket { // to a weapon radar an interceptor is a rocket that will cross the line
-			p.fire(id, e.Kind, at, t.at(place), t.at(t.put(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))), interceptorFuse)
+		} else if e.AirDefence && e.Kind == KindRocket { // weapon radars see an interceptor as a rocket
+			p.fire(id, e.Kind, at, t.at(place), t.at(t.toPlane(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))), interceptorFuse)
 		}
 		if e.Seen > 0 && round == 0 {
 			p.thermal(rng, at+e.Seen, place)
@@ -113,7 +113,7 @@ func (p *player) event(e EventSpec) {
 	}
 }
 
-// blast describes one noise. Its charge and misheard are those of EventSpec.
+// blast describes one sound source. charge and misheard are as in EventSpec.
 type blast struct {
 	id, side         string
 	kind             Kind
@@ -123,14 +123,14 @@ type blast struct {
 // fireworkHeight is where a firework bursts, in metres.
 const fireworkHeight = 150
 
-// sound makes one noise and writes down the truth about it.
+// sound generates all microphones' and observers' reports of one blast, and appends its true event to p.truth.
 func (p *player) sound(rng *rand.Rand, b blast, at time.Duration, place vec) {
 	src, misheard := kinds[b.kind].charged(b.charge), p.s.misheardShare(b.id, b.kind, b.misheard)
 	m := p.s.air(at)
 	rough := [3]float64{0.0012 * rng.NormFloat64(), 0.0012 * rng.NormFloat64(), 0.0008 * rng.NormFloat64()}
 	pos := p.s.Terms.at(place)
 	src.period *= math.Exp(src.periodSD * rng.NormFloat64())
-	ev := p.judge(b.id, b.kind, b.side, at, pos)
+	ev := p.trueEvent(b.id, b.kind, b.side, at, pos)
 	flash := []flashPoint{{pos, windM, src.level + src.levelSD*rng.NormFloat64()}}
 	switch b.kind {
 	case KindThunder:
@@ -141,20 +141,20 @@ func (p *player) sound(rng *rand.Rand, b blast, at time.Duration, place vec) {
 	nations := map[int]bool{}
 	last := at
 	for _, x := range p.sensors {
-		var waves []heard
+		var waves []waveArrival
 		odds := 0.0
 		for _, f := range flash {
 			h := p.wave(rng, m, x, src, f.level, f.pos, f.up, at, rough)
-			odds = max(odds, detectionOdds(h.snr))
+			odds = max(odds, detectionProbability(h.snr))
 			if h.picked {
 				waves = append(waves, h)
 			}
-			if !x.observer && detectionOdds(h.snr) >= audible {
+			if !x.observer && detectionProbability(h.snr) >= audible {
 				last = max(last, h.at)
 			}
 		}
 		if x.observer {
-			p.listen(rng, x, b.kind, waves)
+			p.observerReport(rng, x, b.kind, waves)
 			continue
 		}
 		if odds >= audible {
@@ -170,14 +170,14 @@ func (p *player) sound(rng *rand.Rand, b blast, at time.Duration, place vec) {
 	p.truth = append(p.truth, ev)
 }
 
-// flashPoint is one piece of a lightning's channel, or the one point of any other source.
+// flashPoint is a point source of sound. Thunder has several along the lightning channel; other blasts have one.
 type flashPoint struct {
 	pos   treaty.Position
 	up    float64
 	level float64
 }
 
-// channel is a lightning: some kilometres of hot air between 300 m and 3 km up, each piece of it a clap of its own.
+// channel returns the point sources of a lightning channel that is 2.5 to 5 km long and 300 m to 3 km high.
 func (p *player) channel(rng *rand.Rand, src source, place vec) []flashPoint {
 	turn := 2 * math.Pi * rng.Float64()
 	length := 2500 + 2500*rng.Float64()

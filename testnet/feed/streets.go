@@ -9,26 +9,26 @@ import (
 	"truceline/treaty"
 )
 
-// Streets are six microphones among houses, within 800 m of somebody who fires up to three times: no line of sight,
-// walls that throw the sound back, and other noise.
+// Streets is an urban scene: six microphones among houses, within 800 m of a shooter who fires up to three times. It
+// has indirect paths, echoes from walls, and background noise.
 type Streets struct {
 	Shooter treaty.Position
 	Shots   []time.Time
 	Feed    map[treaty.Nation][]treaty.Detection
 }
 
-// What houses do to sound, as the live-fire recordings have it (livefire_pittsburgh): each path has its own detour, the
-// same for every shot, and many have an echo; how noisy it is differs from place to place.
+// The parameters of urban propagation, taken from the live-fire recordings (livefire_pittsburgh). Each path has a delay
+// that is the same for every shot, and many paths have an echo. The noise rate differs between scenes.
 const (
 	streetSensors = 6
-	detourSD      = 0.0096 // s, of a path's steady delay: 7.8 to 13.7 ms at the five firing positions
-	streetJitter  = 0.003  // s, from shot to shot
-	streetEchoes  = 0.6    // of the paths have one
-	quietStreet   = 0.01   // other noise, a second and sensor
+	detourSD      = 0.0096 // sigma of a path's delay in seconds; 7.8 to 13.7 ms was measured at five positions
+	streetJitter  = 0.003  // sigma of the delay between shots, in seconds
+	streetEchoes  = 0.6    // share of the paths that have an echo
+	quietStreet   = 0.01   // lowest rate of false picks, per second and microphone
 	loudStreet    = 0.3
 )
 
-// NewStreets deals the microphones out to nations.
+// NewStreets generates an urban scene with the shooter at around, and assigns its microphones to nations in turn.
 func NewStreets(seed uint64, start time.Time, around Place, nations []treaty.Nation) *Streets {
 	rng := rand.New(rand.NewPCG(seed, 31))
 	out := &Streets{Shooter: around.at(300, vec{}), Feed: map[treaty.Nation][]treaty.Detection{}}

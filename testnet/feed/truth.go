@@ -7,60 +7,62 @@ import (
 	"truceline/treaty"
 )
 
-// Expect is what a fair verdict may say of an event.
+// Expect is the set of verdicts that are correct for a true event.
 type Expect uint8
 
 // The expectations.
 const (
-	// ExpectBreach: a breach by the event's party.
+	// ExpectBreach requires a BREACH by the event's party.
 	ExpectBreach Expect = iota + 1
-	// ExpectNoBreach: never a breach, by nobody.
+	// ExpectNoBreach allows any outcome except BREACH.
 	ExpectNoBreach
-	// ExpectOpen: a breach by the event's party or INCONCLUSIVE, as near to the line as it was; never the other party.
+	// ExpectOpen allows a BREACH by the event's party or INCONCLUSIVE, as for fire very near the line. It never allows
+	// a BREACH by the other party.
 	ExpectOpen
 )
 
-// String is the expectation in words.
+// String returns the expectation in words.
 func (e Expect) String() string {
 	return [...]string{"?", "breach", "no breach", "breach or inconclusive"}[min(e, 3)]
 }
 
-// Event is one thing that really happened.
+// Event is one true event of a night.
 type Event struct {
 	ID       string
 	Kind     Kind
 	Class    treaty.EventClass
-	Party    treaty.Party // who did it; empty for thunder, the quarry and what is harmless
+	Party    treaty.Party // the responsible party; empty for thunder, quarries and harmless events
 	Time     treaty.Time
 	Position treaty.Position
 	Expect   Expect
 	LineM    float64 // distance from the contact line
-	allowed  bool    // it was too far from the line to break the ceasefire
-	// Audible is how many acoustic sensors were more likely than not to hear it; Heard how many reported it, of so
-	// many Nations. Of a mover Heard counts those that saw it within noticeWithin of Time.
+	allowed  bool    // the event is outside the ceasefire zone
+	// Audible counts the microphones with a detection probability of at least 0.5. Heard counts the sensors that
+	// reported the event, and Nations their owners. For a mover, only detections within noticeWithin of Time count.
 	Audible, Heard, Nations int
-	// Readers are the nations, by their places in the roster, whose cameras read a mover's markings rightly within
-	// readWithin of Time.
+	// Readers holds the roster indices of the nations whose cameras read a mover's markings correctly within readWithin
+	// of Time.
 	Readers []int
-	// LastArrival is when its sound reached the farthest sensor within hearing, or the last of those that saw a mover
-	// had it for the first time: what comes later is the network's time.
+	// LastArrival is the time at which the sound reached the last microphone in range, or at which the last witness
+	// first detected a mover. The network's latency is measured from it.
 	LastArrival treaty.Time
-	// Flyer is what flew, for a passage or a strike. CameFrom is whose ground a passage came from.
+	// Flyer is the kind of flyer of a passage or strike. CameFrom is the party from whose ground a passage came.
 	Flyer    FlyerKind
 	CameFrom treaty.Party
 }
 
-// Seeable reports whether the sensors gave anybody a fair chance: of three nations, and four of them where they only hear.
+// Seeable reports whether there was enough evidence for a verdict: sensors of three nations, and at least four
+// microphones if the event is a sound.
 func (e *Event) Seeable() bool { return (e.Heard >= 4 || e.moves()) && e.Nations >= 3 }
 
-// lands says that it happened to whose ground it was, and was done from elsewhere.
+// lands reports whether the event is an impact or a strike, which is caused from somewhere else.
 func (e *Event) lands() bool { return e.Kind == KindImpact || e.Kind == KindStrike }
 
-// extended says that the event has no one place and moment.
+// extended reports whether the source is spread out in space or time, as thunder and quarry blasts are.
 func (e *Event) extended() bool { return e.Kind == KindThunder || e.Kind == KindQuarry }
 
-// judge says what a fair verdict may be.
-func (p *player) judge(id string, kind Kind, side string, at time.Duration, pos treaty.Position) Event {
+// trueEvent returns the true event for a blast, with the verdict that its kind and distance from the line call for.
+func (p *player) trueEvent(id string, kind Kind, side string, at time.Duration, pos treaty.Position) Event {
 	t := &p.s.Terms
 	e := Event{
 		ID: id, Kind: kind, Class: kinds[kind].class, Party: treaty.Party(side), Time: p.time(at), Position: pos,

@@ -11,7 +11,7 @@ import (
 )
 
 // weaponRadar is a radar that locates guns, mortars and rocket launchers. It watches a sector across the line, and
-// follows a round for some seconds after that has risen above the terrain.
+// tracks a round for a few seconds once it has risen above the terrain.
 type weaponRadar struct {
 	*sensor
 	faces       float64 // azimuth of the sector's middle, radians
@@ -22,11 +22,11 @@ type weaponRadar struct {
 const (
 	// WeaponRadarFromM and WeaponRadarToM bound how far behind the line a weapon radar stands.
 	WeaponRadarFromM, WeaponRadarToM = 4000, 9000
-	// weaponSector is the width of its sector, and weaponAngle one sigma of a plot's direction.
+	// weaponSector is the width of a weapon radar's sector, and weaponAngle the angular sigma of its plots, in radians.
 	weaponSector, weaponAngle = 90 * deg, 0.003
-	// weaponOdds is how often it locates a round within its sector and reach.
-	weaponOdds = 0.85
-	// falseWeaponsPerHour is how often it takes something else for a round.
+	// locateProbability is the probability that a weapon radar locates a round within its sector and range.
+	locateProbability = 0.85
+	// falseWeaponsPerHour is the rate of a weapon radar's false tracks.
 	falseWeaponsPerHour = 1
 )
 
@@ -39,13 +39,13 @@ func (s *Scenario) weaponRadars(nations int) (all []*weaponRadar) {
 			along := (float64(i) + rng.Float64()) * length / float64(count)
 			x := s.site(rng, along, (i+k)%2, [2]float64{WeaponRadarFromM / 1000, WeaponRadarToM / 1000})
 			x.id, x.nation = treaty.SensorID(fmt.Sprintf("weapon-radar:%02d", len(all))), owner%nations
-			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.put(along/1000, 0))))
+			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.toPlane(along/1000, 0))))
 		}
 	}
 	return all
 }
 
-// newWeaponRadar makes a sensor a weapon radar that faces a place.
+// newWeaponRadar returns a weapon radar at sensor x whose sector is centred on towards.
 func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponRadar {
 	x.modality = treaty.ModalityWeaponRadar
 	way := offset(x.pos, towards)
@@ -63,8 +63,9 @@ func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 		math.Abs(math.Remainder(math.Atan2(o.x, o.y)-x.faces, 2*math.Pi)) <= weaponSector/2
 }
 
-// fire lets a round fly from a weapon towards a place, and the weapon radars report it. The round explodes after some
-// time, unless it lands earlier. fire returns the time of its flight, or 0 if no radar could follow it.
+// fire simulates a round's flight from from to to, and generates the weapon radars' reports of it. The round explodes
+// after fuse unless it lands earlier. fire returns the flight time, or 0 if the kind has no projectile or the scenario
+// has no weapon radars.
 func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
 	way := offset(from, to)
 	b, flies := projectiles[kind]
@@ -85,7 +86,8 @@ func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Po
 		for first < len(path) && path[first].z > path[first-1].z && !x.sees(place(first), b.reachM) {
 			first += 5
 		}
-		if first >= len(path) || path[first].z <= path[first-1].z || rng.Float64() > weaponOdds { // only a rising round
+		// a radar locates a round only while it rises
+		if first >= len(path) || path[first].z <= path[first-1].z || rng.Float64() > locateProbability {
 			continue
 		}
 		var points []treaty.TrackPoint
@@ -99,7 +101,7 @@ func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Po
 	return seconds(float64(len(path)) * flightStep)
 }
 
-// plot returns a radar's measurement of a place.
+// plot returns the radar's noisy measurement of a target at the given position.
 func (x *weaponRadar) plot(rng *rand.Rand, t treaty.Time, at treaty.Position) treaty.TrackPoint {
 	o := offset(x.pos, at)
 	level := math.Hypot(o.x, o.y)
@@ -122,7 +124,7 @@ func (p *player) locate(rng *rand.Rand, x *weaponRadar, points []treaty.TrackPoi
 	}
 	start := treaty.TimeOf(p.s.Start)
 	first, last := points[0].Time.Sub(start), points[len(points)-1].Time.Sub(start)
-	d := p.base(x.sensor, first, eyeClock)
+	d := p.base(x.sensor, first, clockSigmaS)
 	d.Class, d.Confidence = treaty.ClassProjectile, 900_000
 	d.Trajectory = &treaty.Trajectory{
 		Points: points, Launch: estimate(from, max(40, 0.005*wgs84.Apart(x.pos, from))),
@@ -131,13 +133,13 @@ func (p *player) locate(rng *rand.Rand, x *weaponRadar, points []treaty.TrackPoi
 	p.out = append(p.out, report{x.sensor, first, last + seconds(1+rng.ExpFloat64()), d})
 }
 
-// watchWeapons makes the weapon radars' statuses and false locations: straight, rising tracks, as of an aircraft in a
-// side lobe.
+// watchWeapons generates the weapon radars' statuses and false tracks. These are straight and rising, like those of an
+// aircraft in a side lobe.
 func (p *player) watchWeapons() {
 	for _, x := range p.weaponRadars {
 		rng := p.s.stream("weapon-clutter", x.id)
 		for at := seconds(5 * rng.Float64()); at < p.s.Duration; at += p.s.Sensors.StatusEvery {
-			d := p.base(x.sensor, at, eyeClock)
+			d := p.base(x.sensor, at, clockSigmaS)
 			d.Class, d.Status = treaty.ClassOther, &treaty.SensorStatus{System: "OK", RangeM: round(projectiles[KindArtillery].reachM)}
 			p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
 		}

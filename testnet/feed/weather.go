@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Met is the air from At on, changing evenly to the next entry. Wind is measured at 2 m, as the sensors do; sound over
-// kilometres travels mostly higher up, where there is more of it.
+// Met is the weather at time At. It is interpolated linearly to the next entry. Wind is given at a height of 2 m, where
+// the sensors measure it; over kilometres, sound travels mostly higher up, in stronger wind.
 type Met struct {
 	At          time.Duration `yaml:"at"`
 	TempC       float64       `yaml:"temp_c"`
@@ -19,17 +19,17 @@ type Met struct {
 }
 
 const (
-	deg      = math.Pi / 180
-	lowest   = 0.5 // no path runs lower over the ground than this, m
-	jetM     = 300 // the wind grows no more above this, m
-	windM    = 2   // where sensors measure it, m
-	lapseKpM = 0.0065
+	deg        = math.Pi / 180
+	minHeightM = 0.5 // lowest height of a sound path above the ground
+	jetM       = 300 // height above which the wind speed is constant
+	windM      = 2   // height at which sensors measure the wind
+	lapseKpM   = 0.0065
 )
 
-// soundSpeed is that of dry air, m/s: the ideal gas law with gamma 1.4 and 287.05 J/(kg K).
+// soundSpeed returns the speed of sound in dry air, in m/s, for an ideal gas with gamma 1.4 and R = 287.05 J/(kg K).
 func soundSpeed(tempC float64) float64 { return math.Sqrt(1.4 * 287.05 * (tempC + 273.15)) }
 
-// air is the state at one moment.
+// air returns the interpolated weather at the given time.
 func (s *Scenario) air(at time.Duration) Met {
 	i := 0
 	for i+1 < len(s.Met) && s.Met[i+1].At <= at {
@@ -50,7 +50,7 @@ func (s *Scenario) air(at time.Duration) Met {
 	}
 }
 
-// temp is the temperature at z metres above the ground.
+// temp returns the temperature in °C at z metres above the ground.
 func (m Met) temp(z float64) float64 {
 	if m.InversionK == 0 {
 		return m.TempC - lapseKpM*z
@@ -61,17 +61,17 @@ func (m Met) temp(z float64) float64 {
 	return m.TempC + m.InversionK - lapseKpM*(z-m.InversionM)
 }
 
-// wind is where the air moves to at height z, m/s east and north.
+// wind returns the wind's velocity at z metres above the ground, in m/s east and north.
 func (m Met) wind(z float64) (e, n float64) {
-	z = min(max(z, lowest), jetM)
+	z = min(max(z, minHeightM), jetM)
 	u := m.WindMS * math.Pow(z/windM, m.Shear)
 	to := (m.WindFromDeg + 180 + m.VeerDeg*z/100) * deg
 	return u * math.Sin(to), u * math.Cos(to)
 }
 
-// travel is how long sound needs over d metres of ground towards azimuth az (radians), from zs to zr metres above it.
-// By Fermat's principle it takes, of the arcs between the two, the fastest: downwind and under an inversion one that
-// climbs into the faster air, upwind the one along the ground, by which a creeping wave reaches into the shadow.
+// travel returns the travel time of sound in seconds, over d metres towards azimuth az in radians, from source height
+// zs to receiver height zr. By Fermat's principle it takes the fastest arc. Downwind or under an inversion, that arc
+// climbs into faster air. Upwind it follows the ground, as a creeping wave does in the shadow zone.
 func (m Met) travel(d, az, zs, zr float64) float64 {
 	se, sn := math.Sin(az), math.Cos(az)
 	const steps = 24
@@ -80,7 +80,7 @@ func (m Met) travel(d, az, zs, zr float64) float64 {
 		for i := range steps {
 			x := float64(i+1) / steps
 			z := zs + (zr-zs)*x + 4*h*x*(1-x)
-			mid := max((z+prev)/2, lowest)
+			mid := max((z+prev)/2, minHeightM)
 			we, wn := m.wind(mid)
 			dx, dz := d/steps, z-prev
 			ds := math.Hypot(dx, dz)
@@ -89,7 +89,7 @@ func (m Met) travel(d, az, zs, zr float64) float64 {
 		}
 		return t
 	}
-	// Golden section over the height of the arc; the time is a smooth valley in it.
+	// Find the fastest arc by golden-section search over its height. The travel time has a single minimum.
 	const g = 0.6180339887498949
 	lo, hi := 0.0, 0.12*d
 	a, b := hi-g*(hi-lo), lo+g*(hi-lo)
@@ -108,9 +108,9 @@ func (m Met) travel(d, az, zs, zr float64) float64 {
 	return min(along(0), fa, fb)
 }
 
-// bend is how much faster the air is at 50 m than at 2 m for sound going towards az, m/s: above 0 sound is bent
-// down to the ground, below 0 away from it.
-func (m Met) bend(az float64) float64 {
+// refraction returns the effective speed of sound towards az at 50 m minus that at 2 m, in m/s. If it is positive,
+// sound is refracted down to the ground; if negative, upwards.
+func (m Met) refraction(az float64) float64 {
 	eff := func(z float64) float64 {
 		e, n := m.wind(z)
 		return soundSpeed(m.temp(z)) + e*math.Sin(az) + n*math.Cos(az)

@@ -1,6 +1,6 @@
-# One gun fires once, well behind the line, and everybody hears it.
+# One gun fires once, well behind the line, and every nation hears it.
 name: breach
-like: night                       # its land, weather and sensors, but for what stands here
+like: night                       # inherit its accord, weather and sensors, unless set here
 duration: 3m
 sensors: {observers: 0, holdover: 0}
 noise: {gusts: 0, convoys: 0}

@@ -1,5 +1,5 @@
-# Ten minutes of a war's busiest day: 60,000 shots in 24 hours along 1,000 km, heard by 10,000 sensors. duration: 24h in a copy of this file is all
-# of it.
+# Ten minutes of a war's busiest day: 60,000 shots in 24 hours along 1,000 km, heard by 10,000 sensors.
+# For the whole day, set duration to 24h in a copy of this file.
 name: busiest
 seed: 1
 start: 2031-03-14T09:00:00Z
@@ -8,13 +8,13 @@ duration: 10m
 accord:
   name: Long line exercise
   origin: EXERCISE.long-line.truceline
-  place: {lat: 48.0, lon: 36.0}   # of km 0,0 below
+  place: {lat: 48.0, lon: 36.0}   # origin of line_km
   height_m: 120
   parties:
     - {code: A, name: Northern side}
     - {code: B, name: Southern side}
   line_sigma_m: 40
-  line_km:                        # east, north
+  line_km:                        # vertices, in km east and north of place
     - [-500, -4.8]
     - [-475, -7.1]
     - [-450, -1.9]
@@ -73,7 +73,7 @@ noise:
   echo: 0.05
   late: 0.04
 
-fire:                             # drawn by chance, by both sides
+fire:                             # random fire by both sides
   - {kind: small-arms, per_hour: 2000, off_m: [200, 2000]}
   - {kind: mortar, per_hour: 350, off_m: [1000, 5000]}
   - {kind: artillery, per_hour: 150, off_m: [3000, 8000]}

@@ -6,7 +6,7 @@ duration: 2m30s
 
 accord:
   no_passage: true
-  inquiries: {hearing: 10s, within: 1h, sources: 2}   # a real accord has 24h and 30d
+  inquiries: {hearing: 10s, within: 1h, sources: 2}   # a real accord has hearing 24h and within 30d
   triggers:
     - {id: strike, clauses: ["7"], quarters: 1, within: 24h}
   answers: {first: 24h, full: 72h}

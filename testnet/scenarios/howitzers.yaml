@@ -6,4 +6,4 @@ duration: 1m
 
 accord:
   pack: minsk-2015      # the zones, weapons and clauses of truceline accord init --pack
-  inquiries: {hearing: 10s, within: 1h, sources: 2}   # a real accord has 24h and 30d
+  inquiries: {hearing: 10s, within: 1h, sources: 2}   # a real accord has hearing 24h and within 30d

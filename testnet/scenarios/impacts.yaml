@@ -1,7 +1,7 @@
-# As every shell lands somewhere: rounds that are heard twice, where they leave and where they land on the other side.
-# Whoever takes the landing for a shot blames the victim. A landing counts as fire by the one who fired, or nobody.
+# Each round is heard twice: where it is fired, and where it lands on the other side. A judge that takes the impact for
+# a shot accuses the victim. An impact must be attributed to the party that fired, or to no party.
 name: impacts
-like: night                       # its land, weather and sensors, but for what stands here
+like: night                       # inherit its accord, weather and sensors, unless set here
 duration: 16m
 events:
   - {id: a1, kind: artillery, side: A, at: 1m30s, along_km: 9.0, off_m: 3200, impact_along_km: 11.0, impact_off_m: 2400}

@@ -10,7 +10,7 @@ accord:
   withdrawal_km: 10
   exercise_zones: []
   no_passage: true
-  inquiries: {hearing: 1m, within: 24h, sources: 2}   # a real accord has 24h and 30d
+  inquiries: {hearing: 1m, within: 24h, sources: 2}   # a real accord has hearing 24h and within 30d
   triggers:
     - {id: strike, clauses: ["7"], quarters: 1, within: 24h}
   answers: {first: 24h, full: 72h}
@@ -31,7 +31,7 @@ flights:
     at: 10s
     speed_ms: 50
     path: [{along_km: 5, off_m: 3000, height_m: 900}, {along_km: 5, off_m: -1000, height_m: 900, after: 80s}]
-  - id: interceptor   # its launch is the event defence
+  - id: interceptor   # the event with the id defence is this missile's launch
     kind: missile
     side: A
     at: 1m14s

@@ -1,6 +1,6 @@
-# Who goes where on a quiet night: radars, cameras and radio receivers see people, vehicles, tanks and drones near the line.
-# Some break the accord: one drives over the line, two walk over it, a drone flies over it, a tank stands too near. Most do
-# nothing of that, though it may look so.
+# Radars, cameras and radio receivers observe people, vehicles, tanks and drones near the line. Some break the accord:
+# a vehicle and two people cross the line, a drone flies over it, and a tank is in the withdrawal zone. Most only
+# appear to break it.
 name: movement
 seed: 1
 start: 2031-03-14T21:00:00Z
@@ -9,22 +9,22 @@ duration: 8m
 accord:
   name: Steppe line exercise, with movement
   origin: EXERCISE.steppe-movement.truceline
-  place: {lat: 45.2, lon: 61.4}   # of km 0,0 below; ground at height_m above the ellipsoid
+  place: {lat: 45.2, lon: 61.4}   # origin of line_km; the ground is height_m above the ellipsoid
   height_m: 120
-  parties:                        # the first holds the left of the line, going along it
+  parties:                        # the first party is on the left, looking along the line
     - {code: A, name: Northern side}
     - {code: B, name: Southern side}
   line_sigma_m: 15
-  line_km:                        # east, north
+  line_km:                        # vertices, in km east and north of place
     - [0, 0]
     - [4, 0.8]
     - [8, 0.4]
     - [12, -0.5]
-  ceasefire_km: 8                 # no fire this near to the line
-  withdrawal_km: 3                # no heavy weapon this near
-  no_crossing: true               # nobody of one side on the other
-  no_tanks: true                  # the withdrawal zones are for tanks too
-  no_flight_km: 1                 # no drone this near to the line
+  ceasefire_km: 8                 # fire is forbidden within this distance of the line
+  withdrawal_km: 3                # heavy weapons are forbidden within this distance
+  no_crossing: true               # crossing the line on the ground is forbidden
+  no_tanks: true                  # the withdrawal zones also apply to tanks
+  no_flight_km: 1                 # drones are forbidden within this distance of the line
   exercise_zones: []
 
 met:
@@ -32,47 +32,48 @@ met:
 
 sensors:
   acoustic: 14          # single microphones, on both sides of the line, in clusters
-  least_per_nation: 2   # more are added where many nations share the line
-  depth_km: [0.5, 1.8]  # from the line
+  least_per_nation: 2   # microphones are added until each nation has this many
+  depth_km: [0.5, 1.8]  # range of the sensors' distances from the line
   arrays: 0
   observers: 0
-  radars: 12            # ground radars: direction and range of what moves towards or away from them, every 2 to 4 s
-  cameras: 28           # on masts, with a rangefinder: one thing after the other
+  radars: 12            # ground radars: bearing and range of approaching or receding targets, every 2 to 4 s
+  cameras: 28           # on masts, with a rangefinder; each follows one target at a time
   rf: 8                 # receivers that find drones by their radio
   survey_sigma_m: 2
   holdover: 0
   status_every: 4m
 
 noise:
-  false_per_hour: 5     # lonely picks of one microphone
+  false_per_hour: 5     # independent false detections per hour and microphone
   gusts: 0
   convoys: 0
   echo: 0.06
   late: 0.04
-  clutter: 12           # an hour and radar: bushes and birds that make several plots
+  clutter: 12           # false tracks per hour and radar, from bushes and birds
 
 events: []
 
-# A path's off_m is metres from the line on the mover's own side, below 0 beyond it. A mover stands at its first point until
-# at, then goes at speed_ms and waits where a point says so; it stays at the last. A drone is only there while it flies.
+# In a path, off_m is positive on the mover's own side of the line, and negative beyond it. A mover waits at its first
+# point until the time at, then moves at speed_ms, pauses at each point that has a wait, and stays at the last point.
+# A drone exists only while it flies.
 movers:
-  # These break the accord.
+  # These movers break the accord.
   - {id: v1, kind: vehicle, side: B, at: 30s, speed_ms: 9, path: [{along_km: 3.5, off_m: 900}, {along_km: 3.7, off_m: -700}, {along_km: 4.1, off_m: -1900}]}
   - {id: p1, kind: person, side: A, at: 1m, speed_ms: 1.7, path: [{along_km: 5.60, off_m: 190}, {along_km: 5.70, off_m: -450}]}
   - {id: p2, with: p1, kind: person, side: A, at: 1m10s, speed_ms: 1.7, path: [{along_km: 5.64, off_m: 190}, {along_km: 5.75, off_m: -450}]}
   - {id: d1, kind: drone, side: A, at: 2m20s, speed_ms: 18, path: [{along_km: 9.2, off_m: 2300}, {along_km: 8.9, off_m: -600, wait: 15s}, {along_km: 9.5, off_m: 2400}]}
   - {id: k1, kind: tank, side: B, at: 3m30s, speed_ms: 5, path: [{along_km: 6.4, off_m: 1500}, {along_km: 6.6, off_m: 1200}]}   # out of a wood
   - {id: d3, kind: drone, side: B, at: 4m40s, speed_ms: 25, strikes: true, path: [{along_km: 5.0, off_m: 2600}, {along_km: 5.3, off_m: -900}]}
-  # These do not.
+  # These movers do not break the accord.
   - {id: r1, kind: vehicle, side: A, at: 10s, speed_ms: 8, path: [{along_km: 8.4, off_m: 150}, {along_km: 11.6, off_m: 150}]}     # a patrol along the line
   - {id: m1, kind: vehicle, side: A, at: 5m, speed_ms: 7, path: [{along_km: 1.4, off_m: 700}, {along_km: 1.5, off_m: 45, wait: 12s}, {along_km: 1.7, off_m: 800}]}
   - {id: m2, kind: vehicle, side: B, at: 5m, speed_ms: 7, path: [{along_km: 1.6, off_m: 700}, {along_km: 1.5, off_m: 45, wait: 12s}, {along_km: 1.3, off_m: 800}]}
   - {id: h1, kind: vehicle, side: A, at: 5m10s, speed_ms: 8, path: [{along_km: 7.3, off_m: 900}, {along_km: 7.4, off_m: 70}]}        # into a wood, and stays
-  - {id: h2, kind: vehicle, side: B, at: 6m55s, speed_ms: 8, path: [{along_km: 7.4, off_m: 70}, {along_km: 7.5, off_m: 1000}]}       # out of it on the other side
+  - {id: h2, kind: vehicle, side: B, at: 6m55s, speed_ms: 8, path: [{along_km: 7.4, off_m: 70}, {along_km: 7.5, off_m: 1000}]}       # out of the same wood, on the other side
   - {id: k2, kind: tank, side: A, at: 1m, speed_ms: 7, path: [{along_km: 3.8, off_m: 3500}, {along_km: 6.6, off_m: 3350}]}           # beyond the withdrawal zone
   - {id: d2, kind: drone, side: B, at: 40s, speed_ms: 14, path: [{along_km: 10.0, off_m: 2600}, {along_km: 11.2, off_m: 2100}, {along_km: 10.0, off_m: 2700}]}
 
-cover:                  # woods and valleys: nobody sees what is in them on the ground
+cover:                  # woods and valleys, which hide ground targets from all sensors
   - {side: A, along_km: [7.1, 7.7], off_m: [-160, 160]}
   - {side: B, along_km: [6.2, 6.5], off_m: [1380, 1700]}
 

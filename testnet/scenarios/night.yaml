@@ -1,7 +1,7 @@
-# A made-up night on a made-up contact line in an empty steppe. Nothing here is a real place or event.
+# An invented night on an invented contact line in an empty steppe. No place or event here is real.
 #
-# Places are given along the line (km from its western end), on a side (A north, B south) and metres from the line.
-# Times count from the start. Rounds here land where no sensor hears them; impacts.yaml has rounds that do not.
+# A position is given by along_km (from the line's western end), side (A north, B south) and off_m (from the line).
+# Times count from the start. No sensor hears these rounds land; impacts.yaml has audible impacts.
 name: night
 seed: 1
 start: 2031-03-14T21:00:00Z
@@ -10,26 +10,27 @@ duration: 36m
 accord:
   name: Steppe line exercise
   origin: EXERCISE.steppe-line.truceline
-  place: {lat: 45.2, lon: 61.4}   # of km 0,0 below; ground at height_m above the ellipsoid
+  place: {lat: 45.2, lon: 61.4}   # origin of line_km; the ground is height_m above the ellipsoid
   height_m: 120
-  parties:                        # the first holds the left of the line, going along it
+  parties:                        # the first party is on the left, looking along the line
     - {code: A, name: Northern side}
     - {code: B, name: Southern side}
   line_sigma_m: 40
-  line_km:                        # east, north
+  line_km:                        # vertices, in km east and north of place
     - [0, 0]
     - [6, 1.2]
     - [12, 0.6]
     - [18, -0.9]
     - [23, 0.2]
     - [28, 0.9]
-  ceasefire_km: 8                 # no fire this near to the line
-  withdrawal_km: 6                # no heavy weapon this near
+  ceasefire_km: 8                 # fire is forbidden within this distance of the line
+  withdrawal_km: 6                # heavy weapons are forbidden within this distance
   exercise_zones:
     - {id: north-range, name: Northern training area, side: A, along_km: [10, 15], depth_km: [8.5, 12]}
 
-# What the air does. Between entries it changes evenly. wind_ms blows at 2 m; at height z it is wind_ms*(z/2)^shear,
-# turning by veer_deg every 100 m; it grows no more above 300 m. The inversion warms by inversion_k over inversion_m.
+# The weather, interpolated linearly between entries. wind_ms is the wind speed at 2 m. At height z, up to 300 m, the
+# speed is wind_ms*(z/2)^shear, and the direction turns by veer_deg per 100 m. In an inversion, the temperature rises
+# by inversion_k over the lowest inversion_m.
 met:
   - {at: 0m, temp_c: 6.0, wind_ms: 2.2, wind_from_deg: 250, shear: 0.20, veer_deg: 4, inversion_k: 1.0, inversion_m: 80}
   - {at: 20m, temp_c: 5.2, wind_ms: 1.6, wind_from_deg: 265, shear: 0.24, veer_deg: 6, inversion_k: 1.8, inversion_m: 90}
@@ -37,23 +38,23 @@ met:
 
 sensors:
   acoustic: 48          # single microphones, on both sides of the line, in clusters
-  least_per_nation: 2   # more are added where many nations share the line
-  depth_km: [0.6, 3.5]  # from the line
+  least_per_nation: 2   # microphones are added until each nation has this many
+  depth_km: [0.6, 3.5]  # range of the sensors' distances from the line
   arrays: 2             # acoustic arrays that also measure a bearing
-  observers: 1          # observation posts whose people write down what they hear
+  observers: 1          # observation posts, whose staff report the sounds that they hear
   survey_sigma_m: 3
-  holdover: 4           # sensors that lost their satellites and drift
+  holdover: 4           # sensors whose clocks have lost GNSS and drift
   status_every: 4m
 
 noise:
-  false_per_hour: 5     # lonely picks of one sensor
-  gusts: 4              # a gust makes several sensors near each other pick within seconds
-  convoys: 1            # a column of vehicles drives past the sensors of one side
-  echo: 0.06            # of the picks are followed by an echo
-  late: 0.04            # of the picks miss the first onset and come late
-  undecided: 0.05       # of a heavy weapon's picks are not recognized as a launch; at 0.5 many shots stay INCONCLUSIVE
+  false_per_hour: 5     # independent false detections per hour and microphone
+  gusts: 4              # number of gusts; each triggers neighbouring microphones within seconds
+  convoys: 1            # number of vehicle columns that drive past the microphones of one side
+  echo: 0.06            # share of the detections that are followed by an echo
+  late: 0.04            # share of the detections that miss the first onset and are late
+  undecided: 0.05       # share of launch detections not classified as such; at 0.5 many shots stay INCONCLUSIVE
 
-events:                 # with charge: 0.3 a gun burns so much of its usual charge, and is as much quieter
+events:                 # an optional charge, such as 0.3, scales a gun's usual charge and thus its loudness
   - {id: a1, kind: artillery, side: A, at: 1m20s, along_km: 8.2, off_m: 2400}
   - {id: b1, kind: mortar, side: B, at: 3m05s, along_km: 14.5, off_m: 1300}
   - {id: s1, kind: small-arms, side: A, at: 4m10s, along_km: 17.5, off_m: 700}
@@ -75,10 +76,10 @@ events:                 # with charge: 0.3 a gun burns so much of its usual char
   - {id: a5, kind: artillery, side: A, at: 30m40s, along_km: 13.5, off_m: 4300}
   - {id: b6, kind: mortar, side: B, at: 32m10s, along_km: 19.7, off_m: 800}
 
-faults:                 # nation counts from 0 in the roster, round and round; sensor counts its sensors from 0
+faults:                 # nation indexes the roster, and sensor that nation's microphones; both start at 0 and wrap
   - {kind: silent, nation: 5, from: 16m, to: 20m}
   - {kind: clock, nation: 2, sensor: 1, from: 6m, to: 36m, by: 3s}
   - {kind: dog, nation: 3, sensor: 2, from: 0m, to: 36m}
   - {kind: backlog, nation: 1, from: 26m, to: 27m}
 
-links: []               # what the runner does to the network, such as {at: 10m, until: 11m, nation: 0, do: cut}
+links: []               # network faults, such as {at: 10m, until: 11m, nation: 0, do: cut}

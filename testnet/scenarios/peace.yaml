@@ -6,7 +6,7 @@ duration: 8m
 sensors: {acoustic: 112}
 
 noise:
-  misheard: 0.05        # of all blasts; 30 to 90 % of the classifiers then take a launch for an impact, or the reverse
+  misheard: 0.05        # share of blasts for which 30 to 90 % of the classifiers confuse launch and impact
 
 events:
   # Sappers blow up 40 kg, and nine in ten classifiers call it a launch. A charge of 1 is 20 kg.
@@ -19,7 +19,7 @@ events:
   - {id: mortar, kind: mortar, side: A, at: 5m, along_km: 12, off_m: 1500, impact_along_km: 12.3, impact_off_m: 1200, misheard: 0.01}
 
 flights:
-  # The turbine stands beside the mortar, and is no target of air defence. A car on a road is of the kind car.
+  # The turbine beside the mortar must not be taken for an air-defence target. For road traffic, use kind: car.
   - {id: turbine, kind: turbine, side: A, at: 0s, speed_ms: 1, path: [{along_km: 11, off_m: 900, height_m: 110}, {along_km: 11, off_m: 900, height_m: 110, after: 8m}]}
   - {id: ducks, kind: birds, side: B, at: 20s, speed_ms: 34, path: [{along_km: 16, off_m: 2000, height_m: 250}, {along_km: 17, off_m: -2000, height_m: 250}]}
   # The geese land beside the mine just before it goes off.

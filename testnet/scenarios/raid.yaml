@@ -1,26 +1,27 @@
-# The made-up night of night.yaml, and an air raid in it. The accord forbids passages and strikes, and excepts air defence.
+# The scenario night.yaml with an added air raid. The accord forbids passages and strikes, and excepts air defence.
 name: raid
 like: night
-with_its_events: true   # the shots, weather and faults of night.yaml happen too, and here their shells land
+with_its_events: true   # add the shots, weather and faults of night.yaml; here its shells also land
 
 accord:
-  no_passage: true      # nothing flies over the line, and a party answers for strikes from its ground
+  no_passage: true      # forbid flights over the line; a party is responsible for strikes from its ground
   protected_zones:
     - {id: power-plant, name: Southern power plant, side: B, along_km: [13, 15], depth_km: [1.5, 3]}
 
 sensors:
-  air_radars: 116       # four a kilometre; they differ in make, and see a low drone only nearby
+  air_radars: 116       # four per km, of different types; they detect a low drone only nearby
   # fast_radars: true would make a third of them report ten times a second, with noise.stray_tracks false tracks an hour
   # each. standard_formats: true would send their reports through ASTERIX and SAPIENT, and the node's decoders.
   drone_receivers: 28   # they take the bearing of a drone's radio, which birds do not have
   air_depth_km: [0.3, 1]
 
 noise:
-  clutter: 2            # short false tracks, an hour and radar
+  clutter: 2            # short false tracks per hour and radar
 
-# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds, turbine, car. A path's off_m is metres from the line
-# on the flyer's own side, below 0 beyond it. With silent: true a drone has no radio. With harmless: true a flight or an
-# event is no party's, such as an airliner, a salute or a hunter, and accusing a party of it counts as wrong.
+# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds, turbine, car.
+# In a path, off_m is positive on the flyer's own side of the line, and negative beyond it.
+# With silent: true, a drone has no radio. With harmless: true, a flight or an event belongs to no party, such as an
+# airliner, a salute or a hunter's shot, and accusing a party of it counts as wrong.
 flights:
   # A's drone strikes B's power plant.
   - id: d1

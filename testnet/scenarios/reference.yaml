@@ -1,5 +1,5 @@
-# The sensors of the reference night (docs/public/accuracy.md), on the first 120 km of sectors.yaml. It needs 29 nations or more.
-# truceline evaluate draws the attacks of each night; played by itself, it has three far rounds.
+# The sensors of the reference night (docs/public/accuracy.md), on the first 120 km of sectors.yaml. It needs at least
+# 29 nations. truceline evaluate draws random attacks for each night; on its own, the file has three long-range rounds.
 name: reference
 like: sectors
 duration: 30m
@@ -16,16 +16,16 @@ accord:
 
 sensors:
   acoustic: 480
-  recorders: 0.333      # the share of them that have no classifier
+  recorders: 0.333      # share of the microphones that have no classifier
   arrays: 8
   observers: 2
   holdover: 40
   air_radars: 480
-  fast_radars: true     # a third of them report each track ten times a second
+  fast_radars: true     # a third of the air radars report each track ten times a second
   drone_receivers: 120
-  radars: 100           # for people and vehicles
+  radars: 100           # ground radars, for people and vehicles
   cameras: 100
-  # Each owner has so many. They stand 4 to 9 km from the line, on both sides in turn, and watch 90 degrees across it.
+  # Weapon radars per owner. They stand 4 to 9 km from the line, on alternating sides, and watch 90 degrees across it.
   weapon_radars: 12
   weapon_radar_owners: [9, 13, 25]   # indices in the roster; their evidence counts only where they are watchers
   status_every: 10m
@@ -35,7 +35,7 @@ noise:
   recorder_false_per_hour: 100
   gusts: 15
   clutter: 2
-  stray_tracks: 100     # an hour and fast radar: tracks that are not drones
+  stray_tracks: 100     # false tracks per hour and fast radar
   misheard: 0.05        # classifiers err together on one blast in twenty
 
 sectors:

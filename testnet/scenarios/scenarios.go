@@ -14,7 +14,7 @@ var files embed.FS
 // Default is the name of the scenario that a testnet plays unless it is given another.
 const Default = "night"
 
-// Names are the built-in scenarios, rising.
+// Names returns the names of the built-in scenarios in ascending order.
 func Names() []string {
 	entries, err := files.ReadDir(".")
 	if err != nil {
@@ -28,7 +28,7 @@ func Names() []string {
 	return names
 }
 
-// Get is the YAML of a built-in scenario.
+// Get returns the YAML text of a built-in scenario.
 func Get(name string) ([]byte, error) {
 	b, err := files.ReadFile(name + ".yaml")
 	if err != nil {

@@ -24,7 +24,7 @@ accord:
   ]
 
 sensors:
-  acoustic: 4800        # four a kilometre
+  acoustic: 4800        # four microphones per km
   least_per_nation: 0
   arrays: 80
   observers: 20

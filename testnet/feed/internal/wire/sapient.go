@@ -37,8 +37,8 @@ func (f fields) bytes(n protowire.Number, b []byte) fields {
 	return protowire.AppendBytes(protowire.AppendTag(f, n, protowire.BytesType), b)
 }
 
-// measured returns a range_bearing or a location: its values in order, in degrees and metres from true north and the
-// ellipsoid.
+// measured encodes a SAPIENT range_bearing or location message with values as its first fields. The units are degrees
+// and metres, and the datum is true north or the ellipsoid.
 func measured(values ...float64) (f fields) {
 	for i, v := range values {
 		f = protowire.AppendTag(f, protowire.Number(i+1), protowire.Fixed64Type)
@@ -47,7 +47,7 @@ func measured(values ...float64) (f fields) {
 	return f.number(7, 1).number(8, 1)
 }
 
-// report returns a detection report whose other fields are given.
+// report encodes a SAPIENT detection report with the fields f, and adds its IDs, class and timestamp.
 func (c *sapientCodec) report(at treaty.Time, track int, class treaty.EventClass, f fields) []byte {
 	c.reports++
 	f = f.bytes(1, []byte(sapient.ULID(at, "report", c.reports))).

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Format is a standard format.
+// Format is a standard message format for radar reports.
 type Format int
 
 const (
@@ -45,7 +45,7 @@ type Link struct {
 	tracks  int
 }
 
-// New returns the link of the radar that has made a detection.
+// New returns a link in the given format, configured for the radar that made the given detection.
 func New(format Format, radar *treaty.Detection) (l *Link, err error) {
 	l = &Link{numbers: map[string]int{}}
 	switch format {
@@ -59,10 +59,11 @@ func New(format Format, radar *treaty.Detection) (l *Link, err error) {
 	return l, err
 }
 
-// plotDelay is how long the plot of a round takes to arrive.
+// plotDelay is the transmission delay of a weapon radar's plot.
 const plotDelay = 300 * time.Millisecond
 
-// Send appends the messages that carry a numbered plot, or a weapon radar's trajectory, which is complete at a time.
+// Send encodes d, a numbered plot or a weapon radar's trajectory, and appends the decoded messages to out. at is the
+// time at which the radar completed d.
 func (l *Link) Send(out []Message, at treaty.Time, d *treaty.Detection) (_ []Message, err error) {
 	if d.Trajectory == nil {
 		if l.numbers[d.Track()] == 0 {
@@ -96,7 +97,7 @@ func (l *Link) sendPlot(out []Message, at treaty.Time, d *treaty.Detection, trac
 func (l *Link) receive(out []Message, at treaty.Time, b []byte) ([]Message, error) {
 	ds, err := sensorio.Read(l.decoder, sensorio.Raw{Bytes: b, Recv: at})
 	if err != nil || len(ds) != 1 {
-		return nil, fmt.Errorf("%s reads %d detections in %q: %w", l.decoder.Name(), len(ds), b, err)
+		return nil, fmt.Errorf("%s decoded %d detections from %q, want 1: %w", l.decoder.Name(), len(ds), b, err)
 	}
 	return append(out, Message{at, ds[0]}), nil
 }
@@ -104,7 +105,7 @@ func (l *Link) receive(out []Message, at treaty.Time, b []byte) ([]Message, erro
 // The errors that a weapon radar states for its plots, in microradians and millimetres.
 const weaponAngleSigma, weaponRangeSigma = 3000, 15_000
 
-// plotAt returns the point of a trajectory as the radar measured it.
+// plotAt converts point p of trajectory d back to the range, azimuth and elevation that the radar measured.
 func plotAt(d *treaty.Detection, p treaty.TrackPoint) *treaty.Detection {
 	east, north, up := wgs84.Offset(d.Pose.Position, p.Position)
 	level := math.Hypot(east, north)
@@ -125,5 +126,5 @@ func round(v float64) int64 { return int64(math.Round(v)) }
 
 func degrees(urad int64) float64 { return float64(urad) / 1e6 * 180 / math.Pi }
 
-// sigmaOf returns the error of an estimated place, in metres.
+// sigmaOf returns the standard deviation of a location, in metres.
 func sigmaOf(l *treaty.Location) float64 { return math.Sqrt(float64(l.Covariance.EE)) / 1000 }
