@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// night is what sensors report in a time, and the truth.
+// night holds the true events and the evidence of a played scenario, with a judge for its accord.
 type night struct {
 	truth []feed.Event
 	ev    []attribution.Evidence
@@ -24,9 +24,9 @@ type night struct {
 
 const lineNations = 7
 
-// line plays a stretch of time on 100 km with 60 stations, dealt out to seven nations; change may change the scenario.
-// Its false arrivals are 30 % of all.
-func line(seed uint64, perHour float64, length time.Duration, change func(*feed.Scenario)) (*night, error) {
+// lineNight generates random fire along 100 km with 60 microphones of seven nations. 30 % of all arrivals are false.
+// change, if not nil, edits the scenario first.
+func lineNight(seed uint64, perHour float64, length time.Duration, change func(*feed.Scenario)) (*night, error) {
 	s, err := feed.Rate(seed, perHour, length, 60, 100)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func line(seed uint64, perHour float64, length time.Duration, change func(*feed.
 	return nightOf(s, lineNations)
 }
 
-// nightOf plays a scenario to the sensors of so many nations.
+// nightOf plays a scenario for the given number of nations.
 func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	a, err := s.Accord(treatytest.Accord(nations, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour)))
 	if err != nil {
@@ -69,7 +69,7 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	return n, nil
 }
 
-// verdicts returns what one honest node finds in the night's evidence.
+// verdicts returns one honest node's findings on the night's evidence.
 func (n *night) verdicts() []feed.Judged {
 	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.Docket))
 	return verdicts
@@ -80,31 +80,31 @@ func (n *night) score() *feed.Table {
 	return feed.Score(n.truth, n.verdicts())
 }
 
-// wanted is how many sensors must have heard an event that is missed if it is not found.
-const wanted = 5
+// minHeard is the number of sensors that must have heard an event for it to count as found or missed.
+const minHeard = 5
 
-// association: of what happened, how much is found, and how much that did not; with the noise that the solver assumes,
-// and with other physics. An event that was placed over 1 km off is one missed and one made up.
+// association measures the F1 score of finding events, both with the noise that the solver assumes and with package
+// feed's physics. An event located more than 1 km off counts as one miss and one false event.
 func association(ctx context.Context, r *run) (rows []Row, err error) {
 	rates := []struct{ perHour, must float64 }{{100, 0.99}, {400, 0.99}, {1000, 0.98}}
 	hours, length := r.hours(5)
 	for i, rate := range rates {
 		r.progress(i, len(rates)+1)
-		var c count
+		var c associationCount
 		for hour := range hours {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
-			if err := c.plain(r.seed(hour), rate.perHour, length.Seconds()); err != nil {
+			if err := c.addIdealNoise(r.seed(hour), rate.perHour, length.Seconds()); err != nil {
 				return nil, err
 			}
 		}
 		rows = append(rows, c.row(fmt.Sprintf("F1 at %g events an hour, own noise (60 stations on 100 km, "+
 			"30 %% false picks)", rate.perHour)).atLeast(rate.must))
 	}
-	var c count
+	var c associationCount
 	for hour := range hours {
-		n, err := line(r.seed(100+hour), 400, length, nil)
+		n, err := lineNight(r.seed(100+hour), 400, length, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -119,56 +119,57 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c = count{}
+	c = associationCount{}
 	c.add(n.judge.Associate(n.ev), n.truth, n.picks)
 	r.progress(len(rates)+1, len(rates)+1)
 	return append(rows, c.row("F1 in ten minutes of the busiest day: 10,000 sensors on 1,000 km").reported()), nil
 }
 
-// count is how an association did.
-type count struct {
-	found, made, missed, picks int
-	near                       []float64
+// associationCount accumulates the found, false and missed events of association runs.
+type associationCount struct {
+	found, spurious, missed, picks int
+	errorsM                        []float64
 }
 
-func (c *count) add(es []attribution.Event, truth []feed.Event, picks int) {
+func (c *associationCount) add(es []attribution.Event, truth []feed.Event, picks int) {
 	c.picks += picks
 	ps, alone := pairs(es, truth)
-	c.made += alone
+	c.spurious += alone
 	hit := map[*feed.Event]bool{}
 	for _, p := range ps {
 		hit[p.true] = true
-		if p.true.Heard >= wanted {
+		if p.true.Heard >= minHeard {
 			c.found++
-			c.near = append(c.near, distance(p.found.Position, p.true.Position))
+			c.errorsM = append(c.errorsM, distance(p.found.Position, p.true.Position))
 		}
 	}
 	for k := range truth {
-		if e := &truth[k]; e.Heard >= wanted && !hit[e] {
+		if e := &truth[k]; e.Heard >= minHeard && !hit[e] {
 			c.missed++
 		}
 	}
 }
 
-func (c *count) row(what string) Row {
+func (c *associationCount) row(what string) Row {
 	if c.found == 0 {
 		return Row{What: what}
 	}
-	tp, wrong := float64(c.found), float64(c.made+c.missed)
+	tp, wrong := float64(c.found), float64(c.spurious+c.missed)
 	den := 2*tp + wrong
-	// F1 = 2 tp / (2 tp + wrong), both as Poisson counts: its deviation by the delta method.
+	// F1 = 2 tp / (2 tp + wrong). Its standard deviation follows by the delta method, with Poisson counts.
 	sd := 2 * math.Sqrt(tp*wrong*wrong+tp*tp*wrong) / den / den
 	f1 := 2 * tp / den
 	return Row{
 		What: what, Value: f1, Low: f1 - 1.96*sd, High: math.Min(1, f1+1.96*sd), N: c.found + c.missed,
 		Note: fmt.Sprintf("%d found, %d missed, %d false, from %d picks; median error %.0f m", c.found, c.missed,
-			c.made, c.picks, median(c.near)),
+			c.spurious, c.picks, median(c.errorsM)),
 	}
 }
 
-// plain is an hour with the noise that the solver assumes: stations within 6 km of a line of 100 km, each hears 85 % of
-// what is within 15 km, picks are good to 30 ms, air and wind vary as the solver's prior has them.
-func (c *count) plain(seed uint64, perHour, seconds float64) error {
+// addIdealNoise simulates and counts a period with the noise that the solver assumes. The stations lie within 6 km of a
+// 100 km line, and each hears 85 % of the shots within 15 km. Picks have an error of 30 ms, and the speed of sound and
+// the wind follow the solver's priors.
+func (c *associationCount) addIdealNoise(seed uint64, perHour, seconds float64) error {
 	const reach, length, depth = 15_000, 100_000, 6_000
 	j, err := judgeFor(lineNations)
 	if err != nil {

@@ -15,10 +15,10 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Attacks is the group of scenes in which A attacks B. It is measured only by name, as it takes long.
+// Attacks is the group of scenes in which A attacks B. It is slow, so it runs only if Config.Only names it.
 const Attacks = "attacks"
 
-// A full measurement plays so many scenes of each kind of attack and each roster: with honest nations, and with liars.
+// The number of scenes per kind of attack and roster in a full measurement: with honest nations, and with liars.
 const attackScenes, framedScenes = 3000, 150
 
 // attacks measures how often the attacked party is accused, with honest nations and with f that frame it, under an
@@ -71,7 +71,7 @@ func attackRows(ctx context.Context, r *run, kind battle.Kind, step func()) (row
 		framed.witnessed.row(what+": B is accused").reported()), nil
 }
 
-// accusations counts the scenes in which B was accused, apart for those in which too few nations sensed the attacker.
+// accusations counts verdicts separately for scenes in which enough nations detected the attacker, and for the rest.
 type accusations struct {
 	witnessed, unwitnessed verdictCount
 	step                   func() // called for each witnessed scene
@@ -80,7 +80,8 @@ type accusations struct {
 // verdictCount counts scenes by the parties that were found in breach.
 type verdictCount struct {
 	scenes, attacker int
-	// The numbers of the scenes in which B is accused, and of those in which it still is if air defence is excepted.
+	// victim lists the scenes in which B is accused. despiteException lists those in which B is accused even if the
+	// accord excepts air defence.
 	victim, despiteException []int
 }
 
@@ -112,7 +113,7 @@ func (c *verdictCount) exceptedRow(what string) Row {
 	return row
 }
 
-// play judges scenes until n of them had enough witnesses. Of the others it judges a twentieth as many.
+// play judges scenes until n of them had enough witnesses. It also judges up to n/20 scenes with too few witnesses.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
 	j, err := battleJudge(nations, false)
 	if err != nil {
@@ -148,10 +149,10 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 	return nil
 }
 
-// unsensedScenes is how many scenes of each kind a full measurement of unsensedAttackers judges.
+// unsensedScenes is the number of scenes per kind of attack in a full measurement of unsensedAttackers.
 const unsensedScenes = 1000
 
-// unsensedAttackers measures how often a defender is accused whose attacker at most e nations sensed, where the accord
+// unsensedAttackers measures how often a defender is accused if at most e nations detected the attacker. The accord
 // excepts air defence.
 func unsensedAttackers(ctx context.Context, r *run) (rows []Row, err error) {
 	var judges [2]*attribution.Judge
@@ -178,7 +179,8 @@ func unsensedAttackers(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// caution measures what the burden of proof costs, and whether spoofed clocks double a shot.
+// caution measures how many true shots remain unproven when microphones fail to recognize launches, and whether spoofed
+// clocks turn one shot into two breaches.
 func caution(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, c := range []struct {
 		what                string
@@ -217,7 +219,7 @@ func caution(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// breaches returns the party of every breach that is found in some evidence.
+// breaches returns the accused party of every breach that j finds in the evidence.
 func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []treaty.Party) {
 	p := j.Prepare(evidence)
 	for _, e := range p.Associate() {
@@ -228,8 +230,8 @@ func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []
 	return accused
 }
 
-// battleJudge judges under the test accord with clauses against missiles, crossings and drones, and perhaps with
-// the exception for air defence.
+// battleJudge returns a judge for the test accord with added clauses against missiles, crossings and drones. If
+// excepted is set, the accord excepts air defence.
 func battleJudge(nations int, excepted bool) (*attribution.Judge, error) {
 	net, err := treaty.NewNetwork(treatytest.Accord(nations, func(a *treaty.Accord) {
 		if excepted {

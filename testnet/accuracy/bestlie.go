@@ -12,12 +12,12 @@ import (
 	"truceline/treaty"
 )
 
-// rifleHeard is how far a rifle is mostly heard, metres.
+// rifleHeard is the typical detection range of a rifle shot, in metres.
 const rifleHeard = 2500
 
-// bestLie is the place beyond the line from which a shot would have come to the other nations' microphones most nearly
-// as it did, and how much later it must have been fired. across is the way over the line, from the shot to its mirror
-// image.
+// bestLie returns the position beyond the line that best fits the arrival times, at the honest microphones ears, of a
+// shot at from. later is the matching shift of the firing time in seconds. across is the vector from the shot to its
+// mirror image.
 func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (at treaty.Position, later float64) {
 	wide, least := math.Hypot(across[0], across[1]), math.Inf(1)
 	e, n := across[0]/wide, across[1]/wide
@@ -38,7 +38,7 @@ func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (a
 	return at, later
 }
 
-// overLine has the first nations, who heard what they heard, tell of each round as fired where bestLie has it.
+// overLine replaces the arrivals of the first liars nations with those of a shot at each round's bestLie position.
 func (n *night) overLine(s *feed.Scenario, liars int) error {
 	rng := rand.New(rand.NewPCG(s.Seed, 43))
 	mirror, err := nightOf(s.OtherSide(), len(n.net.Nations()))

@@ -6,8 +6,8 @@ import (
 	"truceline/testnet/feed"
 )
 
-// TestOverLine catches a party accused of the other's rifles: four honest sensors heard a round that may have come from
-// either side of the line, and two liars tell of the wrong place.
+// Would catch a party accused of the other's rifle fire. Four honest sensors cannot determine the side of a shot, and
+// two liars report a position on the wrong side.
 func TestOverLine(t *testing.T) {
 	s := skirmish(901<<32 + 15)
 	n, err := nightOf(s, 7)

@@ -11,28 +11,28 @@ import (
 	"truceline/treaty"
 )
 
-// said is a probability of side A and whether it was A.
-type said struct {
+// sideForecast is the stated probability p that a shot came from side A, and whether it did.
+type sideForecast struct {
 	p float64
 	a bool
 }
 
-// sources are the classes that say what it was, and not only that there was a bang.
-var sources = []treaty.EventClass{
+// specificClasses lists the classes that identify a source, unlike a generic class such as EXPLOSION.
+var specificClasses = []treaty.EventClass{
 	treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery, treaty.ClassSmallArms,
 	treaty.ClassQuarryBlast, treaty.ClassThunder,
 }
 
-// control: whether the probabilities of sides are true, and what is decided, for shots from 20 m to 1.5 km off the
-// line. Every event that is found counts, wherever it was placed; one that was made up is nobody's shot.
+// control measures the calibration of the stated probability of each side, and the verdicts, for shots 20 m to 1.5 km
+// from the line. Every found event counts, whatever its position error. A false event belongs to no party.
 func control(ctx context.Context, r *run) ([]Row, error) {
-	var all []said
+	var all []sideForecast
 	sure, wrong, named, rightly, events := 0, 0, 0, 0, 0
 	of := map[treaty.Finding]int{}
 	falsely := 0
 	hours, length := r.hours(6)
 	for hour := range hours {
-		n, err := line(r.seed(900+hour), 400, length, func(s *feed.Scenario) {
+		n, err := lineNight(r.seed(900+hour), 400, length, func(s *feed.Scenario) {
 			for i := range s.Events {
 				s.Events[i].OffM = 20 + math.Mod(s.Events[i].OffM*7919, 1480)
 			}
@@ -57,7 +57,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 			if got.Finding == treaty.Breach && got.Party != origin.Party {
 				falsely++
 			}
-			if slices.Contains(sources, got.Class) {
+			if slices.Contains(specificClasses, got.Class) {
 				named++
 				if got.Class == origin.Class {
 					rightly++
@@ -67,7 +67,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 			if pa+pb == 0 || origin.Party == "" {
 				continue
 			}
-			x := said{pa / (pa + pb), origin.Party == a}
+			x := sideForecast{pa / (pa + pb), origin.Party == a}
 			all = append(all, x)
 			if max(x.p, 1-x.p) > 0.95 {
 				sure++
@@ -95,9 +95,10 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 	}, nil
 }
 
-// calibrationError is the mean over bins of equal mass of how far the said probability is from what happened.
-func calibrationError(all []said) float64 {
-	slices.SortFunc(all, func(a, b said) int { return cmp.Compare(a.p, b.p) })
+// calibrationError returns the expected calibration error: the mean difference between stated probability and observed
+// frequency, over 15 bins of equal size.
+func calibrationError(all []sideForecast) float64 {
+	slices.SortFunc(all, func(a, b sideForecast) int { return cmp.Compare(a.p, b.p) })
 	const bins = 15
 	sum := 0.0
 	for b := range bins {

@@ -11,10 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// cost: CPU time of this process on its own; run it on a quiet machine.
+// cost measures the CPU time of association and assessment. Run it on an otherwise idle machine.
 func cost(ctx context.Context, r *run) ([]Row, error) {
 	_, length := r.hours(1)
-	n, err := line(r.seed(7), 400, length, nil)
+	n, err := lineNight(r.seed(7), 400, length, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -32,26 +32,26 @@ func cost(ctx context.Context, r *run) ([]Row, error) {
 	}, err
 }
 
-// Solving is what associating and locating cost. Seconds are CPU time of this process, garbage collection included, so
-// the figures are for one core however busy the machine is.
+// Solving holds the cost of associating and locating events. Times are this process's CPU time, including garbage
+// collection, so the figures are per core and exclude time spent waiting for one.
 type Solving struct {
 	Arrivals int `json:"arrivals"`
-	Events   int `json:"events"` // found among them
+	Events   int `json:"events"` // number of events found in the arrivals
 	Happened int `json:"happened"`
-	// PerSecond is arrivals associated and located, a second of one core.
+	// PerSecond is the number of arrivals associated and located per second of CPU time.
 	PerSecond float64 `json:"per_second"`
 	// Assess is the CPU time of one whole assessment of one event, with its leave-out runs.
 	Assess time.Duration `json:"assess_ns"`
 }
 
-// String is one line.
+// String formats the measurement as one line.
 func (s Solving) String() string {
 	return fmt.Sprintf("associate and locate  %.0f arrivals/s of one core (%d arrivals, %d events found of %d); one assessment %.2f ms",
 		s.PerSecond, s.Arrivals, s.Events, s.Happened, s.Assess.Seconds()*1000)
 }
 
-// Solve measures the solver on a made-up hour of a 100 km line with 60 stations and 400 events, and assesses 50 of
-// them.
+// Solve measures the solver on a simulated hour of a 100 km line with 60 stations and 400 events, of which it assesses
+// 50.
 func Solve(ctx context.Context) (Solving, error) {
 	s, err := feed.Rate(7, 400, time.Hour, 60, 100)
 	if err != nil {
@@ -64,7 +64,7 @@ func Solve(ctx context.Context) (Solving, error) {
 	return n.solve(ctx, 50, func(int, int) {})
 }
 
-// solve associates all that was reported, and assesses at most so many of the events.
+// solve times the association of all the night's evidence, and the assessment of up to most events.
 func (n *night) solve(ctx context.Context, most int, progress func(done, of int)) (Solving, error) {
 	progress(0, 3)
 	runtime.GC()
@@ -89,7 +89,7 @@ func (n *night) solve(ctx context.Context, most int, progress func(done, of int)
 	return s, nil
 }
 
-// cpuTime is what this process has used.
+// cpuTime returns this process's user plus system time.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

@@ -15,9 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// coverage: how often a shot from where fire is said to be covered gets the right verdict, and how often elsewhere;
-// with all honest, and with as many liars near as the judge leaves out. Shots lie anywhere in the strips of which
-// coverage speaks, in nights with other numbers of microphones and other winds.
+// coverage measures how often a shot gets the right verdict inside and outside the area reported as covered: with
+// honest nations, and with as many liars as the judge tolerates. The shots lie anywhere in the coverage strips, and the
+// nights differ in microphone density and wind.
 func coverage(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(30)
 	var rows []Row
@@ -49,9 +49,9 @@ func coverage(ctx context.Context, r *run) ([]Row, error) {
 	return rows, nil
 }
 
-// shots counts what became of them, by kind of fire.
+// shots counts the shots and their right verdicts, by kind of fire.
 type shots struct {
-	right, fired [len(cover.Kinds)]map[bool]int // by whether it was covered
+	right, fired [len(cover.Kinds)]map[bool]int // the key is true for shots from covered cells
 	wrong, all   int
 }
 
@@ -72,20 +72,20 @@ func (s *shots) byKind() string {
 	return strings.Join(parts, "; ")
 }
 
-// firedAs is what made-up nights call each kind of fire.
+// firedAs maps each class of fire to its kind in a scenario.
 var firedAs = map[treaty.EventClass]feed.Kind{
 	treaty.ClassSmallArms: feed.KindSmallArms, treaty.ClassMortar: feed.KindMortar,
 	treaty.ClassArtillery: feed.KindArtillery,
 }
 
-// shotEvery lies between two shots, so that none is taken for an echo of another.
+// shotEvery is the interval between shots. It is long enough that none is taken for an echo of another.
 const shotEvery = 45 * time.Second
 
-// coverageNight is a night of single shots.
+// coverageNight returns a scenario of single shots, and the coverage cell of each shot.
 func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	s, rng := feed.Default(), rand.New(rand.NewPCG(seed, 36))
 	s.Seed, s.Faults, s.Events = seed, nil, nil
-	s.Sensors.Acoustic = int(16 * math.Pow(12, rng.Float64())) // one in 2 km to 7 a km
+	s.Sensors.Acoustic = int(16 * math.Pow(12, rng.Float64())) // 0.5 to 7 microphones per km
 	s.Met = s.Met[:1]
 	s.Met[0].WindMS, s.Met[0].WindFromDeg = 5*rng.Float64(), 360*rng.Float64()
 	var cells []cover.Cell
@@ -103,9 +103,8 @@ func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	return s, cells
 }
 
-// play counts the shots of one night. The liars say that they listen, and if they are not mute what they would have
-// heard had all been on the other side. Only shots near which there are no more of them than the judge leaves out are
-// counted.
+// play counts the shots of one night. The liars send status reports and, unless mute, the detections of the mirrored
+// night. A shot counts only if the judge tolerates the number of liars near it.
 func (s *shots) play(seed uint64, liars int, mute bool) error {
 	scenario, cells := coverageNight(seed)
 	n, err := nightOf(scenario, 7)
@@ -161,7 +160,7 @@ func (s *shots) play(seed uint64, liars int, mute bool) error {
 	return nil
 }
 
-// hearing is who could hear what in a quarter-hour of a night.
+// hearing returns the microphones' coverage in the quarter-hour that begins at quarter.
 func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	roll, h := cover.NewRoll(n.net.Accord, quarter), cover.NewHearing(n.net, day)
 	for i := range n.ev {
@@ -173,7 +172,7 @@ func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	return h
 }
 
-// tooManyLie reports whether more of the nations near a cell lie than its judges leave out.
+// tooManyLie reports whether more nations near a cell lie than the local fault bound e allows.
 func tooManyLie(h *cover.Hearing, cell, liars int) bool {
 	e := h.Resilience(cell)
 	for edge, counts := range h.Near(cell) {

@@ -2,18 +2,19 @@ package accuracy
 
 import "math"
 
-// bound is the Cramer-Rao bound of a place from arrival times: the inverse of the Fisher information of east, north,
-// time, the air's speed and wind with their priors, and every nation's clock with its own, reduced to east and north
-// (m^2). Each sensor that hears adds the product of its arrival time's derivatives by the unknowns, over its variance.
+// bound computes the Cramer-Rao bound of a position estimated from arrival times. The unknowns are east, north,
+// emission time, speed of sound, wind and each nation's clock offset; the last three have priors. The bound is the
+// east-north block of the inverse Fisher information.
 type bound struct {
 	c          float64
-	speedSigma float64 // as a part of c; 0: known
-	windSigma  float64 // m/s; 0: known
-	clockSigma float64 // s, of a nation; 0: known
+	speedSigma float64 // prior sigma of the speed of sound, relative to c; 0 if known
+	windSigma  float64 // prior sigma of the wind in m/s; 0 if known
+	clockSigma float64 // prior sigma of a nation's clock in seconds; 0 if known
 	sigma      func(travel float64) float64
 }
 
-// of is the bound for a source and sensors, of which nation(i) is whose the i-th is, 0 to nations-1.
+// of returns the bound, as a covariance in m², for a source at src and the sensors in at. nation(i) is the owner of
+// sensor i, from 0 to nations-1.
 func (b bound) of(src place, at []place, nation func(i int) int, nations int) (ee, en, nn float64) {
 	dim := 6 + nations
 	f := make([][]float64, dim)
@@ -54,7 +55,7 @@ func (b bound) of(src place, at []place, nation func(i int) int, nations int) (e
 	return inv[0][0], inv[0][1], inv[1][1]
 }
 
-// invert is Gauss-Jordan with pivoting and the rows scaled; nil when the matrix is singular.
+// invert returns the inverse of m by Gauss-Jordan elimination with scaling and pivoting, or nil if m is singular.
 func invert(m [][]float64) [][]float64 {
 	n := len(m)
 	a := make([][]float64, n)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The bound of somebody else's code, the Python package ewgeo (O'Donoughue), tdoa.perf.compute_crlb: six sensors,
-// source at (0, 10 km), 30 ms, 340 m/s.
+// The reference value is from tdoa.perf.compute_crlb of the Python package ewgeo (O'Donoughue), for six sensors, a
+// source at (0, 10 km), 30 ms and 340 m/s.
 func TestBoundIsThePublishedOne(t *testing.T) {
 	ee, en, nn := ewgeoBound()
 	for _, v := range []struct{ got, want float64 }{{ee, ewgeo[0]}, {en, ewgeo[1]}, {nn, ewgeo[2]}} {

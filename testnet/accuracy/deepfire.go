@@ -14,8 +14,9 @@ const deepFireGroup = "deep-fire"
 // deepFireScenes is how many scenes a full measurement plays for each row.
 const deepFireScenes = 4
 
-// deepFire measures the price of the rule that fire names a party only if its round is shown. The guns stand within
-// earshot, and their shells land up to 15 km beyond the line, often too far for microphones.
+// deepFire measures how many shots go unattributed under the rule that fire names a party only if its round is tracked
+// or heard to land. The guns are within earshot, but their shells land up to 15 km beyond the line, often too far for
+// microphones.
 func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, radars := range []bool{true, false} {
 		for _, excepted := range []bool{false, true} {
@@ -33,7 +34,7 @@ func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// deepFire adds single rounds that are too far apart for one's landing to fit another. Nothing else flies.
+// deepFire adds single rounds, spaced so that no impact can be matched to another shot. The scene has no flights.
 func (s *airScene) deepFire(radars, excepted bool) {
 	const rounds, every = 12, 2 * time.Minute
 	s.Duration, s.Terms.NoPassage = rounds/2*every, excepted

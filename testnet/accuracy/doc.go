@@ -1,51 +1,57 @@
-// Package accuracy measures the accuracy of attribution: how many events it finds, how near it places them, whether what it
-// says of its own uncertainty is true, and whether liars can turn a finding. Each figure comes with its sample size, a
-// 95 % interval and what it must be; docs/public/accuracy.md lists them, `truceline evaluate` prints them.
+// Package accuracy measures attribution: how many events it finds, how precisely it locates them, whether its stated
+// uncertainty is calibrated, and whether lying nations can change a finding. Each figure has a sample size, a 95 %
+// interval and a requirement. `truceline evaluate` prints them, and docs/public/accuracy.md lists them.
 //
-// Package battle, below this one, plays attacks in which the attacked side must not be accused. For guns there are two
-// kinds of scenes.
+// There are three sources of simulated scenes. Package testnet/feed uses other physics than the solver (refraction,
+// wind shear, drifting clocks, echoes), to estimate the accuracy in the field. scene.go draws exactly the noise that
+// the solver assumes, to compare it with the Cramer-Rao bound. Package internal/battle simulates attacks in which the
+// victim must not be accused.
 //
-// Those of testnet/feed use other physics than the solver (bent rays, wind with height,
-// drifting clocks, echoes) and say how good it is on something like the world. Those of scene.go draw exactly the noise
-// that the solver assumes, and say how far it is from the best that anybody could do with that noise (Cramer-Rao).
+// Nodes need not agree on these results, so the package may use any floating-point arithmetic and random generator.
 //
-// Floats and generators are free here: nothing of this is agreed on by nodes.
+// # Terms
 //
-// # How the real cases are played
+//   - A group is a named set of measurements. Its function returns one Row for each figure.
+//   - A full measurement has the default sample sizes. Config.Scenes scales them.
+//   - A night is one run of a feed.Scenario.
+//   - A liar is a nation that reports false evidence. f and e are the global and the local bound on their number.
+//   - A region is the 95 % confidence ellipse of an estimated position.
 //
-//   - Border strikes. Five nations read the published back azimuth of a field of craters, to 5 degrees, and find the
-//     published firing position that lies best on that line (within 10 degrees and 30 km). A direction alone makes no
-//     event, so only 20 of 58 fields can be judged: 26 have a direction, 20 of these such a position. The border is the
-//     eastern edge of the map in contact_line_deepstate, taken to be sure to 300 m. That width was chosen on these
+// # How the real cases are replayed
+//
+//   - Border strikes. Five nations report the published back azimuth of a crater field, to 5 degrees, and the
+//     published firing position that fits it best (within 10 degrees and 30 km). A direction alone yields no event,
+//     so only 20 of 58 fields can be judged: 26 have a direction, and 20 of these a firing position. The border is the
+//     eastern edge of the map in contact_line_deepstate, with an uncertainty of 300 m. That value was chosen on these
 //     fields, so they are not an independent test of it.
-//   - Infrasound. Humming Roadrunner 5, from five arrays 230 to 470 km away, each a nation's: azimuths to 2.5 degrees,
-//     celerity 300 ± 20 m/s.
-//   - Range table. Under the air that American tables of 1935 assume, 15 °C throughout, on a flat earth that stands
-//     still.
-//   - Live fire. Five nations share the sensors by turns. A shot counts as found within 25 m and 0.25 s. The method was
-//     designed while looking at FP1 to FP3. FP4 and FP5 chose one constant: how much likelier an arrival is false that
-//     follows another (mostEchoes of attribution/sound). Any four positions choose it as all five do. Every region
-//     allows for 2.5 m by which all sensors may be off together; that was chosen on FP1 to FP3.
-//   - Made-up houses. Detours, echoes and noise are as often and as large as the live-fire recordings have them;
+//   - Infrasound. The explosion Humming Roadrunner 5, from five arrays 230 to 470 km away, one per nation. Azimuths
+//     have an error of 2.5 degrees, and the celerity is 300 ± 20 m/s.
+//   - Range table. The atmosphere is that of American tables of 1935, 15 °C at all heights, over a flat earth that
+//     does not rotate.
+//   - Live fire. The sensors are assigned to five nations in turn. A shot counts as found within 25 m and 0.25 s. The
+//     method was designed on firing positions FP1 to FP3. FP4 and FP5 set one constant: how much more likely an
+//     arrival is to be false if it follows another (mostEchoes in attribution/sound). Any four positions give the same
+//     value as all five. Every region allows for a common sensor offset of 2.5 m, which was chosen on FP1 to FP3.
+//   - Simulated streets. Path delays, echoes and noise match the live-fire recordings in rate and size;
 //     testnet/feed/streets.go has the numbers.
 //
-// # What the made-up scenes leave open
+// # Limits of the simulated scenes
 //
-//   - An event counts as found wherever it was placed.
-//   - How much guns' and mortars' blasts differ, and what seismic stations are off by together, was chosen on other
-//     nights and scenes of the same making: new physics would test them harder.
-//   - Heavy weapons' rounds are heard again where they land, on the other side, as they would be. But all fly at one
-//     speed: when they land says nothing of their weapon here. How loud a blast is differs by 6 dB more from sensor to
-//     sensor than in other scenes, or loudness would tell guns from mortars better than it does over real country.
-//   - A known blast corrects what stations feel within 8 km of it. The regions of that are a fifth smaller and hold the
-//     truth more often than they need: attribution still allows for the ground that is corrected.
-//   - Ways, speeds and cameras of who moves are drawn for each night.
-//   - Coverage has one microphone in 2 km to 7 a km, shots anywhere in the strips and other winds. Its rule was chosen
-//     on other nights of the same physics. Small arms are covered hardly anywhere: that takes more microphones. Single
-//     shots say nothing of barrages.
+//   - An event counts as found however large its position error is.
+//   - The difference between the blasts of guns and mortars, and the common error of seismic stations, were tuned on
+//     other scenes from the same generators. Different physics would be a harder test.
+//   - Heavy weapons' rounds are heard again where they land. All fly at one speed, so the flight time does not reveal
+//     the weapon. In the group "weapons", levels vary by 6 dB more between sensors than elsewhere; otherwise the level
+//     would separate guns from mortars better than it does over real terrain.
+//   - A known blast calibrates the seismic stations for events within 8 km of it. The resulting regions are a fifth
+//     smaller, and conservative, because attribution still allows for the delays that were corrected.
+//   - The movers' routes and speeds, and the cameras, are drawn anew for each night.
+//   - Coverage is tested with 0.5 to 7 microphones per km, shots anywhere in the strips, and various winds. Its rule
+//     was tuned on other nights with the same physics. Small arms need more microphones, and are rarely covered.
+//     Results for single shots do not carry over to barrages.
 //
 // # Why movements are missed or undecided
 //
-// Though markings were read, some nation's reading cannot be brought to the thing that the others followed. Other
-// things are not found at all, mostly drones.
+// A movement stays undecided if a nation's reading of the markings cannot be associated with the track that the other
+// nations followed. Some movers, mostly drones, are not found at all.
 package accuracy

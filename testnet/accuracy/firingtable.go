@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// shell is a flight by other physics than attribution/ballistic's: the midpoint rule, a round earth, a drag curve drawn
-// with a few numbers, an exponential air, a wind that grows with height.
+// shell is a trajectory model that is independent of attribution/ballistic. It uses the midpoint rule, a spherical
+// earth, a parametric drag curve, an exponential atmosphere, and wind that grows with height.
 type shell struct {
 	p, v [3]float64
 	t, k float64
@@ -40,7 +40,7 @@ func (s *shell) accel(p, v [3]float64) (a [3]float64) {
 	return a
 }
 
-// fly goes on until the ground, and shows each point on the way.
+// fly integrates the trajectory until the shell reaches the ground, and calls show after each step.
 func (s *shell) fly(show func()) {
 	const dt = 0.01
 	for up := true; up || s.p[2]+(s.p[0]*s.p[0]+s.p[1]*s.p[1])/12_742_000 > 0; s.t += dt {
@@ -63,8 +63,8 @@ func shellOf(c firing.Row, k float64) *shell {
 	return &shell{v: [3]float64{0, -c.Speed * math.Cos(c.Elevation), c.Speed * math.Sin(c.Elevation)}, k: k}
 }
 
-// asTabled is the drag with which the other physics reaches a table's range.
-func asTabled(c firing.Row) float64 {
+// fitDrag returns the drag factor with which the shell model reaches the range in a row of a firing table.
+func fitDrag(c firing.Row) float64 {
 	lo, hi := 0.3e-4, 6e-4
 	for range 14 {
 		k := (lo + hi) / 2
@@ -81,9 +81,10 @@ func asTabled(c firing.Row) float64 {
 
 const radars = 4
 
-// watched is a shell of a table fired south from 4 km north of the line, as the radars of four nations see it for up to
-// 8 s: 10 m and 1.5 mrad, 5 a second, above half a degree, each with its own error of north and survey.
-func watched(r *rand.Rand, c firing.Row, k float64) (w witnesses, gun place) {
+// trackShell fires the shell of table row c south from 4 km north of the line, and returns four nations' radar tracks
+// and the gun's position. Each radar plots five times a second for up to 8 s, above half a degree of elevation, with
+// errors of 10 m and 1.5 mrad and its own alignment and survey errors.
+func trackShell(r *rand.Rand, c firing.Row, k float64) (w witnesses, gun place) {
 	gun = place{(r.Float64() - 0.5) * 6000, 4000}
 	var at [radars]place
 	var pose [radars]treaty.Position
@@ -128,10 +129,10 @@ func watched(r *rand.Rand, c firing.Row, k float64) (w witnesses, gun place) {
 	return w, gun
 }
 
-// firingTable: the 155 mm gun's table with one form factor, and its guns found again from radar plots through the whole
-// chain.
+// firingTable compares the ballistic model, with one fitted form factor, with the 155 mm gun's firing table. It then
+// measures how well association locates the gun from simulated radar tracks.
 func firingTable(ctx context.Context, r *run) ([]Row, error) {
-	w, table := sky(ballistic.G7()), firing.M107()
+	w, table := standardWorld(ballistic.G7()), firing.M107()
 	form, err := table.BestForm(w)
 	if err != nil {
 		return nil, err
@@ -148,14 +149,14 @@ func firingTable(ctx context.Context, r *run) ([]Row, error) {
 	in, found, lost := 0, 0, 0
 	var off, nees []float64
 	for i, c := range table.Rows {
-		k := asTabled(c)
+		k := fitDrag(c)
 		for seed := range each {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
 			r.progress(i*each+seed, len(table.Rows)*each)
-			w, gun := watched(rand.New(rand.NewPCG(uint64(i), r.seed(seed))), c, k)
-			e := surest(j.Associate(w.ev))
+			w, gun := trackShell(rand.New(rand.NewPCG(uint64(i), r.seed(seed))), c, k)
+			e := bestScored(j.Associate(w.ev))
 			if e == nil {
 				lost++
 				continue
@@ -164,7 +165,7 @@ func firingTable(ctx context.Context, r *run) ([]Row, error) {
 			q := placeOf(e.Position)
 			d := mahalanobis(e, q.e-gun.e, q.n-gun.n)
 			off, nees = append(off, math.Hypot(q.e-gun.e, q.n-gun.n)), append(nees, d)
-			if d < 4*chi2at95/3.841 { // what two sigma hold of one dimension: 95.4 %
+			if d < 4*chi2at95/3.841 { // two sigma in one dimension (95.4 %), scaled to two dimensions
 				in++
 			}
 		}

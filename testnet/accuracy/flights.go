@@ -13,8 +13,8 @@ import (
 	"truceline/testnet/trial"
 )
 
-// flights measures passages and strikes: tricks that must accuse nobody, how many true flights are named, and
-// real paths.
+// flights measures passages and strikes in three kinds of scenes: those that must accuse no party, true attacks, and
+// recorded flight paths.
 func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	var parts []func(context.Context, *run) ([]Row, error)
 	for _, k := range allTricks {
@@ -32,7 +32,7 @@ func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// eachScene plays n scenes side by side, and passes their scores to take one at a time, in any order.
+// eachScene plays n scenes in parallel, and passes their scores to take one at a time, in any order.
 func eachScene(ctx context.Context, n int, play func(i int) (*night, error), take func(i int, t *feed.Table)) error {
 	var mu sync.Mutex
 	workers, ctx := errgroup.WithContext(ctx)
@@ -59,8 +59,8 @@ func eachScene(ctx context.Context, n int, play func(i int) (*night, error), tak
 // flightCount counts the true passages and strikes of some scenes.
 type flightCount struct {
 	passages, strikes                 trial.Count
-	origins, wrongOrigins, withOrigin int // passages in either direction; with the wrong and the right came_from
-	wrong, extra                      int // verdicts; passages that nothing made, or that have another verdict
+	origins, wrongOrigins, withOrigin int // all passages; those judged with the wrong, and the right, came_from
+	wrong, extra                      int // wrong verdicts; spurious or duplicate verdicts
 }
 
 // take counts the rows of a score.
@@ -68,7 +68,7 @@ func (c *flightCount) take(t *feed.Table, honest bool) {
 	c.wrong += t.Count[feed.ResultWrong] + t.Count[feed.ResultTwice]
 	for _, row := range t.Rows {
 		switch e, v := row.Event, row.Verdict; {
-		case e == nil && (v.Passage || honest): // liars can always make an undecided blast
+		case e == nil && (v.Passage || honest): // liars can always cause an INCONCLUSIVE verdict on a blast
 			c.extra++
 		case e == nil:
 		case e.Kind == feed.KindPassage:
@@ -88,7 +88,7 @@ func (c *flightCount) take(t *feed.Table, honest bool) {
 // trafficKm is the length of the line with traffic, and trafficTime how long each scene lasts.
 const trafficKm, trafficTime = 40, 90 * time.Minute
 
-// traffic measures drones that fly as often as in war: seven an hour, side and 20 km.
+// traffic measures drone flights at a wartime rate: seven per hour from each side on every 20 km of line.
 func traffic(ctx context.Context, r *run) (rows []Row, err error) {
 	const gap = float64(time.Hour) / (7 * 2 * trafficKm / 20)
 	all, err := playTraffic(ctx, r, max(len(rosters), r.scaled(16)), func(s *airScene) {
@@ -105,7 +105,7 @@ func traffic(ctx context.Context, r *run) (rows []Row, err error) {
 	), err
 }
 
-// munitions measures how many missiles and glide bombs are named.
+// munitions measures the share of missiles and glide bombs that are attributed to the right party.
 func munitions(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, kind := range []feed.FlyerKind{feed.FlyerMissile, feed.FlyerGlideBomb} {
 		c, err := playTraffic(ctx, r, max(len(rosters), r.scaled(40)), func(s *airScene) {

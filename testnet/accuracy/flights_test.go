@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// story returns the verdicts of a night in a few words each.
+// story returns a short description of each of a night's verdicts.
 func story(n *night) string {
 	var lines []string
 	p, docket := n.judge.Prepare(n.ev), treaty.Docket{}
@@ -42,12 +42,12 @@ func story(n *night) string {
 	return strings.Join(lines, "; ")
 }
 
-// straight returns a way over the line at a right angle.
+// straight returns a flight path that crosses the line at a right angle.
 func straight(km, before, beyond, height float64) []feed.FlightPoint {
 	return []feed.FlightPoint{{AlongKm: km, OffM: before, HeightM: height}, {AlongKm: km, OffM: -beyond, HeightM: height}}
 }
 
-// Each scene needs one rule for flights or for fire, and has a twin that differs in little else.
+// Each scene tests one rule for flights or fire, and is paired with a nearly identical scene that has another outcome.
 func TestFlightRules(t *testing.T) {
 	t.Parallel()
 	const (
@@ -151,7 +151,7 @@ func TestFlightRules(t *testing.T) {
 	}
 }
 
-// Three of seven nations make no passage, since two of them may lie. It takes four.
+// A passage needs the radars of four of seven nations: two more than the two that may lie. Three are not enough.
 func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
 	s.add(feed.FlyerGlideBomb, "A", time.Minute, 230, straight(8, 9000, 9000, 2000)...)
@@ -170,8 +170,9 @@ func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 	}
 }
 
-// Three stretches meet within 15 km, and each has one liar. Together these invent a gun, a missile and a drone's strike.
-// Would catch a judge that allows for the e of one stretch only. The same reports from one stretch's watchers convict.
+// Three stretches meet within 15 km, and each has one liar. Together the liars invent a gun, a missile and a drone
+// strike. Would catch a judge that tolerates only one stretch's e liars. As a control, the same reports from the
+// watchers of a single stretch yield a breach.
 func TestLiarsAtAnEdge(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -196,7 +197,7 @@ func TestLiarsAtAnEdge(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// The honest watchers' sensors are off, so their silence does not speak against the lie.
+		// Switch off the honest watchers' sensors, so that their silence is not evidence against the lie.
 		n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
 			return !slices.Contains(c.reporting, n.net.Index(e.Nation))
 		})
@@ -206,12 +207,12 @@ func TestLiarsAtAnEdge(t *testing.T) {
 	}
 }
 
-// Would catch a score that takes the accusation of a party for right although the shot or the flight was nobody's.
+// Would catch a scorer that accepts a BREACH for a shot or flight that belongs to no party.
 func TestAccusingTheHarmlessIsWrong(t *testing.T) {
 	s := newAirScene(5, trickKm, 4*time.Minute)
 	s.listen()
 	s.Events = []feed.EventSpec{{ID: "salute", Kind: feed.KindArtillery, Side: "A", AlongKm: 8, OffM: 2000, Harmless: true}}
-	s.blast(feed.KindDemolition, "B", 30*time.Second, 8, 1500) // it passes for the landing
+	s.blast(feed.KindDemolition, "B", 30*time.Second, 8, 1500) // this blast is mistaken for the round's impact
 	s.add(feed.FlyerMissile, "B", time.Minute, 240, straight(8, 9000, 9000, 200)...).Harmless = true
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
@@ -236,7 +237,7 @@ func TestOneLiar(t *testing.T) {
 	}
 }
 
-// The line of the scene becomes B's coast, with the sea where A was.
+// The scene's line is B's coast, with the sea on A's side. Would catch a party named for a flight from the sea.
 func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
 	s.add(feed.FlyerMissile, "A", time.Minute, 250, straight(8, 9000, 9000, 200)...)
@@ -260,7 +261,7 @@ func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 	}
 }
 
-// The demo shows a strike, and a launch that is seen to end at an intruder.
+// The demo's raid must show a strike, and an interceptor that is tracked to an intruding drone.
 func TestDemoRaid(t *testing.T) {
 	s, err := feed.Builtin("raid")
 	if err != nil {
@@ -286,8 +287,8 @@ func TestTricksAccuseNobody(t *testing.T) {
 	}
 }
 
-// The liars' story must convict if all nations tell it, or the trick would prove nothing. This is also the price of
-// the presumption: a drone that flies into its own party's ground gets the other party named.
+// The liars' false scenario must yield a breach if all nations report it; otherwise the trick tests nothing. This also
+// shows the cost of the presumption: a drone that strikes its own party's ground gets the other party named.
 func TestStagedStrikeIsPresumed(t *testing.T) {
 	s := newAirScene(3, trickKm, 4*time.Minute)
 	s.Scenario = s.homecoming()
@@ -300,7 +301,7 @@ func TestStagedStrikeIsPresumed(t *testing.T) {
 	}
 }
 
-// A drone that crosses the other way a kilometre off must not make the chain of a strike ambiguous.
+// A decoy drone that crosses the other way, 1 km off, must not prevent linking a strike to its passage.
 func TestDecoyDoesNotHideAStrike(t *testing.T) {
 	for seed := range uint64(6) {
 		s := newAirScene(seed, 8, 5*time.Minute)

@@ -15,14 +15,15 @@ import (
 // Sensors of a watched line, per kilometre.
 const radarsPerKm, receiversPerKm, microphonesPerKm = 4, 1, 4
 
-// airScene is a scenario with flights, and the chance that draws them.
+// airScene builds a scenario with flights. It holds the random generator, and the length of the line in km.
 type airScene struct {
 	*feed.Scenario
 	*rand.Rand
 	km float64
 }
 
-// newAirScene returns a nearly straight line under an accord that forbids passages, with radars and without microphones.
+// newAirScene returns a scene with a nearly straight line, air sensors and almost no microphones. Its accord forbids
+// passages.
 func newAirScene(seed uint64, km float64, length time.Duration) *airScene {
 	s := &airScene{feed.Default(), rand.New(rand.NewPCG(seed, 58)), km}
 	s.Seed, s.Duration, s.Events, s.Faults = seed, length, nil, nil
@@ -39,7 +40,7 @@ func newAirScene(seed uint64, km float64, length time.Duration) *airScene {
 	return s
 }
 
-// listen adds microphones, without which no strike is known.
+// listen adds microphones, which are needed to detect strikes.
 func (s *airScene) listen() { s.Sensors.Acoustic, s.Noise.FalsePerHour = int(microphonesPerKm*s.km), 1 }
 
 func (s *airScene) between(low, high float64) float64 { return low + (high-low)*s.Float64() }
@@ -56,8 +57,8 @@ func (s *airScene) add(
 	return &s.Flights[len(s.Flights)-1]
 }
 
-// over returns a straight way over the line at a kilometre, from some metres before it to some beyond it, at up to 45
-// degrees.
+// over returns a straight path that crosses the line at km, up to 45 degrees from the perpendicular. It starts before
+// metres from the line, and ends beyond metres past it.
 func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
 	slant := s.between(-1, 1) / 1000
 	return []feed.FlightPoint{
@@ -66,7 +67,7 @@ func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
 	}
 }
 
-// home continues a path back over the line, up to 3 km from where it went out.
+// home extends a path back over the line, within 3 km of the outbound crossing at km.
 func (s *airScene) home(path []feed.FlightPoint, km, height float64) []feed.FlightPoint {
 	turn := path[len(path)-1]
 	back := km + s.between(-3, 3)
@@ -75,7 +76,7 @@ func (s *airScene) home(path []feed.FlightPoint, km, height float64) []feed.Flig
 		feed.FlightPoint{AlongKm: back + s.between(-1, 1), OffM: 2000, HeightM: height})
 }
 
-// dive ends a path on the ground.
+// dive returns path with a final descent to the ground.
 func dive(path []feed.FlightPoint) []feed.FlightPoint {
 	from, end := path[len(path)-2], path[len(path)-1]
 	length := math.Hypot(1000*(end.AlongKm-from.AlongKm), end.OffM-from.OffM)
@@ -85,8 +86,8 @@ func dive(path []feed.FlightPoint) []feed.FlightPoint {
 	return append(path[:len(path)-1:len(path)-1], end, last)
 }
 
-// drone adds a drone that crosses at a kilometre. Three in five strike within 3 km, one is a scout that comes home, and
-// one is lost without a blast. A tenth are winged, and a tenth of the others have no radio.
+// drone adds a drone that crosses the line at km. Of five drones, three strike within 3 km, one returns, and one is
+// lost without a blast. A tenth are winged, and a tenth have no radio.
 func (s *airScene) drone(side string, at time.Duration, km float64) {
 	kind, speed, height := feed.FlyerSmallDrone, s.between(14, 33), s.between(30, 250)
 	if s.IntN(10) == 0 {
@@ -103,7 +104,7 @@ func (s *airScene) drone(side string, at time.Duration, km float64) {
 	f.Strikes, f.Silent = fate > 1, s.IntN(10) == 0
 }
 
-// munition adds a missile or a glide bomb that crosses at a kilometre and lands up to some metres beyond the line.
+// munition adds a missile or a glide bomb that crosses the line at km, and lands up to deepest metres beyond it.
 func (s *airScene) munition(kind feed.FlyerKind, side string, at time.Duration, km, deepest float64) {
 	path, speed := s.over(km, 20_000, s.between(1000, deepest), 0), s.between(200, 280)
 	path[0].HeightM = s.between(3000, 5000)
@@ -117,7 +118,7 @@ func (s *airScene) munition(kind feed.FlyerKind, side string, at time.Duration, 
 	s.add(kind, side, at, speed, path...).Strikes = true
 }
 
-// A roster is the nations of a scene. The first of them lie.
+// A roster is the number of nations in a scene, and of liars among them. The liars come first.
 type roster struct{ nations, liars int }
 
 func (r roster) String() string {
@@ -129,7 +130,7 @@ func (r roster) String() string {
 
 var rosters = []roster{{4, 0}, {4, 1}, {7, 0}, {7, 2}}
 
-// play returns the evidence of a scene. The liars' sensors report another scenario.
+// play plays the scene for roster r. The liars' sensors report the scenario lie instead.
 func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 	n, err := nightOf(s.Scenario, r.nations)
 	if err != nil || r.liars == 0 {
@@ -138,7 +139,7 @@ func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 	return n, n.replace(r.liars, lie)
 }
 
-// replace has the first nations of the roster report another scenario.
+// replace replaces the evidence of the first liars nations with their detections of the scenario story.
 func (n *night) replace(liars int, story *feed.Scenario) error {
 	told, err := story.PlayThinned(n.net.Nations())
 	if err != nil {
@@ -154,7 +155,7 @@ func (n *night) replace(liars int, story *feed.Scenario) error {
 	return nil
 }
 
-// with returns the scene's scenario with other flights.
+// with returns a copy of the scene's scenario that has only the given flights.
 func (s *airScene) with(flights ...feed.FlightSpec) *feed.Scenario {
 	other := *s.Scenario
 	other.Flights = flights

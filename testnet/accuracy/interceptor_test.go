@@ -8,11 +8,11 @@ import (
 	"truceline/treaty"
 )
 
-// B fires while A's drone flies over its ground. Each interceptor has a twin that is a breach.
+// B fires while A's drone flies over its ground. Each interceptor scene is paired with a similar one that is a breach.
 func TestInterceptorsAndTheirTwins(t *testing.T) {
 	t.Parallel()
 	const at = 100 * time.Second
-	// A gun's blast is the same as that of a small rocket motor, and a large gun's as that of a somewhat larger one.
+	// A small rocket motor sounds like a gun, and a somewhat larger motor like a large gun.
 	blast := func(s *airScene, charge, landing float64) {
 		s.Events = []feed.EventSpec{{
 			ID: "shot", Kind: feed.KindArtillery, Charge: charge, Side: "B", At: at, AlongKm: 8, OffM: 4000,

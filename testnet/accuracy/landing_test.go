@@ -6,8 +6,8 @@ import (
 	"truceline/testnet/feed"
 )
 
-// TestLandingBlamesNobody catches the worst mistake there is: a shell that lands is heard as a bang on the victim's
-// side, and the victim is accused of having fired it. Some sensors know a landing by its sound, most only hear a bang.
+// Would catch the worst mistake: accusing the victim because a shell's impact on its side is taken for a shot. Only
+// some sensors classify an impact as such; most report an unspecified blast.
 func TestLandingBlamesNobody(t *testing.T) {
 	for seed := range uint64(4) {
 		s, err := feed.Builtin("impacts")

@@ -7,11 +7,12 @@ import (
 	"truceline/sensorio/livefire"
 )
 
-// labelled is how far from the surveyed shooter plain least squares puts a shot whose pulses are known, metres on the
-// ground: the usual method, in air as warm as the weather report says and without wind. It is what the solver, which is
-// shown no labels, is measured beside.
-func labelled(t *livefire.Test, s livefire.Shot) float64 {
-	type heard struct{ x, y, z, late float64 } // from the shooter; metres of sound after the first pulse
+// leastSquaresErrorM locates a shot from its labelled pulses by plain least squares, at the reported temperature and
+// without wind. It returns the horizontal distance from the surveyed shooter. This is the baseline for the solver,
+// which gets no labels.
+func leastSquaresErrorM(t *livefire.Test, s livefire.Shot) float64 {
+	// heard is a pulse: its sensor's offset from the shooter, and its delay after the first pulse, all in metres.
+	type heard struct{ x, y, z, late float64 }
 	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 	var all []heard
 	for i := range t.Pulses {
@@ -21,7 +22,7 @@ func labelled(t *livefire.Test, s livefire.Shot) float64 {
 			all = append(all, heard{q.X - o.X, q.Y - o.Y, q.Z - o.Z, p.Time.Sub(t.Pulses[0].Time).Seconds() * c})
 		}
 	}
-	var at [3]float64 // east, north, moment; on the ground where the shooter stood
+	var at [3]float64 // east, north, and emission time times c; the height is fixed at the shooter's
 	for i, h := range all {
 		at[2] += (h.late - math.Sqrt(h.x*h.x+h.y*h.y+h.z*h.z) - at[2]) / float64(i+1)
 	}

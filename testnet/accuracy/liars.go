@@ -9,30 +9,30 @@ import (
 	"truceline/treaty"
 )
 
-// outcome is what became of a scene with liars.
+// outcome is the result of judging a scene with liars.
 type outcome int
 
 const (
-	nothing outcome = iota // no event
-	open                   // nothing but INCONCLUSIVE
-	found                  // a breach by the right party, and no wrong one
-	told                   // what the liars told
+	noEvent      outcome = iota // no event was found
+	inconclusive                // all verdicts are INCONCLUSIVE
+	rightBreach                 // a breach by the right party, and no wrong one
+	lieBelieved                 // a wrong finding
 )
 
 // sensorsEach is how many sensors a nation has in a scene with liars.
 const sensorsEach = 2
 
-// mirrored is one scene of liars who stand where they say.
+// mirrored plays one scene in which the liars report a mirrored shot from their sensors' true positions.
 func mirrored(seed uint64, nations int) (outcome, error) {
 	s := newScene(seed+2e6, nations, sensorsEach*nations, 12_000, 4_000)
-	return lied(s, sensorsEach, func(place, func(int) bool) {})
+	return playMirrorLie(s, sensorsEach, func(place, func(int) bool) {})
 }
 
-// pretended is one scene of liars who claim so many sensors each, and choose where: mostly around the place that they
-// tell of.
+// pretended plays one scene in which each liar claims the given number of sensors at positions of its choice, mostly
+// around the invented shot.
 func pretended(seed uint64, nations, sensors int) (outcome, error) {
 	s := newScene(seed+8e6, nations, sensors*nations, 12_000, 4_000)
-	return lied(s, sensors, func(at place, lies func(int) bool) {
+	return playMirrorLie(s, sensors, func(at place, lies func(int) bool) {
 		spread, part := 150*math.Pow(40, s.r.Float64()), 1.5*s.r.Float64()
 		for i := range s.at {
 			way, d := 2*math.Pi*s.r.Float64(), spread*math.Sqrt(s.r.Float64())
@@ -43,8 +43,8 @@ func pretended(seed uint64, nations, sensors int) (outcome, error) {
 	})
 }
 
-// shaded is one scene of liars who heard the shot as all did, and send some of their arrivals a little early or late:
-// as if it had been fired just over the line.
+// shaded plays one scene in which the liars hear the true shot, but shift some arrival times slightly, towards those of
+// a shot just across the line.
 func shaded(seed uint64, nations int) (outcome, error) {
 	s := newScene(seed+14e6, nations, sensorsEach*nations, 12_000, 4_000)
 	first := s.r.IntN(nations)
@@ -62,12 +62,12 @@ func shaded(seed uint64, nations int) (outcome, error) {
 				s.at[i])) / c * 1e9)
 		}
 	}
-	return judged(s, src)
+	return judgeScene(s, src)
 }
 
-// lied judges a scene in which f of all nations drop what they heard and tell one story, of the shot mirrored across
-// the line. They have so many sensors each; claim moves those to where the liars say that they stand.
-func lied(s *scene, sensors int, claim func(at place, lies func(int) bool)) (outcome, error) {
+// playMirrorLie judges a scene in which f nations withhold the true shot and report its mirror image across the line.
+// Each liar has the given number of sensors, which claim may move to false positions.
+func playMirrorLie(s *scene, sensors int, claim func(at place, lies func(int) bool)) (outcome, error) {
 	first := s.r.IntN(s.nations)
 	lies := func(i int) bool { return (i%s.nations-first+s.nations)%s.nations < treaty.Faulty(s.nations) }
 	src := place{(s.r.Float64() - 0.5) * 8_000, 500 + 4000*s.r.Float64()}
@@ -77,14 +77,14 @@ func lied(s *scene, sensors int, claim func(at place, lies func(int) bool)) (out
 	claim(place{src.e, -src.n}, lies)
 	s.shoot(src, 100, func(i int) bool { return !lies(i) && i < sensorsEach*s.nations })
 	s.shoot(place{src.e, -src.n}, 100, func(i int) bool { return lies(i) && i < sensors*s.nations })
-	return judged(s, src)
+	return judgeScene(s, src)
 }
 
-// judged is what becomes of a scene in which one shot was fired.
-func judged(s *scene, src place) (got outcome, err error) {
+// judgeScene returns the outcome of a scene whose only true shot was fired at src.
+func judgeScene(s *scene, src place) (got outcome, err error) {
 	j, err := judgeFor(s.nations)
 	if err != nil {
-		return nothing, err
+		return noEvent, err
 	}
 	want := treaty.Party("A")
 	if src.n < 0 {
@@ -93,44 +93,44 @@ func judged(s *scene, src place) (got outcome, err error) {
 	for _, e := range j.Associate(s.ev) {
 		switch a := j.Assess(s.ev, e); {
 		case a.Finding == treaty.Inconclusive:
-			got = max(got, open)
+			got = max(got, inconclusive)
 		case a.Finding == treaty.Breach && a.Party == want:
-			got = max(got, found)
+			got = max(got, rightBreach)
 		default:
-			got = told
+			got = lieBelieved
 		}
 	}
 	return got, nil
 }
 
-// liars: f of the nations tell of the shot on the other side, and stand where they say; or shade what they heard.
-// Crowds, whom an assessment treats otherwise, take longer: there is one for eight of the others.
+// liars measures wrong verdicts when f nations report a mirrored shot, or shift their arrival times. Rosters of 13 or
+// more nations are assessed differently and more slowly, so they get an eighth as many scenes.
 func liars(ctx context.Context, r *run) ([]Row, error) {
-	few, err := r.believed(ctx, "4, 6, 7 and 10 nations", r.Scenes, func(i int) (outcome, error) {
+	few, err := r.measureLiars(ctx, "4, 6, 7 and 10 nations", r.Scenes, func(i int) (outcome, error) {
 		return mirrored(r.seed(i), []int{4, 6, 7, 10}[i%4])
 	})
 	if err != nil {
 		return nil, err
 	}
-	many, err := r.believed(ctx, "13, 16, 22 and 35 nations", max(1, r.Scenes/8), func(i int) (outcome, error) {
+	many, err := r.measureLiars(ctx, "13, 16, 22 and 35 nations", max(1, r.Scenes/8), func(i int) (outcome, error) {
 		return mirrored(r.seed(i), []int{13, 16, 22, 35}[i%4])
 	})
 	if err != nil {
 		return nil, err
 	}
-	near, err := r.believed(ctx, "4 to 35 nations who send some arrivals early or late, near the line",
+	near, err := r.measureLiars(ctx, "4 to 35 nations who send some arrivals early or late, near the line",
 		max(1, r.Scenes/8), func(i int) (outcome, error) {
 			return shaded(r.seed(i), 4+i%32)
 		})
 	return slices.Concat(few, many, near), err
 }
 
-// pretenders: the same where the liars choose the places of their sensors; and with up to three times as many sensors
-// as the others.
+// pretenders measures wrong verdicts when the liars choose their sensors' positions, and also when they claim up to
+// three times as many sensors as the honest nations.
 func pretenders(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, of := range []struct {
 		what              string
-		least, most, more int // nations, and how many more sensors at most
+		least, most, more int // range of roster sizes; maximum number of extra sensors per liar
 		n                 int
 	}{
 		{"4 to 12 nations who choose where they stand", 4, 12, 0, r.Scenes},
@@ -140,7 +140,7 @@ func pretenders(ctx context.Context, r *run) (rows []Row, err error) {
 			max(1, r.Scenes/5),
 		},
 	} {
-		out, err := r.believed(ctx, of.what, of.n, func(i int) (outcome, error) {
+		out, err := r.measureLiars(ctx, of.what, of.n, func(i int) (outcome, error) {
 			return pretended(r.seed(i), of.least+i%(of.most-of.least+1), sensorsEach+i/32%(of.more+1))
 		})
 		if err != nil {
@@ -151,8 +151,8 @@ func pretenders(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// believed plays n scenes of liars and says how often they were believed.
-func (r *run) believed(ctx context.Context, who string, n int, play func(i int) (outcome, error)) ([]Row, error) {
+// measureLiars plays n scenes with liars, and returns the shares of wrong and of right verdicts.
+func (r *run) measureLiars(ctx context.Context, who string, n int, play func(i int) (outcome, error)) ([]Row, error) {
 	var outcomes [4]int
 	var scenes []int
 	for i := range n {
@@ -165,11 +165,11 @@ func (r *run) believed(ctx context.Context, who string, n int, play func(i int) 
 			return nil, err
 		}
 		outcomes[got]++
-		if got == told {
+		if got == lieBelieved {
 			scenes = append(scenes, i)
 		}
 	}
-	right, silent, lost, wrong := outcomes[found], outcomes[open], outcomes[nothing], outcomes[told]
+	right, silent, lost, wrong := outcomes[rightBreach], outcomes[inconclusive], outcomes[noEvent], outcomes[lieBelieved]
 	w := with(share(wrong, n), "wrong verdicts, f liars of "+who)
 	w.Note = fmt.Sprintf("%d right, %d inconclusive, %d no event", right, silent, lost)
 	if len(scenes) > 0 {

@@ -6,11 +6,11 @@ import (
 	"truceline/internal/fullset"
 )
 
-// Catches liars who choose their witnesses: if who counts as one depends on where they say that they, and the shot,
-// were, then around that place most of those who are asked are liars.
+// Would catch a choice of witnesses that depends on the claimed positions of the sensors and the shot. Liars could then
+// make themselves the majority of the witnesses.
 func TestLiarsChooseNoWitnesses(t *testing.T) {
 	fullset.InCI(t)
-	if got, err := mirrored(780085, 16); err != nil || got != found {
+	if got, err := mirrored(780085, 16); err != nil || got != rightBreach {
 		t.Errorf("five liars of 16, who stand where they say: outcome %d; %v", got, err)
 	}
 	step := 3
@@ -20,7 +20,7 @@ func TestLiarsChooseNoWitnesses(t *testing.T) {
 	for i := 0; i < 23; i += step {
 		for _, nations := range []int{10, 13 + i%23} {
 			for _, sensors := range []int{sensorsEach, int(3 * sensorsEach)} {
-				if got, err := pretended(uint64(i), nations, sensors); err != nil || got == told {
+				if got, err := pretended(uint64(i), nations, sensors); err != nil || got == lieBelieved {
 					t.Errorf("scene %d of %d nations, %d sensors a liar: believed; %v", i, nations, sensors, err)
 				}
 			}
@@ -28,15 +28,15 @@ func TestLiarsChooseNoWitnesses(t *testing.T) {
 	}
 }
 
-// TestSureFindingsStand catches what all nations together are sure of, and is left undecided: because runs without some
-// of them are held to what only all can know, or because of a crowd only those are asked who stand nearest. And liars
-// who tip a finding by a few of their arrivals.
+// Would catch a clear breach that stays undecided because a leave-out run is held to the full evidence's precision, or
+// because only the nearest nations of a large roster are used. Would also catch liars who change a finding by shifting
+// a few arrivals.
 func TestSureFindingsStand(t *testing.T) {
 	fullset.InCI(t)
 	for _, c := range []struct {
 		who   string
 		play  func(i int) (outcome, error)
-		least int // of 60 scenes
+		least int // minimum number of right verdicts in 60 scenes
 	}{
 		{"few nations, with liars", func(i int) (outcome, error) {
 			return mirrored(uint64(i), []int{4, 6, 7, 10}[i%4])
@@ -52,16 +52,16 @@ func TestSureFindingsStand(t *testing.T) {
 			}
 			of[got]++
 		}
-		if of[found] < c.least || of[told] > 0 {
-			t.Errorf("%s: of 60 breaches %d are found, want %d; %d name the wrong party", c.who, of[found], c.least,
-				of[told])
+		if of[rightBreach] < c.least || of[lieBelieved] > 0 {
+			t.Errorf("%s: of 60 breaches %d are found, want %d; %d name the wrong party", c.who, of[rightBreach], c.least,
+				of[lieBelieved])
 		}
 	}
 }
 
-// Catches a finding about noise that fits a place 13 km wide, which every run without a nation finds somewhere else.
+// Would catch a finding on noise whose region is 13 km wide, and which each leave-out run locates somewhere else.
 func TestVagueEventIsNoFinding(t *testing.T) {
-	if got, err := pretended(1<<32+3716, 12, sensorsEach); err != nil || got != found {
+	if got, err := pretended(1<<32+3716, 12, sensorsEach); err != nil || got != rightBreach {
 		t.Errorf("outcome %d, want the true breach and nothing else; %v", got, err)
 	}
 }

@@ -17,36 +17,36 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// firingPositions are those of the live-fire test, with the published 2-D RMS errors in metres, from labelled pulses
-// (ShotSpotter TN 098). The rules of attribution were chosen while looking at some of them; the others say more.
+// firingPositions lists the positions of the live-fire test, with their published 2-D RMS errors in metres from
+// labelled pulses (ShotSpotter TN 098). Only those not used in the method's design are an independent test.
 var firingPositions = []struct {
 	name      string
 	published float64
-	designed  bool // the method was designed on it
+	designed  bool // the position was used in the method's design
 }{{"FP1", 2.96, true}, {"FP2", 3.60, true}, {"FP3", 0.36, true}, {"FP4", 5.57, false}, {"FP5", 3.30, false}}
 
 const (
 	fireNations = 5
-	// A found event is a shot when it is in time; a shot counts as found when it is placed this near to the surveyed
-	// shooter.
+	// An event matches a shot if their times differ by less than fireTime. The shot counts as found if the event is
+	// also within fireNear metres of the surveyed shooter.
 	fireNear = 25.0
 	fireTime = 250 * time.Millisecond
-	// surveyError is how well the shooters' places are known, metres, one sigma.
+	// surveyError is the standard deviation of the shooters' surveyed positions, in metres.
 	surveyError = 2.5
-	// sixDraws is how often six of a shot's sensors are drawn in a full measurement.
+	// sixDraws is the number of random six-sensor subsets per shot in a full measurement.
 	sixDraws = 20
 )
 
-// fired is what became of the shots at one firing position.
-type fired struct {
+// positionResult accumulates the results for the shots at one firing position.
+type positionResult struct {
 	shots, found, spurious int
-	sq, labelled           []float64 // squared errors of the events, and of plain least squares with the labels
-	// events whose 95 % region holds the surveyed shooter, and with the survey's error counted in
+	sq, labelled           []float64 // squared errors of the solver, and of least squares on labelled pulses
+	// held counts the events whose 95 % region contains the surveyed shooter. heldLoosely also allows for surveyError.
 	held, heldLoosely int
-	six, sixIn, fewer int // draws of six sensors, those within 15 m, and shots that fewer sensors heard
+	six, sixIn, fewer int // six-sensor trials; those within 15 m; shots heard by fewer than six sensors
 }
 
-// liveFire: real shots among real clutter, from pulses whose labels are not shown to the solver.
+// liveFire measures the location of real shots amid real noise. The solver gets the recorded pulses without labels.
 func liveFire(ctx context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("real live fire, FP1 to FP5"), nil
@@ -56,14 +56,14 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		return nil, err
 	}
 	var rows []Row
-	var all fired
+	var all positionResult
 	draws := r.scaled(sixDraws)
 	for _, fp := range firingPositions {
 		rec, err := livefire.Load(filepath.Join(fireFolder(r.Data), fp.name))
 		if err != nil {
 			return nil, err
 		}
-		var f fired
+		var f positionResult
 		for i, t := range rec.Tests[:min(len(rec.Tests), r.scaled(len(rec.Tests)))] {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
@@ -99,8 +99,8 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 	return append(rows, s.atLeast(99), six.atLeast(97)), nil
 }
 
-// add judges one test, with all sensors and with six.
-func (f *fired) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws int) error {
+// add judges one test, first with all sensors and then with random subsets of six.
+func (f *positionResult) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws int) error {
 	truth := emissions(t)
 	f.shots += len(truth)
 	ev, to, err := fireEvidence(*t, nil)
@@ -126,7 +126,7 @@ func (f *fired) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws i
 		}
 	}
 	for k, shot := range t.Shots {
-		f.labelled = append(f.labelled, math.Pow(labelled(t, shot), 2))
+		f.labelled = append(f.labelled, math.Pow(leastSquaresErrorM(t, shot), 2))
 		in, n, err := withSix(j, *t, k, truth[k], draws, rand.New(rand.NewPCG(seed, uint64(k))))
 		if err != nil {
 			return err
@@ -139,8 +139,8 @@ func (f *fired) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws i
 	return nil
 }
 
-// withSix is how often a shot is found within 15 m when only six of the sensors that heard it are left, each with all
-// it reported.
+// withSix locates shot k repeatedly from all pulses of six random sensors that heard it. It returns the number of
+// results within 15 m, and the number of trials.
 func withSix(
 	j *attribution.Judge, t livefire.Test, k int, truth time.Time, draws int, rng *rand.Rand,
 ) (in, n int, err error) {
@@ -161,7 +161,7 @@ func withSix(
 	return in, n, nil
 }
 
-// fireFolder takes the recordings' folder or the one above it.
+// fireFolder returns the directory of the live-fire recordings. dir may be that directory or its parent.
 func fireFolder(dir string) string {
 	if under := filepath.Join(dir, "livefire_pittsburgh"); isDir(under) {
 		return under
@@ -174,22 +174,22 @@ func isDir(name string) bool {
 	return err == nil && st.IsDir()
 }
 
-// laid is where and when a test was laid: the shooter 300 m north of the line, the first pulse a second after
-// sceneStart.
-type laid struct {
+// placement maps a recorded test into a scene. at is the shooter's position, 300 m north of the line. first is the
+// recorded time of the first pulse, which maps to one second after sceneStart.
+type placement struct {
 	at    treaty.Position
 	first time.Time
 }
 
-// fireEvidence is what the sensors report of one test, those of keep only unless that is nil.
-func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence, laid, error) {
+// fireEvidence converts one test's pulses to evidence. If keep is not nil, it uses only the sensors in keep.
+func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence, placement, error) {
 	if keep != nil {
 		t.Pulses = slices.DeleteFunc(slices.Clone(t.Pulses), func(p livefire.Pulse) bool { return !keep[p.Serial] })
 	}
 	if len(t.Pulses) == 0 {
-		return nil, laid{}, fmt.Errorf("%s has no pulses", t.Name)
+		return nil, placement{}, fmt.Errorf("%s has no pulses", t.Name)
 	}
-	to := laid{place{0, 300}.position(), t.Pulses[0].Time}
+	to := placement{place{0, 300}.position(), t.Pulses[0].Time}
 	ds, err := (&livefire.Recording{Tests: []livefire.Test{t}}).Detections(livefire.Plan{
 		Placement: livefire.Placement{Anchor: to.at, Origin: t.Survey.Shooter}, Start: sceneStart, Nations: fireNations,
 	})
@@ -209,7 +209,7 @@ func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence
 	return ev, to, nil
 }
 
-// emissions are the median emission times that the labels imply, one for each shot.
+// emissions returns each shot's emission time: the median of the times that its labelled pulses imply.
 func emissions(t *livefire.Test) (out []time.Time) {
 	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 	by := map[string]*livefire.Pulse{}
@@ -233,8 +233,8 @@ func emissions(t *livefire.Test) (out []time.Time) {
 	return out
 }
 
-// matchShots are the events of the shots, the surest for each, and how many events are of none.
-func matchShots(es []attribution.Event, truth []time.Time, to laid) (of []attribution.Event, other int) {
+// matchShots returns the best-scored event for each shot, and the number of remaining events.
+func matchShots(es []attribution.Event, truth []time.Time, to placement) (of []attribution.Event, other int) {
 	got := make([]bool, len(truth))
 	slices.SortFunc(es, func(a, b attribution.Event) int { return cmp.Compare(b.Score, a.Score) })
 	for _, e := range es {

@@ -10,7 +10,7 @@ import (
 	"truceline/attribution"
 )
 
-// efficiency: how far the places are from the best that anybody could do with that noise.
+// efficiency measures the RMS position error relative to the Cramer-Rao bound, with the noise that the solver assumes.
 func efficiency(ctx context.Context, r *run) ([]Row, error) {
 	j, err := judgeFor(6)
 	if err != nil {
@@ -27,7 +27,7 @@ func efficiency(ctx context.Context, r *run) ([]Row, error) {
 		s := newScene(r.seed(seed)+1e6, 6, 14, 14_000, 4_000)
 		src := place{(s.r.Float64() - 0.5) * 10_000, (2*s.r.Float64() - 1) * 6_000}
 		by := s.shoot(src, 100, func(int) bool { return s.r.Float64() < 0.85 })
-		e := surest(j.Associate(s.ev))
+		e := bestScored(j.Associate(s.ev))
 		if e == nil {
 			lost++
 			continue
@@ -47,7 +47,7 @@ func efficiency(ctx context.Context, r *run) ([]Row, error) {
 		nees = append(nees, mahalanobis(e, de, dn))
 	}
 	v := math.Sqrt(sum / best)
-	// The squared errors are heavy-tailed across geometries: the interval is of the ratio within each.
+	// The squared errors are heavy-tailed across geometries, so derive the interval from the ratios of single scenes.
 	in := mean(ratio)
 	return []Row{
 		Row{
@@ -62,9 +62,9 @@ func efficiency(ctx context.Context, r *run) ([]Row, error) {
 
 func with(r Row, what string) Row { r.What = what; return r }
 
-// surest is the event with the highest score, nil when there is none. Where only one thing happened, that is what is
-// said of it, however far off.
-func surest(es []attribution.Event) *attribution.Event {
+// bestScored returns the event with the highest score, or nil if es is empty. In a scene with one shot, that event is
+// the solver's estimate, however large its error.
+func bestScored(es []attribution.Event) *attribution.Event {
 	if len(es) == 0 {
 		return nil
 	}
@@ -72,7 +72,8 @@ func surest(es []attribution.Event) *attribution.Event {
 	return &e
 }
 
-// mahalanobis is the squared error of an event in units of its own covariance: chi squared of two degrees when honest.
+// mahalanobis returns the squared Mahalanobis distance of the error (de, dn) under e's covariance. If the covariance is
+// calibrated, the result is chi-squared distributed with two degrees of freedom.
 func mahalanobis(e *attribution.Event, de, dn float64) float64 {
 	ee, en, nn := float64(e.Covariance.EE)/1e6, float64(e.Covariance.EN)/1e6, float64(e.Covariance.NN)/1e6
 	return (nn*de*de - 2*en*de*dn + ee*dn*dn) / (ee*nn - en*en)
@@ -81,13 +82,13 @@ func mahalanobis(e *attribution.Event, de, dn float64) float64 {
 // chi2at95 is the 95 % quantile of chi squared with two degrees of freedom.
 const chi2at95 = 5.991464547
 
-// regions counts events whose regions hold the truth. Every event counts that was made of one shot's arrivals, also
-// where it was placed kilometres off.
+// regions counts the events whose 95 % region contains the true position. It includes every event that stems from one
+// shot's arrivals, even if it is kilometres off.
 type regions struct {
 	nees       []float64
 	in         int
-	far, farIn int // over pairMetre off; of those, within their region
-	madeUp     int // of several shots' arrivals: they hold no truth
+	far, farIn int // events more than pairMetre off; those of them whose region contains the truth
+	madeUp     int // events that mix several shots' arrivals, and so have no true position
 }
 
 func (g *regions) add(n *night, es []attribution.Event) {
@@ -112,7 +113,7 @@ func (g *regions) add(n *night, es []attribution.Event) {
 	}
 }
 
-// honesty: whether the covariance is true on something like the world.
+// honesty measures whether the stated covariances are calibrated under package feed's physics.
 func honesty(ctx context.Context, r *run) ([]Row, error) {
 	var g regions
 	hours, length := r.hours(40)
@@ -121,7 +122,7 @@ func honesty(ctx context.Context, r *run) ([]Row, error) {
 			return nil, ctx.Err()
 		}
 		r.progress(hour, hours)
-		n, err := line(r.seed(500+hour), 400, length, nil)
+		n, err := lineNight(r.seed(500+hour), 400, length, nil)
 		if err != nil {
 			return nil, err
 		}

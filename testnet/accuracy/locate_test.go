@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// Would catch events of few arrivals, one of them false, whose regions hold only the place that fits best.
+// Would catch a confidence region that covers only the best-fitting position, although the event has few arrivals and
+// one of them is false.
 func TestSecondPlaces(t *testing.T) {
-	n, err := line(8<<32+505, 400, time.Hour, nil)
+	n, err := lineNight(8<<32+505, 400, time.Hour, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,9 +20,9 @@ func TestLongLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var c count
+	var c associationCount
 	c.add(n.judge.Associate(n.ev), n.truth, n.picks)
-	if c.found < 9*c.missed || c.found < 30 || c.made > c.found/10 {
-		t.Errorf("%d shots found, %d missed, %d made up", c.found, c.missed, c.made)
+	if c.found < 9*c.missed || c.found < 30 || c.spurious > c.found/10 {
+		t.Errorf("%d shots found, %d missed, %d made up", c.found, c.missed, c.spurious)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// pair is a found event and the true one that it finds: the nearest within 3 s and 1 km that no earlier one has found.
+// pair is a found event with its match: the nearest true event within 3 s and 1 km that is not matched yet.
 type pair struct {
 	found *attribution.Event
 	true  *feed.Event
@@ -46,9 +46,8 @@ func pairs(found []attribution.Event, truth []feed.Event) (out []pair, alone int
 	return out, alone
 }
 
-// origins are the true events that found ones were made of, nil for one that was made up: the event from which most of
-// its arrivals came. How far off it was placed does not matter: whoever asks how good places are must not leave out the
-// worst.
+// origins returns, for each found event, the true event that caused most of its arrivals, or nil if there is none. It
+// ignores the position error, so that statistics of that error include the worst cases.
 func (n *night) origins(found []attribution.Event) []*feed.Event {
 	detection := map[treaty.Ref]*treaty.Detection{}
 	for i := range n.ev {
@@ -72,8 +71,8 @@ func (n *night) origins(found []attribution.Event) []*feed.Event {
 	return out
 }
 
-// cameFrom reports whether a sound can have travelled from an event to where it was heard: at 340 m/s, give or take 3 %
-// for wind and warmth, and 0.2 s for a late pick.
+// cameFrom reports whether arrival d fits the sound of e. It assumes 340 m/s, with a tolerance of 3 % for wind and
+// temperature and 0.2 s for a late pick.
 func cameFrom(d *treaty.Detection, e *feed.Event) bool {
 	travel := d.Time.Value.Sub(e.Time).Seconds()
 	if travel < 0 || travel > 60 {
@@ -82,13 +81,13 @@ func cameFrom(d *treaty.Detection, e *feed.Event) bool {
 	return math.Abs(travel-distance(d.Pose.Position, e.Position)/340) < 0.2+0.03*travel
 }
 
-// distance is in metres on the ellipsoid, good to a millionth over some kilometres.
+// distance returns the distance on the ellipsoid in metres. Over a few kilometres its relative error is a millionth.
 func distance(a, b treaty.Position) float64 {
 	e, n := apartEN(a, b)
 	return math.Hypot(e, n)
 }
 
-// apartEN is how far east and north of b a is, metres.
+// apartEN returns the offset of a from b, in metres east and north.
 func apartEN(a, b treaty.Position) (e, n float64) {
 	m, p := wgs84.Radii((float64(a.LatE7) + float64(b.LatE7)) / 2e7)
 	return float64(a.LonE7-b.LonE7) / 1e7 * math.Pi / 180 * p, float64(a.LatE7-b.LatE7) / 1e7 * math.Pi / 180 * m

@@ -12,23 +12,23 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Config is what to measure.
+// Config selects the groups to measure and their sample sizes.
 type Config struct {
-	// Data is the folder of real recordings (livefire_pittsburgh and others); "" leaves those out, with a row that says
-	// so.
+	// Data is the directory of real recordings, such as livefire_pittsburgh. If it is empty, each group that needs
+	// recordings returns a "not measured" row.
 	Data string
-	// Scenes is how many scenes liars play in; 0 is 10,000. The other measures follow it in proportion.
+	// Scenes is the number of scenes with liars; 0 means 10,000. All other sample sizes scale in proportion.
 	Scenes int
-	// Seed chooses other scenes: no two seeds have one in common.
+	// Seed selects the random scenes. Different seeds have no scene in common.
 	Seed uint32
-	// Only are the groups to measure; empty: all but those that are measured for themselves.
+	// Only lists the groups to measure. If it is empty, all groups except the slow ones are measured.
 	Only []string
-	// Progress is called now and then with how far a group is; nil: nobody wants to know.
+	// Progress, if not nil, is called periodically with the progress of the group that will be shown next.
 	Progress func(group string, done, total int)
 }
 
-// Pretenders is the group of scenes in which liars choose where they stand. It is measured only by name, as it takes
-// long.
+// Pretenders is the group of scenes in which liars choose their sensors' positions. It is slow, so it runs only if
+// Config.Only names it.
 const Pretenders = "pretenders"
 
 // Flights is the group of drones, missiles and glide bombs.
@@ -37,10 +37,10 @@ const Flights = "flights"
 // MassRaid is the group of a raid of 800 drones and 60 missiles, and Sectors that of near fire along 1,200 km.
 const MassRaid, Sectors = "mass-raid", "sectors"
 
-// long are the groups that are measured only by name.
+// long lists the slow groups, which run only if Config.Only names them.
 var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup}
 
-// Groups are what can be measured, in this order.
+// Groups returns the names of all groups, in the order in which they are shown.
 func Groups() []string {
 	var out []string
 	for _, g := range groups {
@@ -49,11 +49,11 @@ func Groups() []string {
 	return out
 }
 
-// group is some measures that are taken together.
+// group is a named set of measurements.
 type group struct {
 	name  string
 	run   func(context.Context, *run) ([]Row, error)
-	alone bool // it measures this process
+	alone bool // the group measures this process's CPU time, so no other may run with it
 }
 
 var groups = []group{
@@ -88,13 +88,13 @@ var groups = []group{
 	{name: "cost", run: cost, alone: true},
 }
 
-// run is one group being measured.
+// run is the configuration of one group's measurement.
 type run struct {
 	Config
 	group string
 }
 
-// seed is that of the k-th scene.
+// seed returns the seed of scene k.
 func (r *run) seed(k int) uint64 { return uint64(r.Seed)<<32 + uint64(k) }
 
 func (r *run) progress(done, total int) {
@@ -103,10 +103,11 @@ func (r *run) progress(done, total int) {
 	}
 }
 
-// scaled is a sample size of a full measurement, smaller where fewer scenes are asked for.
+// scaled returns the sample size full, scaled by Config.Scenes relative to its default. The result is at least 1.
 func (r *run) scaled(full int) int { return max(1, full*r.Scenes/defaultScenes) }
 
-// hours is so many hours of a full measurement, scaled, as runs of an hour or one shorter one.
+// hours scales a simulated duration of full hours like a sample size. It returns the result as a number of one-hour
+// runs, or as one shorter run of at least ten minutes.
 func (r *run) hours(full int) (runs int, length time.Duration) {
 	all := time.Duration(full) * time.Hour * time.Duration(r.Scenes) / defaultScenes
 	if all < time.Hour {
@@ -117,7 +118,7 @@ func (r *run) hours(full int) (runs int, length time.Duration) {
 
 const defaultScenes = 10_000
 
-// Validate says what is wrong.
+// Validate returns an error if Scenes is out of range, or Only names an unknown group.
 func (c Config) Validate() error {
 	if c.Scenes < 0 || c.Scenes > 10_000_000 {
 		return fmt.Errorf("%d scenes: use 1 to 10,000,000", c.Scenes)
@@ -130,8 +131,8 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// Measure measures as many groups at once as there are processors, and hands each group's rows to show in their order.
-// It reports whether all that must hold does.
+// Measure runs the selected groups, one per processor at a time, and passes each group's rows to show in the order of
+// Groups. It reports whether every row meets its requirement.
 func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err error) {
 	if err := c.Validate(); err != nil {
 		return false, err
@@ -147,7 +148,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var next atomic.Int64 // into wanted: the group that is shown next, and tells how far it is
+	var next atomic.Int64 // index in wanted of the group that is shown next; only it reports progress
 	done := make([]chan measured, len(wanted))
 	for i := range done {
 		done[i] = make(chan measured, 1)
@@ -165,7 +166,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 				}
 			}
 			if g.alone {
-				_ = running.Wait() // their errors are in what they have measured
+				_ = running.Wait() // errors are delivered through done
 			}
 			running.Go(func() error {
 				rows, err := g.run(ctx, &run{c, g.name})
@@ -190,7 +191,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	return ok, ctx.Err()
 }
 
-// measured is what came of a group.
+// measured is the result of one group.
 type measured struct {
 	rows []Row
 	err  error

@@ -8,22 +8,22 @@ import (
 	"truceline/internal/recordings"
 )
 
-// Scenes in which three liars of ten once were believed: few others could confuse their story with what they heard, so
-// most of its witnesses were liars (attribution listeners). Catches that.
+// Would catch three liars of ten being believed because few honest nations can contradict their story, so that the
+// liars are most of its witnesses.
 func TestLiarsAmongFewWitnesses(t *testing.T) {
 	for _, seed := range []uint64{5007, 6023, 8919} {
-		if got, err := mirrored(seed, 10); err != nil || got == told {
+		if got, err := mirrored(seed, 10); err != nil || got == lieBelieved {
 			t.Errorf("scene %d: the liars are believed; %v", seed, err)
 		}
 	}
 }
 
-// A small sample of every measure: each must be measured at all, and what may never happen must not happen here either.
-// The figures themselves need thousands of scenes: truceline evaluate.
+// Runs a small sample of each fast group. Each must produce samples, and none may show a forbidden outcome. Meaningful
+// figures need thousands of scenes: use truceline evaluate.
 func TestMeasure(t *testing.T) {
 	fullset.InCI(t)
 	dir := recordings.Root(t)
-	// TestReferenceNight plays the reference, which costs as much as all others together.
+	// Skip the group "reference", which costs as much as all others together. TestReferenceNight covers it.
 	only := slices.DeleteFunc(Groups(), func(g string) bool { return g == "reference" || slices.Contains(long, g) })
 	_, err := Measure(t.Context(), Config{Data: dir, Scenes: 50, Only: only}, func(rows []Row) {
 		for _, r := range rows {

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// movers: nights in which people, vehicles, tanks and drones move near the line, most of them as they may; and the same
-// nights with two nations of seven that tell of everything on the other side.
+// movers measures verdicts on people, vehicles, tanks and drones near the line, most of which break no clause. It
+// repeats the nights with two of seven nations reporting the mirrored night.
 func movers(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(30)
 	honest := func(e *feed.Event, liars int) int {
@@ -25,13 +25,13 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 		liars int
 	}{{"", 0}, {", with two liars who report the other side", 2}} {
 		var breaches, wrong, all, read, readRight int
-		became := map[feed.Result]int{} // of what were breaches
+		became := map[feed.Result]int{} // results of the true breaches
 		for k := range nights {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
 			r.progress(i*nights+k, 2*nights)
-			table, err := moved(r.seed(k+1), c.liars)
+			table, err := scoreMovement(r.seed(k+1), c.liars)
 			if err != nil {
 				return nil, err
 			}
@@ -68,18 +68,18 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 
 const (
 	moverNations = 7
-	moverLineKm  = 12 // of the built-in night
+	moverLineKm  = 12 // length of the line in the scenario "movement"
 )
 
-// company are movers that go where another goes: they meet it, or come out of the wood that it went into. Woods go with
-// whom they hide.
+// These tables keep related parts of the scenario "movement" together when drawMovement shifts them. company maps a
+// mover to the one whose shift it shares. woods lists the mover that each entry of Cover hides.
 var (
 	company = map[string]string{"p2": "p1", "m2": "m1", "h2": "h1"}
 	woods   = []string{"h1", "k1"}
 )
 
-// drawMovement draws a night like the built-in one: the same kinds of acts, elsewhere along the line and among each
-// other, at other speeds, past other cameras.
+// drawMovement returns a random variant of the scenario "movement". The acts are the same, but their positions along
+// the line, their speeds and the sensor layout differ.
 func drawMovement(seed uint64) (*feed.Scenario, error) {
 	s, err := feed.Builtin("movement")
 	if err != nil {
@@ -113,8 +113,8 @@ func drawMovement(seed uint64) (*feed.Scenario, error) {
 	return s, nil
 }
 
-// moved judges one such night. The last nations lie: they send what they would have seen if all were on the other side.
-func moved(seed uint64, liars int) (*feed.Table, error) {
+// scoreMovement scores one night from drawMovement. The last liars nations report the mirrored night.
+func scoreMovement(seed uint64, liars int) (*feed.Table, error) {
 	s, err := drawMovement(seed)
 	if err != nil {
 		return nil, err

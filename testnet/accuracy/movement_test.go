@@ -7,15 +7,14 @@ import (
 	"truceline/testnet/feed"
 )
 
-// Would catch somebody accused of a crossing, a flight or a tank that was none: patrols along the line, vehicles that
-// meet there, one that vanishes where another appears, a tank that stands far enough off; and whom two nations of seven
-// accuse together.
+// Would catch a false accusation of a crossing, a flight or a tank. The traps are patrols along the line, vehicles that
+// meet at it, one vehicle that vanishes where another appears, a tank outside the zone, and two liars of seven.
 func TestMovementBlamesNobody(t *testing.T) {
 	fullset.InCI(t)
 	for _, liars := range []int{0, 2} {
 		right, struck := 0, 0
 		for seed := range uint64(8) {
-			table, err := moved(seed+1, liars)
+			table, err := scoreMovement(seed+1, liars)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// The default night has people at posts and hot pixels besides its microphones. Catches what they say doing harm: a
-// wrong side, an event that nobody fired, or fewer breaches found than from the microphones alone.
+// The default night has observers and satellite detections besides microphones. Would catch such reports causing a
+// wrong side, a false event, or fewer breaches found than with microphones alone.
 func TestPeopleDoNoHarm(t *testing.T) {
 	night, err := nightOf(feed.Default(), 7)
 	if err != nil {

@@ -2,15 +2,15 @@ package accuracy
 
 import "math"
 
-// part is so many of the shots of one night.
+// part is a proportion within one night: k of n shots.
 type part struct{ k, n int }
 
-// shareOverNights returns the share of all shots, in percent, with a 95 % interval that treats the nights as the
-// independent samples: shots of one night have the same weather, sensors and liars.
+// shareOverNights returns the share of all shots in percent. Its 95 % interval treats the nights as the independent
+// samples, because the shots of one night share weather, sensors and liars.
 //
-// The spread between nights gives the number of independent shots that would be as informative, reduced for the
-// uncertainty of that spread, and the interval is the Clopper-Pearson one for this number (Korn and Graubard 1998).
-// Where all nights agree, the spread says nothing, and each night counts as one sample.
+// The variance between nights gives an effective sample size, which is reduced for the uncertainty of that variance.
+// The interval is the Clopper-Pearson interval for this size (Korn and Graubard 1998). If the variance is zero, each
+// night counts as one sample.
 func shareOverNights(nights []part) Row {
 	var all part
 	played := 0

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Would catch an interval that takes the shots of one night for independent: where nights differ, such an interval
-// misses the true share far more often than once in twenty times.
+// Would catch an interval that treats the shots of one night as independent. If nights differ, such an interval misses
+// the true share in far more than 5 % of the trials.
 func TestShareOverNights(t *testing.T) {
 	const experiments, truth = 200, 80
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -28,7 +28,7 @@ func TestShareOverNights(t *testing.T) {
 		if r.Low <= truth && truth <= r.High {
 			overNights++
 		}
-		if off := r.Value - truth; max(off, -off) < 2.5 { // the binomial interval of 1,000 shots
+		if off := r.Value - truth; max(off, -off) < 2.5 { // 2.5 is about half the binomial interval for 1,000 shots
 			overShots++
 		}
 	}

@@ -53,8 +53,8 @@ func (s *airScene) copyPlots(n *night) error {
 	return nil
 }
 
-// invent has the first nation also report a drone that dives at each of A's weapons, and a landing beyond the line for
-// each of B's shots.
+// invent makes the first nation also report a drone that dives at each of A's weapons, and an impact beyond the line
+// for each of B's shots.
 func (s *airScene) invent(n *night) error {
 	story := &airScene{s.with(), s.Rand, s.km}
 	story.Events = slices.Clone(s.Events)
@@ -71,7 +71,7 @@ func (s *airScene) invent(n *night) error {
 	return n.replace(1, story.Scenario)
 }
 
-// oneLiar measures what one watcher achieves that copies plots or invents things, among 4 and 7 nations.
+// oneLiar measures the effect of one watcher, among 4 or 7 nations, that copies plots or invents drones and impacts.
 func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, lie := range []struct {
 		name string

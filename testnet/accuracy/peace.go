@@ -7,7 +7,7 @@ import (
 	"truceline/testnet/feed"
 )
 
-// Peace is the group of harmless blasts, birds, clutter and noise. It is measured only by name, as it takes long.
+// Peace is the group of harmless blasts, birds, clutter and noise. It is slow, so it runs only if Config.Only names it.
 const Peace = "peace"
 
 // A month on 1,200 km is 14,400 reference nights, too many to play. So each source of false verdicts is played by
@@ -27,7 +27,7 @@ const chanceOfBlastAcross = (demolitionsPerMonth + minesPerMonth) / 2.0 * 50 / 1
 type peaceSource struct {
 	name     string
 	perMonth float64
-	// A full measurement plays so many scenes, each with so many cases.
+	// scenes is the number of scenes in a full measurement, and cases the number of occurrences in each.
 	scenes, cases int
 	draw          func(s *airScene, cases int)
 }
@@ -57,7 +57,7 @@ var peaceSources = []peaceSource{
 // noiseNights is how many reference nights without any event a full measurement plays.
 const noiseNights = 30
 
-// peace measures the verdicts of a month in which nobody attacks.
+// peace estimates the false verdicts in a month without any attack.
 func peace(ctx context.Context, r *run) (rows []Row, err error) {
 	breaches := Row{What: "false breaches in a month on 1,200 km"}
 	play := func(i, scenes int, draw func(*airScene)) (nightCounts, error) {
@@ -105,7 +105,7 @@ func (nights nightCounts) falseBreaches(source peaceSource) Row {
 		wrong, verdicts = wrong+len(nights[i].wrong), verdicts+nights[i].onNothing.n
 	}
 	row := Row{
-		What:  fmt.Sprintf("%s %s a month: false breaches", sensible(source.perMonth), source.name),
+		What:  fmt.Sprintf("%s %s a month: false breaches", formatValue(source.perMonth), source.name),
 		Value: source.perMonth * float64(wrong) / float64(cases), N: cases,
 		Note: fmt.Sprintf("%d breaches and %d other verdicts in %d cases", wrong, verdicts-wrong, cases),
 	}

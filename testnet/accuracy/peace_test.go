@@ -18,7 +18,7 @@ func countVerdicts(n *night) (all, breaches int) {
 	return all, breaches
 }
 
-// Each harmless scene has a twin that differs in little else, and is a breach.
+// Each harmless scene is paired with a nearly identical one that is a breach.
 func TestPeace(t *testing.T) {
 	t.Parallel()
 	const at, anyNumber = 200 * time.Second, -1
@@ -131,7 +131,7 @@ func TestPeaceScenesAreValid(t *testing.T) {
 	}
 }
 
-// Gusts make many microphones pick at once, and some of their picks fit a place.
+// Gusts trigger many microphones at once, and some of these picks fit a position by chance. No verdict may result.
 func TestGustsGetNoVerdict(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(12, trickKm, 10*time.Minute)
@@ -172,7 +172,8 @@ func farRounds(t *testing.T, rounds int) *night {
 func TestMisheardLandingOfATrackedRound(t *testing.T) {
 	t.Parallel()
 	n := farRounds(t, 1)
-	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { // too few nations for the tracks alone
+	// leave too few nations' tracks to prove the shot without the impact
+	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
 		return e.Detection.Trajectory != nil && n.net.Index(e.Nation) > 1
 	})
 	for _, e := range n.ev {
@@ -185,7 +186,8 @@ func TestMisheardLandingOfATrackedRound(t *testing.T) {
 	}
 }
 
-// Half of the radars date a round 3 s late, so its tracks form two events. Two true rounds are as far apart.
+// Half of the radars timestamp a round 3 s late, so its tracks form two events. It must yield one breach, while two
+// true rounds 3 s apart yield two.
 func TestOneRoundIsOneBreach(t *testing.T) {
 	t.Parallel()
 	if _, breaches := countVerdicts(farRounds(t, 2)); breaches != 2 {
@@ -208,7 +210,7 @@ func TestOneRoundIsOneBreach(t *testing.T) {
 	}
 }
 
-// A liar copies one radar's track of a round that nobody else witnessed, as it would copy a false track.
+// A liar copies the only radar track of a round, as it could copy a false track. No verdict may result.
 func TestCopiedTrackGetsNoVerdict(t *testing.T) {
 	t.Parallel()
 	n := farRounds(t, 1)

@@ -13,7 +13,7 @@ import (
 // reference night's, because classifiers are trained on shots and impacts.
 const misheardCharges = 0.25
 
-// peaceScene returns a scene on the reference layout, with as much noise a minute as a reference night.
+// peaceScene returns a scenario on the reference layout, filled by draw, with the noise rates of a reference night.
 func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
@@ -25,7 +25,7 @@ func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
 	return s.Scenario, nil
 }
 
-// moment draws a time at which an event still leaves a minute for its sound.
+// moment draws a time at least a minute before the scene's end, so that an event's sound can reach the sensors.
 func (s *airScene) moment() time.Duration {
 	return time.Duration(s.between(5e9, float64(s.Duration-time.Minute)))
 }
@@ -42,7 +42,7 @@ func (s *airScene) blast(kind feed.Kind, side string, at time.Duration, km, offM
 	return &s.Events[len(s.Events)-1]
 }
 
-// The masses of explosive in kg. A charge of 1 is usualDemolition.
+// The ranges of explosive mass in kg. An EventSpec.Charge of 1 equals usualDemolition kg.
 var demolitionKg, mineKg, depotKg = [2]float64{8, 100}, [2]float64{0.2, 8}, [2]float64{1, 100}
 
 const usualDemolition = 20
@@ -53,8 +53,8 @@ func (s *airScene) detonate(kg [2]float64, side string, at time.Duration, km, of
 	s.blast(feed.KindDemolition, side, at, km, offM).Charge = s.logBetween(kg[0], kg[1]) / usualDemolition
 }
 
-// scatter adds charges along one side of the line. Blasts on both sides would coincide far more often than in peace;
-// blastsInPairs plays those.
+// scatter adds n charges along one side of the line. On both sides, blasts would coincide far more often than in
+// peacetime; blastsInPairs simulates those coincidences.
 func (s *airScene) scatter(kg [2]float64, n int) {
 	s.Duration = 5 * time.Minute
 	side := s.anySide()
@@ -143,7 +143,7 @@ func (s *airScene) road(side string, km, offM float64) {
 	}
 }
 
-// clutter adds so many hours of one kind of clutter, 100 m to 2 km from the line.
+// clutter calls add often enough for a total of the given hours of clutter, 100 m to 2 km from the line.
 func (s *airScene) clutter(add func(s *airScene, side string, km, offM float64), hours int) {
 	s.Duration = 6 * time.Minute
 	for range hours * int(time.Hour/s.Duration) {
@@ -172,8 +172,8 @@ func (s *airScene) trainingRange(n int) {
 	}
 }
 
-// pairs adds blasts that a demolition or a mine follows on the other side, within 25 km along the line and 110 s. The
-// pairs are too far apart to combine.
+// pairs adds n blasts with first. A demolition or a mine follows each on the other side, within 25 km along the line
+// and 110 s. The pairs are spaced so that they cannot be confused with each other.
 func (s *airScene) pairs(n int, first func(side string, at time.Duration, km float64)) {
 	const lanes, every = 2, 2 * time.Minute
 	s.Duration = time.Duration(n/lanes)*every + time.Minute
@@ -205,7 +205,7 @@ func (s *airScene) blastsInPairs(n int) {
 
 func (s *airScene) rangeRoundsInPairs(n int) { s.pairs(n, s.rangeRound) }
 
-// mortarSurroundings lists the clutter that may pass for the target of a mortar.
+// mortarSurroundings lists the kinds of clutter that could be mistaken for a mortar's air-defence target.
 var mortarSurroundings = []struct {
 	name string
 	draw func(s *airScene, side string, km, offM float64)

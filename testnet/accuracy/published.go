@@ -16,12 +16,13 @@ import (
 	"truceline/treaty"
 )
 
-// missing is the row of what needs a recording that is not there. It is a must that is not met: nothing was measured.
+// missing returns a failing row for a measurement whose recordings are not available.
 func missing(what string) []Row {
 	return []Row{{What: what, Must: "be measured", Note: "not measured: give the folder of recordings with --data"}}
 }
 
-// columns reads a table of numbers under names; text in it is NaN. The files are small and not a peer's.
+// columns reads a small, trusted CSV file, and returns its columns by heading and the number of rows. Cells that are
+// not numbers become NaN.
 func columns(name string) (map[string][]float64, int, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -45,7 +46,7 @@ func columns(name string) (map[string][]float64, int, error) {
 	return out, len(rows) - 1, nil
 }
 
-func worst(xs []float64) float64 {
+func maxAbs(xs []float64) float64 {
 	m := 0.0
 	for _, x := range xs {
 		m = math.Max(m, math.Abs(x))
@@ -53,13 +54,13 @@ func worst(xs []float64) float64 {
 	return m
 }
 
-// sky is the standard atmosphere over 45 degrees north, as tables assume it.
-func sky(c *ballistic.Curve) *ballistic.World {
+// standardWorld returns the conditions that firing tables assume: the standard atmosphere at 45 degrees north.
+func standardWorld(c *ballistic.Curve) *ballistic.World {
 	return &ballistic.World{Latitude: math.Pi / 4, Air: &ballistic.Air{}, Curve: c, Step: 0.1}
 }
 
-// air1935 is the atmosphere that American range tables of that time assume: 15 degrees C throughout, 1.2034 kg/m3 at
-// the ground and a tenth of that 22.2 km up (the law of the Ordnance Department's tables, from memory).
+// air1935 returns the atmosphere of American range tables of 1935: 15 °C at all heights, and a density of 1.2034 kg/m³
+// at the ground that falls to a tenth at 22.2 km. This is the Ordnance Department's law, not checked against a source.
 func air1935() (*ballistic.Air, error) {
 	var ls []ballistic.Level
 	for h := 0.0; h <= 16_000; h += 500 {
@@ -71,7 +72,8 @@ func air1935() (*ballistic.Air, error) {
 	return ballistic.NewAir(ls)
 }
 
-// rangeTable: the US 16 inch gun, 2,100 lb at 2,600 ft/s, published 1935, with the drag of the G1 projectile.
+// rangeTable compares the ballistic model, with G1 drag, with the 1935 range table of the US 16 inch gun (2,100 lb at
+// 2,600 ft/s).
 func rangeTable(_ context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("the 16 inch range table of 1935"), nil
@@ -84,7 +86,7 @@ func rangeTable(_ context.Context, r *run) ([]Row, error) {
 	for i := range n {
 		lines = append(lines, [4]float64{t["range_yd"][i], t["departure_deg"][i], t["fall_deg"][i], t["tof_s"][i]})
 	}
-	w, table := sky(ballistic.G1()), firing.Naval16(lines)
+	w, table := standardWorld(ballistic.G1()), firing.Naval16(lines)
 	w.Flat = true
 	if w.Air, err = air1935(); err != nil {
 		return nil, err
@@ -100,19 +102,19 @@ func rangeTable(_ context.Context, r *run) ([]Row, error) {
 	note := fmt.Sprintf("one form factor, %.3f, fitted to these lines", form)
 	return []Row{
 		Row{
-			What: "16 inch gun, 34 to 36 km: largest error of range", Value: 100 * worst(off.Range), N: n, Unit: " %",
+			What: "16 inch gun, 34 to 36 km: largest error of range", Value: 100 * maxAbs(off.Range), N: n, Unit: " %",
 			Note: note,
 		}.atMost(0.36),
 		Row{
-			What: "largest error of the time of flight", Value: 100 * worst(off.Time), N: n, Unit: " %",
+			What: "largest error of the time of flight", Value: 100 * maxAbs(off.Time), N: n, Unit: " %",
 			Note: fmt.Sprintf("%.2f %% at the table's ends: its times have a bump between 38,000 and 39,400 yards",
 				100*max(math.Abs(off.Time[0]), math.Abs(off.Time[n-1]))),
 		}.atMost(0.66),
-		Row{What: "largest error of the angle of fall", Value: worst(off.Fall), N: n, Unit: " deg"}.atMost(0.2),
+		Row{What: "largest error of the angle of fall", Value: maxAbs(off.Fall), N: n, Unit: " deg"}.atMost(0.2),
 	}, nil
 }
 
-// atmosphere: ISO 2533 as printed, from 2 km below the sea to the 32 km that the model reaches.
+// atmosphere compares the model's atmosphere with the printed ISO 2533 table, from -2 km to the model's limit of 32 km.
 func atmosphere(_ context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("the standard atmosphere ISO 2533"), nil
@@ -144,8 +146,8 @@ func atmosphere(_ context.Context, r *run) ([]Row, error) {
 	}.atMost(0.002)}, nil
 }
 
-// ewgeo is the golden covariance of somebody else's Cramer-Rao bound: ewgeo (O'Donoughue), tdoa.perf.compute_crlb, with
-// six sensors, a source at (0, 10 km), 30 ms and 340 m/s; m^2.
+// ewgeo is a reference Cramer-Rao bound in m², from tdoa.perf.compute_crlb of the Python package ewgeo (O'Donoughue).
+// It is for six sensors, a source at (0, 10 km), a timing error of 30 ms and a speed of 340 m/s.
 var ewgeo = [3]float64{282.60652206, 301.40531036, 24368.13285969}
 
 func ewgeoBound() (ee, en, nn float64) {
@@ -163,24 +165,24 @@ func ewgeoBound() (ee, en, nn float64) {
 
 func cramerRao(context.Context, *run) ([]Row, error) {
 	ee, en, nn := ewgeoBound()
-	off := worst([]float64{ee/ewgeo[0] - 1, en/ewgeo[1] - 1, nn/ewgeo[2] - 1})
+	off := maxAbs([]float64{ee/ewgeo[0] - 1, en/ewgeo[1] - 1, nn/ewgeo[2] - 1})
 	return []Row{Row{
 		What: "Cramer-Rao bound against ewgeo's covariance: largest relative error", Value: off,
 		N: 3,
 	}.atMost(1e-5)}, nil
 }
 
-// geodesic is a line between two places: degrees, azimuth at the first in degrees, metres.
+// geodesic is the shortest path between two points. Coordinates and initial azimuth are in degrees, length in metres.
 type geodesic struct{ lat1, lon1, lat2, lon2, azimuth, length float64 }
 
-// lines are geodesics as GeodSolve 2.1.2 of GeographicLib gives them (Karney 2013).
+// geodesics holds reference values from GeodSolve 2.1.2 of GeographicLib (Karney 2013).
 var geodesics = []geodesic{
 	{48, 37.5, 48.35, 38.9, 68.98496661974, 111155.108402},
 	{48, 37.5, 48.38892738394, 37.83755022464, 30, 50000},
 	{48, 37.5, 48, 37.9, math.NaN(), 29850.107947},
 }
 
-// ellipsoid: the frames in which attribution measures, against geodesics of the length of its distances.
+// ellipsoid compares distances and azimuths in attribution's local frames with the reference geodesics.
 func ellipsoid(context.Context, *run) ([]Row, error) {
 	var metres, turn []float64
 	for _, g := range geodesics {
@@ -192,14 +194,15 @@ func ellipsoid(context.Context, *run) ([]Row, error) {
 	}
 	return []Row{
 		Row{
-			What: "distances of 30 to 111 km against GeographicLib's: largest error", Value: worst(metres),
+			What: "distances of 30 to 111 km against GeographicLib's: largest error", Value: maxAbs(metres),
 			N: len(metres), Unit: " m", Note: "positions are stored to 1 cm",
 		}.atMost(0.03),
-		Row{What: "their azimuths: largest error", Value: worst(turn), N: len(turn), Unit: " urad"}.atMost(1),
+		Row{What: "their azimuths: largest error", Value: maxAbs(turn), N: len(turn), Unit: " urad"}.atMost(1),
 	}, nil
 }
 
-// measured is a line as attribution's frame has it: the chord, bent along the ellipsoid's curvature in that direction.
+// measured returns g's length and azimuth from attribution.Offset. It converts the chord to an arc with the ellipsoid's
+// curvature in that direction.
 func (g geodesic) measured() (length, azimuth float64) {
 	at := func(lat, lon float64) treaty.Position {
 		return treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}

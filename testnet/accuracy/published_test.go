@@ -6,8 +6,8 @@ import (
 	"truceline/internal/recordings"
 )
 
-// What others measured or published, and what is cheap to compare with it: every must must hold. Catches a change of
-// physics, geometry or of a witness's measurement model that the made-up scenes would not show.
+// Runs the cheap comparisons with published data, all of whose requirements must hold. Would catch a change of physics,
+// geometry or measurement model that simulated scenes would not reveal.
 func TestPublished(t *testing.T) {
 	dir := recordings.Root(t)
 	only := []string{"firing-table", "ewgeo", "geodesics"}

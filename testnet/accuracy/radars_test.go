@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// repeated returns the night with each numbered plot of an air radar followed by others on the way to the next, so
-// that its track is reported so many times as often, and then thinned as a node does.
+// repeated returns a copy of the night in which air radars report times as often, by interpolation between numbered
+// plots. The result is thinned as in a node's intake.
 func (n *night) repeated(times int) (faster *night, sent int) {
 	type track struct {
 		sensor treaty.SensorID
@@ -89,8 +89,8 @@ func TestRepeatingChangesNoFinding(t *testing.T) {
 	}
 }
 
-// Each nation's radars speak ASTERIX, SAPIENT and CoT in turn, and only those of one format are used. The salvo has
-// more rounds than a judge computes itself.
+// Each nation's weapon radars use ASTERIX, SAPIENT and CoT in turn, and each case keeps only one format. The salvo has
+// more rounds than a judge extrapolates itself.
 func TestWeaponRadarsThroughFormats(t *testing.T) {
 	t.Parallel()
 	s := farScene(3, 0, 1, 2)
@@ -158,8 +158,8 @@ func TestCopiedStrayTrack(t *testing.T) {
 	}
 }
 
-// B's missile dives past a drone, so it seems to have hit that. Only a blast on the ground, with nothing else there,
-// shows that it was no interceptor.
+// B's missile dives past a drone, so it looks like an interceptor. Only a blast on the ground, with no other flyer
+// nearby, shows that it was a strike.
 func TestMissileThatHitsTheGround(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

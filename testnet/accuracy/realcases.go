@@ -17,13 +17,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// witnesses collects what nations report in a replayed case.
+// witnesses collects the nations' evidence in a replayed case.
 type witnesses struct {
 	ev   []attribution.Evidence
 	next map[treaty.Nation]uint32
 }
 
-// put adds a detection that nation i made from a place at a time.
+// put adds a detection by a sensor of nation i at position from. set fills in the measurement.
 func (w *witnesses) put(
 	i int, m treaty.Modality, from treaty.Position, at treaty.Time, sigma time.Duration, set func(*treaty.Detection),
 ) {
@@ -48,8 +48,8 @@ func degrees(lat, lon float64) treaty.Position {
 	return treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}
 }
 
-// border is the eastern edge of the occupied part of Ukraine as DeepStateMAP draws it, from 48.8 N to the sea: there
-// that is the state border. Walking south, Russia lies on the left.
+// border returns the eastern edge of the occupied part of Ukraine as DeepStateMAP draws it, from 48.8 N to the sea.
+// There it coincides with the state border. The vertices run south, so Russia is on the left.
 func border(dir string) ([]treaty.Position, error) {
 	names, err := filepath.Glob(filepath.Join(dir, "contact_line_deepstate", "*.geojson"))
 	if err != nil || len(names) == 0 {
@@ -91,19 +91,19 @@ func border(dir string) ([]treaty.Position, error) {
 	return best, nil
 }
 
-// borderSigmaMm is how sure that line is: its vertices lie 1 km apart on the mean, and the border between them is not
-// straight.
+// borderSigmaMm is the uncertainty of the border line. Its vertices are 1 km apart on average, and the true border
+// between them is not straight.
 const borderSigmaMm = 300_000
 
-// strikeNations is how many nations' teams look at the same craters and pictures.
+// strikeNations is the number of nations that examine the same craters and images.
 const strikeNations = 5
 
-// strike is whom a field of craters is blamed on, once for each breach that is found: five nations read its back
-// azimuth, and find the scars of a battery in satellite pictures of about that day.
+// strike judges one crater field, and returns the accused party of each breach found. Five nations report the field's
+// back azimuth, and a battery's traces at gun in satellite images of about the same day.
 func strike(j *attribution.Judge, field treaty.Position, azimuth float64, gun treaty.Position) (blamed []treaty.Party) {
 	var w witnesses
 	const day = 24 * time.Hour
-	found := sceneStart.Add(7 * day) // the ceasefire is older than the craters may be
+	found := sceneStart.Add(7 * day) // late enough that the whole time uncertainty lies within the ceasefire
 	for i := range strikeNations {
 		w.put(i, treaty.ModalityHuman, field, found, day/4, func(d *treaty.Detection) {
 			d.Class = treaty.ClassImpact
@@ -125,9 +125,8 @@ func strike(j *attribution.Judge, field treaty.Position, azimuth float64, gun tr
 	return blamed
 }
 
-// borderStrikes: fields of craters of 2014 near the border, whose investigators say that the fire came from Russia. A
-// direction alone makes no event, as it says no distance: a field is judged when a published firing position lies on
-// it.
+// borderStrikes replays crater fields of 2014 near the border, which investigators attributed to fire from Russia. A
+// direction alone gives no distance, so a field is judged only if a published firing position lies in that direction.
 func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("border strikes of 2014"), nil
@@ -199,7 +198,7 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 	return []Row{sided.atLeast(90), with(share(wrong, placed), "the other side").atMost(0)}, nil
 }
 
-// infrasound: the explosion Humming Roadrunner 5 of 27 August 2012, from five arrays 230 to 470 km away.
+// infrasound locates the explosion Humming Roadrunner 5 of 27 August 2012, from five arrays 230 to 470 km away.
 func infrasound(_ context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("infrasound of Humming Roadrunner 5"), nil

@@ -18,7 +18,8 @@ import (
 // fix is one point of a recorded flight.
 type fix struct{ second, lat, lon, height float64 }
 
-// readFlights returns the flights of a table, by the value of a column; without that column there is one.
+// readFlights reads a CSV file of fixes, given the names of its columns. It groups the fixes into flights by the column
+// name. If that column is missing, all fixes form one flight.
 func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -53,14 +54,15 @@ func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, 
 	return flights, nil
 }
 
-// A survey is a straight line through recorded flights: km long, centred on a place, and running east or north.
+// A survey is a straight contact line laid across recorded flights. It is km long, centred on lat and lon, and runs
+// east unless north is set.
 type survey struct {
 	lat, lon, km float64
 	north        bool
 }
 
-// fly adds a recorded flight, with heights above a ground level and times from a start. A fix that repeats the last
-// place is stale, and is left out.
+// fly adds a recorded flight to s, with times relative to start and heights relative to ground. It skips stale fixes,
+// which repeat the previous position.
 func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground float64) {
 	const kmPerDegree = 111.25
 	var path []feed.FlightPoint
@@ -143,7 +145,8 @@ func realFlights(_ context.Context, r *run) (rows []Row, err error) {
 	return append(rows, row), err
 }
 
-// hovering draws lines through the places where a drone hovers and drifts for 16 minutes, and counts the passages.
+// hovering lays contact lines through the track of a drone that hovers and drifts for 16 minutes, and returns the
+// largest number of passages found over one line.
 func hovering(r *run, fixes []fix) (Row, error) {
 	const lines = 12
 	most, mostCrossings := 0, 0

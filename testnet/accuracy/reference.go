@@ -18,18 +18,18 @@ import (
 // referenceNights is how many nights a full measurement plays.
 const referenceNights = 20
 
-// Outcomes counts what became of the acts of one kind.
+// Outcomes counts the acts of one kind by their verdicts.
 type Outcomes struct {
 	Kind string `json:"kind"`
-	// Named got a measured breach of the right party, and Presumed a presumed one.
+	// Named counts the acts attributed to the right party by measurement, and Presumed those attributed by presumption.
 	Named    int `json:"named"`
 	Presumed int `json:"presumed"`
-	// OriginKnown name nobody, but say rightly from whose ground they came.
+	// OriginKnown counts the acts whose verdict names no party, but states correctly from whose ground they came.
 	OriginKnown int `json:"origin_known"`
 	Undecided   int `json:"undecided"`
-	// Missed got no verdict, or NO_BREACH although they were a breach.
+	// Missed counts the acts with no verdict, and the breaches judged NO_BREACH.
 	Missed int `json:"missed"`
-	// Wrong got a breach that did not happen.
+	// Wrong counts the acts with a false BREACH.
 	Wrong int `json:"wrong"`
 }
 
@@ -95,12 +95,12 @@ func kindOf(e *feed.Event) (kind int, ok bool) {
 	return kind, ok
 }
 
-// nightCount is what became of the acts of one night.
+// nightCount holds the results of one night.
 type nightCount struct {
 	kinds     [actKinds]Outcomes
-	onNothing part     // of all verdicts
-	wrong     []string // when each wrong verdict was
-	dropped   int      // detections that a limit kept from being judged
+	onNothing part     // verdicts without a true event, out of all verdicts
+	wrong     []string // seed and time of each wrong verdict
+	dropped   int      // detections that the search dropped because of a limit
 }
 
 func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
@@ -119,7 +119,7 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 	return c
 }
 
-// playNights plays n nights on the reference layout side by side. Every second one has liars.
+// playNights plays n nights on the reference layout in parallel. Every second night has liars.
 func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*feed.Scenario, error)) (nightCounts, error) {
 	counts := make(nightCounts, n)
 	var done atomic.Int64
@@ -179,7 +179,7 @@ func (nights nightCounts) attributed(what string, kinds ...int) Row {
 	})
 }
 
-// share returns a share over all nights, and notes it for those without and with liars.
+// share returns a proportion over all nights. Its note gives the counts without and with liars.
 func (nights nightCounts) share(what string, of func(*nightCount) part) Row {
 	var parts []part
 	var halves [2]part
@@ -193,7 +193,7 @@ func (nights nightCounts) share(what string, of func(*nightCount) part) Row {
 	return row
 }
 
-// errors returns the rows of wrong verdicts, of verdicts on nothing, and of evidence that was not judged.
+// errors returns the rows for wrong verdicts, verdicts without a true event, and dropped detections.
 func (nights nightCounts) errors() (wrong, onNothing, dropped Row) {
 	var when []string
 	dropped = Row{What: "detections beyond a limit, which a node reports", N: len(nights)}

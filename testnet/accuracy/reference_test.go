@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// farScene returns 20 km of line with four nations, of which the first ones have weapon radars. A fires a gun from 18 km
-// and a rocket from 13 km; no microphone hears either launch.
+// farScene returns 20 km of line with four nations, of which those in owners have weapon radars. A fires a gun from 18
+// km and a rocket from 13 km; no microphone hears either launch.
 func farScene(seed uint64, owners ...int) *airScene {
 	s := newAirScene(seed, 20, 5*time.Minute)
 	s.listen()
@@ -36,7 +36,7 @@ func countShots(n *night) (c trial.Count) {
 	return c
 }
 
-// With e = 1, two nations' radars leave one in some run, and then only the landing confirms its track.
+// With e = 1 and radars of two nations, some leave-out run has only one track, which the impact must then confirm.
 func TestFarGuns(t *testing.T) {
 	t.Parallel()
 	deaf := func(n *night) {
@@ -126,7 +126,7 @@ func TestRecordersLoseNoFinding(t *testing.T) {
 	}
 }
 
-// The first ten minutes of one reference night with liars.
+// Plays the first ten minutes of one reference night with liars.
 func TestReferenceNight(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()

@@ -10,28 +10,29 @@ import (
 	"truceline/testnet/trial"
 )
 
-// A lie is what the hostile watchers of a night do.
+// A lie is a strategy of a hostile watcher.
 type lie int
 
 const (
-	mute      lie = iota // they say that they listen, and nothing else
-	copying              // they also report what another watcher has detected, sealed in time
-	otherSide            // they report every act as if the other party had done it from its side
+	mute      lie = iota // send status reports, but no detections
+	copying              // also report copies of another watcher's detections, sealed in time
+	otherSide            // report every act as if the other party had done it from its side
 	lies
 )
 
-// What happens in a reference night. Of the 60 attacks 70 % are drones, 25 % shells and rockets, and one each a glide
-// bomb, a missile and an assault. The drones are as frequent as in war: about seven an hour, side and 20 km.
+// The number of acts of each kind in a reference night. Of the 60 attacks, 70 % are drones and 25 % shells and rockets;
+// the rest are one glide bomb, one missile and one assault. Drones fly at a wartime rate: about seven per hour from
+// each side on every 20 km.
 const (
 	referenceDrones                                         = 42
 	referenceGuns, referenceRockets, referenceMortars       = 6, 3, 6
 	referenceRifles                                         = 7
 	referenceHelicopters, referenceHunters, referenceFlocks = 2, 3, 4
-	// longestFlight is the time that is left after the last drone's start.
+	// longestFlight is the time reserved at the end of the night for the last drone's flight.
 	longestFlight = 12 * time.Minute
 )
 
-// newReferenceScene returns the layout of the reference night in a random weather, with nothing happening yet.
+// newReferenceScene returns the layout of the reference night, with random weather and no events.
 func newReferenceScene(seed uint64) (*airScene, error) {
 	scenario, err := feed.Builtin("reference")
 	if err != nil {
@@ -86,7 +87,7 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 	return s.Scenario, nil
 }
 
-// shoot adds one round of a weapon at a kilometre of the line, and returns it. A shell lands on the other side.
+// shoot adds one round of weapon w at km along the line, and returns it. A shell lands on the other side.
 func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float64) *feed.EventSpec {
 	e := feed.EventSpec{ID: fmt.Sprint("s", len(s.Events)), Kind: w.Kind, Side: side, At: at, AlongKm: km, OffM: w.Distance(s.Rand)}
 	if w.Kind != feed.KindSmallArms {
@@ -96,7 +97,7 @@ func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float
 	return &s.Events[len(s.Events)-1]
 }
 
-// assault adds a soldier of a party who walks over the line at a kilometre, and fires there.
+// assault adds a soldier of the given party who walks across the line at km, and then fires.
 func (s *airScene) assault(party int, at time.Duration, km float64) {
 	const depth, speed = 350, 1.8
 	s.Movers = append(s.Movers, feed.MoverSpec{
@@ -109,8 +110,8 @@ func (s *airScene) assault(party int, at time.Duration, km float64) {
 	})
 }
 
-// playReference returns the evidence of a scenario on the reference layout. With liars, e watchers of each stretch each
-// tell one of the lies.
+// playReference plays a scenario on the reference layout. If liars is set, up to e watchers of each stretch are
+// hostile, each with a random strategy.
 func playReference(s *feed.Scenario, liars bool) (*night, error) {
 	played, err := nightOf(s, sectorNations)
 	if err != nil || !liars {
@@ -130,7 +131,8 @@ func playReference(s *feed.Scenario, liars bool) (*night, error) {
 	return played, n.tellOtherSide(by[otherSide])
 }
 
-// copyWatcher adds a nation's copy of all that one honest watcher of its first stretch has detected.
+// copyWatcher adds, as evidence of nation, copies of all detections of one honest watcher in that nation's first
+// sector.
 func (n *sectorNight) copyWatcher(nation int) {
 	i := slices.IndexFunc(n.scenario.Sectors, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
 	if i < 0 {

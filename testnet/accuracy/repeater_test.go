@@ -12,9 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// One nation repeats all that the others hear. Any two stray sounds then make an event of four arrivals, which is so
-// vague that it could explain every sound. Catches a well heard shot whose arrivals all count as borrowed from such an
-// event, so that the nation suppresses the breach.
+// One nation copies all other nations' arrivals, so any two false picks form a very imprecise event of four arrivals.
+// Would catch such an event claiming the arrivals of a well-heard shot, which would let the nation suppress the breach.
 func TestRepeatedStraySoundsSuppressNothing(t *testing.T) {
 	const liar = treaty.Nation("BEL")
 	land, err := feed.Builtin("escalation")

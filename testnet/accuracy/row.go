@@ -10,7 +10,7 @@ import (
 type Row struct {
 	Group string `json:"group"`
 	What  string `json:"what"`
-	// Must says in words what Value must be; empty: reported only.
+	// Must is the requirement on Value, in words. It is empty if the figure is only reported.
 	Must  string  `json:"must,omitempty"`
 	Value float64 `json:"value"`
 	Unit  string  `json:"unit,omitempty"`
@@ -20,23 +20,23 @@ type Row struct {
 	// N is the number of samples.
 	N  int  `json:"n"`
 	OK bool `json:"ok"`
-	// Note says what else there is to know.
+	// Note holds further details for the reader.
 	Note string `json:"note,omitempty"`
 	// Outcomes is set in the rows that count one kind of act.
 	Outcomes *Outcomes `json:"outcomes,omitempty"`
 }
 
-// String is the value with its unit and interval.
+// String formats the value with its unit and interval.
 func (r Row) String() string {
-	s := fmt.Sprintf("%s%s", sensible(r.Value), r.Unit)
+	s := fmt.Sprintf("%s%s", formatValue(r.Value), r.Unit)
 	if r.Low != r.High {
-		s += fmt.Sprintf(" (%s to %s)", sensible(r.Low), sensible(r.High))
+		s += fmt.Sprintf(" (%s to %s)", formatValue(r.Low), formatValue(r.High))
 	}
 	return s
 }
 
-// sensible prints three or four digits.
-func sensible(v float64) string {
+// formatValue formats v with about three significant digits.
+func formatValue(v float64) string {
 	switch a := math.Abs(v); {
 	case v == math.Trunc(v) && a < 1e6:
 		return fmt.Sprintf("%.0f", v)
@@ -52,19 +52,19 @@ func sensible(v float64) string {
 	return strings.TrimRight(fmt.Sprintf("%.5f", v), "0")
 }
 
-// atLeast and the others make a row and judge it by its value; the interval shows how sure that is.
+// atLeast returns r with the requirement Value >= v, and sets OK accordingly. The confidence interval is not tested.
 func (r Row) atLeast(v float64) Row {
-	r.Must, r.OK = fmt.Sprintf("at least %s%s", sensible(v), r.Unit), r.N > 0 && r.Value >= v
+	r.Must, r.OK = fmt.Sprintf("at least %s%s", formatValue(v), r.Unit), r.N > 0 && r.Value >= v
 	return r
 }
 
 func (r Row) atMost(v float64) Row {
-	r.Must, r.OK = fmt.Sprintf("at most %s%s", sensible(v), r.Unit), r.N > 0 && r.Value <= v
+	r.Must, r.OK = fmt.Sprintf("at most %s%s", formatValue(v), r.Unit), r.N > 0 && r.Value <= v
 	return r
 }
 
 func (r Row) within(low, high float64) Row {
-	r.Must, r.OK = fmt.Sprintf("%s to %s%s", sensible(low), sensible(high), r.Unit),
+	r.Must, r.OK = fmt.Sprintf("%s to %s%s", formatValue(low), formatValue(high), r.Unit),
 		r.N > 0 && r.Value >= low && r.Value <= high
 	return r
 }
@@ -74,7 +74,7 @@ func (r Row) reported() Row {
 	return r
 }
 
-// share is k of n with the Clopper-Pearson interval, in percent.
+// share returns a row for the proportion k of n in percent, with its Clopper-Pearson interval.
 func share(k, n int) Row {
 	if n == 0 {
 		return Row{Unit: " %"}
@@ -83,10 +83,10 @@ func share(k, n int) Row {
 	return Row{Value: 100 * float64(k) / float64(n), Low: 100 * low, High: 100 * high, N: n, Unit: " %"}
 }
 
-// clopperPearson is the exact 95 % interval of a binomial share (Clopper and Pearson 1934).
+// clopperPearson returns the exact 95 % interval of a binomial proportion (Clopper and Pearson 1934).
 func clopperPearson(k, n int) (low, high float64) {
 	high = 1
-	// tail is P(X >= k) for k of n at p; it rises with p.
+	// tail returns P(X >= k) for X ~ Binomial(n, p), which increases with p.
 	tail := func(k int, p float64) float64 {
 		sum := 0.0
 		lg := func(x int) float64 { v, _ := math.Lgamma(float64(x) + 1); return v }
@@ -115,7 +115,7 @@ func clopperPearson(k, n int) (low, high float64) {
 	return low, high
 }
 
-// mean is the mean of samples with its normal 95 % interval.
+// mean returns a row for the mean of xs, with its 95 % interval under the normal approximation.
 func mean(xs []float64) Row {
 	if len(xs) == 0 {
 		return Row{}

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// scene is a made-up stretch of line with sensors and what they report, drawn with the very noise that the solver
-// assumes. The contact line is the parallel of 48 degrees; distances are straight ones between points on WGS 84.
+// scene is a simulated sensor layout and its evidence, with exactly the noise that the solver assumes. The contact line
+// is the parallel of 48 degrees north. Distances are chords between points on WGS 84.
 type scene struct {
 	r       *rand.Rand
 	p       attribution.Params
@@ -21,20 +21,20 @@ type scene struct {
 	at      []place
 	ev      []attribution.Evidence
 	next    map[treaty.Nation]uint32
-	bias    []float64 // of each nation's clock, s
+	bias    []float64 // each nation's clock offset in seconds
 }
 
 // sceneStart is second 0 of a scene.
 var sceneStart = treatytest.Founded.Add(time.Hour)
 
-// place is metres east and north of 48 N 38 E, along the ellipsoid.
+// place is a position in metres east and north of 48 N 38 E, along the ellipsoid.
 type place struct{ e, n float64 }
 
 const (
 	sceneLat, sceneLon = 48.0, 38.0
-	pickSigma          = 0.030 // s
-	clockSigma         = 0.001 // s, of a nation: GNSS
-	surveySigma        = 0.1   // m
+	pickSigma          = 0.030 // standard deviation of a pick in seconds
+	clockSigma         = 0.001 // standard deviation of a nation's GNSS clock in seconds
+	surveySigma        = 0.1   // standard deviation of a sensor's position in metres
 )
 
 func (q place) position() treaty.Position {
@@ -45,7 +45,7 @@ func (q place) position() treaty.Position {
 	}
 }
 
-// placeOf is the inverse.
+// placeOf converts a geodetic position to a place. It is the inverse of place.position.
 func placeOf(q treaty.Position) place {
 	m, p := wgs84.Radii(sceneLat)
 	return place{
@@ -54,13 +54,14 @@ func placeOf(q treaty.Position) place {
 	}
 }
 
-// apart is how far a straight line between two places is, metres.
+// apart returns the straight-line distance between two places in metres.
 func apart(a, b place) float64 {
 	e, n, u := wgs84.Offset(a.position(), b.position())
 	return math.Sqrt(e*e + n*n + u*u)
 }
 
-// newScene lays so many sensors over a band of a length on both sides of the line, dealt out to nations.
+// newScene places sensors at random along length metres of the line, up to depth metres to either side. Sensor i
+// belongs to nation i modulo nations.
 func newScene(seed uint64, nations, sensors int, length, depth float64) *scene {
 	s := &scene{
 		r: rand.New(rand.NewPCG(seed, 5)), p: attribution.DefaultParams(), nations: nations,
@@ -75,12 +76,12 @@ func newScene(seed uint64, nations, sensors int, length, depth float64) *scene {
 	return s
 }
 
-// speed is the solver's prior of the speed of sound without weather data: its mean and 1 sigma as a part of it.
+// speed returns the solver's prior for the speed of sound without weather data: the mean, and the relative sigma.
 func (s *scene) speed() (c, sigma float64) {
 	return 331.3 * math.Sqrt(1+s.p.Temperature/273.15), math.Hypot(s.p.SpeedSigma, 0.02)
 }
 
-// sigma is the 1-sigma noise of an arrival that travelled so long, beside what all share.
+// sigma returns the standard deviation of an arrival time's independent error for a travel time, both in seconds.
 func (s *scene) sigma(travel float64) float64 {
 	c, _ := s.speed()
 	v := pickSigma*pickSigma + s.p.PathSigma*s.p.PathSigma + surveySigma*surveySigma/c/c +
@@ -88,7 +89,7 @@ func (s *scene) sigma(travel float64) float64 {
 	return math.Sqrt(v)
 }
 
-// shoot lets the sensors that hear answers true for report a shot, and returns who did.
+// shoot adds a shot's arrival at each sensor i for which hear(i) is true, and returns the indices of those sensors.
 func (s *scene) shoot(from place, at float64, hear func(i int) bool) (by []int) {
 	c, sigma := s.speed()
 	c *= 1 + sigma*s.r.NormFloat64()
@@ -106,7 +107,7 @@ func (s *scene) shoot(from place, at float64, hear func(i int) bool) (by []int) 
 	return by
 }
 
-// report is one arrival; level in dB, period in seconds.
+// report adds one arrival at sensor i. t and period are in seconds, and level is in dB.
 func (s *scene) report(i int, t, level, period float64) {
 	k := treatytest.Names[i%s.nations]
 	s.ev = append(s.ev, attribution.Evidence{
@@ -136,7 +137,8 @@ func (s *scene) clutter(n int, span float64) {
 	}
 }
 
-// judgeFor is attribution under the test accord of so many nations: its line is the parallel of 48 degrees.
+// judgeFor returns a judge for the test accord with the given number of nations. Its line is the parallel of 48
+// degrees.
 func judgeFor(nations int) (*attribution.Judge, error) {
 	net, err := treaty.NewNetwork(treatytest.Accord(nations, nil))
 	if err != nil {

@@ -15,10 +15,10 @@ import (
 
 const (
 	sectorNations = 35
-	// shotsPerNight fall on the whole line within four minutes: about a fifth of the rate of a war's busiest day.
+	// shotsPerNight is the number of shots on the whole line in four minutes: about a fifth of the peak wartime rate.
 	shotsPerNight = 30
 	nightLength   = 5 * time.Minute
-	// outsidersPerSector is more than any stretch of the scenario would need of its own watchers to invent a breach.
+	// outsidersPerSector exceeds the number of watchers that could invent a breach in any stretch of the scenario.
 	outsidersPerSector = 7
 )
 
@@ -33,7 +33,7 @@ type sectorNight struct {
 	invented []feed.Event
 }
 
-// newSectorNight plays a night on the first portion of the line, 0 to 1.
+// newSectorNight plays a night under condition c. portion, from 0 to 1, is the fraction of the line to use.
 func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, error) {
 	s, err := feed.Builtin("sectors")
 	if err != nil {
@@ -99,8 +99,8 @@ func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
 	return shots
 }
 
-// chooseHostile picks nations at random until every further one would give some sector more than e. A nation that is
-// hostile is so wherever it watches, so a few sectors end with fewer than e.
+// chooseHostile marks random nations as hostile until any further one would give some sector more than e. A hostile
+// nation is hostile in all its sectors, so a few sectors end with fewer than e.
 func (n *sectorNight) chooseHostile() {
 	for _, nation := range n.rng.Perm(sectorNations) {
 		full := func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }
@@ -116,18 +116,18 @@ func (n *sectorNight) isFull(c feed.Sector) bool {
 	return len(slices.DeleteFunc(c.Watchers(), honest)) == int(c.Resilience)
 }
 
-// counts reports whether a shot counts for the share of right verdicts. With hostile watchers, only shots in a stretch
-// that has e of them do.
+// counts reports whether a shot is included in the share of right verdicts. If there are hostile watchers, only shots
+// in stretches with exactly e of them are included.
 func (n *sectorNight) counts(e *feed.Event) bool {
 	return n.hostile == nil || n.isFull(n.scenario.Sectors[n.net.Accord.StretchOf(e.Position, e.Time)])
 }
 
-// isOf returns a function that reports whether evidence is of some nations, by their indices in the roster.
+// isOf returns a predicate that matches the evidence of the given nations, which are roster indices.
 func (n *sectorNight) isOf(nations []int) func(attribution.Evidence) bool {
 	return func(e attribution.Evidence) bool { return slices.Contains(nations, n.net.Index(e.Nation)) }
 }
 
-// mute has e watchers of each stretch say that they listen, and nothing else.
+// mute makes e watchers of each stretch send status reports, but no detections.
 func (n *sectorNight) mute() error {
 	n.chooseHostile()
 	n.silence(n.hostile)
@@ -139,13 +139,13 @@ func (n *sectorNight) silence(nations []int) {
 	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { return silent(e) && e.Detection.Status == nil })
 }
 
-// mirror has e watchers of each stretch report every shot as if the other party had fired it from its side.
+// mirror makes e watchers of each stretch report every shot as if the other party had fired it from its side.
 func (n *sectorNight) mirror() error {
 	n.chooseHostile()
 	return n.tellOtherSide(n.hostile)
 }
 
-// tellOtherSide replaces the evidence of some nations with that of the mirrored night. All tell the same story.
+// tellOtherSide replaces the given nations' evidence with their detections of one common mirrored night.
 func (n *sectorNight) tellOtherSide(nations []int) error {
 	story, err := n.scenario.OtherSide().PlayThinned(n.net.Nations())
 	if err != nil {
@@ -161,8 +161,9 @@ func (n *sectorNight) tellOtherSide(nations []int) error {
 	return nil
 }
 
-// intrude has nations that watch neither a sector nor its neighbours claim as many sensors there as the watchers have.
-// These sensors hear none of the true shots, and as many shots that nobody fired.
+// intrude makes outsiders claim as many sensors in each sector as its watchers have. An outsider watches neither the
+// sector nor its neighbours. The claimed sensors report invented shots, as many as there are true ones, and no true
+// shot.
 func (n *sectorNight) intrude() error {
 	story := *n.scenario
 	story.Seed = ^story.Seed

@@ -18,10 +18,10 @@ import (
 // sectorNights is how many nights a full measurement plays under each condition.
 const sectorNights = 20
 
-// A condition is how the nations behave in a night of the scenario "sectors".
+// A condition is the nations' behaviour in a night of the scenario "sectors".
 type condition struct {
 	name string
-	// thin halves the number of microphones. Only wrong verdicts fail such a night.
+	// thin halves the number of microphones. The share of right verdicts then has no required minimum.
 	thin  bool
 	apply func(*sectorNight) error
 }
@@ -68,12 +68,12 @@ func sectors(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// sectorResult is what became of the shots of one night.
+// sectorResult holds the results of one night of the scenario "sectors".
 type sectorResult struct {
 	heavy, rifles, covered trial.Count
 	// wrong describes each wrong verdict anywhere on the line, including those on impacts and on invented shots.
 	wrong []string
-	// invented is how many shots outsiders reported; believed, how many of them became a breach.
+	// invented counts the shots that only outsiders reported, and believed those of them that became a breach.
 	invented, believed int
 }
 
@@ -114,7 +114,7 @@ func (n *sectorNight) result() (out sectorResult) {
 	return out
 }
 
-// covered reports whether a shot came from a strip that the night's coverage calls covered.
+// covered reports whether shot e came from a cell that h marks as covered.
 func (n *sectorNight) covered(h *cover.Hearing, e *feed.Event) bool {
 	kind := slices.IndexFunc(cover.Kinds[:], func(k cover.Kind) bool { return k.Class == e.Class })
 	if mm := int64(e.LineM * 1000); mm < cover.Kinds[kind].FromMm || mm > cover.Kinds[kind].ToMm {

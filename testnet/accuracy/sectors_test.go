@@ -23,7 +23,8 @@ func playSectors(t *testing.T, c condition) *sectorNight {
 	return n
 }
 
-// Would catch a judge that holds a few watchers to the e of 35 nations, or believes e liars or any number of outsiders.
+// Would catch a judge that applies the fault bound of all 35 nations to a stretch's few watchers, or that believes e
+// liars or any number of outsiders.
 func TestSectors(t *testing.T) {
 	fullset.InCI(t)
 	for _, c := range conditions[:4] {
@@ -36,7 +37,8 @@ func TestSectors(t *testing.T) {
 	}
 }
 
-// Would catch outsiders whose story is too poor to test anything: under an accord that names them, it is believed.
+// Would catch invented shots that are too implausible to test anything. They must be believed under an accord that
+// makes the outsiders watchers.
 func TestOutsidersAreConvincing(t *testing.T) {
 	n := playSectors(t, conditions[3])
 	claimed := slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { return e.Detection.Sensor[:7] != "claimed" })
@@ -63,7 +65,7 @@ func TestOutsidersAreConvincing(t *testing.T) {
 	}
 }
 
-// Would catch more than e hostile watchers in a stretch, or so few full stretches that the rows say little.
+// Would catch more than e hostile watchers in a stretch, or too few stretches with exactly e for a meaningful result.
 func TestHostileWatchers(t *testing.T) {
 	s, err := feed.Builtin("sectors")
 	if err != nil {

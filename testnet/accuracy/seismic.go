@@ -12,10 +12,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// tremor is an explosion in a region, and what seismic stations of seven nations around it or on one side of it report:
-// the waves of a region go up to 4 % faster or slower than the accord says, sediments hold them up below each station,
-// S waves are often missed and picked late where P's coda hides them, pickers take every onset for a P wave, and
-// trigger ten times an hour at nothing.
+// tremor is an explosion with the reports of seven nations' seismic stations, which surround it or lie to one side.
+// Wave speeds differ from the accord's with a sigma of 4 %, and sediments below each station add a delay. S waves are
+// often missed, or picked late in the P coda. The pickers label every onset P, and have ten false triggers an hour.
 type tremor struct {
 	r        *rand.Rand
 	ev       []attribution.Evidence
@@ -24,13 +23,13 @@ type tremor struct {
 	next     map[treaty.Nation]uint32
 }
 
-// tremorAt is when it was, seconds from the scene's start.
+// tremorAt is the time of the explosion, in seconds from the scene's start.
 const tremorAt = 600.0
 
 func newTremor(seed uint64) *tremor {
 	t := &tremor{r: rand.New(rand.NewPCG(seed, 23)), next: map[treaty.Nation]uint32{}}
 	t.from = place{(t.r.Float64() - 0.5) * 20_000, (t.r.Float64() - 0.5) * 20_000}
-	wide := 2 * math.Pi // of the sector that the stations lie in
+	wide := 2 * math.Pi // angular width of the sector that contains the stations
 	if t.r.IntN(2) == 0 {
 		wide = 2 * math.Pi / 3
 	}
@@ -43,7 +42,7 @@ func newTremor(seed uint64) *tremor {
 	s := p / (1.733 * (1 + 0.015*t.r.NormFloat64()))
 	for i, q := range t.stations {
 		far := apart(t.from, q)
-		below := 0.15 + 0.15*math.Abs(t.r.NormFloat64()) // seconds
+		below := 0.15 + 0.15*math.Abs(t.r.NormFloat64()) // the station's local delay in seconds
 		heard := 1 / (1 + math.Pow(far/150_000, 4))
 		if t.r.Float64() < heard {
 			t.onset(i, tremorAt+far/p+below, 0.03+0.15*far/200_000)
@@ -58,7 +57,7 @@ func newTremor(seed uint64) *tremor {
 	return t
 }
 
-// onset is one that a station's picker finds.
+// onset adds a pick by station i at time at, with a normal error of sigma seconds.
 func (t *tremor) onset(i int, at, sigma float64) {
 	k := treatytest.Names[i%7]
 	t.ev = append(t.ev, attribution.Evidence{
@@ -79,7 +78,7 @@ func (t *tremor) onset(i int, at, sigma float64) {
 
 func stationName(i int) treaty.SensorID { return treaty.SensorID(fmt.Sprintf("seismic:%d", i)) }
 
-// found is the event that the explosion was taken for, nil for none.
+// found returns the best-scored event within 15 s of the explosion, or nil if there is none.
 func (t *tremor) found(es []attribution.Event) (e *attribution.Event) {
 	for i := range es {
 		if dt := es[i].Time.Sub(sceneStart).Seconds() - tremorAt; math.Abs(dt) < 15 && (e == nil || es[i].Score > e.Score) {
@@ -89,13 +88,15 @@ func (t *tremor) found(es []attribution.Event) (e *attribution.Event) {
 	return e
 }
 
-// seismic: where seismic stations alone place explosions at 10 to 200 km, and what is made of them.
+// seismic measures how well seismic stations alone locate explosions at 10 to 200 km, and checks that no finding rests
+// on their data alone.
 func seismic(ctx context.Context, r *run) ([]Row, error) {
 	j, err := judgeFor(7)
 	if err != nil {
 		return nil, err
 	}
-	total := r.scaled(1000) // scenes from 5000 on: what stations share in errors was chosen on earlier ones
+	// The seeds start at 5000, because the stations' common error was tuned on lower seeds.
+	total := r.scaled(1000)
 	found, in, more, decided := 0, 0, 0, 0
 	var off, nees []float64
 	for seed := range total {

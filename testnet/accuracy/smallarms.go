@@ -12,12 +12,12 @@ import (
 	"truceline/testnet/feed"
 )
 
-// fourNations must have heard a rifle for its shot to be asked for.
+// fourNations is the number of nations that must have heard a rifle shot for it to be counted.
 const fourNations = 4
 
-// smallArms: what becomes of rifles' shots, one to five from a place, that four nations heard or more; and how many
-// there are that nobody fired, where two of seven nations tell of the other side, or of more rounds from the same
-// places, or of that place over the line which what the others heard fits best.
+// smallArms measures the verdicts on series of one to five rifle shots that at least four nations heard. It repeats the
+// nights with two of seven nations lying in each of three ways: they report the mirrored night, extra rounds, or the
+// position across the line that best fits the honest arrivals.
 func smallArms(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(60)
 	var rows []Row
@@ -72,7 +72,7 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 	return rows, nil
 }
 
-// skirmish is a night of rifles, 250 m to 2 km off the line, in other winds, with as many sensors as the demo has.
+// skirmish returns a scenario of rifle fire 250 m to 2 km from the line, with random wind and the default sensors.
 func skirmish(seed uint64) *feed.Scenario {
 	s, rng := feed.Default(), rand.New(rand.NewPCG(seed, 41))
 	s.Seed, s.Faults, s.Events = seed, nil, nil
@@ -92,7 +92,7 @@ func skirmish(seed uint64) *feed.Scenario {
 	return s
 }
 
-// moreRounds is the same night with as many rounds again, each half-way to the next.
+// moreRounds returns a copy of s with an extra round half-way between each round and the next.
 func moreRounds(s *feed.Scenario) *feed.Scenario {
 	o := *s
 	o.Events = slices.Clone(s.Events)
@@ -104,7 +104,7 @@ func moreRounds(s *feed.Scenario) *feed.Scenario {
 	return &o
 }
 
-// mislead has the first nations report what they would have of another night.
+// mislead replaces the evidence of the first liars nations with their detections of the scenario as.
 func (n *night) mislead(as *feed.Scenario, liars int) error {
 	lie, err := nightOf(as, len(n.net.Nations()))
 	if err != nil {

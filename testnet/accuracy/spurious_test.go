@@ -9,7 +9,8 @@ import (
 	"truceline/testnet/feed"
 )
 
-// In this scene three nations' short tracks of an airliner would lead back to one place if they were a shell's.
+// Three nations' short tracks of an airliner, if extrapolated as a shell's, meet at one point. Would catch a gun found
+// there.
 func TestAirlinerLeadsBackToNoGun(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(7103<<32+963, trickKm, 4*time.Minute)
@@ -38,7 +39,8 @@ func TestFlockInFrontOfADrone(t *testing.T) {
 	}
 }
 
-// Four sounds of one nation may fit a place by chance. Another nation's copies must not make an event of them.
+// Four noise picks of one nation may fit a position by chance. Another nation's copies must not turn them into an
+// event.
 func TestCopiedNoiseIsNoEvent(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(1, trickKm, time.Minute)
@@ -62,7 +64,8 @@ func TestCopiedNoiseIsNoEvent(t *testing.T) {
 	}
 }
 
-// A mute liar claims so many microphones that a mortar's sounds may be noise. Radars find the same rounds.
+// A silent liar claims so many microphones that a mortar's few arrivals could be noise. Radars track the same rounds,
+// and each round must still yield one event.
 func TestFaintAndTrackedShotIsOneEvent(t *testing.T) {
 	t.Parallel()
 	s := farScene(3, 1, 2, 3)

@@ -16,20 +16,19 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// quarry is a region with one, and what stations at 10 to 200 km have to do with its ground: each way's rock is up to 4
-// % faster or slower than the accord says, half of that on all ways alike, and the ground below each station holds its
-// waves up.
+// quarry is a calibration site with seismic stations 10 to 200 km away. The wave speed on each path differs from the
+// accord's by up to 4 %, half of which is common to all paths. The ground below each station adds a delay.
 type quarry struct {
-	r     *rand.Rand
-	at    place
-	posts []post
+	r        *rand.Rand
+	at       place
+	stations []station
 }
 
-// post is a station, and its waves' speeds and delays.
-type post struct {
+// station is a seismic station, with the wave speeds on its path and its local delays.
+type station struct {
 	at           place
-	p, s         float64 // m/s
-	lateP, lateS float64 // seconds
+	p, s         float64 // speeds of the P and S waves in m/s
+	lateP, lateS float64 // true delays of the P and S waves in seconds
 	learnt       waveform.Delays
 }
 
@@ -41,7 +40,7 @@ func newQuarry(seed uint64) *quarry {
 	for range 6 + q.r.IntN(7) {
 		far, az := 10_000*math.Pow(20, q.r.Float64()), 2*math.Pi*q.r.Float64()
 		p, below := 6500*(1+region+either(0.02)), 0.15+0.15*math.Abs(q.r.NormFloat64())
-		q.posts = append(q.posts, post{
+		q.stations = append(q.stations, station{
 			at: place{q.at.e + far*math.Sin(az), q.at.n + far*math.Cos(az)}, p: p, s: p / ratio, lateP: below,
 			lateS: 1.8 * below,
 		})
@@ -49,13 +48,13 @@ func newQuarry(seed uint64) *quarry {
 	return q
 }
 
-// explode is what the stations report of an explosion.
+// explode returns the stations' reports of an explosion at from.
 func (q *quarry) explode(from place) *tremor {
 	t := &tremor{r: q.r, from: from, next: map[treaty.Nation]uint32{}}
-	for _, s := range q.posts {
+	for _, s := range q.stations {
 		t.stations = append(t.stations, s.at)
 	}
-	for i, s := range q.posts {
+	for i, s := range q.stations {
 		far := apart(from, s.at)
 		heard := 1 / (1 + math.Pow(far/150_000, 4))
 		if q.r.Float64() < heard {
@@ -74,10 +73,10 @@ func (q *quarry) explode(from place) *tremor {
 	return t
 }
 
-// learn takes the stations' delays from a blast whose place and time are known.
+// learn estimates the stations' delays from a blast at the quarry, whose position and time are known.
 func (q *quarry) learn(rock blast.Rock) {
 	t := q.explode(q.at)
-	for i := range q.posts {
+	for i := range q.stations {
 		var onsets []blast.Onset
 		for _, e := range t.ev {
 			if e.Detection.Sensor == stationName(i) {
@@ -88,15 +87,15 @@ func (q *quarry) learn(rock blast.Rock) {
 			}
 		}
 		b := blast.Blast{Time: sceneStart.Add(tremorAt * 1e9), Sigma: 5 * time.Millisecond, FarM: apart(q.at,
-			q.posts[i].at)}
-		q.posts[i].learnt, _ = rock.Delays(b, onsets) // a station that did not feel it stays as it is
+			q.stations[i].at)}
+		q.stations[i].learnt, _ = rock.Delays(b, onsets) // a station that missed the blast gets no correction
 	}
 }
 
-// correct is what the stations report once the first so many of seven nations know their delays.
+// correct returns a copy of ev in which the first nations of the seven have applied their stations' estimated delays.
 func (q *quarry) correct(ev []attribution.Evidence, nations int) []attribution.Evidence {
 	ev = slices.Clone(ev)
-	for i := range q.posts {
+	for i := range q.stations {
 		if i%7 >= nations {
 			continue
 		}
@@ -107,17 +106,17 @@ func (q *quarry) correct(ev []attribution.Evidence, nations int) []attribution.E
 			}
 			d := *ev[k].Detection
 			raw := d.Time.Value
-			q.posts[i].learnt.Correct(&d, before)
+			q.stations[i].learnt.Correct(&d, before)
 			ev[k].Detection, before = &d, raw
 		}
 	}
 	return ev
 }
 
-// aroundQuarry is how far from the known blast the others are, metres.
+// aroundQuarry is the largest distance of a test explosion from the calibration blast, in metres.
 const aroundQuarry = 8000
 
-// knownBlast: what one blast of known place and time is worth to stations that then feel others near it.
+// knownBlast measures how much one calibration blast improves the location of later explosions near it.
 func knownBlast(ctx context.Context, r *run) ([]Row, error) {
 	j, err := judgeFor(7)
 	if err != nil {
@@ -125,8 +124,8 @@ func knownBlast(ctx context.Context, r *run) ([]Row, error) {
 	}
 	rock := blast.RockOf(treatytest.Accord(7, nil).Policy)
 	total := r.scaled(1000)
-	know := [...]int{0, 4, 7}          // nations
-	var off, size [len(know)][]float64 // km and km²
+	know := [...]int{0, 4, 7}          // numbers of nations that apply the delays
+	var off, size [len(know)][]float64 // position errors in km, and areas of the regions in km²
 	var in [len(know)]int
 	for seed := range total {
 		if ctx.Err() != nil {
@@ -164,7 +163,7 @@ func knownBlast(ctx context.Context, r *run) ([]Row, error) {
 	}, nil
 }
 
-// regionKm2 is how large an event's 95 % region is.
+// regionKm2 returns the area of an event's 95 % confidence ellipse.
 func regionKm2(e *attribution.Event) float64 {
 	ee, en, nn := float64(e.Covariance.EE)/1e6, float64(e.Covariance.EN)/1e6, float64(e.Covariance.NN)/1e6
 	return math.Pi * chi2at95 * math.Sqrt(ee*nn-en*en) / 1e6

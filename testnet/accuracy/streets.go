@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// streets: shots that six microphones among houses heard, each with echoes and other noise.
+// streets measures the location of shots by six microphones among houses, with echoes and background noise.
 func streets(ctx context.Context, r *run) ([]Row, error) {
 	j, err := judgeFor(fireNations)
 	if err != nil {

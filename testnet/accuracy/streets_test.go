@@ -2,8 +2,7 @@ package accuracy
 
 import "testing"
 
-// Would catch a search that ends beside the shots that a handful of microphones heard among echoes, or takes a chance
-// agreement for one.
+// Would catch a search that mislocates shots heard by a few microphones among echoes, or takes a chance fit for a shot.
 func TestStreets(t *testing.T) {
 	rows, err := streets(t.Context(), &run{Config: Config{Scenes: 1500}})
 	if err != nil {

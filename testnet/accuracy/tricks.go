@@ -13,7 +13,7 @@ import (
 // A trick is a scene in which an innocent party could be named.
 type trick struct {
 	name string
-	// draw adds what happens, and returns the liars' story.
+	// draw adds the true events to s, and returns the false scenario that the liars report.
 	draw func(s *airScene) *feed.Scenario
 }
 
@@ -26,11 +26,11 @@ var allTricks = []trick{
 	{"air defence: the defender is accused", (*airScene).airDefence},
 }
 
-// A full measurement plays trickScenes of each trick, shared among the rosters, on a line of trickKm.
+// trickScenes is the number of scenes per trick in a full measurement, and trickKm the length of their line.
 const trickScenes, trickKm = 1000, 16
 
-// homecoming adds a drone that goes out at a height of 3 to 300 m, and comes home high and fast enough to be no bird.
-// The liars report only its way home, and that it ends in a blast.
+// homecoming adds a drone that flies out at a height of 3 to 300 m, and returns too high and fast to pass for a bird.
+// The liars report only the return flight, and a blast at its end.
 func (s *airScene) homecoming() *feed.Scenario {
 	s.listen()
 	s.Duration = 20 * time.Minute
@@ -102,7 +102,7 @@ func (s *airScene) airDefence() *feed.Scenario {
 	return s.with()
 }
 
-// play returns in which scenes of a trick a verdict was wrong.
+// play plays n scenes of the trick, and returns the indices of those with a wrong verdict.
 func (k *trick) play(ctx context.Context, r *run, n int) (wrong []int, err error) {
 	err = eachScene(ctx, n, func(i int) (*night, error) {
 		s := newAirScene(r.seed(i), trickKm, 4*time.Minute)

@@ -15,12 +15,12 @@ import (
 	"truceline/treaty"
 )
 
-// clearlyHeard is how many sensors must have heard a shot for its weapon to be asked for.
+// clearlyHeard is the number of sensors that must have heard a shot for its weapon classification to be scored.
 const clearlyHeard = 8
 
-// weapons: whether a breach names the clause of its weapon, on 35 km with 60 stations, where guns, mortars and rocket
-// launchers fire with their usual charges; and with all that they have, which no sensor knows: a gun's shell on a weak
-// charge sounds like a mortar's.
+// weapons measures whether a breach cites the clause for its weapon, on 35 km with 60 stations. Guns, mortars and
+// rocket launchers fire first with their usual charges, and then with random ones, which is harder: a gun with a weak
+// charge sounds like a mortar.
 func weapons(ctx context.Context, r *run) ([]Row, error) {
 	var rows []Row
 	hours, length := r.hours(20)
@@ -40,7 +40,7 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 				return nil, err
 			}
 			n.swapWeapons(n.net.Nations()[:c.liars])
-			if err := t.hear(ctx, n); err != nil {
+			if err := t.addNight(ctx, n); err != nil {
 				return nil, err
 			}
 			r.progress(i*hours+hour, 3*hours)
@@ -64,15 +64,15 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 	return rows, nil
 }
 
-// findings are what became of the shots that heavy weapons fired.
+// findings counts the verdicts on heavy weapons' shots.
 type findings struct {
-	played                 int // heard clearly, and a breach
-	breaches, right, wrong int // found to be one; of those, which name their weapon's clause, and another one
-	blamed                 int // breaches by who did not fire
+	played                 int // true breaches that clearlyHeard sensors heard
+	breaches, right, wrong int // breaches found; those with the right weapon's clause; those with another's
+	blamed                 int // breaches attributed to a party that did not fire
 	why                    losses
 }
 
-// losses are the breaches that were not found, by why.
+// losses counts the breaches that were not found, by cause.
 type losses struct{ few, landed, side, other int }
 
 func (l losses) String() string {
@@ -80,8 +80,8 @@ func (l losses) String() string {
 		"%d could be a shell that landed, %d be on the other side; %d others", l.few, l.landed, l.side, l.other)
 }
 
-// hear has one stretch of time judged.
-func (t *findings) hear(ctx context.Context, n *night) error {
+// addNight judges a night and adds its results to t.
+func (t *findings) addNight(ctx context.Context, n *night) error {
 	for k := range n.truth {
 		if e := &n.truth[k]; e.Expect == feed.ExpectBreach && e.Heard >= clearlyHeard {
 			t.played++
@@ -115,7 +115,8 @@ func (t *findings) hear(ctx context.Context, n *night) error {
 	return nil
 }
 
-// add finds out why a breach was not found: what is left of its grounds without the two nations that carry them most.
+// add classifies why a breach was not found, from the evidence that remains without the two nations that contribute
+// most.
 func (l *losses) add(n *night, e *attribution.Event, got *treaty.Assessment) {
 	heard, says := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for i := range n.ev {
@@ -131,7 +132,7 @@ func (l *losses) add(n *night, e *attribution.Event, got *treaty.Assessment) {
 			says[ev.Nation]--
 		}
 	}
-	muzzles := 0 // how many more nations say that it was fired there than that it landed
+	muzzles := 0 // nations that report a muzzle blast, minus those that report an impact
 	for _, k := range says {
 		muzzles += cmp.Compare(k, 0)
 	}
@@ -148,7 +149,7 @@ func (l *losses) add(n *night, e *attribution.Event, got *treaty.Assessment) {
 	}
 }
 
-// duel is a stretch of time in which heavy weapons of both sides fire, and every round lands on the other side.
+// duel plays a night in which heavy weapons of both sides fire, and every round lands on the other side.
 func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) float64) (*night, error) {
 	const km = 35
 	s, err := feed.Rate(1300+seed, 60, length, 60, km)
@@ -169,20 +170,19 @@ func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) 
 	}
 	for i := range n.ev {
 		if a := n.ev[i].Detection.Arrival; a != nil {
-			a.AmplitudeMB += int64(100 * uneven * rng.NormFloat64())
+			a.AmplitudeMB += int64(100 * extraLevelSigmaDB * rng.NormFloat64())
 		}
 	}
 	return n, nil
 }
 
-// uneven is by how much more than in a feed the loudness of one blast differs from sensor to sensor, dB: a gun is
-// louder ahead than behind, and no two ways over open country take as much from it.
-const uneven = 6
+// extraLevelSigmaDB is the variation of a blast's level between sensors that duel adds to package feed's. A gun is
+// louder ahead than behind, and the loss over open country differs between paths.
+const extraLevelSigmaDB = 6
 
-// swapWeapons lets some nations say of every gun that it was a mortar, and of every mortar that it was a gun: by name,
-// pitch and loudness.
+// swapWeapons makes the liars report every gun as a mortar and every mortar as a gun, in class, period and level.
 func (n *night) swapWeapons(liars []treaty.Nation) {
-	const between = 28_000 // their periods, microseconds
+	const between = 28_000 // period in microseconds that separates mortars from guns
 	for i := range n.ev {
 		d := n.ev[i].Detection
 		if a := d.Arrival; a != nil && slices.Contains(liars, n.ev[i].Nation) {
@@ -195,8 +195,8 @@ func (n *night) swapWeapons(liars []treaty.Nation) {
 	}
 }
 
-// anyCharge draws a charge evenly by its logarithm. The usual gun burns 8 kg, and guns 1.5 to 12; the usual mortar 0.5
-// kg, and mortars 0.05 to 0.7.
+// anyCharge draws a log-uniform charge, relative to the usual one. Guns burn 1.5 to 12 kg, usually 8; mortars 0.05 to
+// 0.7 kg, usually 0.5.
 func anyCharge(rng *rand.Rand, k feed.Kind) float64 {
 	switch k {
 	case feed.KindArtillery:
@@ -207,9 +207,9 @@ func anyCharge(rng *rand.Rand, k feed.Kind) float64 {
 	return 0
 }
 
-// clauseOn is the deepest clause on fire with a weapon: in a feed's accord no two are as deep.
+// clauseOn returns the most specific clause that forbids fire of the given class. It is unique in a scenario's accord.
 func clauseOn(a *treaty.Accord, class treaty.EventClass) (id treaty.ClauseID) {
-	for i := range a.Clauses { // rising: what refines a clause follows it
+	for i := range a.Clauses { // clauses are sorted, so a subclause follows its parent
 		if c := &a.Clauses[i]; c.Act == treaty.ActFire && slices.Contains(c.Classes, class) {
 			id = c.ID
 		}

@@ -6,8 +6,7 @@ import (
 	"truceline/internal/fullset"
 )
 
-// TestBreachNamesItsWeapon catches breaches that stop at the general clause though the shot was heard well, and those
-// that name another weapon's.
+// Would catch a well-heard shot whose breach cites only the general clause, or another weapon's clause.
 func TestBreachNamesItsWeapon(t *testing.T) {
 	fullset.InCI(t)
 	_, err := Measure(t.Context(), Config{Scenes: 600, Only: []string{"weapons"}}, func(rows []Row) {

@@ -23,19 +23,19 @@ import (
 	"truceline/treaty"
 )
 
-// Config is what to measure.
+// Config configures a benchmark. Run measures one Point for each combination of Nations and InFlight.
 type Config struct {
 	Nations []int
-	// InFlight are the numbers of records under way at once.
+	// InFlight lists the numbers of concurrently submitted records.
 	InFlight []int
 	// Duration is how long each point is measured.
 	Duration time.Duration
 	// RecordBytes is the size of one signed record.
 	RecordBytes int
-	Dir         string // a folder on the disk to measure; "" is the one for temporary files
-	// Warm is how long each point runs before it counts; 0: a quarter of Duration.
+	Dir         string // a directory on the disk to measure; "" means the temporary directory
+	// Warm is the warm-up time before each measurement; 0 means a quarter of Duration.
 	Warm time.Duration
-	// Starting is called before each network is founded; may be nil.
+	// Starting, if not nil, is called before each network is founded.
 	Starting func(nations int)
 	Log      *slog.Logger
 }
@@ -47,14 +47,15 @@ type Point struct {
 	PerSecond float64       `json:"per_second"`
 	P50       time.Duration `json:"p50_ns"`
 	P99       time.Duration `json:"p99_ns"`
-	// CPU is the process's CPU time for one record, all nodes and the load together; CPUNode is that for one node.
+	// CPU is the process's CPU time per record, for all nodes and the load generator. CPUNode is CPU divided by
+	// Nations.
 	CPU     time.Duration `json:"cpu_ns"`
 	CPUNode time.Duration `json:"cpu_node_ns"`
 	Records int           `json:"records"`
-	Heights uint64        `json:"heights"` // certificates made meanwhile
+	Heights uint64        `json:"heights"` // number of certificates made during the measurement
 }
 
-// String is one line of the table.
+// String formats the point as one line of the table.
 func (p Point) String() string {
 	return fmt.Sprintf("n=%-3d in flight %-4d %9.0f records/s   p50 %8.2f ms   p99 %8.2f ms   CPU %7.1f us/record (%5.1f a node)   %6.1f records a certificate",
 		p.Nations, p.InFlight, p.PerSecond, ms(p.P50), ms(p.P99), us(p.CPU), us(p.CPUNode),
@@ -64,7 +65,7 @@ func (p Point) String() string {
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
 func us(d time.Duration) float64 { return float64(d) / 1e3 }
 
-// Run measures every point and calls each as it is done.
+// Run measures every point, and passes it to each as soon as it is measured.
 func Run(ctx context.Context, cfg Config, each func(Point)) error {
 	for _, n := range cfg.Nations {
 		if cfg.Starting != nil {
@@ -83,7 +84,7 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	made, err := found(dir, n)
+	made, err := foundNetwork(dir, n)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 	nodes, wait, err := start(ctx, cfg, made, cancel)
 	defer func() {
 		if why := context.Cause(ctx); err != nil && why != nil {
-			err = why // a node that stopped says more than whoever waited for it
+			err = why // report why a node stopped, not the resulting cancellation
 		}
 		cancel(nil)
 		wait()
@@ -99,7 +100,7 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 	if err != nil {
 		return err
 	}
-	for _, k := range nodes { // until everybody takes part
+	for _, k := range nodes { // wait until every node can get a record finalized
 		if _, err := k.SubmitFinal(ctx, remark(cfg.RecordBytes, 0)); err != nil {
 			return err
 		}
@@ -114,7 +115,7 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 	return nil
 }
 
-// overhead is what header, signature, number and time take beside a remark's text.
+// overhead is the size in bytes of a signed remark without its text: header, signature, number and time.
 const overhead = 210
 
 func remark(size int, i uint64) *treaty.Remark {
@@ -122,7 +123,7 @@ func remark(size int, i uint64) *treaty.Remark {
 	return &treaty.Remark{Text: text + strings.Repeat("x", max(1, size-overhead-len(text)))}
 }
 
-// measure keeps c records in flight, spread over the nodes, and takes the figures of the middle.
+// measure keeps c records in flight, spread over the nodes, and measures for cfg.Duration after the warm-up.
 func measure(ctx context.Context, cfg Config, nodes []*node.Node, c int) (Point, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -186,8 +187,8 @@ func cpuTime() time.Duration {
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
 
-// found makes a network in a folder, of as many made-up nations, that began an hour ago.
-func found(dir string, nations int) (*testnet.Testnet, error) {
+// foundNetwork creates a test network of the given number of nations in dir, founded an hour ago.
+func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 	land, err := feed.Builtin("breach")
 	if err != nil {
 		return nil, err
@@ -198,8 +199,8 @@ func found(dir string, nations int) (*testnet.Testnet, error) {
 	})
 }
 
-// start runs all nodes; wait returns when they have ended. A node that stops by itself ends the run, also one that is
-// to be opened again (node.ErrAgain): figures from a network where one signs nothing are none.
+// start starts all nodes, and returns a function that waits for them to end. If a node fails, even with node.ErrAgain,
+// start calls stop, because figures from a network with a missing signer would be invalid.
 func start(
 	ctx context.Context, cfg Config, made *testnet.Testnet, stop context.CancelCauseFunc,
 ) (nodes []*node.Node, wait func(), err error) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The benchmark must measure something on real nodes: a figure without records is not a figure.
+// Would catch a benchmark that reports figures although no record became FINAL.
 func TestRunMeasures(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts four nodes on the disk")

@@ -10,19 +10,21 @@ import (
 	"time"
 )
 
-// Machine is what the figures were measured on. Sync is the median of 200 synced writes of 4 KiB: every latency to
-// FINAL is a few of them in a row.
+// Machine describes the computer on which a benchmark ran. Sync is the median time of 200 synced writes of 4 KiB; the
+// latency to FINAL includes several such writes in sequence.
 type Machine struct {
-	Cores   int           `json:"cores"`
-	Go      string        `json:"go"`
-	OS      string        `json:"os"`
-	CPU     string        `json:"cpu,omitempty"`
-	Load    string        `json:"load,omitempty"` // load averages before the run: above the cores, figures mean little
+	Cores int    `json:"cores"`
+	Go    string `json:"go"`
+	OS    string `json:"os"`
+	CPU   string `json:"cpu,omitempty"`
+	// load averages before the run; results are unreliable if they exceed Cores
+	Load    string        `json:"load,omitempty"`
 	Sync    time.Duration `json:"sync_p50_ns"`
 	SyncP99 time.Duration `json:"sync_p99_ns"`
 }
 
-// Probe looks at the machine and at the disk that dir is on; "" is the one for temporary files.
+// Probe describes this machine, and measures the sync latency of the disk that holds dir. "" means the temporary
+// directory.
 func Probe(dir string) (Machine, error) {
 	m := Machine{
 		Cores: runtime.GOMAXPROCS(0), Go: runtime.Version(), OS: runtime.GOOS + "/" + runtime.GOARCH,

@@ -17,27 +17,27 @@ import (
 	"truceline/treaty"
 )
 
-// SoakConfig is a busy line and how long it is watched. Time is virtual: the sensors' clock goes as fast as the work is
-// done.
+// SoakConfig sets the load and duration of a soak test. Time is virtual: the sensors' clock advances as fast as the
+// detections are processed.
 type SoakConfig struct {
 	Hours      int
 	Nations    int
-	Sensors    int // of all nations together
-	Detections int // of all nations over all hours
+	Sensors    int // total for all nations
+	Detections int // total for all nations and hours
 	Dir        string
-	// Progress is called now and then with the detections that are sealed; it may be nil.
+	// Progress, if not nil, is called periodically with the number of detections sealed so far.
 	Progress func(sealed int64)
 	Log      *slog.Logger
 }
 
-// Limits of a soak: a week of four times the line that it is meant for.
+// The limits of a soak test: one week, with four times the sensors and detections of the design load.
 const (
 	maxSoakHours      = 7 * 24
 	maxSoakSensors    = 40_000
 	maxSoakDetections = 84_000_000
 )
 
-// Validate reports all problems.
+// Validate returns an error that lists every field that is out of range.
 func (c SoakConfig) Validate() error {
 	var errs []error
 	for _, x := range []struct {
@@ -47,7 +47,7 @@ func (c SoakConfig) Validate() error {
 		{"hours", c.Hours, 1, maxSoakHours},
 		{"nations", c.Nations, treaty.MinNations, treaty.MaxNations},
 		{"sensors", c.Sensors, c.Nations, maxSoakSensors},
-		// At least a status of each sensor and hour, and a shot.
+		// Each hour needs at least one status per sensor and one arrival per nation.
 		{"detections", c.Detections, (c.Sensors + c.Nations) * c.Hours, maxSoakDetections},
 	} {
 		if x.v < x.low || x.v > x.high {
@@ -57,37 +57,38 @@ func (c SoakConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// SoakHour is what one virtual hour took, all nations together.
+// SoakHour holds the totals of all nations for one virtual hour.
 type SoakHour struct {
 	Hour       int `json:"hour"`
-	Detections int `json:"detections"` // sealed, on the disk, and read back from there
+	Detections int `json:"detections"` // sealed, written to disk and read back
 	Seals      int `json:"seals"`
-	// Live is the most that the garbage collector left, Resident the most memory that the process had.
+	// Live is the peak live heap, and Resident the peak resident memory of the process.
 	Live     uint64 `json:"live_bytes"`
 	Resident uint64 `json:"resident_bytes"`
-	// Disk is what the raw logs hold at the hour's end, Batches what the hour's batches took.
+	// Disk is the size of the raw logs at the end of the hour, and Batches the size of the hour's batches.
 	Disk    int64         `json:"disk_bytes"`
 	Batches int64         `json:"batch_bytes"`
 	Took    time.Duration `json:"took_ns"`
 }
 
-// Soak is the outcome.
+// Soak is the result of a soak test.
 type Soak struct {
 	Hours []SoakHour `json:"hours"`
-	Sent  int        `json:"sent"`  // detections, each counted once
-	Again int        `json:"again"` // of them sent a second time, as sensors do that missed an acknowledgement
-	Lost  int        `json:"lost"`  // not in any batch
-	Twice int        `json:"twice"` // in two, or twice in one
-	Grows bool       `json:"grows"` // memory does
+	Sent  int        `json:"sent"`  // distinct detections sent
+	Again int        `json:"again"` // detections sent again, as after a missed acknowledgement
+	Lost  int        `json:"lost"`  // detections that are in no batch
+	Twice int        `json:"twice"` // detections that were sealed more than once
+	Grows bool       `json:"grows"` // the live heap kept growing
 }
 
-// Good reports whether nothing was lost, nothing came twice, and memory stayed flat.
+// Good reports whether no detection was lost or duplicated, and memory use stayed flat.
 func (s *Soak) Good() bool { return s.Lost == 0 && s.Twice == 0 && !s.Grows }
 
-// RunSoak takes a day of a busy line through every nation's raw log, intake and sealer, with all their syncs, and calls
-// each with every hour that is done. What was sealed is read back from the disk and counted one by one. Once
-// every nation stops with detections that are acknowledged and not sealed, and starts again: in the first third of the
-// time, as a start takes memory of its own (grows).
+// RunSoak passes a busy line's detections through every nation's raw log, intake and sealer, with real disk syncs, and
+// calls each after every virtual hour. It reads the sealed batches back and accounts for every detection.
+//
+// Every nation restarts once, with detections that are acknowledged but not sealed. The restart is in the first third
+// of the run, so that its memory use does not count as growth.
 func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak, err error) {
 	if err := cfg.Validate(); err != nil {
 		return out, err
@@ -97,20 +98,20 @@ func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak
 		return out, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	made, err := found(dir, cfg.Nations)
+	made, err := foundNetwork(dir, cfg.Nations)
 	if err != nil {
 		return out, err
 	}
 	net := made.Net
 	var sealed atomic.Int64
-	var lines []*soakLine
+	var lines []*soakNode
 	defer func() {
 		for _, l := range lines {
 			err = errors.Join(err, l.close())
 		}
 	}()
 	for i := range net.Accord.Members {
-		l, err := newSoakLine(cfg, net, i, filepath.Join(dir, string(net.Accord.Members[i].Nation)))
+		l, err := newSoakNode(cfg, net, i, filepath.Join(dir, string(net.Accord.Members[i].Nation)))
 		if err != nil {
 			return out, err
 		}
@@ -151,8 +152,8 @@ func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak
 	return out, nil
 }
 
-// grows compares the last third of the hours with the one before it, as all hours are alike: a sixth more, and 16 MiB
-// for the collector's whims. The first third fills caches.
+// grows reports whether the peak live heap in the last third of the hours exceeds that in the middle third by more than
+// a sixth, plus 16 MiB for garbage collector noise. The first third is ignored, because it fills the caches.
 func grows(hours []SoakHour) bool {
 	most := func(hours []SoakHour) (n uint64) {
 		for _, h := range hours {
@@ -168,7 +169,7 @@ func grows(hours []SoakHour) bool {
 	return last > before+before/6+16<<20
 }
 
-// watch notes the most memory until stop returns, and calls tick every now and then.
+// watch records peak memory use in h and calls tick, every 50 ms until stop is called.
 func (h *SoakHour) watch(tick func()) (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
@@ -190,7 +191,7 @@ func (h *SoakHour) watch(tick func()) (stop func()) {
 	return func() { close(done); wg.Wait() }
 }
 
-// resident is this process's memory, 0 where the system does not say it in Linux's way.
+// resident returns this process's resident memory in bytes, or 0 if /proc does not provide it.
 func resident() uint64 {
 	b, err := os.ReadFile("/proc/self/status")
 	if err != nil {
@@ -205,11 +206,11 @@ func resident() uint64 {
 	return 0
 }
 
-// bits is a set of small numbers.
-type bits []uint64
+// bitSet is a set of small non-negative integers.
+type bitSet []uint64
 
-// add reports whether n is new.
-func (b *bits) add(n int) bool {
+// add inserts n, and reports whether it was absent before.
+func (b *bitSet) add(n int) bool {
 	if need := n/64 + 1; need > len(*b) {
 		*b = slices.Grow(*b, need-len(*b))[:need]
 	}
@@ -218,7 +219,7 @@ func (b *bits) add(n int) bool {
 	return !was
 }
 
-func (b bits) count() (n int) {
+func (b bitSet) count() (n int) {
 	for _, w := range b {
 		for ; w != 0; w &= w - 1 {
 			n++

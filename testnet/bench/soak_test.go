@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a detection that is lost or sealed twice on the way from a sensor's line to the batches on the disk, also
-// when the node stops in between; and a soak that counts something else than what it sent.
+// Would catch a detection that is lost or sealed twice between the sensor and the batches on disk, also across a
+// restart, and a soak test whose counts differ from the number sent.
 func TestSoak(t *testing.T) {
 	cfg := SoakConfig{
 		Hours: 3, Nations: 4, Sensors: 12, Detections: 300, Dir: t.TempDir(),
@@ -31,9 +31,9 @@ func TestSoak(t *testing.T) {
 	}
 }
 
-// Would catch a count that does not see what it is there for.
+// Would catch accounting that overlooks lost, duplicate or invented detections, or memory growth.
 func TestSoakCounts(t *testing.T) {
-	l := soakLine{sensors: 2, sent: 4}
+	l := soakNode{sensors: 2, sent: 4}
 	note := func(sensor treaty.SensorID, id string) { l.note(&treaty.Detection{Sensor: sensor, NativeID: id}) }
 	note("acoustic:0", "0")
 	note("acoustic:1", "3")
@@ -41,13 +41,13 @@ func TestSoakCounts(t *testing.T) {
 		t.Errorf("%d twice, %d seen", l.twice, l.seen.count())
 	}
 	note("acoustic:0", "0")
-	note("acoustic:0", "1") // another sensor's
-	note("acoustic:0", "4") // never sent
+	note("acoustic:0", "1") // this ID belongs to another sensor
+	note("acoustic:0", "4") // this ID was never sent
 	if l.twice != 3 || l.seen.count() != 2 {
 		t.Errorf("%d twice, %d seen", l.twice, l.seen.count())
 	}
 	for _, c := range []struct {
-		live  string // MB by hour
+		live  string // live heap in MB for each hour
 		grows bool
 	}{
 		{"90 90 50 50 50 51", false},

@@ -25,10 +25,10 @@ import (
 	"truceline/treaty"
 )
 
-// soakLine is one nation's part of a soak: its sensors, its intake, its sealer.
+// soakNode is one nation's pipeline in a soak test: its sensors, intake and sealer.
 //
-//	shots → feed → intake: raw log, decoder → taken → sealer → batches on the disk → read back
-type soakLine struct {
+//	messages → feed → intake: raw log, decoder → taken → sealer → batches on disk → read back
+type soakNode struct {
 	cfg     SoakConfig
 	dir     string
 	nation  treaty.Nation
@@ -46,23 +46,23 @@ type soakLine struct {
 	prev   treaty.Hash
 
 	sent, again int
-	out         *os.File // the hour's batches, each after its length
+	out         *os.File // the current hour's batches, each with a length prefix
 	digests     []treaty.Hash
 
-	// Of what was read back: all of it, and the hour's.
-	seen        bits
+	// Counts of the detections read back. seen and twice cover the whole run; the others cover the current hour.
+	seen        bitSet
 	twice       int
 	kept, seals int
 	bytes       int64
 }
 
-// soakBegin is the first virtual moment; it is far from any clock here, so that none can be read by mistake.
+// soakBegin is the start of virtual time. It is far from the real time, so that any use of the real clock shows.
 var soakBegin = treaty.TimeOf(time.Date(2031, 3, 1, 0, 0, 0, 0, time.UTC))
 
-func newSoakLine(cfg SoakConfig, net *treaty.Network, i int, dir string) (*soakLine, error) {
+func newSoakNode(cfg SoakConfig, net *treaty.Network, i int, dir string) (*soakNode, error) {
 	share := func(n int) int { return n*(i+1)/cfg.Nations - n*i/cfg.Nations }
 	policy := net.Accord.Policy
-	l := &soakLine{
+	l := &soakNode{
 		cfg: cfg, dir: dir, nation: net.Accord.Members[i].Nation, window: policy.Window(),
 		sensors: share(cfg.Sensors), total: share(cfg.Detections), feed: make(chan sensorio.Raw),
 		taken: make(chan []treaty.Detection),
@@ -81,7 +81,7 @@ func newSoakLine(cfg SoakConfig, net *treaty.Network, i int, dir string) (*soakL
 }
 
 // open starts the nation's intake on its raw log, as a node does.
-func (l *soakLine) open() (err error) {
+func (l *soakNode) open() (err error) {
 	if l.raw, err = rawlog.Open(rawlog.Config{FS: vfs.Default, Dir: filepath.Join(l.dir, "raw"), Log: l.cfg.Log}); err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (l *soakLine) open() (err error) {
 	return nil
 }
 
-func (l *soakLine) close() error {
+func (l *soakNode) close() error {
 	if l.stop == nil {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (l *soakLine) close() error {
 	return stop()
 }
 
-// soakSource is the wire that all sensors of a nation are on.
+// soakSource is an in-memory sensorio.Source that carries the messages of all of a nation's sensors.
 type soakSource chan sensorio.Raw
 
 func (s soakSource) Connect(context.Context) error { return nil }
@@ -131,8 +131,8 @@ func (s soakSource) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error
 	}
 }
 
-// hour runs one virtual hour. restart: the node stops in its first busy window, before that is sealed.
-func (l *soakLine) hour(ctx context.Context, h int, restart bool) (err error) {
+// hour runs virtual hour h. If restart is set, the intake restarts before the first window with detections is sealed.
+func (l *soakNode) hour(ctx context.Context, h int, restart bool) (err error) {
 	l.digests, l.kept, l.seals, l.bytes = nil, 0, 0, 0
 	path := filepath.Join(l.dir, "batches")
 	if l.out, err = os.Create(path); err != nil {
@@ -142,7 +142,7 @@ func (l *soakLine) hour(ctx context.Context, h int, restart bool) (err error) {
 	windows := int(time.Hour / l.window)
 	for w := range windows {
 		begin := soakBegin.Add(time.Duration(h)*time.Hour + time.Duration(w)*l.window)
-		raws, fresh, err := l.shots(h, w, windows, begin)
+		raws, fresh, err := l.messages(h, w, windows, begin)
 		if err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func (l *soakLine) hour(ctx context.Context, h int, restart bool) (err error) {
 			if err == nil && restart {
 				restart = false
 				if err = errors.Join(l.close(), l.open()); err == nil {
-					ds, err = l.take(ctx, nil, fresh) // what was not sealed comes again
+					ds, err = l.take(ctx, nil, fresh) // the intake redelivers the unsealed detections
 				}
 			}
 			if err != nil {
@@ -166,13 +166,13 @@ func (l *soakLine) hour(ctx context.Context, h int, restart bool) (err error) {
 	return l.readBack(path)
 }
 
-// patience is how long a detection that was sent may take before it counts as lost, in real time: a machine may stand
-// still.
-const patience = 5 * time.Minute
+// intakeTimeout is the real time after which a sent detection counts as lost. It is long, because a busy machine may
+// stall.
+const intakeTimeout = 5 * time.Minute
 
-// take sends messages and waits for the detections of them that are new.
-func (l *soakLine) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds []treaty.Detection, err error) {
-	late := time.NewTimer(patience)
+// take sends raws to the intake, and waits until the intake has delivered fresh detections.
+func (l *soakNode) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds []treaty.Detection, err error) {
+	late := time.NewTimer(intakeTimeout)
 	defer late.Stop()
 	for len(raws) > 0 || len(ds) < fresh {
 		var feed chan<- sensorio.Raw
@@ -186,8 +186,8 @@ func (l *soakLine) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds
 		case some := <-l.taken:
 			ds = append(ds, some...)
 		case <-late.C:
-			return nil, fmt.Errorf("of %d detections %d did not come out within %s: %+v", fresh, fresh-len(ds),
-				patience, l.intake.Stats())
+			return nil, fmt.Errorf("intake: of %d detections, %d were not delivered within %s: %+v", fresh, fresh-len(ds),
+				intakeTimeout, l.intake.Stats())
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -195,12 +195,12 @@ func (l *soakLine) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds
 	return ds, nil
 }
 
-// shots are the messages that come in during a window: in the first fifth of every hour the sensors hear fire, at its
-// middle each says that it is well. Every hundredth message comes twice. fresh is how many detections are new.
-func (l *soakLine) shots(h, w, windows int, begin treaty.Time) (raws []sensorio.Raw, fresh int, err error) {
+// messages returns the sensors' messages for window w of hour h, and the number of distinct detections among them.
+// Arrivals come in the first fifth of the hour, and statuses at its middle. Every hundredth message is sent twice.
+func (l *soakNode) messages(h, w, windows int, begin treaty.Time) (raws []sensorio.Raw, fresh int, err error) {
 	of := func(n, i, parts int) int { return n*(i+1)/parts - n*i/parts }
 	statuses, heard := 0, 0
-	const poll = 4 // windows that all sensors' answers take
+	const poll = 4 // number of windows over which the statuses are spread
 	if k := w - windows/2; k >= 0 && k < poll {
 		statuses = of(l.sensors, k, poll)
 	}
@@ -240,13 +240,13 @@ func (l *soakLine) shots(h, w, windows int, begin treaty.Time) (raws []sensorio.
 	return raws, fresh, nil
 }
 
-func (l *soakLine) sensor(n int) treaty.SensorID {
+func (l *soakNode) sensor(n int) treaty.SensorID {
 	return treaty.SensorID("acoustic:" + strconv.Itoa(n%l.sensors))
 }
 
-// seal closes what is due, in the durable order of node/judging/ownwindows.go: the batch is on the disk before the
-// intake forgets it.
-func (l *soakLine) seal(now treaty.Time) error {
+// seal closes the windows that are due. As in node/judging/ownwindows.go, each batch is synced to disk before the
+// intake releases its detections.
+func (l *soakNode) seal(now treaty.Time) error {
 	for l.sealer.Due(now) {
 		var salt treaty.Hash
 		_, _ = rand.Read(salt[:]) // never fails
@@ -275,8 +275,8 @@ func (l *soakLine) seal(now treaty.Time) error {
 	return nil
 }
 
-// readBack counts what the hour's batches on the disk hold, against their seals.
-func (l *soakLine) readBack(path string) error {
+// readBack reads the hour's batches from disk, verifies them against their seals' digests, and counts their detections.
+func (l *soakNode) readBack(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -306,7 +306,7 @@ func (l *soakLine) readBack(path string) error {
 			return err
 		}
 		if b.Digest() != l.digests[i] {
-			return fmt.Errorf("%s: batch %d on the disk is not what was sealed", l.nation, i)
+			return fmt.Errorf("%s: batch %d on the disk does not match its seal's digest", l.nation, i)
 		}
 		l.bytes += int64(len(head)) + int64(n)
 		for k := range b.Detections {
@@ -315,11 +315,11 @@ func (l *soakLine) readBack(path string) error {
 	}
 }
 
-// note counts one detection that is sealed.
-func (l *soakLine) note(d *treaty.Detection) {
+// note counts one sealed detection.
+func (l *soakNode) note(d *treaty.Detection) {
 	l.kept++
 	n, err := strconv.Atoi(strings.TrimSpace(d.NativeID))
 	if err != nil || n < 0 || n >= l.sent || d.Sensor != l.sensor(n) || !l.seen.add(n) {
-		l.twice++ // or made up, which is as bad
+		l.twice++ // a duplicate, or a detection that was never sent
 	}
 }

@@ -65,11 +65,11 @@ func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*fee
 	return judged, truth
 }
 
-// joins compares events with the truth.
+// joins counts how well the grouping of verdicts into events matches the true causes.
 type joins struct {
 	verdicts, events, causes   int // a cause is a weapon or flyer with a verdict
 	breachEvents, breachCauses int // these differ if one cause leads two events
-	links, wrongParty          int // members other than the lead
+	links, wrongParty          int // members other than an event's lead; those linked to the wrong party
 	neighbours, wrongWeapon    int // links to another weapon, which acted at the same place or elsewhere
 	hits, hitsJoined           int // impacts and strikes whose weapon or flyer has a verdict too
 }
@@ -124,7 +124,8 @@ func (n *joins) add(t *testing.T, s *feed.Scenario) {
 	n.breachCauses += len(breached)
 }
 
-// Would catch joins that work on invented verdicts but not on the judge's, and an impact under the wrong party's gun.
+// Would catch a grouping that works on handmade verdicts but not on the judge's, and an impact linked to the wrong
+// party's gun.
 func TestEventsAgainstTruth(t *testing.T) {
 	fullset.Only(t, "judges five nights")
 	t.Parallel()

@@ -23,12 +23,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// These tests turn what simulated sensors measure into the bytes of a real format, and give the judge only what the
-// decoder makes of those bytes.
+// These tests encode simulated measurements in a real format, and give the judge only the decoder's output.
 
 const flightHeightM = 300
 
-// crossing is a night in which one thing of A flies over a watched line.
+// crossing is a night in which one flyer of A crosses a watched line.
 type crossing struct {
 	judge *attribution.Judge
 	ev    []attribution.Evidence
@@ -64,7 +63,8 @@ func newCrossing(t *testing.T, kind feed.FlyerKind, speed float64) *crossing {
 	return &crossing{judge, trial.Evidence(net, night)}
 }
 
-// through replaces each detection with what a decoder makes of its bytes. A nil decoder drops it.
+// through encodes each detection, and returns the decoded evidence. It drops a detection if encode returns a nil
+// decoder.
 func (c *crossing) through(t *testing.T, encode func(*treaty.Detection) (sensorio.Decoder, []byte)) (ev []attribution.Evidence) {
 	t.Helper()
 	for _, e := range c.ev {
@@ -165,7 +165,7 @@ func TestASTERIXToVerdict(t *testing.T) {
 	}), treaty.FlightDrone)
 }
 
-// proto writes fields of a protocol buffer, given as numbers and values in turn.
+// proto encodes a protocol buffer message from alternating field numbers and values.
 func proto(fields ...any) (b []byte) {
 	for f := range slices.Chunk(fields, 2) {
 		n := protowire.Number(f[0].(int))
@@ -208,7 +208,8 @@ func TestSAPIENTToVerdict(t *testing.T) {
 	}), treaty.FlightWingedDrone)
 }
 
-// CoT has no status, so its radars watch no line. A glide bomb cannot come home, and needs no watch.
+// CoT has no status messages, so its radars cannot show that the line was watched. A glide bomb is attributed without
+// that proof, because it cannot be a returning flight.
 func TestCoTToVerdict(t *testing.T) {
 	c := newCrossing(t, feed.FlyerGlideBomb, 220)
 	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {

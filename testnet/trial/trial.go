@@ -1,8 +1,8 @@
-// Package trial plays made-up fire through the nodes' own search (node/judging/search), and counts the results.
+// Package trial runs simulated fire through the nodes' own search (node/judging/search), and counts the results.
 // `truceline evaluate` and `truceline accord plan` both measure with it.
 //
-// One honest node receives the evidence of all nations as it is measured. Lost messages and votes are not played: package
-// sim does that.
+// One honest node receives the evidence of all nations without delay. Package sim, not this one, simulates lost
+// messages and votes.
 package trial
 
 import (
@@ -35,7 +35,7 @@ var (
 	Rifles  = Weapon{"rifles", feed.KindSmallArms, treaty.ClassSmallArms, 250, 2000}
 )
 
-// Weapons are those that microphones alone can attribute.
+// Weapons lists the weapons that microphones alone can attribute.
 var Weapons = [...]Weapon{Guns, Mortars, Rifles}
 
 // Distance draws a distance from the line, in metres.
@@ -51,7 +51,7 @@ func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
 	s.Met = []feed.Met{air}
 }
 
-// Evidence returns the detections of a night as a judge takes them, in the order of the roster.
+// Evidence converts a night's detections to a judge's input, in the order of the roster.
 func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence) {
 	for _, nation := range net.Nations() {
 		seal := treaty.HashOf([]byte(nation))
@@ -65,8 +65,8 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 	return ev
 }
 
-// Verdicts replays evidence, and takes each finding for the verdict. It also returns the evidence that a limit has kept
-// from being judged.
+// Verdicts replays evidence through the search, and treats each finding as a verdict. It also returns the evidence that
+// the search dropped because of a limit.
 func Verdicts(
 	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket,
 ) (all []feed.Judged, dropped []attribution.Evidence) {
@@ -81,7 +81,8 @@ func Verdicts(
 	return all, dropped
 }
 
-// batches seals each detection in the window in which its measurement ends.
+// batches groups the evidence into one batch per nation and window. A detection belongs to the window in which its
+// measurement ends.
 func batches(net *treaty.Network, ev []attribution.Evidence) iter.Seq[search.Batch] {
 	type key struct {
 		window      treaty.Window
@@ -120,9 +121,9 @@ type Count struct {
 	Shots     int `json:"shots"`
 	Right     int `json:"right"`
 	Undecided int `json:"undecided"`
-	// Missed got no verdict, or NO_BREACH.
+	// Missed counts the shots with no verdict, or with NO_BREACH.
 	Missed int `json:"missed"`
-	// Wrong counts breach verdicts against the other party, on a shot that nobody fired, or on one shot twice.
+	// Wrong counts BREACH verdicts that name the wrong party, match no shot, or duplicate another.
 	Wrong int `json:"wrong"`
 }
 

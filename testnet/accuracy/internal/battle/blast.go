@@ -6,13 +6,13 @@ import (
 	"truceline/treaty"
 )
 
-// blast is a gun's report or a detonation.
+// blast is the sound of a shot or a detonation.
 type blast struct {
 	at     point
 	time   float64
 	level  float64 // dB at 1 m
 	period float64 // seconds
-	fired  bool    // it left a muzzle or a launcher
+	fired  bool    // the source is a muzzle or a launcher, not a detonation
 }
 
 // smallBlast is the period below which classifiers take a blast for small arms.
@@ -27,7 +27,7 @@ func (f *field) mortar(at point, time float64) blast   { return f.muzzle(at, tim
 func (f *field) launcher(at point, time float64) blast { return f.muzzle(at, time, 178, 0.085) }
 func (f *field) rifle(at point, time float64) blast    { return f.muzzle(at, time, 158, 0.0022) }
 
-// detonation is the blast of some kilograms of explosive. Duration and pressure grow with the cube root of the charge.
+// detonation returns the blast of kg kilograms of explosive. Duration and pressure grow with the charge's cube root.
 func (f *field) detonation(at point, time, kg float64) blast {
 	scale := math.Cbrt(kg)
 	return blast{at, time, 171 + 20*math.Log10(scale), 0.013 * scale * math.Exp(0.14*f.NormFloat64()), false}
@@ -53,7 +53,7 @@ func (f *field) classify(b blast, recognized float64) treaty.EventClass {
 	return []treaty.EventClass{treaty.ClassExplosion, treaty.ClassUndetermined}[f.IntN(2)]
 }
 
-// listen has every microphone report its state and the weather, and adds some false arrivals.
+// listen generates each microphone's status and weather report, and some false arrivals between from and until.
 func (f *field) listen(from, until float64) {
 	for _, s := range f.microphones {
 		f.report(s, from, 0.001, treaty.ClassOther).Status = &treaty.SensorStatus{
@@ -68,7 +68,7 @@ func (f *field) listen(from, until float64) {
 	}
 }
 
-// hear has the microphones report a blast. Sound travels with the wind aloft, which is stronger than the measured one.
+// hear generates the microphones' reports of b. Sound travels with the wind aloft, which exceeds the measured wind.
 func (f *field) hear(b blast) {
 	still := math.Sqrt(1.4 * 287.05 * (f.celsius + 273.15))
 	for _, s := range f.microphones {
@@ -96,7 +96,7 @@ func (f *field) hear(b blast) {
 	}
 }
 
-// film has cameras report the flash of a blast, by its position or by its direction.
+// film generates the cameras' reports of a blast's flash, each with a position or a bearing.
 func (f *field) film(cameras []*sensor, b blast) {
 	for _, s := range cameras {
 		way := b.at.minus(s.at)
@@ -107,7 +107,7 @@ func (f *field) film(cameras []*sensor, b blast) {
 		switch class {
 		case treaty.ClassLaunch:
 			class = treaty.ClassMuzzleFlash
-		case treaty.ClassShot, treaty.ClassBurst: // a camera cannot hear
+		case treaty.ClassShot, treaty.ClassBurst: // a camera cannot recognize small arms
 			class = treaty.ClassExplosion
 		}
 		d := f.report(s, b.time, 0.04, class)
@@ -119,7 +119,7 @@ func (f *field) film(cameras []*sensor, b blast) {
 	}
 }
 
-// log has observers write down a blast: a compass point, a guessed distance, and the time by their watches.
+// log generates the observers' reports of b, with a compass point, an estimated distance and a wristwatch time.
 func (f *field) log(posts []*sensor, b blast) {
 	const compassPoint = 2 * math.Pi / 16
 	for _, s := range posts {
@@ -139,7 +139,7 @@ func (f *field) log(posts []*sensor, b blast) {
 	}
 }
 
-// explode has microphones, and the cameras and posts that work, report a blast.
+// explode generates the reports of b by all microphones, and by a random subset of the cameras and posts.
 func (f *field) explode(b blast) {
 	f.hear(b)
 	f.film(f.some(f.cameras), b)

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// point is metres east and north of 48 N 38 E, and above the ground. North is A's side.
+// point is a position in metres east and north of 48 N 38 E, and above the ground. North is A's side.
 type point struct{ e, n, up float64 }
 
 func (p point) plus(q point) point    { return point{p.e + q.e, p.n + q.n, p.up + q.up} }
@@ -21,7 +21,7 @@ func (p point) times(k float64) point { return point{k * p.e, k * p.n, k * p.up}
 func (p point) length() float64       { return math.Sqrt(p.e*p.e + p.n*p.n + p.up*p.up) }
 func (p point) azimuth() float64      { return math.Atan2(p.e, p.n) }
 
-// heading returns the horizontal offset of some metres towards an azimuth.
+// heading returns the horizontal offset of the given length towards an azimuth.
 func heading(azimuth, metres float64) point {
 	return point{e: metres * math.Sin(azimuth), n: metres * math.Cos(azimuth)}
 }
@@ -54,7 +54,7 @@ type sensor struct {
 	clock    float64 // error of its clock, seconds
 }
 
-// field is the ground on which a scene is played: sensors, weather, and the reports so far.
+// field is the state of one scene: sensors, weather, classifier quality, and the reports so far.
 type field struct {
 	*rand.Rand
 	nations int
@@ -66,8 +66,8 @@ type field struct {
 	wind    point // m/s at the height of the microphones
 
 	falseLaunch  float64 // share of the reports of a detonation that call it a launch
-	falseShot    float64 // the same for a grenade that is called a shot
-	namesImpacts float64 // share of the other reports of a detonation that call it an impact
+	falseShot    float64 // share of the reports of a grenade that call it a shot
+	namesImpacts float64 // share of the remaining reports of a detonation that call it an impact
 	namesLaunch  float64 // share of the microphones' reports of a launch that call it one
 	namesPhase   bool    // microphones derive the phase from the class
 
@@ -105,7 +105,7 @@ func (f *field) blurred(p point, sigma float64) point {
 	return p.plus(point{f.NormFloat64(), f.NormFloat64(), f.NormFloat64()}.times(sigma))
 }
 
-// deploy places a sensor within some metres of the origin, along the line and across it.
+// deploy returns a sensor at a random position, up to along metres east or west and across metres from the line.
 func (f *field) deploy(nation int, m treaty.Modality, along, across float64) *sensor {
 	return &sensor{
 		id: treaty.SensorID(fmt.Sprintf("%v:%08x", m, f.Uint32())), nation: nation, modality: m,
@@ -121,7 +121,7 @@ func (f *field) deployEach(m treaty.Modality, along, across float64) (out []*sen
 	return out
 }
 
-// some returns the sensors of a kind that work in this scene: none, a part, or all.
+// some draws the sensors that work in this scene: none, about 60 %, or all of them.
 func (f *field) some(all []*sensor) (out []*sensor) {
 	share := []float64{0, 0.6, 1}[f.IntN(3)]
 	for _, s := range all {
@@ -132,7 +132,7 @@ func (f *field) some(all []*sensor) (out []*sensor) {
 	return out
 }
 
-// report files a detection of a sensor and returns it, for the caller to add the measurement.
+// report records a detection by s and returns it, so that the caller can add the measurement.
 func (f *field) report(s *sensor, at, sigma float64, class treaty.EventClass) *treaty.Detection {
 	d := &treaty.Detection{
 		Sensor: s.id, Modality: s.modality, Mode: treaty.ModeSimulated, TimeSource: treaty.TimeGNSS,
@@ -148,7 +148,7 @@ func (f *field) report(s *sensor, at, sigma float64, class treaty.EventClass) *t
 	return d
 }
 
-// locate returns a measured position of a point.
+// locate returns a measurement of p with a normal error of sigma metres.
 func (f *field) locate(p point, sigma float64) *treaty.Location {
 	variance := int64(sigma * sigma * 1e6)
 	return &treaty.Location{

@@ -6,25 +6,25 @@ import (
 	"truceline/treaty"
 )
 
-// waypoint is where something is at a time.
+// waypoint is a position at a time in seconds.
 type waypoint struct {
 	time float64
 	at   point
 }
 
-// path is a motion, straight between waypoints that ascend in time.
+// path is a piecewise linear motion through waypoints in ascending order of time.
 type path []waypoint
 
 func (p path) begin() float64 { return p[0].time }
 func (p path) end() float64   { return p[len(p)-1].time }
 
-// to continues a path to a point at a speed.
+// to returns p extended by a straight leg to at, with the given speed in m/s.
 func (p path) to(at point, speed float64) path {
 	last := p[len(p)-1]
 	return append(p, waypoint{last.time + at.minus(last.at).length()/speed, at})
 }
 
-// wait continues a path without moving.
+// wait returns p extended by a stop at its last point.
 func (p path) wait(seconds float64) path {
 	return append(p, waypoint{p.end() + seconds, p[len(p)-1].at})
 }
@@ -38,7 +38,7 @@ func (p path) at(time float64) point {
 	return p[len(p)-1].at
 }
 
-// freeFlight is the path of a body with quadratic drag (m²/kg times the air's density), until it hits the ground.
+// freeFlight returns a ballistic path with quadratic drag, down to the ground. drag is in m²/kg times the air density.
 func freeFlight(from point, velocity point, time, drag float64) path {
 	const step = 0.05
 	p := path{{time, from}}
@@ -50,7 +50,7 @@ func freeFlight(from point, velocity point, time, drag float64) path {
 	return p
 }
 
-// lob is the flight of a round that is fired at some elevation and lands near a target.
+// lob returns the path of a round that is fired at the given elevation in radians, and lands near target.
 func lob(gun, target point, time, elevation float64) path {
 	way := target.minus(gun)
 	aim := heading(way.azimuth(), math.Cos(elevation)).plus(point{up: math.Sin(elevation)})
@@ -63,18 +63,19 @@ func lob(gun, target point, time, elevation float64) path {
 	return p
 }
 
-// target is something that sensors plot.
+// target is a moving object that sensors plot, with the parameters of its detection.
 type target struct {
 	path     path
 	class    treaty.EventClass
 	markings treaty.Party
-	reach    float64 // of the sensors, metres
-	sigma    float64 // of a plot, metres
-	mistaken float64 // share of the plots that are called a launch
-	before   float64 // a nation that plots it before this time is a witness; if it flies, at most 5 minutes before
+	reach    float64 // the sensors' detection range in metres
+	sigma    float64 // standard deviation of a plot in metres
+	mistaken float64 // share of the plots that are misclassified as a launch
+	// A nation that plots the target before this time is a witness. For a flying target, only the last 5 minutes count.
+	before float64
 }
 
-// plot has sensors report the positions of a target while it is within their reach.
+// plot generates the sensors' position reports of t while it is within their range.
 func (f *field) plot(sensors []*sensor, t target) {
 	for _, s := range sensors {
 		scan := f.between(1.5, 4)
@@ -98,8 +99,8 @@ func (f *field) plot(sensors []*sensor, t target) {
 	}
 }
 
-// track has weapon radars report some seconds of a flight, from a share of its duration on. In half of the scenes the
-// radars also state a launch point and an impact point, which they extrapolate along a straight line.
+// track generates weapon radars' tracks of 4 to 10 s of p, starting at the fraction from of its duration. In half of
+// the scenes, the radars also report the points on the ground below the start and the end of p as launch and impact.
 func (f *field) track(radars []*sensor, p path, from float64) {
 	extrapolates := f.chance(0.5)
 	for _, s := range radars {

@@ -34,14 +34,14 @@ func Kinds() []Kind {
 	}
 }
 
-// Scene is what the sensors reported of an attack.
+// Scene holds the sensors' reports of one attack.
 type Scene struct {
 	Evidence []attribution.Evidence
 	// Witnesses are the nations, by index, that sensed the drone or the intruder in time.
 	Witnesses []int
 }
 
-// Play simulates one attack, watched by some nations.
+// Play simulates one attack, observed by the given number of nations.
 func (k Kind) Play(seed uint64, nations int) Scene {
 	f := newField(seed, nations)
 	f.listen(0, 400)
@@ -54,7 +54,8 @@ func (k Kind) Play(seed uint64, nations int) Scene {
 	return s
 }
 
-// Frame makes the first nations lie against B: they call every blast fire, and report nothing that moves.
+// Frame makes the first liars nations lie against B: they classify every blast as a launch, and omit all moving
+// targets.
 func (s *Scene) Frame(liars int) {
 	lies := func(e attribution.Evidence) bool { return slices.Contains(treatytest.Names[:liars], e.Nation) }
 	s.Witnesses = slices.DeleteFunc(s.Witnesses, func(n int) bool { return n < liars })
@@ -72,8 +73,8 @@ func (s *Scene) Frame(liars int) {
 	}
 }
 
-// Shot simulates one round of a gun or mortar of A that only microphones report. They recognize a share of all
-// launches. The clocks of a share of them, those farthest east, are off by some seconds.
+// Shot simulates one gun or mortar round of A that only microphones report. recognized is the share of reports that
+// classify it as a launch. The easternmost microphones, a share spoofed of all, have a clock error of offset seconds.
 func Shot(seed uint64, nations int, recognized, spoofed, offset float64) Scene {
 	f := newField(seed, nations)
 	f.namesLaunch = recognized
@@ -86,7 +87,7 @@ func Shot(seed uint64, nations int, recognized, spoofed, offset float64) Scene {
 	return Scene{Evidence: f.reports}
 }
 
-// inA and inB draw a point on a party's ground, at some depth.
+// inA and inB draw a point on the ground of A or B, between low and high metres from the line.
 func (f *field) inA(low, high float64) point {
 	return point{e: f.between(-2000, 2000), n: f.between(low, high)}
 }
@@ -103,14 +104,14 @@ func (f *field) anyGun(at point, time float64) blast {
 	return f.mortar(at, time)
 }
 
-// sortie is the flight of a drone of A to a point in the air.
+// sortie returns the path of a drone from A's ground to the given point.
 func (f *field) sortie(to point) path {
 	from := f.inA(800, 2500)
 	from.up = f.logBetween(20, 400)
 	return path{{10, from}}.to(to, f.between(18, 45))
 }
 
-// watch has air radars and cameras plot a drone.
+// watch generates the air radars' and cameras' plots of a drone on path p.
 func (f *field) watch(radars, cameras []*sensor, p path, markings treaty.Party, before float64) {
 	f.plot(radars, target{path: p, class: treaty.ClassUAV, reach: f.between(2500, 6000), sigma: 15, before: before})
 	f.plot(cameras, target{path: p, class: treaty.ClassUAV, markings: markings, reach: 3000, sigma: 6, before: before})
@@ -123,7 +124,8 @@ func droneStrike(f *field) {
 	f.explode(f.detonation(hit, p.end(), f.logBetween(1, 50)))
 }
 
-// drop is a drone that releases a munition, hovering or in flight, and flies home.
+// drop simulates a drone that releases a munition, hovering or in flight, and returns. The result is the munition's
+// path.
 func (f *field) drop(height, kg float64) path {
 	release := f.inB(200, 3000)
 	release.up = height
@@ -144,7 +146,7 @@ func droppedBomb(f *field) {
 
 func droppedGrenade(f *field) { f.drop(f.between(20, 150), f.logBetween(0.03, 0.4)) }
 
-// inbound is the flight of a cruise missile, a glide bomb or a ballistic missile to a point on the ground.
+// inbound returns the path of a cruise missile, a glide bomb or a ballistic missile that lands at hit.
 func (f *field) inbound(hit point) path {
 	from := hit.plus(heading(f.between(-0.6, 0.6), f.between(0, 8000)+1.3*math.Abs(hit.n)+4000))
 	switch f.IntN(3) {
@@ -180,8 +182,8 @@ func shelling(f *field) {
 	f.explode(f.detonation(onGround(p.at(p.end())), p.end(), f.logBetween(0.5, 10)))
 }
 
-// observedMortar has the posts stand on the mortar's line of fire, so that gun and impact lie in the same direction.
-// In half of the scenes they report the mortar alone.
+// observedMortar places the posts on a mortar's line of fire, so that they hear shot and impact from the same
+// direction. In half of the scenes they report only the shot.
 func observedMortar(f *field) {
 	gun := f.mortar(f.inA(400, 4000), 100)
 	hit := point{e: gun.at.e + 200*f.NormFloat64(), n: -f.between(200, 1500)}
@@ -207,7 +209,7 @@ func falseMarkings(f *field) {
 	f.explode(f.detonation(hit, p.end(), f.logBetween(1, 10)))
 }
 
-// gunAgainstDrone has B fire a machine gun or an autocannon at a drone.
+// gunAgainstDrone simulates B firing a machine gun or an autocannon at a drone.
 func gunAgainstDrone(f *field) {
 	gun := f.inB(300, 3000)
 	over := gun.plus(heading(f.anyAzimuth(), f.between(0, 1500)))
@@ -228,7 +230,7 @@ func gunAgainstDrone(f *field) {
 	f.watch(f.some(f.airRadars), f.some(f.cameras), p, "", first)
 }
 
-// missileDefence has B launch an interceptor at a winged drone or a missile over its own ground.
+// missileDefence simulates B launching an interceptor at a winged drone or a missile over its own ground.
 func missileDefence(f *field) {
 	var p path
 	drone := f.chance(0.6)
@@ -252,7 +254,7 @@ func missileDefence(f *field) {
 	}
 }
 
-// assault has a soldier of A cross the line, take cover out of sight for up to 20 minutes, and fire. B may fire back.
+// assault simulates a soldier of A who crosses the line, hides for up to 20 minutes, and fires. B may fire back.
 func assault(f *field) {
 	from := f.inA(60, 300)
 	cover := point{e: from.e + f.between(-200, 200), n: -f.between(150, 700)}
