@@ -10,20 +10,21 @@ import (
 	"truceline/internal/fullset"
 )
 
-// A real process that votes again, differently, where it had voted before it was killed must change nothing for the
-// others. Would catch one that remembers nothing to contradict: the simulator's outlives its node.
+// A node's process is killed, restarts, and signs a second, different vote for its last step. The other nations must be
+// unaffected. Would catch an amnesiac that loses the vote to contradict with its process, which the simulator cannot
+// show.
 func TestAmnesiacProcess(t *testing.T) {
 	fullset.Only(t, "starts processes")
 	l := newLab(t, 4, "", "4=amnesiac")
 	s := l.p.Seats[3]
 	for range 2 {
-		l.resumes("it votes", l.honest)
+		l.expectFinality("it votes", l.honest)
 		must(t, l.p.Kill(t.Context(), s))
 		if said, err := os.ReadFile(filepath.Join(s.Dir, "amnesiac")); err != nil || len(said) == 0 {
-			t.Fatalf("it has no vote to contradict: %v", err)
+			t.Fatalf("the amnesiac has stored no vote to contradict: %v", err)
 		}
 		must(t, l.p.Restart(t.Context(), s))
-		l.resumes("it votes again, differently", l.honest)
+		l.expectFinality("it votes again, differently", l.honest)
 	}
 	l.end()
 }

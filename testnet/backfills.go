@@ -6,20 +6,21 @@ import (
 	"time"
 )
 
-// backfillWatch delays the end of a play while nodes search earlier periods. After an overload they do so with no
-// incident open and the ledger up to date, and their breaches would count as missed.
+// backfillWatch delays the end of a playback while nodes backfill, that is, search periods that they skipped under
+// overload. During a backfill no incident is open and the ledger is up to date, so the playback would end early and
+// count those breaches as missed.
 type backfillWatch struct {
-	first, last time.Time // when a backfill was seen
+	first, last time.Time // when a backfill was first and last seen
 }
 
 const (
-	// proposeWithin is the real time from the last backfill to its incidents.
+	// proposeWithin is the real time that nodes may need after a backfill to propose its incidents.
 	proposeWithin = 3 * time.Second
 	// maxBackfillWait bounds the delay, because a hostile nation can request backfills for ever.
 	maxBackfillWait = 2 * time.Minute
 )
 
-// waiting reports whether more incidents may come of backfills.
+// waiting reports whether a backfill may still produce incidents.
 func (b *backfillWatch) waiting(ctx context.Context, clients []*Client) bool {
 	if slices.ContainsFunc(clients, func(c *Client) bool {
 		s, err := c.Status(ctx)

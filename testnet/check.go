@@ -15,48 +15,48 @@ import (
 	"truceline/treaty"
 )
 
-// Chain is one nation's ledger as somebody can see it: from inside the process, or over its observers' listener. Fields
-// that may be nil are things that cannot be seen from everywhere; what is there is checked.
+// Chain is one nation's ledger, read either inside the process or through its observers' listener. Optional fields are
+// nil if the reader cannot see that data, and Check then skips them.
 type Chain struct {
 	Nation treaty.Nation
-	// Size is its largest cosigned size; Entries are those below it.
+	// Size is the largest cosigned size. Entries yields the entries below it.
 	Size    uint64
 	Entries func() iter.Seq2[[]byte, error]
-	// Notes are the cosigned checkpoints that it holds, rising by size.
+	// Notes yields the nation's cosigned checkpoints in ascending order of size.
 	Notes func() iter.Seq2[[]byte, error]
-	// Certificates are the commit certificates that it holds, rising by height; may be nil.
+	// Certificates yields the nation's commit certificates in ascending order of height. It may be nil.
 	Certificates func() iter.Seq2[*treaty.Certificate, error]
-	// Prove is the entry at an index and its tlog-proof; may be nil.
+	// Prove returns the entry at an index and its tlog-proof. It may be nil.
 	Prove func(index uint64, id treaty.Hash) (entry, proof []byte, err error)
-	// State is the size at which its tally stands and the encoded state's digest; may be nil.
+	// State returns the ledger size that the tally has reached, and the digest of its encoded state. It may be nil.
 	State func() (size uint64, digest treaty.Hash, err error)
 	// Public is the nation's public log, with Size, Entries and Notes; may be nil.
 	Public *Chain
 }
 
-// Inspection is what to check.
+// Inspection is the input of Check.
 type Inspection struct {
 	Net    *treaty.Network
 	Chains []Chain
-	// Acknowledged are records that some node has called FINAL: each must be in the final tree.
+	// Acknowledged lists the records that some node has acknowledged. Each must be in the FINAL ledger.
 	Acknowledged []treaty.Hash
-	// Reach is the size that every chain must have: everyone catches up.
+	// Reach is the minimum size of every chain: all nodes must have caught up to it.
 	Reach uint64
 }
 
-// Check inspects a set of ledgers and returns every violation of what must hold at the end of any run, while at most f
-// nations lie:
+// Check inspects a set of ledgers and returns every violation of the following invariants. They must hold at the end of
+// any run in which at most f nations lie.
 //
-//  1. at most one root is certified and at most one is cosigned for a size, and every chain holds the same entries, so
-//     that every checkpoint extends the last (all roots are computed from one list of entries, which is stronger than
-//     a consistency proof);
-//  2. a fresh tally over the entries derives exactly the verdicts that are among them, and none has fewer than q
-//     attestations where it needs them, counted again;
-//  3. nodes at equal height have equal states, equal to the fresh tally's;
-//  4. every acknowledged record is in the tree;
-//  5. every verdict's proof verifies offline;
-//  6. every chain has caught up;
-//  7. a public log consists of the ledger's derived entries, in their order, under a cosigned checkpoint.
+//  1. At most one root is certified or cosigned for each size, and all chains hold the same entries, so every
+//     checkpoint extends the previous one. All roots are computed from one list of entries, which is stronger than a
+//     consistency proof.
+//  2. A fresh tally over the entries derives exactly the ledger's verdicts, and an independent count finds a quorum
+//     for each finding.
+//  3. Each node's tally state equals that of the fresh tally at the same size.
+//  4. Every acknowledged record is in the ledger.
+//  5. Every verdict's proof verifies offline.
+//  6. Every chain has caught up.
+//  7. A public log consists of the ledger's derived entries, in their order, under a cosigned checkpoint.
 func Check(in Inspection) []string {
 	c := &checker{
 		Inspection: in, roots: map[uint64]treaty.Hash{}, states: map[uint64]treaty.Hash{},
@@ -65,61 +65,62 @@ func Check(in Inspection) []string {
 	if len(in.Chains) == 0 {
 		return []string{"no ledger to check"}
 	}
-	c.longest()
-	c.gather()
+	c.readLongest()
+	c.collectStateSizes()
 	c.replay()
 	for i := range in.Chains {
-		c.chain(&in.Chains[i])
+		c.checkChain(&in.Chains[i])
 	}
-	c.proofs()
+	c.checkProofs()
 	for _, id := range in.Acknowledged {
 		if _, ok := c.index[id]; !ok {
-			c.bad("record %s was acknowledged as final and is not in the ledger", id.Short())
+			c.fail("record %s was acknowledged as final and is not in the ledger", id.Short())
 		}
 	}
 	return c.violations
 }
 
+// checker holds the state of one call of Check. The longest chain is the reference for all others.
 type checker struct {
 	Inspection
 	violations []string
-	entries    [][]byte               // of the longest chain
-	index      map[treaty.Hash]uint64 // of its entries by id
-	stored     []tlog.Hash            // its stored hashes
-	roots      map[uint64]treaty.Hash // at sizes that somebody certified or cosigned
-	states     map[uint64]treaty.Hash // tally at the sizes that State names
-	wanted     []uint64               // sizes of states
-	verdicts   []uint64               // indexes of verdicts
+	entries    [][]byte               // the entries of the longest chain
+	index      map[treaty.Hash]uint64 // position in entries, by entry id
+	stored     []tlog.Hash            // the Merkle tree over entries, in tlog's storage order
+	roots      map[uint64]treaty.Hash // cached Merkle roots, by tree size
+	states     map[uint64]treaty.Hash // digests of the fresh tally, by ledger size
+	stateSizes []uint64               // the sizes at which nodes report a tally state
+	verdicts   []uint64               // ledger indexes of the verdicts
 }
 
-func (c *checker) bad(format string, args ...any) {
+func (c *checker) fail(format string, args ...any) {
 	c.violations = append(c.violations, fmt.Sprintf(format, args...))
 }
 
-// longest reads the longest chain.
-func (c *checker) longest() {
+// readLongest reads the entries of the longest chain, and builds their Merkle tree.
+func (c *checker) readLongest() {
 	best := slices.MaxFunc(c.Chains, func(a, b Chain) int { return int(min(max(int64(a.Size)-int64(b.Size), -1), 1)) })
 	for e, err := range best.Entries() {
 		if err != nil {
-			c.bad("%s: its entries cannot be read: %v", best.Nation, err)
+			c.fail("%s: its entries cannot be read: %v", best.Nation, err)
 			break
 		}
 		e = bytes.Clone(e)
 		c.index[treaty.HashOf(e)] = uint64(len(c.entries))
 		hs, err := tlog.StoredHashesForRecordHash(int64(len(c.entries)), tlog.RecordHash(e), c)
 		if err != nil {
-			c.bad("%s: hash entry %d: %v", best.Nation, len(c.entries), err)
+			c.fail("%s: hash entry %d: %v", best.Nation, len(c.entries), err)
 			break
 		}
 		c.stored = append(c.stored, hs...)
 		c.entries = append(c.entries, e)
 	}
 	if uint64(len(c.entries)) != best.Size {
-		c.bad("%s says that %d entries are final and serves %d", best.Nation, best.Size, len(c.entries))
+		c.fail("%s reports %d final entries but serves %d", best.Nation, best.Size, len(c.entries))
 	}
 }
 
-// ReadHashes reads the longest chain's stored hashes.
+// ReadHashes implements tlog.HashReader over the longest chain.
 func (c *checker) ReadHashes(at []int64) ([]tlog.Hash, error) {
 	out := make([]tlog.Hash, len(at))
 	for i, k := range at {
@@ -131,7 +132,7 @@ func (c *checker) ReadHashes(at []int64) ([]tlog.Hash, error) {
 	return out, nil
 }
 
-// root is the root that the entries give at a size; false beyond them.
+// root returns the Merkle root of the first size entries. It returns false if size is 0 or exceeds the longest chain.
 func (c *checker) root(size uint64) (treaty.Hash, bool) {
 	if size == 0 || size > uint64(len(c.entries)) {
 		return treaty.Hash{}, false
@@ -141,53 +142,53 @@ func (c *checker) root(size uint64) (treaty.Hash, bool) {
 	}
 	h, err := tlog.TreeHash(int64(size), c)
 	if err != nil {
-		c.bad("the root at size %d cannot be computed: %v", size, err)
+		c.fail("the root at size %d cannot be computed: %v", size, err)
 		return treaty.Hash{}, false
 	}
 	c.roots[size] = treaty.Hash(h)
 	return c.roots[size], true
 }
 
-// gather asks which states are to be compared.
-func (c *checker) gather() {
+// collectStateSizes records the sizes at which the nodes' tally states will be compared.
+func (c *checker) collectStateSizes() {
 	for _, ch := range c.Chains {
 		if ch.State == nil {
 			continue
 		}
 		size, _, err := ch.State()
 		if err != nil {
-			c.bad("%s: its state cannot be read: %v", ch.Nation, err)
+			c.fail("%s: its state cannot be read: %v", ch.Nation, err)
 			continue
 		}
-		c.wanted = append(c.wanted, size)
+		c.stateSizes = append(c.stateSizes, size)
 	}
 }
 
-// replay counts everything again: signatures, numbering, derived leaves, quorums.
+// replay runs a fresh tally over the longest chain, and checks signatures, record numbers, derived entries and quorums.
 func (c *checker) replay() {
-	c.signatures()
+	c.checkSignatures()
 	state := tally.New(c.Net)
 	var due [][]byte
-	votes := map[treaty.Hash]map[treaty.Nation]treaty.Assessment{} // by incident, of the entries so far
+	votes := map[treaty.Hash]map[treaty.Nation]treaty.Assessment{} // the attestations so far, by incident
 	determined := determinations{}
 	for i, e := range c.entries {
 		if len(due) > 0 {
 			if !bytes.Equal(due[0], e) {
-				c.bad("entry %d is not what the tally derives there", i)
+				c.fail("entry %d is not what the tally derives there", i)
 			}
 			due = due[1:]
 			if treaty.IsVerdict(e) {
-				c.quorum(uint64(i), e, votes, determined)
+				c.checkQuorum(uint64(i), e, votes, determined)
 				c.verdicts = append(c.verdicts, uint64(i))
 			}
 		} else if treaty.IsDerived(e) {
-			c.bad("entry %d is signed by nobody, and the tally does not derive it", i)
+			c.fail("entry %d is unsigned, and the tally does not derive it", i)
 		} else if r, err := treaty.ParseRecord(e); err != nil {
-			c.bad("entry %d: %v", i, err)
+			c.fail("entry %d: %v", i, err)
 		} else {
 			got := state.Apply(r)
 			if !got.Taken {
-				c.bad("entry %d, of %s, is one that the tally does not take: %s", i, r.Nation, got.Refused)
+				c.fail("the tally refuses entry %d, signed by %s: %s", i, r.Nation, got.Refused)
 			}
 			due = got.Derived
 			if r.Determination != nil && got.Rejected == "" {
@@ -202,22 +203,22 @@ func (c *checker) replay() {
 				}
 			}
 		}
-		if slices.Contains(c.wanted, uint64(i)+1) {
+		if slices.Contains(c.stateSizes, uint64(i)+1) {
 			c.states[uint64(i)+1] = treaty.HashOf(state.Encode())
 		}
 	}
 	if len(due) > 0 {
-		c.bad("the ledger ends before %d entries that follow from it", len(due))
+		c.fail("the ledger lacks its last %d derived entries", len(due))
 	}
 }
 
-func (c *checker) signatures() {
+func (c *checker) checkSignatures() {
 	var msgs []*treaty.Signed
 	var at []int
 	flush := func() {
 		for i, err := range c.Net.VerifyAll(msgs) {
 			if err != nil {
-				c.bad("entry %d: %v", at[i], err)
+				c.fail("entry %d: %v", at[i], err)
 			}
 		}
 		msgs, at = msgs[:0], at[:0]
@@ -228,7 +229,7 @@ func (c *checker) signatures() {
 		}
 		r, err := treaty.ParseRecord(e)
 		if err != nil {
-			continue // replay says so
+			continue // replay reports this error
 		}
 		if msgs, at = append(msgs, r.Signed), append(at, i); len(msgs) == 1024 {
 			flush()
@@ -237,17 +238,17 @@ func (c *checker) signatures() {
 	flush()
 }
 
-// quorum counts the distinct nations behind a verdict, without the tally.
-func (c *checker) quorum(
+// checkQuorum counts the distinct nations that support a verdict, independently of the tally.
+func (c *checker) checkQuorum(
 	i uint64, entry []byte, votes map[treaty.Hash]map[treaty.Nation]treaty.Assessment, determined determinations,
 ) {
 	v, err := c.Net.ParseVerdict(entry)
 	if err != nil {
-		c.bad("entry %d: %v", i, err)
+		c.fail("entry %d: %v", i, err)
 		return
 	}
 	if v.Basis == treaty.BasisInquiry {
-		c.inquiryQuorum(i, v, determined)
+		c.checkInquiryQuorum(i, v, determined)
 		return
 	}
 	if v.Outcome != treaty.Breach && v.Outcome != treaty.NoBreach {
@@ -260,64 +261,64 @@ func (c *checker) quorum(
 		}
 	}
 	if n < c.Net.Q {
-		c.bad("entry %d: %s %s stands on %d nations, needs %d of %d", i, v.Outcome, v.Party, n, c.Net.Q, c.Net.N)
+		c.fail("entry %d: %s %s stands on %d nations, needs %d of %d", i, v.Outcome, v.Party, n, c.Net.Q, c.Net.N)
 	}
 	if v.Outcome == treaty.Breach && v.IndependentNations() < 2 {
-		c.bad("entry %d: a breach on the evidence of %d independent nations", i, v.IndependentNations())
+		c.fail("entry %d: a breach rests on only %d independent nations", i, v.IndependentNations())
 	}
 }
 
-// chain compares one chain with the longest.
-func (c *checker) chain(ch *Chain) {
+// checkChain compares one chain with the longest.
+func (c *checker) checkChain(ch *Chain) {
 	if ch.Size < c.Reach {
-		c.bad("%s has not caught up: %d of %d entries are final there", ch.Nation, ch.Size, c.Reach)
+		c.fail("%s has not caught up: %d of %d entries are final there", ch.Nation, ch.Size, c.Reach)
 	}
 	n := uint64(0)
 	for e, err := range ch.Entries() {
 		if err != nil {
-			c.bad("%s: its entries cannot be read: %v", ch.Nation, err)
+			c.fail("%s: its entries cannot be read: %v", ch.Nation, err)
 			break
 		}
 		if n >= uint64(len(c.entries)) || !bytes.Equal(e, c.entries[n]) {
-			c.bad("%s holds another entry %d than others do", ch.Nation, n)
+			c.fail("%s holds another entry %d than others do", ch.Nation, n)
 			break
 		}
 		n++
 	}
-	c.notes(ch, c.Net.Ledger())
-	c.certificates(ch)
-	c.publicLog(ch.Public)
+	c.checkNotes(ch, c.Net.Ledger())
+	c.checkCertificates(ch)
+	c.checkPublicLog(ch.Public)
 	if ch.State == nil {
 		return
 	}
 	if size, digest, err := ch.State(); err == nil && size <= uint64(len(c.entries)) && size > 0 && c.states[size] != digest {
-		c.bad("%s holds another state at size %d than follows from the ledger", ch.Nation, size)
+		c.fail("%s holds another state at size %d than follows from the ledger", ch.Nation, size)
 	}
 }
 
-// publicLog compares a public log with the ledger.
-func (c *checker) publicLog(ch *Chain) {
+// checkPublicLog verifies that a public log holds the ledger's derived entries. A nil chain passes.
+func (c *checker) checkPublicLog(ch *Chain) {
 	if ch == nil {
 		return
 	}
 	public := &checker{Inspection: Inspection{Chains: []Chain{*ch}}, roots: map[uint64]treaty.Hash{}, index: map[treaty.Hash]uint64{}}
-	public.longest()
-	public.notes(ch, c.Net)
+	public.readLongest()
+	public.checkNotes(ch, c.Net)
 	derived := slices.DeleteFunc(slices.Clone(c.entries), func(e []byte) bool { return !treaty.IsDerived(e) })
 	// The public log may have grown since the ledger was read.
 	if n := min(len(derived), len(public.entries)); !slices.EqualFunc(public.entries[:n], derived[:n], bytes.Equal) {
-		public.bad("%s does not show the ledger's derived entries", ch.Nation)
+		public.fail("%s does not show the ledger's derived entries", ch.Nation)
 	}
 	for _, v := range public.violations {
-		c.bad("public log: %s", v)
+		c.fail("public log: %s", v)
 	}
 }
 
-func (c *checker) notes(ch *Chain, log *treaty.Network) {
+func (c *checker) checkNotes(ch *Chain, log *treaty.Network) {
 	last := uint64(0)
 	for note, err := range ch.Notes() {
 		if err != nil {
-			c.bad("%s: its cosigned checkpoints cannot be read: %v", ch.Nation, err)
+			c.fail("%s: its cosigned checkpoints cannot be read: %v", ch.Nation, err)
 			return
 		}
 		text, _, _ := bytes.Cut(note, []byte("\n\n"))
@@ -326,26 +327,26 @@ func (c *checker) notes(ch *Chain, log *treaty.Network) {
 			err = log.VerifyNote(uint64(cp.N), treaty.Hash(cp.Hash), note)
 		}
 		if err != nil {
-			c.bad("%s shows a checkpoint that is not cosigned by a quorum: %v", ch.Nation, err)
+			c.fail("%s shows a checkpoint that is not cosigned by a quorum: %v", ch.Nation, err)
 			continue
 		}
 		size := uint64(cp.N)
 		if root, ok := c.root(size); ok && root != treaty.Hash(cp.Hash) {
-			c.bad("two roots are cosigned, or one that its entries do not have: size %d at %s", size, ch.Nation)
+			c.fail("two roots are cosigned, or one that its entries do not have: size %d at %s", size, ch.Nation)
 		} else if !ok && size > 0 {
-			c.bad("%s shows a cosigned checkpoint of size %d, and nobody has the entries", ch.Nation, size)
+			c.fail("%s shows a cosigned checkpoint of size %d, but no node has its entries", ch.Nation, size)
 		}
 		if size <= last {
-			c.bad("%s shows a checkpoint of size %d after one of %d", ch.Nation, size, last)
+			c.fail("%s shows a checkpoint of size %d after one of %d", ch.Nation, size, last)
 		}
 		last = size
 	}
 	if last < ch.Size {
-		c.bad("%s calls %d entries final under a checkpoint of size %d", ch.Nation, ch.Size, last)
+		c.fail("%s calls %d entries final under a checkpoint of size %d", ch.Nation, ch.Size, last)
 	}
 }
 
-func (c *checker) certificates(ch *Chain) {
+func (c *checker) checkCertificates(ch *Chain) {
 	if ch.Certificates == nil {
 		return
 	}
@@ -355,26 +356,26 @@ func (c *checker) certificates(ch *Chain) {
 			err = c.Net.VerifyCertificate(cert)
 		}
 		if err != nil {
-			c.bad("%s: a certificate is invalid: %v", ch.Nation, err)
+			c.fail("%s: a certificate is invalid: %v", ch.Nation, err)
 			return
 		}
 		if cert.Step != treaty.StepCommit {
-			c.bad("%s: the certificate of height %d is not a commit", ch.Nation, cert.Height)
+			c.fail("%s: the certificate of height %d is not a commit", ch.Nation, cert.Height)
 		}
 		if cert.Height <= height || cert.Checkpoint.Size < size {
-			c.bad("%s: certificates go back: height %d size %d after height %d size %d", ch.Nation, cert.Height,
-				cert.Checkpoint.Size, height, size)
+			c.fail("%s: certificates are out of order: height %d size %d after height %d size %d",
+				ch.Nation, cert.Height, cert.Checkpoint.Size, height, size)
 		}
 		height, size = cert.Height, cert.Checkpoint.Size
 		if root, ok := c.root(size); ok && root != cert.Checkpoint.Root {
-			c.bad("two roots are certified: size %d, height %d at %s", size, height, ch.Nation)
+			c.fail("two roots are certified: size %d, height %d at %s", size, height, ch.Nation)
 		}
 	}
 }
 
-// proofs has every nation prove every verdict, all nations at the same time: a node answers an observer 50 times a
-// second.
-func (c *checker) proofs() {
+// checkProofs requests and verifies the proof of every verdict from every nation. It asks the nations concurrently,
+// because a node limits each observer to 50 requests a second.
+func (c *checker) checkProofs() {
 	wrong := make([][]string, len(c.Chains))
 	var wg sync.WaitGroup
 	for n := range c.Chains {

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// book is a ledger made by hand, for breaking.
-type book struct {
+// testLedger is a ledger built without nodes, which tests then corrupt.
+type testLedger struct {
 	fix     *treatytest.Fixture
 	state   *tally.State
 	seq     map[treaty.Nation]uint64
@@ -23,16 +23,16 @@ type book struct {
 	now     treaty.Time
 }
 
-func newBook(n int) *book {
+func newTestLedger(n int) *testLedger {
 	f := treatytest.New(n)
-	return &book{
+	return &testLedger{
 		fix: f, state: tally.New(f.Net), seq: map[treaty.Nation]uint64{},
 		now: treatytest.Founded.Add(48 * time.Hour),
 	}
 }
 
-// add puts a record and what follows from it into the ledger.
-func (b *book) add(t testing.TB, k treaty.Nation, body treaty.Body) *treaty.Record {
+// add appends a signed record and its derived entries to the ledger.
+func (b *testLedger) add(t testing.TB, k treaty.Nation, body treaty.Body) *treaty.Record {
 	t.Helper()
 	b.seq[k]++
 	b.now = b.now.Add(100 * time.Millisecond)
@@ -48,10 +48,10 @@ func (b *book) add(t testing.TB, k treaty.Nation, body treaty.Body) *treaty.Reco
 	return r
 }
 
-// judged is a ledger in which every nation sealed two detections, one incident cites them, and as many nations as given
-// attest that it is not a breach.
-func judged(t testing.TB, n, attest int) *book {
-	b := newBook(n)
+// judgedLedger returns a ledger in which each of n nations has sealed two detections, one incident cites them all, and
+// the first attest nations have attested NO_BREACH.
+func judgedLedger(t testing.TB, n, attest int) *testLedger {
+	b := newTestLedger(n)
 	ks := b.fix.Net.Nations()
 	w := treaty.WindowOf(b.now, b.fix.Net.Accord.Policy.Window())
 	b.now = w.End(b.fix.Net.Accord.Policy.Window())
@@ -75,7 +75,7 @@ func judged(t testing.TB, n, attest int) *book {
 	return b
 }
 
-func (b *book) hashes(entries [][]byte) tlog.HashReaderFunc {
+func (b *testLedger) hashes(entries [][]byte) tlog.HashReaderFunc {
 	var stored []tlog.Hash
 	read := tlog.HashReaderFunc(func(at []int64) ([]tlog.Hash, error) {
 		var out []tlog.Hash
@@ -94,8 +94,8 @@ func (b *book) hashes(entries [][]byte) tlog.HashReaderFunc {
 	return read
 }
 
-// note is the checkpoint of entries, cosigned by so many nations.
-func (b *book) note(t testing.TB, entries [][]byte, signers int) []byte {
+// note returns the checkpoint over entries, cosigned by the given number of nations.
+func (b *testLedger) note(t testing.TB, entries [][]byte, signers int) []byte {
 	t.Helper()
 	root, err := tlog.TreeHash(int64(len(entries)), b.hashes(entries))
 	if err != nil {
@@ -117,7 +117,7 @@ func (b *book) note(t testing.TB, entries [][]byte, signers int) []byte {
 	return n
 }
 
-func (b *book) chain(t testing.TB, k treaty.Nation, entries [][]byte) Chain {
+func (b *testLedger) chain(t testing.TB, k treaty.Nation, entries [][]byte) Chain {
 	note := b.note(t, entries, b.fix.Net.Q)
 	return Chain{
 		Nation: k, Size: uint64(len(entries)), Entries: listed(entries), Notes: listed([][]byte{note}),
@@ -143,11 +143,11 @@ func listed(items [][]byte) func() iter.Seq2[[]byte, error] {
 	}
 }
 
-// Check must find nothing in a sound network and every one of these breaks, each of which would be the end of trust in
-// a real one. A checker that misses one makes every simulation worthless.
+// Check must accept a sound network, and report each of these corruptions. Would catch a checker that misses one, which
+// would make every simulation worthless.
 func TestCheck(t *testing.T) {
 	const n = 5
-	b := judged(t, n, 4)
+	b := judgedLedger(t, n, 4)
 	ks := b.fix.Net.Nations()
 	last := len(b.entries)
 	if !treaty.IsVerdict(b.entries[last-1]) {
@@ -180,7 +180,7 @@ func TestCheck(t *testing.T) {
 	}
 	for _, x := range []struct {
 		name, want string
-		break_     func(*Inspection)
+		corrupt    func(*Inspection)
 	}{
 		{"one nation holds another entry", "holds another entry", func(in *Inspection) {
 			in.Chains[2] = b.chain(t, ks[2], forged(1, b.entries[0]))
@@ -241,7 +241,7 @@ func TestCheck(t *testing.T) {
 		}},
 	} {
 		in := sound()
-		x.break_(&in)
+		x.corrupt(&in)
 		got := Check(in)
 		if !slices.ContainsFunc(got, func(v string) bool { return strings.Contains(v, x.want) }) {
 			t.Errorf("%s: want %q among %q", x.name, x.want, got)

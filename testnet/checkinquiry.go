@@ -13,8 +13,8 @@ func (all determinations) add(r *treaty.Record) {
 	all[d.Inquiry][r.Nation] = d
 }
 
-// inquiryQuorum counts the nations and sources behind the verdict of an inquiry.
-func (c *checker) inquiryQuorum(i uint64, v *treaty.Verdict, all determinations) {
+// checkInquiryQuorum counts the nations and sources that support an inquiry's verdict, independently of the tally.
+func (c *checker) checkInquiryQuorum(i uint64, v *treaty.Verdict, all determinations) {
 	agreeing, sources := 0, v.IndependentNations()
 	for _, d := range all[v.Inquiry] {
 		if d.Finding == v.Outcome && d.Party == v.Party && d.Clause == v.Clause {
@@ -25,6 +25,6 @@ func (c *checker) inquiryQuorum(i uint64, v *treaty.Verdict, all determinations)
 		sources++
 	}
 	if agreeing < c.Net.Q || v.Outcome == treaty.Breach && sources < int(c.Net.Accord.Inquiries.Sources) {
-		c.bad("entry %d: %s by inquiry rests on %d nations and %d sources", i, v.Outcome, agreeing, sources)
+		c.fail("entry %d: %s by inquiry rests on %d nations and %d sources", i, v.Outcome, agreeing, sources)
 	}
 }

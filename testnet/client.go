@@ -27,36 +27,35 @@ import (
 	"truceline/treaty"
 )
 
-// Client speaks to one node as anybody may: its observers' listener, and, for who runs it, its operator's. What a node
-// answers is only a claim until it is verified.
+// Client is an HTTP client for one node's observers' listener and operator's listener. It does not verify responses.
 type Client struct {
 	Nation   treaty.Nation
 	Observe  string // host:port
 	Operator string
-	// Dir is the node's folder, where the operator's token is; "": the node asks for none.
+	// Dir is the node's folder, which holds the operator's token. If Dir is empty, no token is sent.
 	Dir string
 	// Ledger makes the client read the members' ledger on the operator's listener, instead of the public listener.
 	Ledger bool
 	http   *http.Client
 }
 
-// NewClient makes a client; it holds a few connections open.
+// NewClient returns a client that keeps a few idle connections open.
 func NewClient(k treaty.Nation, observeAddr, operatorAddr string) *Client {
 	t := &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}
 	return &Client{Nation: k, Observe: observeAddr, Operator: operatorAddr, http: &http.Client{Transport: t}}
 }
 
-// Close lets the connections go.
+// Close closes the client's idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 const (
-	maxAnswer  = 32 << 20
-	askWithin  = 20 * time.Second
-	maxRetries = 60
+	maxResponseBytes = 32 << 20
+	requestTimeout   = 20 * time.Second
+	maxRetries       = 60
 )
 
-// errGone: the node says that it has not got what was asked for (yet).
-var errGone = errors.New("not there")
+// errNotFound reports HTTP 404: the node does not have the resource, or not yet.
+var errNotFound = errors.New("not there")
 
 // Public returns a client of the same node that reads its public listener.
 func (c *Client) Public() *Client {
@@ -74,7 +73,7 @@ func (c *Client) observers() (addr string, header http.Header, err error) {
 	return c.Operator + "/ledger", header, err
 }
 
-// token returns the header with the operator's token; an empty one if the node has none.
+// token returns a header with the operator's token, or an empty header if the node has no token.
 func (c *Client) token() (http.Header, error) {
 	header := http.Header{}
 	if c.Dir == "" {
@@ -83,25 +82,26 @@ func (c *Client) token() (http.Header, error) {
 	switch token, err := node.ReadOperatorToken(c.Dir); {
 	case err == nil:
 		header.Set("Authorization", "Bearer "+token)
-	case !errors.Is(err, fs.ErrNotExist): // a node without the setting has none
+	case !errors.Is(err, fs.ErrNotExist): // a node that requires no token has no token file
 		return nil, fmt.Errorf("%s: %w", c.Nation, err)
 	}
 	return header, nil
 }
 
-// read asks the observers' API for a bounded answer; it waits as long as the node says when it is asked too often.
+// read sends a GET request to the observers' API, and returns the response body.
 func (c *Client) read(ctx context.Context, path string) ([]byte, error) {
 	addr, header, err := c.observers()
 	if err != nil {
 		return nil, err
 	}
-	return c.ask(ctx, http.MethodGet, addr, path, header, nil)
+	return c.do(ctx, http.MethodGet, addr, path, header, nil)
 }
 
-func (c *Client) ask(ctx context.Context, method, addr, path string, header http.Header, body []byte) ([]byte, error) {
+// do sends a request. If the node asks for a later attempt, do retries up to maxRetries times.
+func (c *Client) do(ctx context.Context, method, addr, path string, header http.Header, body []byte) ([]byte, error) {
 	var last error
 	for range maxRetries {
-		b, wait, err := c.once(ctx, method, addr, path, header, body)
+		b, wait, err := c.doOnce(ctx, method, addr, path, header, body)
 		if wait == 0 {
 			return b, err
 		}
@@ -113,11 +113,11 @@ func (c *Client) ask(ctx context.Context, method, addr, path string, header http
 	return nil, last
 }
 
-// once asks once; wait is not 0 when it is worth asking again later.
-func (c *Client) once(
+// doOnce sends a request once. A nonzero wait is the delay after which the request may be retried.
+func (c *Client) doOnce(
 	ctx context.Context, method, addr, path string, header http.Header, body []byte,
 ) (_ []byte, wait time.Duration, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+addr+path, bytes.NewReader(body))
 	if err != nil {
@@ -129,14 +129,14 @@ func (c *Client) once(
 		return nil, 0, fmt.Errorf("%s: %w", c.Nation, err)
 	}
 	defer func() { _ = res.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
+	b, err := io.ReadAll(io.LimitReader(res.Body, maxResponseBytes))
 	switch {
 	case err != nil:
 		return nil, 0, fmt.Errorf("%s: %s: %w", c.Nation, path, err)
 	case res.StatusCode == http.StatusOK:
 		return b, 0, nil
 	case res.StatusCode == http.StatusNotFound:
-		return nil, 0, fmt.Errorf("%s: %s: %w: %s", c.Nation, path, errGone, oneLine(b))
+		return nil, 0, fmt.Errorf("%s: %s: %w: %s", c.Nation, path, errNotFound, oneLine(b))
 	case res.StatusCode == http.StatusTooManyRequests,
 		res.StatusCode == http.StatusServiceUnavailable && res.Header.Get("Retry-After") != "":
 		seconds, err := strconv.Atoi(res.Header.Get("Retry-After"))
@@ -151,7 +151,7 @@ func (c *Client) once(
 
 func oneLine(b []byte) string { return strings.Join(strings.Fields(string(b[:min(len(b), 300)])), " ") }
 
-// pause waits, or returns the context's error.
+// pause sleeps for d. It returns the context's error if ctx ends first.
 func pause(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -178,31 +178,31 @@ func decode[T any](c *Client, path string, b []byte) (v T, err error) {
 	return v, nil
 }
 
-// speak posts in the nation's name.
-func (c *Client) speak(ctx context.Context, path, mediaType string, body []byte) ([]byte, error) {
+// postAsOperator posts to the operator's listener, with the operator's token.
+func (c *Client) postAsOperator(ctx context.Context, path, mediaType string, body []byte) ([]byte, error) {
 	header, err := c.token()
 	if err != nil {
 		return nil, err
 	}
 	header.Set("Content-Type", mediaType)
-	return c.ask(ctx, http.MethodPost, c.Operator, path, header, body)
+	return c.do(ctx, http.MethodPost, c.Operator, path, header, body)
 }
 
-// Network is what the node says of the network and itself.
+// Network returns the node's view of the network and of itself.
 func (c *Client) Network(ctx context.Context) (view.Network, error) {
 	return getJSON[view.Network](ctx, c, "/v1/network")
 }
 
-// Status is what the node tells its operator.
+// Status returns the status that the node shows its operator.
 func (c *Client) Status(ctx context.Context) (node.Status, error) {
-	b, err := c.ask(ctx, http.MethodGet, c.Operator, "/v1/status", nil, nil)
+	b, err := c.do(ctx, http.MethodGet, c.Operator, "/v1/status", nil, nil)
 	if err != nil {
 		return node.Status{}, err
 	}
 	return decode[node.Status](c, "/v1/status", b)
 }
 
-// Verdicts are all FINAL verdicts, oldest first.
+// Verdicts returns all FINAL verdicts, oldest first.
 func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 	var out []observe.VerdictView
 	for path := "/v1/verdicts?limit=500"; path != ""; {
@@ -223,7 +223,7 @@ func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 	return out, nil
 }
 
-// Evidence is the two files that, with the policy, prove a verdict.
+// Evidence returns a verdict's ledger entry and inclusion proof. With the policy file, they prove the verdict offline.
 func (c *Client) Evidence(ctx context.Context, id treaty.Hash) (entry, proof []byte, err error) {
 	if entry, err = c.read(ctx, "/v1/verdicts/"+id.String()+"/entry"); err != nil {
 		return nil, nil, err
@@ -232,26 +232,26 @@ func (c *Client) Evidence(ctx context.Context, id treaty.Hash) (entry, proof []b
 	return entry, proof, err
 }
 
-// Checkpoint is the newest cosigned checkpoint, as it is; errors.Is errGone while nothing is final.
+// Checkpoint returns the latest cosigned checkpoint, unverified. It fails with errNotFound until an entry is FINAL.
 func (c *Client) Checkpoint(ctx context.Context) ([]byte, error) {
 	return c.read(ctx, "/checkpoint")
 }
 
-// bundle is how many entries a full tile has.
-const bundle = 256
+// bundleSize is the number of entries in a full entry bundle of tlog-tiles.
+const bundleSize = 256
 
-// Entries are the ledger's entries from up to, not including, to, out of tlog-tiles entry bundles. size is that of a
-// checkpoint of the node; partial bundles are asked for in its terms.
+// Entries returns the ledger entries in [from, to), read from tlog-tiles entry bundles. size must be the size of one of
+// the node's checkpoints, because it determines the width of the last, partial bundle.
 func (c *Client) Entries(ctx context.Context, from, to, size uint64) ([][]byte, error) {
 	var out [][]byte
-	for k := from / bundle; k*bundle < to; k++ {
-		width := min(bundle, size-k*bundle)
+	for k := from / bundleSize; k*bundleSize < to; k++ {
+		width := min(bundleSize, size-k*bundleSize)
 		tile := tlog.Tile{H: 8, L: -1, N: int64(k), W: int(width)}
 		b, err := c.read(ctx, "/"+torchwood.TilePath(tile))
 		if err != nil {
 			return nil, err
 		}
-		for i := k * bundle; i < k*bundle+width; i++ {
+		for i := k * bundleSize; i < k*bundleSize+width; i++ {
 			if len(b) < 2 || len(b)-2 < int(binary.BigEndian.Uint16(b)) {
 				return nil, fmt.Errorf("%s: the entry bundle %d ends early", c.Nation, k)
 			}
@@ -265,7 +265,7 @@ func (c *Client) Entries(ctx context.Context, from, to, size uint64) ([][]byte, 
 	return out, nil
 }
 
-// Post hands detections to the node's sensor intake and returns when they survive a power cut there.
+// Post sends detections to the node's sensor intake, and returns once the node has stored them durably.
 func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (sensorio.Answer, error) {
 	var body bytes.Buffer
 	for i := range ds {
@@ -276,7 +276,7 @@ func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (sensorio.Answ
 		body.Write(line)
 		body.WriteByte('\n')
 	}
-	b, err := c.ask(ctx, http.MethodPost, c.Operator, "/v1/detections",
+	b, err := c.do(ctx, http.MethodPost, c.Operator, "/v1/detections",
 		http.Header{"Content-Type": {sensorio.MediaNDJSON}}, body.Bytes())
 	if err != nil {
 		return sensorio.Answer{}, err
@@ -284,13 +284,13 @@ func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (sensorio.Answ
 	return decode[sensorio.Answer](c, "/v1/detections", b)
 }
 
-// Remark submits a remark in the nation's name and returns when the record survives a power cut there.
+// Remark submits a remark in the nation's name, and returns its id once the node has stored it durably.
 func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 	body, err := json.Marshal(treaty.Remark{Text: text})
 	if err != nil {
 		return treaty.Hash{}, err
 	}
-	b, err := c.speak(ctx, "/v1/remarks", "application/json", body)
+	b, err := c.postAsOperator(ctx, "/v1/remarks", "application/json", body)
 	if err != nil {
 		return treaty.Hash{}, err
 	}
@@ -301,8 +301,8 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 	return treaty.ParseHash(a.Record)
 }
 
-// Stream calls each with every verdict that becomes FINAL, until ctx ends or the stream breaks. It begins after the
-// ledger index last, or with what is new when last is negative.
+// Stream calls each for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts after ledger
+// index last. If last is negative, it delivers only new verdicts.
 func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
 	addr, header, err := c.observers()
 	if err != nil {

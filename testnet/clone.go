@@ -12,43 +12,43 @@ import (
 	"truceline/testnet/adversary"
 )
 
-// copied is the seat of a second node with the nation's keys, in a copy of its folder. It listens where the kernel
-// likes: running.json says where. The others need not find it, because it dials them.
-func (s Seat) copied() Seat {
+// cloneSeat returns the seat of a second node that uses the nation's keys and a copy of its folder. The kernel chooses
+// its ports, and running.json records them. The other nations need no address for it, because it dials them.
+func (s Seat) cloneSeat() Seat {
 	s.Dir += "-copy"
 	s.Ports = Ports{Hosts: s.Ports.Hosts}
 	return s
 }
 
-// planned are the seats that a nation will have.
-func (s Seat) planned() []Seat {
+// plannedSeats returns the seats that a nation will have: two for a cloner, otherwise one.
+func (s Seat) plannedSeats() []Seat {
 	if slices.Contains(strings.Split(s.Hostile.Cast, "+"), adversary.Cloner) {
-		return []Seat{s, s.copied()}
+		return []Seat{s, s.cloneSeat()}
 	}
 	return []Seat{s}
 }
 
-// nodes are the seats that a nation has now: a copy counts when it is whole.
-func (s Seat) nodes() []Seat {
-	if _, err := os.Stat(filepath.Join(s.copied().Dir, FoundingName)); err != nil {
+// existingSeats returns the seats that a nation has now. A clone counts once its folder is completely copied.
+func (s Seat) existingSeats() []Seat {
+	if _, err := os.Stat(filepath.Join(s.cloneSeat().Dir, FoundingName)); err != nil {
 		return []Seat{s}
 	}
-	return []Seat{s, s.copied()}
+	return []Seat{s, s.cloneSeat()}
 }
 
-// Clone ends the node of every cloner, copies its folder, and starts both: files copied one by one while a store writes
-// them would be damage, and the nation must attack with a whole store. From then on its two nodes start and end
-// together.
+// Clone kills the node of every cloner, copies its folder, and starts both nodes. The node must be down during the
+// copy, because a copy of a live store would be corrupt. From then on the two nodes start and stop together.
 func (p *Processes) Clone(ctx context.Context) error {
 	for _, s := range p.Seats {
-		if len(s.planned()) == 1 {
+		if len(s.plannedSeats()) == 1 {
 			continue
 		}
 		if err := p.Kill(ctx, s); err != nil {
 			return err
 		}
-		for _, name := range []string{DataName, KeysName, FoundingName} { // the last one makes it whole
-			if err := copyAll(filepath.Join(s.Dir, name), filepath.Join(s.copied().Dir, name)); err != nil {
+		// FoundingName comes last, because it marks the copy as complete
+		for _, name := range []string{DataName, KeysName, FoundingName} {
+			if err := copyAll(filepath.Join(s.Dir, name), filepath.Join(s.cloneSeat().Dir, name)); err != nil {
 				return fmt.Errorf("testnet: copy the folder of %s: %w", s.Nation, err)
 			}
 		}
@@ -59,7 +59,7 @@ func (p *Processes) Clone(ctx context.Context) error {
 	return nil
 }
 
-// copyAll copies a file or a folder, for this account's eyes alone: there are keys in it.
+// copyAll copies a file or a folder. Only the owner may read the copy, because it contains keys.
 func copyAll(from, to string) error {
 	return filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {

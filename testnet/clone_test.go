@@ -16,9 +16,9 @@ import (
 	"truceline/treaty"
 )
 
-// A nation whose folder runs twice, and that goes on when it is told, must convict itself: the honest go on, nobody
-// honest is convicted, and both its processes end with the testnet. Would catch a copy that is never started or does
-// not attack, and one that outlives `down`.
+// A nation runs two nodes from copies of one folder, and ignores the warning about a second instance. The ledger must
+// convict that nation and no other, finality must continue, and both processes must stop with the testnet. Would catch
+// a clone that never starts or does not attack, and one that outlives `down`.
 func TestCloner(t *testing.T) {
 	fullset.Only(t, "starts processes")
 	l := newLab(t, 4, "", "4=cloner")
@@ -33,12 +33,12 @@ func TestCloner(t *testing.T) {
 			showLog(t, copied)
 		}
 	})
-	both := []*testnet.Client{l.seen[s.Nation].c, whereItRuns(ctx, t, copied)}
+	both := []*testnet.Client{l.seen[s.Nation].c, awaitClient(ctx, t, copied)}
 	var want []treaty.Hash
 	for convicted := false; !convicted; {
-		for _, c := range both { // each takes the next number of the nation's records
+		for _, c := range both { // both nodes use the nation's next record number
 			ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
-			_, _ = c.Remark(ctx, "from "+c.Operator) // refused by one that has seen the other's
+			_, _ = c.Remark(ctx, "from "+c.Operator) // a node that has seen the other's record refuses
 			cancel()
 		}
 		for _, o := range l.honest {
@@ -59,7 +59,7 @@ func TestCloner(t *testing.T) {
 	if len(want) == 0 {
 		t.Error("no honest nation took a record")
 	}
-	l.final(ctx, "what the honest say meanwhile", want, l.honest)
+	l.awaitFinal(ctx, "what the honest say meanwhile", want, l.honest)
 	l.end()
 	must(t, l.p.Down(t.Context()))
 	for left := processesOf(t, l.p.Dir); len(left) > 0; left = processesOf(t, l.p.Dir) {
@@ -69,8 +69,8 @@ func TestCloner(t *testing.T) {
 	}
 }
 
-// whereItRuns waits for a node's running.json, for its ports are the kernel's choice.
-func whereItRuns(ctx context.Context, t *testing.T, s testnet.Seat) *testnet.Client {
+// awaitClient waits for a node's running.json, which lists the ports that the kernel chose, and returns a client.
+func awaitClient(ctx context.Context, t *testing.T, s testnet.Seat) *testnet.Client {
 	t.Helper()
 	for {
 		var at struct{ Observe, Operator string }
@@ -86,13 +86,13 @@ func whereItRuns(ctx context.Context, t *testing.T, s testnet.Seat) *testnet.Cli
 	}
 }
 
-// processesOf are the command lines of nodes that run from a testnet's folder, whatever its pid files say.
+// processesOf returns the command lines of all nodes that run from a testnet's folder. It does not rely on pid files.
 func processesOf(t *testing.T, dir string) (lines []string) {
 	t.Helper()
 	all, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	must(t, err)
 	for _, f := range all {
-		b, _ := os.ReadFile(f) // gone meanwhile
+		b, _ := os.ReadFile(f) // the process may have exited meanwhile
 		if line := strings.ReplaceAll(string(b), "\x00", " "); strings.Contains(line, "node run --dir "+dir) {
 			lines = append(lines, line)
 		}

@@ -15,24 +15,24 @@ import (
 	"truceline/treaty"
 )
 
-// DemoConfig is what a demo plays. Fields without a word on defaults are required.
+// DemoConfig configures a demo. Fields are required unless their comment states a default.
 type DemoConfig struct {
 	Nations  int
 	Scenario *feed.Scenario
-	// Speed is how much faster than real time the sensor clock runs; Raft and finality stay on real time.
+	// Speed is the rate of the sensor clock relative to real time. Raft and finality always run in real time.
 	Speed float64
-	// Dir takes the network's files; "" is a temporary folder that is removed at the end.
+	// Dir is the folder for the network's files. If it is empty, a temporary folder is used and then removed.
 	Dir   string
 	Watch Watch
 }
 
-// Watch is told how a run gets on. Its functions are called from any goroutine and may be nil.
+// Watch holds the callbacks that report a run's progress. They may be nil, and may be called from any goroutine.
 type Watch struct {
-	// Say is a line to keep.
+	// Say receives a line of permanent output.
 	Say func(line string)
-	// Step is how far a step is; units done of total.
+	// Step receives the progress of a step: done of total units.
 	Step func(label string, done, total int64, unit, note string)
-	// Live is what is known of the network by now, while a night is played; now is the sensor clock.
+	// Live receives the incidents and verdicts so far, while a scenario plays. now is the time of the sensor clock.
 	Live func(now treaty.Time, done, total int64, cases []Case, verdicts []Sighting)
 }
 
@@ -63,12 +63,13 @@ func (c DemoConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// demoWatchers is how many nations of a larger roster watch a line whose scenario has no sectors. On a real line a few
-// nations watch each place. If the same sensors were dealt to 35, too few would hear a shot to outweigh 11 liars.
+// demoWatchers is the number of nations that own sensors if the roster is larger and the scenario has no sectors. On a
+// real line only a few nations watch each place. If the same sensors were spread over 35 nations, too few nations would
+// hear a shot to outweigh 11 liars.
 const demoWatchers = 7
 
-// Demo founds a network in one process, plays a night into it, and compares what it decided with what happened. The
-// report is there even when something was wrong; the error says that the demo could not be carried out.
+// Demo founds a network in this process, plays a scenario to it, and compares its verdicts with the true events. Wrong
+// verdicts appear in the report; an error means that the demo could not run.
 func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 	began := time.Now()
 	err = runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *feed.Scenario) (err error) {
@@ -97,7 +98,8 @@ func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 	return report, err
 }
 
-// runDemo runs a network in this process until play returns. Unless hostile is nil, it controls the last nation.
+// runDemo runs a network in this process until play returns. If hostile is not nil, it tampers with the last nation's
+// node.
 func runDemo(
 	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *feed.Scenario) error,
 ) (err error) {
@@ -144,7 +146,7 @@ func runDemo(
 	return err
 }
 
-// demoDir makes the folder; cleanup removes it when it was temporary.
+// demoDir creates dir, or a temporary folder if dir is empty. The returned function removes only a temporary folder.
 func demoDir(dir string) (string, func() error, error) {
 	if dir != "" {
 		if err := os.MkdirAll(dir, 0o700); err != nil {

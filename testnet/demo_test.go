@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// A demo must get one plain breach through four real nodes, from the sensors' lines to a verdict that verifies offline:
-// this catches a part that is not wired to the next.
+// A demo must carry one plain breach through four real nodes, from the sensors' messages to a verdict that verifies
+// offline. Would catch a component that is not connected to the next.
 func TestDemo(t *testing.T) {
 	fullset.Only(t, "runs a network in real time")
 	s, err := feed.Builtin("breach")
@@ -47,7 +47,7 @@ func TestDemo(t *testing.T) {
 	}
 }
 
-// A demo that cannot be played must say everything that is wrong before it starts anything.
+// Would catch a demo that starts despite an invalid configuration.
 func TestDemoRefuses(t *testing.T) {
 	for _, c := range []DemoConfig{
 		{Nations: 3, Scenario: feed.Default(), Speed: 1},
@@ -62,8 +62,8 @@ func TestDemoRefuses(t *testing.T) {
 	}
 }
 
-// BenchmarkBusiestDay plays ten minutes of a war's busiest day through seven nodes. With -cpuprofile it shows what
-// share each part has of the processor's time.
+// BenchmarkBusiestDay plays ten minutes of a war's busiest day through seven nodes. With -cpuprofile it shows each
+// component's share of the processor time.
 func BenchmarkBusiestDay(b *testing.B) {
 	s, err := feed.Builtin("busiest")
 	if err != nil {

@@ -14,24 +14,24 @@ import (
 	"truceline/treaty"
 )
 
-// EvaluateConfig is a set of recordings to send through the real pipeline.
+// EvaluateConfig selects the live-fire recordings that Evaluate plays to real nodes.
 type EvaluateConfig struct {
-	// Data holds a folder for each firing position, or is one.
+	// Data is the folder of one firing position, or a folder that holds one such folder (FP*) for each position.
 	Data    string
 	Nations int
 	Speed   float64
-	// LineM and Party say where the shooters stand.
+	// LineM is the shooter's distance from the line, and Party the side on which the shooter stands.
 	LineM float64
 	Party treaty.Party
-	// Only plays every so-many-th test; 0: all.
+	// Only, if above 1, plays only every Only-th test.
 	Only int
-	// Dir keeps the networks' files, in a folder for each position; "": temporary folders.
+	// Dir keeps the networks' files, in one folder for each position. If it is empty, temporary folders are used.
 	Dir   string
 	Watch Watch
 }
 
-// Evaluate plays every firing position into a network of its own, in this process, and returns a report for each: the
-// positions have the same sensors at other places.
+// Evaluate plays each firing position to a new network in this process, and returns a report for each. The positions
+// need separate networks, because they use the same sensors at different places.
 func Evaluate(ctx context.Context, c EvaluateConfig) ([]*FireReport, error) {
 	dirs, err := filepath.Glob(filepath.Join(c.Data, "FP*"))
 	if err != nil {

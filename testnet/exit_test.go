@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Would catch an operator who is told the last line of yesterday's log as the reason why a node has ended: it gives up
-// its folder a moment before it says why.
+// Would catch an old log line being reported as the reason why a node exited: a node unlocks its folder shortly before
+// it logs the reason.
 func TestReasonIsAwaited(t *testing.T) {
 	dir := t.TempDir()
 	cmd := exec.Command("sleep", "0.2")
@@ -22,8 +22,8 @@ func TestReasonIsAwaited(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, pidName), []byte(strconv.Itoa(pid)+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ended(t.Context(), dir)
+	awaitExit(t.Context(), dir)
 	if syscall.Kill(pid, 0) == nil {
-		t.Error("its process runs still")
+		t.Error("awaitExit returned while the process was still running")
 	}
 }

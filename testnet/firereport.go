@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// FireReport compares the verdicts on a recording with what was surveyed.
+// FireReport compares the verdicts on a live-fire recording with the surveyed shots.
 type FireReport struct {
 	Name  string       `json:"name"`
 	Party treaty.Party `json:"party"`
@@ -22,34 +22,34 @@ type FireReport struct {
 
 	Tests int `json:"tests"`
 	Shots int `json:"shots"`
-	// Found are the shots that a verdict is about; Spurious the verdicts that are about no shot.
+	// Found counts the shots that match a verdict. Spurious counts the verdicts that match no shot.
 	Found    int       `json:"found"`
 	Spurious int       `json:"spurious"`
-	ErrorsM  []float64 `json:"errors_m"` // of place, rising, one for each found shot
-	// Right are found shots that were laid at the shooter's side, Undecided those that were called INCONCLUSIVE. Wrong
-	// are all other verdicts: another party's breach, a breach that was no shot, or no breach at all.
+	ErrorsM  []float64 `json:"errors_m"` // position error of each found shot, ascending
+	// Right counts the found shots that were attributed to the shooter's side, and Undecided those judged INCONCLUSIVE.
+	// Wrong counts breaches by the other party, breaches that match no shot, and shots judged NO_BREACH.
 	Right     int    `json:"right"`
 	Undecided int    `json:"inconclusive"`
 	Wrong     int    `json:"wrong"`
-	Beyond    Spread `json:"to_final"` // from a shot to FINAL, sensor time
+	Beyond    Spread `json:"to_final"` // latency from a shot to its FINAL verdict, in sensor time
 
 	Rows []FireRow `json:"rows"`
 	Outcome
 }
 
-// FireRow is one shot, one verdict, or both.
+// FireRow is one row of a FireReport: a shot, a verdict, or a matched pair of both.
 type FireRow struct {
-	Test    string      `json:"test,omitempty"` // empty: no shot
+	Test    string      `json:"test,omitempty"` // empty if the verdict matches no shot
 	Shot    int         `json:"shot,omitempty"`
 	Time    treaty.Time `json:"time"`
-	Decided string      `json:"decided,omitempty"` // empty: no verdict
+	Decided string      `json:"decided,omitempty"` // empty if the shot has no verdict
 	ErrorM  float64     `json:"error_m,omitempty"`
 	Result  string      `json:"result"`
 	Class   string      `json:"class,omitempty"`
 	Why     string      `json:"why,omitempty"`
 }
 
-// How far a verdict may lie from the shot that it is about.
+// A verdict matches a shot only if it lies within these gates in time and distance.
 const (
 	gateTime = 250 * time.Millisecond
 	gateM    = 25.0
@@ -128,7 +128,7 @@ func why(v *treaty.Verdict) string {
 	return strings.Join(out, " ")
 }
 
-// ErrorM is the p-quantile of the error of place; NaN without any.
+// ErrorM returns the p-quantile of the position error in metres, or NaN if no shot was found.
 func (r *FireReport) ErrorM(p float64) float64 {
 	if len(r.ErrorsM) == 0 {
 		return math.NaN()
@@ -136,10 +136,10 @@ func (r *FireReport) ErrorM(p float64) float64 {
 	return r.ErrorsM[min(len(r.ErrorsM)-1, int(p*float64(len(r.ErrorsM))))]
 }
 
-// OK says that nothing was laid at the wrong side and that the network itself held.
+// OK reports whether no verdict was wrong and the run's Outcome is sound.
 func (r *FireReport) OK() bool { return r.Wrong == 0 && r.Sound() }
 
-// Meets lists which of the aims of the acceptance test are missed.
+// Meets returns a sentence for each target of the acceptance test that the report misses.
 func (r *FireReport) Meets() []string {
 	var out []string
 	miss := func(is bool, format string, args ...any) {
@@ -180,7 +180,7 @@ func Total(name string, rs []*FireReport) *FireReport {
 	return t
 }
 
-// FireTable is a line for each report.
+// FireTable formats a table with one line for each report.
 func FireTable(rs []*FireReport) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', tabwriter.AlignRight)
@@ -191,11 +191,11 @@ func FireTable(rs []*FireReport) string {
 			100*float64(r.Found)/float64(max(1, r.Shots)), r.Spurious, float64(r.Spurious)/float64(max(1, r.Tests)),
 			r.ErrorM(0.5), r.ErrorM(0.95), r.Right, r.Undecided, r.Wrong, r.Proofs.Verified, r.Proofs.Verdicts)
 	}
-	_ = w.Flush() // a Builder takes everything
+	_ = w.Flush() // writing to a strings.Builder cannot fail
 	return b.String()
 }
 
-// String is a line for each shot and verdict.
+// String formats a table with one line for each shot and verdict.
 func (r *FireReport) String() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
@@ -213,6 +213,6 @@ func (r *FireReport) String() string {
 			x.Result, x.Why,
 		}, "\t"))
 	}
-	_ = w.Flush() // a Builder takes everything
+	_ = w.Flush() // writing to a strings.Builder cannot fail
 	return b.String()
 }

@@ -15,34 +15,35 @@ import (
 	"truceline/treaty"
 )
 
-// Sighting is a verdict and when a node first showed it as FINAL.
+// Sighting is a verdict, with the time at which a node first showed it as FINAL.
 type Sighting struct {
 	observe.VerdictView
-	// Final is the sensor clock's time of that moment; From the node that was first.
+	// Final is that time on the sensor clock. From is the nation whose node showed the verdict first.
 	Final treaty.Time
 	From  treaty.Nation
 }
 
-// Case is one incident as the ledger's FINAL entries tell it.
+// Case is one incident with its attestations and verdict, read from the ledger's FINAL entries.
 type Case struct {
 	ID       treaty.Hash
-	Seen     treaty.Time // sensor clock, when this process first read it
+	Seen     treaty.Time // when this process first read the incident, on the sensor clock
 	Incident treaty.Incident
 	Proposer treaty.Nation
-	// Attested is what each nation says, in the order in which they came.
+	// Attested holds the nations' attestations in ledger order.
 	Attested []Said
-	// Verdict is the newest; nil while it is open.
+	// Verdict is the latest verdict, or nil while the incident is open.
 	Verdict *treaty.Verdict
 }
 
-// Said is one nation's finding.
+// Said is the finding that one nation has attested.
 type Said struct {
 	Nation  treaty.Nation
 	Finding treaty.Finding
 	Party   treaty.Party
 }
 
-// Follower watches a network from outside: verdicts over event streams of some nodes, incidents out of one node's log.
+// Follower observes a network over HTTP. It reads verdicts from the event streams of several nodes, and incidents from
+// one node's ledger.
 type Follower struct {
 	net     *treaty.Network
 	clients []*Client
@@ -54,14 +55,15 @@ type Follower struct {
 	order    []treaty.Hash
 	cases    map[treaty.Hash]*Case
 	opened   []treaty.Hash
-	tally    *tally.State // over the entries read, signatures not checked: it tells which incidents wait for a verdict
-	read     uint64       // ledger entries read
+	tally    *tally.State // replays the entries, unverified, to find the open incidents
+	read     uint64       // number of ledger entries read
 }
 
-// streamsOpen bounds how many nodes are listened to: any one of them is enough, and the first to show a verdict counts.
-const streamsOpen = 4
+// maxStreams limits the event streams that a Follower opens. One is enough; a verdict's time is that of the first
+// stream to deliver it.
+const maxStreams = 4
 
-// Follow makes a follower; changed is called after anything new, from its goroutines, and may be nil.
+// Follow returns a Follower. It calls changed from its own goroutines after each update. changed may be nil.
 func Follow(net *treaty.Network, clients []*Client, now func() treaty.Time, changed func()) *Follower {
 	if changed == nil {
 		changed = func() {}
@@ -72,10 +74,10 @@ func Follow(net *treaty.Network, clients []*Client, now func() treaty.Time, chan
 	}
 }
 
-// Run follows until ctx ends. Nodes may come and go.
+// Run follows the network until ctx ends. It tolerates nodes that stop and restart.
 func (f *Follower) Run(ctx context.Context) {
 	var wg sync.WaitGroup
-	for _, c := range f.clients[:min(streamsOpen, len(f.clients))] {
+	for _, c := range f.clients[:min(maxStreams, len(f.clients))] {
 		wg.Go(func() { f.stream(ctx, c) })
 	}
 	wg.Go(func() { f.tail(ctx) })
@@ -83,11 +85,12 @@ func (f *Follower) Run(ctx context.Context) {
 }
 
 func (f *Follower) stream(ctx context.Context, c *Client) {
-	last := int64(0) // no verdict is the first entry
+	last := int64(0) // entry 0 is never a verdict, so this skips none
 	for ctx.Err() == nil {
-		_ = c.Stream(ctx, last, func(v observe.VerdictView) { // when it breaks it is taken up where it broke
+		// A broken stream resumes after the last verdict received.
+		_ = c.Stream(ctx, last, func(v observe.VerdictView) {
 			last = int64(v.Index)
-			f.saw(c.Nation, v)
+			f.addVerdict(c.Nation, v)
 		})
 		if pause(ctx, 300*time.Millisecond) != nil {
 			return
@@ -95,7 +98,7 @@ func (f *Follower) stream(ctx context.Context, c *Client) {
 	}
 }
 
-func (f *Follower) saw(from treaty.Nation, v observe.VerdictView) {
+func (f *Follower) addVerdict(from treaty.Nation, v observe.VerdictView) {
 	f.mu.Lock()
 	_, known := f.verdicts[v.ID]
 	if !known {
@@ -108,13 +111,13 @@ func (f *Follower) saw(from treaty.Nation, v observe.VerdictView) {
 	}
 }
 
-// tail reads new FINAL entries of the log, of the first node that answers.
+// tail polls one node for new FINAL entries. After an error it moves on to the next node.
 func (f *Follower) tail(ctx context.Context) {
 	at := 0
 	for ctx.Err() == nil {
 		c := f.clients[at%len(f.clients)]
-		fresh, err := f.more(ctx, c)
-		if err != nil && !errors.Is(err, errGone) {
+		fresh, err := f.readNewEntries(ctx, c)
+		if err != nil && !errors.Is(err, errNotFound) {
 			at++
 		}
 		if fresh {
@@ -126,7 +129,7 @@ func (f *Follower) tail(ctx context.Context) {
 	}
 }
 
-func (f *Follower) more(ctx context.Context, c *Client) (fresh bool, err error) {
+func (f *Follower) readNewEntries(ctx context.Context, c *Client) (fresh bool, err error) {
 	size, err := checkpointSize(ctx, c)
 	f.mu.Lock()
 	from := f.read
@@ -141,7 +144,7 @@ func (f *Follower) more(ctx context.Context, c *Client) (fresh bool, err error) 
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, e := range entries {
-		if f.entry(e) {
+		if f.applyEntry(e) {
 			fresh = true
 		}
 	}
@@ -149,8 +152,9 @@ func (f *Follower) more(ctx context.Context, c *Client) (fresh bool, err error) 
 	return fresh, nil
 }
 
-// entry takes one ledger entry in, for display: nothing here is verified.
-func (f *Follower) entry(e []byte) bool {
+// applyEntry updates the cases with one ledger entry, and reports whether they changed. The entry is not verified,
+// because the cases are only displayed.
+func (f *Follower) applyEntry(e []byte) bool {
 	if treaty.IsVerdict(e) {
 		v, err := f.net.ParseVerdict(e)
 		if err != nil || f.cases[v.Incident] == nil {
@@ -161,10 +165,10 @@ func (f *Follower) entry(e []byte) bool {
 	}
 	r, err := treaty.ParseRecord(e)
 	if err != nil {
-		return false // or a consultation
+		return false // not a record, for example a consultation
 	}
 	if got := f.tally.Apply(r); !got.Taken || got.Rejected != "" {
-		return false // a proposal on an event that had one already, for instance
+		return false // for example a second proposal for the same event
 	}
 	switch {
 	case r.Incident != nil:
@@ -179,7 +183,7 @@ func (f *Follower) entry(e []byte) bool {
 	return false
 }
 
-// Cases are the incidents so far, oldest first.
+// Cases returns the incidents so far, oldest first.
 func (f *Follower) Cases() []Case {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -192,7 +196,7 @@ func (f *Follower) Cases() []Case {
 	return out
 }
 
-// Verdicts are the verdicts so far, in the order in which they were seen.
+// Verdicts returns the verdicts so far, in the order in which they were seen.
 func (f *Follower) Verdicts() []Sighting {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -203,23 +207,23 @@ func (f *Follower) Verdicts() []Sighting {
 	return out
 }
 
-// Open is how many incidents wait for their first verdict, in the FINAL ledger as far as it was read, and that ledger's
-// time.
+// Open returns the number of incidents that await their first verdict, and the ledger time, as of the entries read so
+// far.
 func (f *Follower) Open() (incidents int, ledger treaty.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.tally.Incidents()), f.tally.LedgerTime()
 }
 
-// waiting are the incidents that wait for their first verdict.
+// waiting returns the incidents that await their first verdict.
 func (f *Follower) waiting() []tally.IncidentView {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.tally.Incidents()
 }
 
-// Standing are the verdicts that nothing supersedes, but an INCONCLUSIVE that left another one standing, and when each
-// event's first verdict was FINAL.
+// Standing returns the verdicts that currently stand. It omits superseded verdicts, and each INCONCLUSIVE that left
+// another verdict standing. If a verdict only upholds earlier ones, its Final is that of the earliest of them.
 func Standing(all []Sighting) []Sighting {
 	byID := map[treaty.Hash]Sighting{}
 	var verdicts standing.Set
@@ -234,7 +238,7 @@ func Standing(all []Sighting) []Sighting {
 		}
 		for prev, ok := byID[s.Verdict.Amends]; ok; prev, ok = byID[prev.Verdict.Amends] {
 			if !standing.Upholds(s.Verdict, prev.Verdict.Outcome, prev.Verdict.Party) {
-				break // it says something else: only then was this known
+				break // the earlier verdict differs, so its time does not count
 			}
 			s.Final = prev.Final
 		}
@@ -243,7 +247,7 @@ func Standing(all []Sighting) []Sighting {
 	return out
 }
 
-// checkpointSize is the size of a node's newest cosigned checkpoint, not verified.
+// checkpointSize returns the size of a node's latest cosigned checkpoint, without verifying it.
 func checkpointSize(ctx context.Context, c *Client) (uint64, error) {
 	note, err := c.Checkpoint(ctx)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// What stands is what an observer would say today. Catches a superseded verdict that is still counted, and an
-// INCONCLUSIVE that is counted beside the finding it left standing.
+// Would catch a superseded verdict that still counts as standing, and an INCONCLUSIVE that is counted in addition to
+// the finding that it left standing.
 func TestStanding(t *testing.T) {
 	see := func(id byte, at treaty.Time, f treaty.Finding, amends, standing byte) Sighting {
 		hash := func(b byte) (h treaty.Hash) { h[0] = b; return h }

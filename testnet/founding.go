@@ -16,24 +16,24 @@ import (
 	"truceline/treaty"
 )
 
-// Founding is what a testnet is founded with.
+// Founding holds the parameters of a new testnet.
 type Founding struct {
-	// Dir is the testnet's folder; what lies there already is never overwritten.
+	// Dir is the testnet's folder. Existing files in it are never overwritten.
 	Dir     string
 	Nations int
-	// Scenario gives the made-up land that the accord is about: parties, line, zones, clauses.
+	// Scenario supplies the accord's fictional parties, line, zones and clauses.
 	Scenario *feed.Scenario
-	// Founded is when the accord begins: not after anything that is to be judged.
+	// Founded is the time at which the accord begins. It must not be later than any event to be judged.
 	Founded treaty.Time
-	// NodeFile makes the configuration that `truceline node run` reads; nil: none is written.
+	// NodeFile returns a seat's node.yaml for `truceline node run`. If it is nil, no such file is written.
 	NodeFile func(Seat) ([]byte, error)
-	// Hosts are the addresses of a nation's node; nil: 127.0.0.1 for all.
+	// Hosts returns the addresses of a nation's node. If it is nil, all nodes use 127.0.0.1.
 	Hosts func(treaty.Nation) (Hosts, error)
-	// Publish is what the accord shows to the public. treaty.PublishFindings implies rules 2.
+	// Publish selects the entries that the accord makes public. treaty.PublishFindings raises the rules to at least 2.
 	Publish treaty.Publish
 }
 
-// Seat is one nation's place in a testnet: its folder and what it needs to run there.
+// Seat is one nation's place in a testnet: its folder, keys, ports and peers.
 type Seat struct {
 	Nation treaty.Nation
 	Name   string
@@ -44,7 +44,7 @@ type Seat struct {
 	// Observers are the addresses of all nations' observers' pages.
 	Observers map[treaty.Nation]string
 	Keys      node.Keys
-	// Hostile is how its node attacks the others; zero: not at all.
+	// Hostile describes the node's attacks on the others. It is zero for an honest nation.
 	Hostile Hostile
 	// HideSensors is the node's setting of that name. It is set under an accord with a public log.
 	HideSensors bool
@@ -55,11 +55,11 @@ type Testnet struct {
 	Dir   string
 	Net   *treaty.Network
 	Seats []Seat // in roster order
-	// Policy is the file that observers verify with.
+	// Policy is the content of the policy file, against which observers verify proofs.
 	Policy []byte
 }
 
-// Names of files in a testnet's folder and in its nations'.
+// Names of the files in a testnet's folder and in each nation's folder.
 const (
 	AccordName   = "accord.yaml"
 	FoundingName = "founding.cbor"
@@ -67,8 +67,8 @@ const (
 	NodeName     = "node.yaml"
 	KeysName     = "keys"
 	DataName     = "data"
-	// GovernmentName is the folder of the keys with which the nation's government answers. In earnest it is on another
-	// machine.
+	// GovernmentName is the folder of the keys with which the government signs its answers. In production these keys
+	// are on a separate machine.
 	GovernmentName = "government"
 	stateName      = "testnet.yaml"
 )
@@ -89,8 +89,9 @@ func (c Founding) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Found does the ceremony of an accord in one folder: every nation makes its keys, all sign one accord, and each gets a
-// folder that a node can start from. In earnest each nation does its part alone, with the commands of truceline accord.
+// Found performs the founding ceremony in one folder: it generates each nation's keys, signs the accord with all of
+// them, and writes a folder from which each node can start. In production each nation does its own part, with the
+// commands of truceline accord.
 func Found(c Founding) (*Testnet, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -144,10 +145,10 @@ func Found(c Founding) (*Testnet, error) {
 			return nil, err
 		}
 	}
-	return t, t.seat(founding, c.NodeFile)
+	return t, t.writeSeats(founding, c.NodeFile)
 }
 
-// newSeat makes one nation's keys and puts the public ones into its member.
+// newSeat generates and stores one nation's keys, and adds the public keys to m.
 func newSeat(dir string, m *treaty.Member, roles []treaty.KeyRole) (Seat, error) {
 	s := Seat{Nation: m.Nation, Name: m.Name, Dir: filepath.Join(dir, string(m.Nation))}
 	if err := os.MkdirAll(filepath.Join(s.Dir, KeysName), 0o700); err != nil {
@@ -192,7 +193,7 @@ func withKey(k node.Keys, r treaty.KeyRole, priv ed25519.PrivateKey) node.Keys {
 	return k
 }
 
-// sign lets every nation sign and checks the whole as a node will.
+// sign signs the accord for every nation, verifies the founding document as a node does, and returns it.
 func (t *Testnet) sign(accord *treaty.Accord) ([]byte, error) {
 	f, err := treaty.NewFounding(accord)
 	if err != nil {
@@ -214,8 +215,8 @@ func (t *Testnet) sign(accord *treaty.Accord) ([]byte, error) {
 	return raw, err
 }
 
-// seat gives every nation its folder.
-func (t *Testnet) seat(founding []byte, nodeFile func(Seat) ([]byte, error)) error {
+// writeSeats completes the seats, and writes the founding document and node.yaml into each nation's folder.
+func (t *Testnet) writeSeats(founding []byte, nodeFile func(Seat) ([]byte, error)) error {
 	peers, observers := map[treaty.Nation][]string{}, map[treaty.Nation]string{}
 	for _, s := range t.Seats {
 		peers[s.Nation], observers[s.Nation] = s.Ports.Multiaddrs(), "http://"+s.Ports.ObserveAddr()

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// The ceremony must leave what a node starts from: keys only its nation can read, an accord that all have signed, ports
-// that no two share. A second one in the same folder must not touch the first's keys.
+// Found must give each node private key files, an accord that all nations have signed, and ports of its own. A second
+// founding in the same folder must not overwrite the keys of the first.
 func TestFound(t *testing.T) {
 	dir := t.TempDir()
 	s := feed.Default()
@@ -42,7 +42,7 @@ func TestFound(t *testing.T) {
 			}
 		}
 		taken := []int{seat.Ports.Observe, seat.Ports.Operator}
-		for next := range accordsEach { // node join takes the port above that of the accord before
+		for next := range accordsEach { // each successor accord uses the next higher peer port
 			taken = append(taken, seat.Ports.Peer+next)
 		}
 		for _, p := range taken {

@@ -15,17 +15,18 @@ import (
 	"truceline/treaty"
 )
 
-// Consulted is what should and what did become of the consultation about a party: its states, one after the other.
+// Consulted holds the expected (Should) and actual (Did) sequence of states of the consultation about a party.
 type Consulted struct {
 	Party  treaty.Party               `json:"party"`
 	Should []treaty.ConsultationState `json:"should"`
 	Did    []treaty.ConsultationState `json:"did"`
 }
 
-// Right reports whether it went as it should.
+// Right reports whether the consultation went through the expected states.
 func (c *Consulted) Right() bool { return slices.Equal(c.Should, c.Did) }
 
-// governments answer as a scenario says, each with the key in its nation's folder, through another nation's node.
+// governments files the answers that the scenario prescribes. Each is signed with the government key in its nation's
+// folder, and submitted through another nation's node.
 func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treaty.Time) error {
 	for _, g := range s.Governments {
 		if err := n.Clock.SleepUntil(ctx, start.Add(g.At)); err != nil {
@@ -52,7 +53,7 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 // suffice depends on the size of the network, and a scenario names enough governments for several sizes.
 var errClosed = errors.New("the consultation is closed already")
 
-// answer files one government's answer. Nodes may be down: the next takes it.
+// answer signs and files one government's answer. If a node is down, it tries the next.
 func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) error {
 	seat := &n.Net.Seats[i]
 	b, err := durable.ReadKey(filepath.Join(seat.Dir, GovernmentName, treaty.RoleGovernment.String()+".key"),
@@ -73,7 +74,7 @@ func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) erro
 		if ctx.Err() != nil || k > 20*len(n.Clients) {
 			return fmt.Errorf("answer of %s: %w", seat.Nation, err)
 		}
-		_ = pause(ctx, retryEvery) // the next try says why it ended
+		_ = pause(ctx, retryEvery) // if ctx has ended, the next attempt returns the error
 	}
 }
 
@@ -97,17 +98,18 @@ func (n *Session) fileAnswer(
 	if err != nil {
 		return err
 	}
-	_, err = c.speak(ctx, "/v1/answers", "application/cose", raw)
+	_, err = c.postAsOperator(ctx, "/v1/answers", "application/cose", raw)
 	return err
 }
 
-// Consultations are those about a party that a node lists, the newest first.
+// Consultations returns the consultations about a party, newest first.
 func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]view.Consultation, error) {
 	list, err := getJSON[view.ConsultationList](ctx, c, "/v1/consultations?party="+string(about))
 	return list.Consultations, err
 }
 
-// consulted compares what became of the consultations that began since a time with what a scenario says.
+// consulted returns the expected and actual states of each consultation in the scenario. It ignores events before
+// since.
 func (n *Session) consulted(ctx context.Context, s *feed.Scenario, since treaty.Time) (out []Consulted, err error) {
 	for _, party := range slices.Sorted(maps.Keys(s.Consultations)) {
 		list, err := n.honest()[0].Consultations(ctx, party)

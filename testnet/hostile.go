@@ -13,17 +13,18 @@ import (
 	"truceline/treaty"
 )
 
-// Hostile says in what ways one nation of a testnet is hostile. The zero value is an honest nation.
+// Hostile describes how one nation of a testnet attacks the others. The zero value is an honest nation.
 type Hostile struct {
-	// Cast is what its changed code does, as adversary.ParseCast reads it; "" is the code as it is.
+	// Cast lists the node's hostile behaviours, in the syntax of adversary.ParseCast. It is empty for an unmodified
+	// node.
 	Cast string
-	// Clock is by how much its sensor clock is wrong.
+	// Clock is the offset of the nation's sensor clock from the true time.
 	Clock time.Duration
-	// FalseOrigin: its sensors report every event of a made-up night as one of the other side.
+	// FalseOrigin makes the nation's sensors report every simulated event as coming from the other side.
 	FalseOrigin bool
 }
 
-// String is the hostile nation as ParseHostile reads it; "" is an honest one.
+// String formats h in the syntax of ParseHostile. It returns "" for an honest nation.
 func (h Hostile) String() string {
 	var parts []string
 	if h.Cast != "" {
@@ -45,20 +46,20 @@ func (h Hostile) String() string {
 const (
 	clockName   = "clock"
 	falseOrigin = "false-origin"
-	// maxClock bounds a wrong clock: a year, so that its times can still be written down.
+	// maxClock limits the clock offset to a year, so that the nation's timestamps can still be encoded.
 	maxClock = 365 * 24 * time.Hour
 )
 
-// Behaviour is one way to be hostile, for people.
+// Behaviour describes one hostile behaviour to users.
 type Behaviour struct {
 	Name string `json:"name"`
-	// Takes says what follows the name after a colon: "", "NATION", "[NATION]" or a duration.
+	// Takes is the argument that follows the name after a colon: "", "NATION", "[NATION]" or a duration.
 	Takes string `json:"takes,omitempty"`
-	// Does goes on from "a nation that ".
+	// Does completes the sentence "a nation that ...".
 	Does string `json:"does"`
 }
 
-// Behaviours are all that ParseHostile knows, by name.
+// Behaviours returns all behaviours that ParseHostile accepts, sorted by name.
 func Behaviours() (out []Behaviour) {
 	for _, b := range adversary.Behaviours() {
 		out = append(out, Behaviour{b.Name, b.Takes, b.Does})
@@ -72,7 +73,8 @@ func Behaviours() (out []Behaviour) {
 	return out
 }
 
-// ParseHostile reads "censor:POL+flooder+clock:-90s"; the nations named must be in the roster.
+// ParseHostile parses a list of behaviours such as "censor:POL+flooder+clock:-90s". Any nation that it names must be in
+// the roster.
 func ParseHostile(text string, net *treaty.Network) (Hostile, error) {
 	var h Hostile
 	var cast []string
@@ -87,7 +89,7 @@ func ParseHostile(text string, net *treaty.Network) (Hostile, error) {
 			cast = append(cast, parts[i])
 			continue
 		}
-		if offset == "" && i+1 < len(parts) { // the + of "clock:+5h" parts it too
+		if offset == "" && i+1 < len(parts) { // Split has also cut "clock:+5h" at its plus sign
 			i++
 			offset = parts[i]
 		}
@@ -108,7 +110,8 @@ func ParseHostile(text string, net *treaty.Network) (Hostile, error) {
 	return h, nil
 }
 
-// parseAdversaries reads NATION=BEHAVIOURS, each nation once, by code or number from 1.
+// parseAdversaries parses arguments of the form NATION=BEHAVIOURS. NATION is a code or a number from 1, and may appear
+// only once.
 func parseAdversaries(args []string, net *treaty.Network, moreThanF bool) (map[treaty.Nation]Hostile, error) {
 	out := map[treaty.Nation]Hostile{}
 	var errs []error
@@ -126,7 +129,7 @@ func parseAdversaries(args []string, net *treaty.Network, moreThanF bool) (map[t
 			errs = append(errs, fmt.Errorf("--adversary %s: want NATION=BEHAVIOUR+BEHAVIOUR (truceline testnet adversaries lists them)", arg))
 		case !member:
 			errs = append(errs, fmt.Errorf("--adversary %s: %q is not one of the %d nations: %s", arg, name, net.N,
-				words(net.Nations())))
+				joinNations(net.Nations())))
 		case twice:
 			errs = append(errs, fmt.Errorf("--adversary %s: %s is named twice: join its behaviours with +", arg, k))
 		default:
@@ -141,7 +144,7 @@ func parseAdversaries(args []string, net *treaty.Network, moreThanF bool) (map[t
 	return out, errors.Join(errs...)
 }
 
-func words(ks []treaty.Nation) string {
+func joinNations(ks []treaty.Nation) string {
 	var out []string
 	for _, k := range ks {
 		out = append(out, string(k))
@@ -149,9 +152,9 @@ func words(ks []treaty.Nation) string {
 	return strings.Join(out, ", ")
 }
 
-// rehearse is the network that a founding will make, but for its keys: what is said of its nations can be checked
-// before anything is written.
-func (c Founding) rehearse() (*treaty.Network, error) {
+// previewNetwork returns the network that Found would create, but with throwaway keys. Up uses it to validate the
+// adversaries before it writes any file.
+func (c Founding) previewNetwork() (*treaty.Network, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}

@@ -13,13 +13,13 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a behaviour that a later command reads as another than the one that was asked for, and a wish that is
-// granted in part.
+// Would catch a behaviour that changes when it is formatted and parsed again, and an invalid list of behaviours that is
+// accepted in part.
 func TestParseHostile(t *testing.T) {
 	net, err := Founding{
 		Dir: "x", Nations: 7, Scenario: feed.Default(),
 		Founded: treaty.TimeOf(feed.Default().Start),
-	}.rehearse()
+	}.previewNetwork()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestParseHostile(t *testing.T) {
 	for _, c := range []struct {
 		args  []string
 		moreF bool
-		want  string // of the error; "" for none
+		want  string // part of the expected error, or "" for success
 	}{
 		{[]string{"XAL=flooder", "2=silent"}, false, ""},
 		{[]string{"xal=flooder"}, false, ""},
@@ -78,8 +78,8 @@ func TestParseHostile(t *testing.T) {
 	}
 }
 
-// A testnet that cannot be as it was asked for must leave nothing behind: keys that nobody uses, a folder that the next
-// try refuses.
+// Would catch an Up that rejects its configuration but leaves files behind: unused keys, and a folder that the next
+// attempt refuses.
 func TestUpRefusesBeforeItWrites(t *testing.T) {
 	b, err := scenarios.Get(scenarios.Default)
 	if err != nil {
@@ -98,8 +98,8 @@ func TestUpRefusesBeforeItWrites(t *testing.T) {
 	}
 }
 
-// A hostile nation's word proves nothing and nothing is asked of it; one that is down is not judged either. Would catch
-// a run that fails because an attacker's own node looks bad, or that takes its word.
+// The session must check neither hostile nations nor nations that are down. Would catch a run that fails because of an
+// attacker's own node, or that trusts that node's responses.
 func TestHostileAreNotJudged(t *testing.T) {
 	n := &Session{
 		Clients: []*Client{{Nation: "XAL"}, {Nation: "XBO"}, {Nation: "XCA"}, {Nation: "XDU"}},
@@ -110,8 +110,8 @@ func TestHostileAreNotJudged(t *testing.T) {
 		t.Errorf("%d nations are judged", len(got))
 	}
 	for k, want := range map[treaty.Nation]bool{"XAL": false, "XBO": true, "XCA": true, "XDU": true} {
-		if n.lost(k) != want {
-			t.Errorf("%s: what it refuses is forgiven: %t", k, !want)
+		if n.mayLoseDetections(k) != want {
+			t.Errorf("%s: mayLoseDetections = %t", k, !want)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// HTTPChain is a node's ledger as its observers' listener shows it.
+// HTTPChain returns a Chain that reads a node's ledger through its observers' listener.
 func HTTPChain(ctx context.Context, c *Client) (Chain, error) {
 	note, err := c.Checkpoint(ctx)
 	if err != nil {
@@ -28,8 +28,8 @@ func HTTPChain(ctx context.Context, c *Client) (Chain, error) {
 		Nation: c.Nation, Size: size,
 		Entries: func() iter.Seq2[[]byte, error] {
 			return func(yield func([]byte, error) bool) {
-				for from := uint64(0); from < size; from += bundle {
-					es, err := c.Entries(ctx, from, min(from+bundle, size), size)
+				for from := uint64(0); from < size; from += bundleSize {
+					es, err := c.Entries(ctx, from, min(from+bundleSize, size), size)
 					if err != nil {
 						yield(nil, err)
 						return
@@ -49,5 +49,5 @@ func HTTPChain(ctx context.Context, c *Client) (Chain, error) {
 	}, nil
 }
 
-// noBytes is a ledger with nothing final.
+// noBytes returns an empty sequence, for a ledger without FINAL entries.
 func noBytes() iter.Seq2[[]byte, error] { return func(func([]byte, error) bool) {} }

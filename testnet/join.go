@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// retryEvery is how often something that is not there yet is asked for again.
+// retryEvery is the interval between attempts at a request that has failed.
 const retryEvery = 500 * time.Millisecond
 
-// takePart waits until every node answers and finality moves: each submits a remark, and all of them must be FINAL at
-// every node. told is called as the nodes get there.
-func takePart(ctx context.Context, clients []*Client, text string, told func(done int)) error {
+// awaitFinality waits until every node responds and finality advances. It submits one remark at each node, and waits
+// until every node's cosigned ledger has grown by that many entries. It calls progress after each step.
+func awaitFinality(ctx context.Context, clients []*Client, text string, progress func(done int)) error {
 	base := uint64(0)
 	for _, c := range clients {
 		if v, err := c.Network(ctx); err == nil {
@@ -20,9 +20,9 @@ func takePart(ctx context.Context, clients []*Client, text string, told func(don
 	}
 	for i, c := range clients {
 		if err := remark(ctx, c, text); err != nil {
-			return fmt.Errorf("%s does not answer: %w (its log says why)", c.Nation, err)
+			return fmt.Errorf("%s does not answer: %w (see its log)", c.Nation, err)
 		}
-		told(i)
+		progress(i)
 	}
 	for i, c := range clients {
 		for {
@@ -38,12 +38,13 @@ func takePart(ctx context.Context, clients []*Client, text string, told func(don
 				return fmt.Errorf("nothing becomes final at %s: %w", c.Nation, err)
 			}
 		}
-		told(len(clients) + i)
+		progress(len(clients) + i)
 	}
 	return nil
 }
 
-// remark submits a remark through the operator's listener, and waits for a node that is still starting.
+// remark submits a remark through the operator's listener. It retries until ctx ends, as the node may still be
+// starting.
 func remark(ctx context.Context, c *Client, text string) error {
 	var last error
 	for ctx.Err() == nil {

@@ -16,19 +16,19 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// rolling is how old an event may be that a node finds while it judges, and travel how much older evidence it keeps for
-// that (node.lookBack, node.travel): the far arrivals of an event whose near ones are gone look like another event.
+// rolling is the maximum age of an event that a node's search still finds. The node keeps evidence for travel longer,
+// because the far arrivals of an event would look like a separate event without its near ones.
 const rolling, travel = 150 * time.Second, 50 * time.Second
 
-// judgement is one assessment of a night, with what a verdict does not carry.
+// judgement is one assessment with its event, which hold details that a verdict lacks.
 type judgement struct {
 	feed.Judged
 	a treaty.Assessment
 	e attribution.Event
 }
 
-// judgeNight judges a whole night as a node does, without a network: windows of evidence are completed one by one, each
-// is associated with what a node still holds, and an event is assessed once, as soon as its last sound is in.
+// judgeNight judges a whole scenario as a node does, but without a network. After each window it associates the
+// evidence that a node would still hold, and assesses each event once, as soon as its last sound has arrived.
 func judgeNight(t testing.TB, seed uint64, nations int) ([]feed.Event, []judgement) {
 	t.Helper()
 	s := feed.Default()
@@ -73,7 +73,7 @@ func judgeNight(t testing.TB, seed uint64, nations int) ([]feed.Event, []judgeme
 	for now := treaty.TimeOf(s.Start); now < night.Ends.Add(2*time.Minute); now = now.Add(window) {
 		fresh := false
 		for ; next < len(items) && items[next].at <= now; next++ {
-			if e := items[next].ev; e.Detection.Status != nil { // what a sensor last said of itself stays
+			if e := items[next].ev; e.Detection.Status != nil { // keep only the latest status of each sensor
 				held = slices.DeleteFunc(held, func(o attribution.Evidence) bool {
 					return o.Detection.Status != nil && o.Nation == e.Nation && o.Detection.Sensor == e.Detection.Sensor
 				})
@@ -108,9 +108,9 @@ func judgeNight(t testing.TB, seed uint64, nations int) ([]feed.Event, []judgeme
 	return night.Truth, out
 }
 
-// nights are the seeds played by default, by the number of nations. They are not a fair sample: they are the ones on
-// which a judge with wider class densities accused somebody of nothing. TRUCELINE_NIGHTS=1-8 plays those seeds with 4,
-// 7 and 11 nations, which takes half an hour for 1-40.
+// nights returns the seeds to play, by number of nations. The default seeds are not a fair sample: on them, a judge
+// with wider class densities made false accusations. TRUCELINE_NIGHTS=1-8 plays that range of seeds with 4, 7 and 11
+// nations; 1-40 takes half an hour.
 func nights(t testing.TB) map[int][]uint64 {
 	if want := os.Getenv("TRUCELINE_NIGHTS"); want != "" {
 		var first, last uint64
@@ -129,8 +129,8 @@ func nights(t testing.TB) map[int][]uint64 {
 	return map[int][]uint64{4: {2, 7}, 7: {4}}
 }
 
-// TestJudgedNight would catch a judge who, on the night that the demo plays, accuses somebody of what did not happen,
-// or who has become so careful that it leaves open most of what could be decided.
+// Would catch a judge that makes a false accusation in the demo's scenario, or that is so cautious that it leaves many
+// decidable events open.
 func TestJudgedNight(t *testing.T) {
 	fullset.InCI(t)
 	if testing.Short() {
@@ -157,7 +157,7 @@ func TestJudgedNight(t *testing.T) {
 					logRow(t, r, js)
 				}
 				if table.Count[feed.ResultWrong] > 0 {
-					t.Errorf("seed %d, %d nations: somebody was shown a breach that did not happen:\n%s", seed, n,
+					t.Errorf("seed %d, %d nations: a verdict reports a breach that did not happen:\n%s", seed, n,
 						table)
 				}
 			}
@@ -180,10 +180,10 @@ func TestJudgedNight(t *testing.T) {
 	}
 }
 
-// leastRight is the part of the events that must be judged rightly, per cent.
+// leastRight is the minimum percentage of events that must be judged correctly.
 const leastRight = 80
 
-// logRow prints what was not judged rightly, with the reasons.
+// logRow logs a row that was judged incorrectly, with the assessment's reasons.
 func logRow(t testing.TB, r feed.Row, js []judgement) {
 	t.Helper()
 	if r.Result == feed.ResultQuiet || r.Result == feed.ResultUnseen ||

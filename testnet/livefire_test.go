@@ -9,13 +9,14 @@ import (
 	"truceline/treaty"
 )
 
-// Real sensors' pulses, unassociated and most of them clutter, must become the right verdicts through five real nodes:
-// this catches whatever works on made-up input only. By default one test in nine is played; with
-// TRUCELINE_LIVEFIRE=all, all 54, held to the aims of the acceptance test.
+// Five real nodes must turn real sensors' raw pulses, most of them clutter, into the right verdicts. Would catch code
+// that works only on simulated input. By default one test in nine is played. With TRUCELINE_LIVEFIRE=all, all 54 are
+// played and must meet the targets of the acceptance test.
 func TestLiveFire(t *testing.T) {
 	fullset.Only(t, "runs networks in real time")
 	cfg := EvaluateConfig{
-		Data: recordings.Path(t, "livefire_pittsburgh"), Nations: 5, Speed: 10, LineM: 200, Party: "A", Only: 9, // at 20 the nodes of a busy machine fall behind their sensors
+		// At speed 20 the nodes of a busy machine would fall behind their sensors.
+		Data: recordings.Path(t, "livefire_pittsburgh"), Nations: 5, Speed: 10, LineM: 200, Party: "A", Only: 9,
 		Watch: Watch{Say: func(line string) { t.Log(line) }},
 	}
 	whole := os.Getenv("TRUCELINE_LIVEFIRE") == "all"
@@ -42,15 +43,15 @@ func TestLiveFire(t *testing.T) {
 		}
 		return
 	}
-	// Of so few, one may be missed.
+	// In this small sample, one missed shot is tolerated.
 	if all.Wrong > 0 || all.Found < all.Shots-1 || all.Spurious > 1 || all.ErrorM(0.5) > 4.5 {
 		t.Errorf("found %d of %d, %d spurious, %d wrong, median error %.2f m", all.Found, all.Shots, all.Spurious,
 			all.Wrong, all.ErrorM(0.5))
 	}
 }
 
-// Scoring must count a verdict once, tell an unheard shot from a wrong side, and call a second verdict on one shot
-// spurious: a lenient score would hide what the acceptance test looks for.
+// The score must count each verdict once, distinguish a missed shot from a wrong side, and count a second verdict on
+// one shot as spurious. Would catch a lenient score that hides failures from the acceptance test.
 func TestFireScore(t *testing.T) {
 	at := treaty.Position{LatE7: 45e7, LonE7: 61e7}
 	far := at

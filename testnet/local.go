@@ -28,17 +28,17 @@ type local struct {
 
 	mu     sync.Mutex
 	failed error
-	broken context.CancelCauseFunc
+	abort  context.CancelCauseFunc
 }
 
-// Pace is how patient the nodes of a network on one machine are.
+// Pace holds the Raft and finality timeouts of nodes that share one machine.
 type Pace struct {
 	Timing       raftnet.Timing
 	RoundTimeout time.Duration
 }
 
-// PaceFor fits n nodes that share one machine: on loopback half a second is long, but n nodes share the cores, and the
-// messages between them grow with the square of n: 0.5 s up to 11 nodes, 1.5 s for 16, 5 s for 35.
+// PaceFor returns the timeouts for n nodes on one machine. The nodes share the cores, and their messages grow with the
+// square of n, so the heartbeat grows too: 0.5 s up to 11 nodes, 1.5 s for 16, and 5 s for 35.
 func PaceFor(n int) Pace {
 	beat := 500 * time.Millisecond * time.Duration(1+n*n/128)
 	return Pace{
@@ -47,30 +47,30 @@ func PaceFor(n int) Pace {
 	}
 }
 
-func (p Pace) times(n time.Duration) Pace {
+func (p Pace) scaled(n time.Duration) Pace {
 	p.Timing.Heartbeat, p.Timing.Election, p.Timing.Lease, p.RoundTimeout = n*p.Timing.Heartbeat, n*p.Timing.Election,
 		n*p.Timing.Lease, n*p.RoundTimeout
 	return p
 }
 
-// LocalConfig is a network whose nodes all run in this process. All fields are required.
+// LocalConfig configures a network whose nodes all run in this process. All fields are required.
 type LocalConfig struct {
 	Dir      string
 	Nations  int
-	Scenario *feed.Scenario // whose land the accord is about
-	// Founded is when the accord begins, by the clock of all nodes.
+	Scenario *feed.Scenario // supplies the accord's parties, line, zones and clauses
+	// Founded is the time on Clock at which the accord begins.
 	Founded treaty.Time
 	Clock   *sensorio.Clock
 	Log     *slog.Logger
 }
 
-// Local founds a network and starts its nodes in this process: they end with it, however it ends. stop ends them
-// before, and says what has stopped by itself; the context ends then.
+// Local founds a network and starts its nodes in this process. The returned context ends if a node fails. stop stops
+// all nodes, and returns the errors of those that failed.
 func Local(ctx context.Context, c LocalConfig) (_ context.Context, _ *Session, stop func() error, err error) {
 	return foundLocal(ctx, nil, c)
 }
 
-// foundLocal is like Local. Unless hostile is nil, it controls the last nation.
+// foundLocal is like Local. If hostile is not nil, it tampers with the last nation's node.
 func foundLocal(
 	ctx context.Context, hostile node.Tamper, c LocalConfig,
 ) (_ context.Context, _ *Session, stop func() error, err error) {
@@ -87,10 +87,10 @@ func foundLocal(
 	}}, l.close, nil
 }
 
-// localCache is what the stores of all nodes in this process keep in memory of what they read, and of what they write.
+// localCache is the number of bytes that all nodes in this process share for block caches, and again for memtables.
 const localCache = 128 << 20
 
-// startLocal starts every node. The context that it returns ends when a node stops by itself; close stops them all.
+// startLocal starts every node. The returned context ends if a node fails. local.close stops the nodes.
 func startLocal(
 	ctx context.Context, t *Testnet, clock *sensorio.Clock, log *slog.Logger, hostile node.Tamper,
 ) (_ context.Context, _ *local, err error) {
@@ -98,15 +98,15 @@ func startLocal(
 	run, stop := context.WithCancel(context.WithoutCancel(ctx))
 	l.stop = stop
 	watched, broken := context.WithCancelCause(ctx)
-	l.broken = broken
+	l.abort = broken
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, l.close())
 		}
 	}()
-	// All is well here, or the process ends; but all nodes wait while one judges a barrage, and a change of leaders is
-	// work for each.
-	pace := PaceFor(t.Net.N).times(3)
+	// Long timeouts are safe here, because no node fails without ending the process. They avoid costly changes of
+	// leader while all nodes wait for one of them to judge a barrage.
+	pace := PaceFor(t.Net.N).scaled(3)
 	shared := new(node.SharedWork)
 	for i, s := range t.Seats {
 		cfg := node.Config{
@@ -116,7 +116,7 @@ func startLocal(
 			Clock: clock, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout, CacheBytes: localCache / int64(t.Net.N),
 			MemTableBytes: localCache / int64(t.Net.N),
 			Registry:      prometheus.NewRegistry(), Log: log,
-			ObserversPerSecond: 2000, // in the end one observer asks every node for every proof
+			ObserversPerSecond: 2000, // the final check requests every proof from every node
 		}
 		if i == len(t.Seats)-1 {
 			cfg.Tamper = hostile
@@ -128,7 +128,7 @@ func startLocal(
 			defer close(opened)
 			again := false
 			failed = node.Supervise(cfg, func(n *node.Node) error {
-				if !again { // else it is found where it was
+				if !again { // a reopened node keeps its addresses, so its client stays valid
 					again = true
 					opened <- NewClient(s.Nation, n.ObserveAddr(), n.OperatorAddr())
 				}
@@ -150,11 +150,11 @@ func startLocal(
 	return watched, l, nil
 }
 
-// close stops all nodes and says what stopped by itself.
+// close stops all nodes, and returns the errors of those that had failed.
 func (l *local) close() error {
 	l.stop()
 	l.wg.Wait()
-	l.broken(nil)
+	l.abort(nil)
 	for _, c := range l.clients {
 		c.Close()
 	}
@@ -163,7 +163,7 @@ func (l *local) close() error {
 	return l.failed
 }
 
-// logTo opens a log file in a folder.
+// logTo returns a logger that appends to the file at path, and a function that closes the file.
 func logTo(path string, level slog.Level) (*slog.Logger, func() error, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {

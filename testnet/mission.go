@@ -35,13 +35,13 @@ type mission struct {
 	*Session
 	watch  Watch
 	liar   *liar
-	events []feed.Event // the real ones and the invented one
+	events []feed.Event // the true events, and the one that the liar invents
 	steps  []string
 }
 
-// Mission is like Demo for MissionScenario, but the last nation lies, somebody edits a verdict, officers hold an
-// inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has shown it. A
-// step that does not happen is an error. The nodes keep running until done returns; page is the URL of one of them.
+// Mission is like Demo for MissionScenario, but the last nation lies, a forger edits a verdict, officers hold an
+// inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has confirmed it.
+// A step that does not happen is an error. The nodes keep running until done returns; page is the URL of one of them.
 func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
 	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
@@ -61,7 +61,7 @@ func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r
 			return err
 		}
 		r.Took = time.Since(began).Round(time.Millisecond)
-		if err := n.Clock.SetSpeed(1); err != nil { // so that the page keeps showing this day
+		if err := n.Clock.SetSpeed(1); err != nil { // so that the web page stays on the scenario's day
 			return err
 		}
 		done(ctx, r, page)
@@ -97,7 +97,7 @@ func (m *mission) run(ctx context.Context, s *feed.Scenario) (*MissionReport, er
 	return &MissionReport{Report: r, Steps: m.steps, Undecided: seen.undecided()}, ctx.Err()
 }
 
-// playNight plays the scenario into the sensors, and tells its steps as their verdicts become FINAL.
+// playNight plays the scenario to the nodes, and prints each step when its verdict becomes FINAL.
 func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *findings, error) {
 	night, start, err := m.stage(s)
 	if err != nil {
@@ -120,8 +120,8 @@ func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *fi
 	return r, seen, nil
 }
 
-// stage simulates the sensors' reports and instructs the liar. Its sensors omit the hidden shot, and report a shot by
-// the other party a minute earlier.
+// stage simulates the sensors' reports and instructs the liar. The liar's sensors omit the hidden shot, and instead
+// report a shot by the other party a minute earlier.
 func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
 	if i < 0 {
@@ -137,7 +137,7 @@ func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	if err := errors.Join(err, lieErr); err != nil {
 		return nil, 0, err
 	}
-	start, nation := m.soon(), m.liarSeat().Nation
+	start, nation := m.nextStart(), m.liarSeat().Nation
 	night.Postpone(start.Sub(treaty.TimeOf(s.Start)))
 	lie.Postpone(start.Sub(treaty.TimeOf(s.Start)))
 	night.Feed[nation] = lie.Feed[nation]

@@ -34,8 +34,8 @@ func (m *mission) findings(cases []Case, verdicts []Sighting) *findings {
 	return f
 }
 
-// tellFindings tells the new steps in order, and returns an error for the first that the ledger does not show. It
-// checks earlier steps again, because a verdict can be amended.
+// tellFindings prints the new steps in order, and returns an error for the first step that the ledger does not confirm.
+// It checks earlier steps again, because a verdict can be amended.
 func (m *mission) tellFindings(f *findings) error {
 	for i, step := range []func() (string, error){f.gun, f.airDefence, f.invention, f.concealment} {
 		line, err := step()
@@ -131,7 +131,7 @@ func (f *findings) explain(s Sighting) string {
 	return fmt.Sprintf("Possible %s %s: %s.", text(v.Class), placeName(v.Position), text(v.Reasons))
 }
 
-// placeName returns a place for the middle of a sentence.
+// placeName returns a place name in the form that fits the middle of a sentence.
 func placeName(p treaty.Position) string {
 	english, _ := language.In("en")
 	return strings.Replace(report.PlaceName(english, nil, p), "Near ", "near ", 1)

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a demo that tells a step which the ledger does not show.
+// Would catch a demo that prints a step that the ledger does not confirm.
 func TestMissionTellsOnlyFindings(t *testing.T) {
 	verdict := func(f *findings, id string) *treaty.Verdict { return f.verdictOn[id].Verdict }
 	for name, c := range map[string]struct {

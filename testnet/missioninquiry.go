@@ -22,7 +22,7 @@ const (
 	strikeClause = "7"
 	// strikeDepthE7 puts the strike about 100 km north of the line, beyond all sensors.
 	strikeDepthE7 = 9_000_000
-	// stepPatience exceeds the hearing and one heartbeat, even in real time.
+	// stepPatience is the timeout of one step. It exceeds an inquiry's hearing plus one heartbeat, even at speed 1.
 	stepPatience = 3 * time.Minute
 )
 
@@ -149,7 +149,7 @@ func await(ctx context.Context, what string, holds func() (bool, error)) error {
 func (c *Client) postJSON(ctx context.Context, path string, body, into any) error {
 	b, err := json.Marshal(body)
 	if err == nil {
-		b, err = c.speak(ctx, path, "application/json", b)
+		b, err = c.postAsOperator(ctx, path, "application/json", b)
 	}
 	if err != nil {
 		return err
@@ -157,10 +157,10 @@ func (c *Client) postJSON(ctx context.Context, path string, body, into any) erro
 	return json.Unmarshal(b, into)
 }
 
-// awaitInquiry waits until the node shows an inquiry as open, with at least a number of exhibits.
+// awaitInquiry waits until the node shows the inquiry as open, with at least the given number of exhibits.
 func (c *Client) awaitInquiry(ctx context.Context, path string, exhibits int) error {
 	return await(ctx, "the inquiry and its exhibits", func() (bool, error) {
-		b, err := c.ask(ctx, http.MethodGet, c.Operator, path, nil, nil)
+		b, err := c.do(ctx, http.MethodGet, c.Operator, path, nil, nil)
 		if err != nil {
 			return false, err
 		}
@@ -173,7 +173,7 @@ func (c *Client) addExhibit(ctx context.Context, path string, x exhibitFile) (id
 	if err := c.awaitInquiry(ctx, path, 0); err != nil {
 		return id, err
 	}
-	if _, err := c.speak(ctx, "/v1/exhibit-files", "application/octet-stream", []byte(x.content)); err != nil {
+	if _, err := c.postAsOperator(ctx, "/v1/exhibit-files", "application/octet-stream", []byte(x.content)); err != nil {
 		return id, err
 	}
 	x.File = treaty.HashOf([]byte(x.content))

@@ -22,7 +22,7 @@ type liar struct {
 	mu               sync.Mutex
 	nation           treaty.Nation
 	invented, hidden feed.Event
-	evidence         []treaty.Ref // its sealed detections of the invented shot; may repeat
+	evidence         []treaty.Ref // the liar's sealed detections of the invented shot; may hold duplicates
 	accusation       *treaty.Attestation
 }
 

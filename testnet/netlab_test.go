@@ -24,16 +24,16 @@ import (
 	"truceline/treaty"
 )
 
-// lab is a network of real processes whose machines can be broken: in a network namespace each where we are root, on
-// loopback otherwise.
+// lab is a network of real node processes into which tests inject faults. As root, each node runs in its own network
+// namespace; otherwise all use loopback.
 //
 //	root namespace            one of each nation          hub
 //	test ──tlnsPIDcI── api ── node ── peer ───────── XAL ── bridge
 //
-// The test speaks to a node over a cable of its own, so that it can ask a nation that is cut off from the others.
+// The test reaches each node over a separate link, so that it can query a nation that is cut off from the others.
 type lab struct {
 	t      *testing.T
-	prefix string // of the namespaces and mounts; "" on loopback
+	prefix string // name prefix of the namespaces and mounts; "" on loopback
 	p      *testnet.Processes
 	s      *testnet.Session
 	honest []testnet.Seat
@@ -41,19 +41,19 @@ type lab struct {
 	mount  sync.Once
 
 	mu    sync.Mutex
-	acked []treaty.Hash // records that a node has taken; guarded by mu
+	acked []treaty.Hash // records that a node has acknowledged; guarded by mu
 	seen  map[treaty.Nation]*reader
 }
 
-// reader has read a node's FINAL entries.
+// reader tracks the FINAL entries read from one node.
 type reader struct {
 	c    *testnet.Client
 	size uint64
 	ids  map[treaty.Hash]bool
 }
 
-// reaper takes down what is left of a test, however it ends: it waits for its standard input to close. It runs in a
-// session of its own, out of reach of what kills the test.
+// reaper is a shell script that removes a test's processes, namespaces and mounts once its standard input closes. It
+// runs in its own session, so that it survives a signal that kills the test.
 const reaper = `
 read -r _
 for f in "$1"/*/node.pid; do
@@ -67,13 +67,14 @@ done
 grep "^$0 " /proc/mounts | cut -d' ' -f2 | while read -r at; do umount -l "$at"; done
 `
 
-// smallDisk is the nation whose data lie on a small disk of their own.
+// labPrefix begins the names of all namespaces. smallDisk is the nation whose data folder is a small tmpfs.
 const (
 	labPrefix = "tlns"
 	smallDisk = treaty.Nation("XBO")
 )
 
-// needNamespaces skips where there can be none, and removes those of tests that are no more.
+// needNamespaces skips the test if network namespaces are unavailable. Otherwise it removes those of dead test
+// processes, and returns this test's name prefix.
 func needNamespaces(t *testing.T) string {
 	t.Helper()
 	fullset.Only(t, "starts processes in network namespaces")
@@ -97,16 +98,16 @@ func needNamespaces(t *testing.T) string {
 	}
 	for prefix := range stale {
 		if out, err := exec.CommandContext(t.Context(), "sh", "-c", reaper, prefix).CombinedOutput(); err != nil {
-			t.Logf("what an earlier test left as %s: %v %s", prefix, err, out)
+			t.Logf("remove the stale namespaces %s: %v %s", prefix, err, out)
 		}
 	}
 	return fmt.Sprintf("%s%d", labPrefix, os.Getpid())
 }
 
-// reap starts the reaper and lets the test's end wait for it.
+// reap starts the reaper. The test's cleanup triggers it and waits for it.
 func reap(t *testing.T, prefix, dir string) {
 	t.Helper()
-	cmd := exec.Command("sh", "-c", reaper, prefix, dir) //nolint:gosec // our own words
+	cmd := exec.Command("sh", "-c", reaper, prefix, dir) //nolint:gosec // a constant script
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	held, err := cmd.StdinPipe()
 	if err != nil {
@@ -136,7 +137,7 @@ func newLab(t *testing.T, n int, prefix string, adversaries ...string) *lab {
 	return startLab(t, testnet.UpConfig{Program: build(t, "."), Nations: n, Speed: 1, Adversaries: adversaries}, prefix)
 }
 
-// build builds the program from the source tree that a folder belongs to.
+// build builds the program from the source tree that contains dir, and returns its path.
 func build(t *testing.T, dir string) (program string) {
 	t.Helper()
 	program = filepath.Join(t.TempDir(), "truceline")
@@ -144,7 +145,7 @@ func build(t *testing.T, dir string) (program string) {
 	return program
 }
 
-// startLab founds a network on the land of one breach, and starts it.
+// startLab founds a network for the scenario "breach", and starts it.
 func startLab(t *testing.T, c testnet.UpConfig, prefix string) *lab {
 	t.Helper()
 	l := &lab{t: t, prefix: prefix, began: time.Now(), seen: map[treaty.Nation]*reader{}}
@@ -179,7 +180,7 @@ func startLab(t *testing.T, c testnet.UpConfig, prefix string) *lab {
 	return l
 }
 
-// olderLab is a network of four that an older program has founded, on the land of one breach.
+// olderLab has an older program found and start a network of four nations for the scenario "breach".
 func olderLab(t *testing.T, program string) *lab {
 	t.Helper()
 	l := &lab{t: t, began: time.Now(), seen: map[treaty.Nation]*reader{}}
@@ -194,7 +195,7 @@ func olderLab(t *testing.T, program string) *lab {
 	return l
 }
 
-// join waits until the network of a lab works, and takes it down in the end.
+// join waits until the lab's network reaches finality, and registers a cleanup that stops it.
 func (l *lab) join() {
 	t := l.t
 	t.Helper()
@@ -234,7 +235,7 @@ func (l *lab) addr(k treaty.Nation) string {
 	return ""
 }
 
-// machine makes the i-th nation's namespace with its two cables.
+// machine creates the i-th nation's namespace with its two links: one to the peers, and one to the test.
 func (l *lab) machine(k treaty.Nation, i int) testnet.Hosts {
 	t, ns := l.t, l.ns(k)
 	h := testnet.Hosts{Peer: fmt.Sprintf("10.98.7.%d", i), API: fmt.Sprintf("198.18.%d.%d", os.Getpid()%250, 4*i+2)}
@@ -253,7 +254,7 @@ func (l *lab) machine(k treaty.Nation, i int) testnet.Hosts {
 	return h
 }
 
-// slow makes every cable between nations slow and lossy, as far as this kernel can, and says how far.
+// slow adds delay and loss to every link between nations. If the kernel lacks netem, it limits their rate instead.
 func (l *lab) slow() {
 	l.t.Helper()
 	for _, s := range l.p.Seats {
@@ -269,12 +270,12 @@ func (l *lab) slow() {
 	}
 }
 
-// cut takes a nation's cable out, plug puts it back.
+// cut takes a nation's link to its peers down. plug brings it up again.
 func (l *lab) cut(k treaty.Nation) { run(l.t, "ip", "-n", l.hub(), "link", "set", string(k), "down") }
 
 func (l *lab) plug(k treaty.Nation) { run(l.t, "ip", "-n", l.hub(), "link", "set", string(k), "up") }
 
-// mute drops what one nation sends to others; unmute ends it.
+// mute drops the packets from one nation to the given others, until unmute.
 func (l *lab) mute(from treaty.Nation, to ...treaty.Nation) {
 	for _, k := range to {
 		run(l.t, "ip", "-n", l.ns(from), "route", "add", "blackhole", l.addr(k)+"/32")
@@ -287,7 +288,7 @@ func (l *lab) unmute(from treaty.Nation, to ...treaty.Nation) {
 	}
 }
 
-// remark hands a nation a record; its node has it on disk when this returns.
+// remark submits a remark at a nation's node. On success the node has stored it durably.
 func (l *lab) remark(s testnet.Seat, text string) (treaty.Hash, error) {
 	ctx, cancel := context.WithTimeout(l.t.Context(), 3*time.Second)
 	defer cancel()
@@ -300,7 +301,7 @@ func (l *lab) remark(s testnet.Seat, text string) (treaty.Hash, error) {
 	return id, err
 }
 
-// chatter submits at every honest nation until stop is called. What a node that is down refuses is nobody's record.
+// chatter submits remarks at every honest nation until stop is called. Remarks that a node refuses are not tracked.
 func (l *lab) chatter() (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
@@ -321,7 +322,7 @@ func (l *lab) chatter() (stop func()) {
 	return sync.OnceFunc(func() { close(done); wg.Wait() })
 }
 
-// read reads what has become FINAL at a node; false while it does not answer.
+// read fetches the node's new FINAL entries, and reports whether it succeeded.
 func (r *reader) read(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
@@ -340,24 +341,26 @@ func (r *reader) read(ctx context.Context) bool {
 	return true
 }
 
-// Times of nodes on one machine (PaceFor), and of node.Config where node.yaml says nothing.
+// The timeouts that PaceFor gives a small network, and the defaults of node.Config.
 const (
 	labHeartbeat  = 500 * time.Millisecond
 	labRound      = time.Second
 	labComplain   = 10 * time.Second
-	labMaxBackoff = 20 * time.Second // node/peer: 15 s and its jitter
+	labMaxBackoff = 20 * time.Second // node/peer's maximum dial backoff of 15 s, plus jitter
 )
 
-// bound is D of testnet/sim/inclusion.go, with a round that had grown to its longest, and a second for messages; a
-// nation that was cut off has to be dialled again first.
+// bound returns the longest time that a record may take to become FINAL. It is D of testnet/sim/inclusion.go, with a
+// finality round at its maximum length and a second for messages, plus the backoff before a cut-off nation is
+// redialled.
 func (l *lab) bound() time.Duration {
 	f := time.Duration(l.p.Net.F)
 	d := time.Second + f*(labComplain+labHeartbeat+time.Second)
 	return d + (16+f)*labRound + labMaxBackoff
 }
 
-// resumes submits at each of these nations, and wants all of it FINAL at all of them within the stated bound.
-func (l *lab) resumes(what string, among []testnet.Seat) {
+// expectFinality submits a remark at each of the given nations, and fails the test unless all remarks become FINAL at
+// all of them within bound.
+func (l *lab) expectFinality(what string, among []testnet.Seat) {
 	l.t.Helper()
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(l.t.Context(), l.bound())
@@ -375,19 +378,19 @@ func (l *lab) resumes(what string, among []testnet.Seat) {
 			}
 		}
 	}
-	l.final(ctx, what, want, among)
+	l.awaitFinal(ctx, what, want, among)
 	l.say("%-60s FINAL at %d nations after %5.1f s (bound %s)", what, len(among), time.Since(began).Seconds(),
 		l.bound())
 }
 
-// say tells how long after its begin the test saw something.
+// say logs a line with the time since the test began.
 func (l *lab) say(format string, args ...any) {
 	l.t.Helper()
 	l.t.Logf("%5.1f s  "+format, append([]any{time.Since(l.began).Seconds()}, args...)...)
 }
 
-// final waits until all of these are FINAL at all of those.
-func (l *lab) final(ctx context.Context, what string, want []treaty.Hash, among []testnet.Seat) {
+// awaitFinal waits until all wanted records are FINAL at all the given nations, and fails the test if ctx ends first.
+func (l *lab) awaitFinal(ctx context.Context, what string, want []treaty.Hash, among []testnet.Seat) {
 	l.t.Helper()
 	for _, s := range among {
 		r := l.seen[s.Nation]
@@ -404,7 +407,7 @@ func (l *lab) final(ctx context.Context, what string, want []treaty.Hash, among 
 	}
 }
 
-// wait is a short while; false when the context is over.
+// wait sleeps briefly. It returns false if ctx has ended.
 func wait(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
@@ -414,14 +417,14 @@ func wait(ctx context.Context) bool {
 	}
 }
 
-// others are the honest nations without some.
+// others returns the honest nations except the given ones.
 func (l *lab) others(but ...treaty.Nation) []testnet.Seat {
 	return slices.DeleteFunc(slices.Clone(l.honest), func(s testnet.Seat) bool {
 		return slices.Contains(but, s.Nation)
 	})
 }
 
-// leader is the honest nation that leads the order now, or the first honest one where a hostile one leads.
+// leader returns the Raft leader if it is honest, and otherwise the first honest nation.
 func (l *lab) leader() testnet.Seat {
 	l.t.Helper()
 	for range 100 {
@@ -438,13 +441,14 @@ func (l *lab) leader() testnet.Seat {
 	return l.honest[0]
 }
 
-// end wants everything that any node ever took FINAL at every honest nation, one ledger, and nobody honest convicted.
+// end checks that every acknowledged record is FINAL at every honest nation, that their ledgers agree, and that no
+// honest nation is convicted.
 func (l *lab) end() {
 	t := l.t
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), l.bound())
 	defer cancel()
-	l.final(ctx, "at the end", l.acked, l.honest)
+	l.awaitFinal(ctx, "at the end", l.acked, l.honest)
 	l.say("at the end, everything that was taken is FINAL")
 	in := testnet.Inspection{Net: l.p.Net, Acknowledged: l.acked}
 	for _, s := range l.honest {
@@ -467,7 +471,7 @@ func (l *lab) end() {
 		l.p.Net.N, len(l.honest), len(l.acked), in.Chains[0].Size, convicted)
 }
 
-// convictedIn counts the proofs of misbehaviour in a ledger, by the accused.
+// convictedIn counts the proofs of misbehaviour in a ledger, by accused nation.
 func convictedIn(ch testnet.Chain) map[treaty.Nation]int {
 	convicted := map[treaty.Nation]int{}
 	for e, err := range ch.Entries() {

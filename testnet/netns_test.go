@@ -16,64 +16,65 @@ import (
 	"truceline/testnet"
 )
 
-// Real machines as far as one machine can play them: a network namespace, a disk and a process for each nation. Every
-// fault of FAULTS.md is done to them, one after the other and under load; after each, FINAL must
-// resume within the bound stated there, and at the end everything that was ever acknowledged is FINAL everywhere, in
-// one ledger that convicts nobody. It would catch what the simulator cannot: kernels, sockets, real disks, real clocks.
+// Each nation gets its own network namespace, disk and process. The test injects every fault of FAULTS.md in turn,
+// under load. After each fault, finality must resume within the stated bound. At the end every acknowledged record must
+// be FINAL everywhere, in one ledger that convicts no nation. Would catch failures that the simulator cannot show,
+// because they need real kernels, sockets, disks or clocks.
 func TestNamespaces(t *testing.T) {
 	l := newLab(t, 5, needNamespaces(t))
 	l.slow()
-	l.resumes("slow cables", l.honest)
+	l.expectFinality("slow cables", l.honest)
 	stop := l.chatter()
 	defer stop()
 
 	victim := l.p.Seats[3]
 	l.cut(victim.Nation)
-	l.resumes("one nation cut off: the others", l.others(victim.Nation))
+	l.expectFinality("one nation cut off: the others", l.others(victim.Nation))
 	l.plug(victim.Nation)
-	l.resumes("one nation back", l.honest)
+	l.expectFinality("one nation back", l.honest)
 
 	leader := l.leader()
 	l.cut(leader.Nation)
-	l.resumes("the leader of the order cut off: the others", l.others(leader.Nation))
+	l.expectFinality("the leader of the order cut off: the others", l.others(leader.Nation))
 	l.plug(leader.Nation)
-	l.resumes("the old leader back", l.honest)
+	l.expectFinality("the old leader back", l.honest)
 
 	two := []testnet.Seat{l.p.Seats[0], l.p.Seats[1]}
 	for _, s := range two {
 		l.cut(s.Nation)
 	}
-	l.stands("two of five cut off: nobody has a quorum", l.others(two[0].Nation, two[1].Nation))
+	l.expectNoFinality("two of five cut off: nobody has a quorum", l.others(two[0].Nation, two[1].Nation))
 	for _, s := range two {
 		l.plug(s.Nation)
 	}
-	l.resumes("all together again", l.honest)
+	l.expectFinality("all together again", l.honest)
 
 	leader = l.leader()
 	deaf := l.others(leader.Nation)[0]
 	l.mute(leader.Nation, deaf.Nation)
-	l.resumes("the leader cannot reach one nation: the others", l.others(deaf.Nation))
+	l.expectFinality("the leader cannot reach one nation: the others", l.others(deaf.Nation))
 	l.unmute(leader.Nation, deaf.Nation)
-	l.resumes("both ways again", l.honest)
+	l.expectFinality("both ways again", l.honest)
 
 	for _, s := range l.others(victim.Nation) {
 		l.mute(victim.Nation, s.Nation)
 	}
-	l.resumes("one nation hears all and reaches nobody: the others", l.others(victim.Nation))
+	l.expectFinality("one nation hears all and reaches nobody: the others", l.others(victim.Nation))
 	for _, s := range l.others(victim.Nation) {
 		l.unmute(victim.Nation, s.Nation)
 	}
-	l.resumes("it is heard again", l.honest)
+	l.expectFinality("it is heard again", l.honest)
 
-	l.paused()
-	l.killed()
+	l.pauseLeader()
+	l.killLeader()
 	l.wrongClock()
 	l.fullDisk()
 	stop()
 	l.end()
 }
 
-// The same with a nation that attacks meanwhile: f = 2 of seven, one hostile and one broken.
+// Like TestNamespaces, but one nation also attacks. Seven nations tolerate f = 2: one is hostile, and one suffers
+// faults.
 func TestNamespacesHostile(t *testing.T) {
 	l := newLab(t, 7, needNamespaces(t), "1=censor:XBO+equivocator")
 	l.slow()
@@ -81,16 +82,16 @@ func TestNamespacesHostile(t *testing.T) {
 	defer stop()
 	leader := l.leader()
 	l.cut(leader.Nation)
-	l.resumes("the leader of the order cut off: the others", l.others(leader.Nation))
+	l.expectFinality("the leader of the order cut off: the others", l.others(leader.Nation))
 	l.plug(leader.Nation)
-	l.resumes("the old leader back", l.honest)
-	l.paused()
-	l.killed()
+	l.expectFinality("the old leader back", l.honest)
+	l.pauseLeader()
+	l.killLeader()
 	stop()
 	l.end()
 }
 
-// Where nobody is root: what can be done to processes on loopback.
+// Without root, this test injects those faults of TestNamespaces that need no network namespace.
 func TestFaults(t *testing.T) {
 	fullset.Only(t, "starts processes")
 	if os.Geteuid() == 0 {
@@ -99,38 +100,38 @@ func TestFaults(t *testing.T) {
 	l := newLab(t, 5, "")
 	stop := l.chatter()
 	defer stop()
-	l.paused()
-	l.killed()
+	l.pauseLeader()
+	l.killLeader()
 	l.wrongClock()
 	stop()
 	l.end()
 }
 
-// paused holds the leader still for ten election times, and lets it go on: it must not believe that it leads.
-func (l *lab) paused() {
+// pauseLeader suspends the leader for ten election timeouts, and resumes it. It must then accept the new leader.
+func (l *lab) pauseLeader() {
 	l.t.Helper()
 	s := l.leader()
 	must(l.t, l.p.Pause(s))
 	began := time.Now()
-	l.resumes("the leader held still: the others", l.others(s.Nation))
+	l.expectFinality("the leader held still: the others", l.others(s.Nation))
 	for time.Since(began) < 10*labHeartbeat {
 		wait(l.t.Context())
 	}
 	must(l.t, l.p.Resume(s))
-	l.resumes("it goes on", l.honest)
+	l.expectFinality("it goes on", l.honest)
 }
 
-// killed cuts the power of the leader under load.
-func (l *lab) killed() {
+// killLeader kills the leader under load, and restarts it.
+func (l *lab) killLeader() {
 	l.t.Helper()
 	s := l.leader()
 	must(l.t, l.p.Kill(l.t.Context(), s))
-	l.resumes("the leader killed: the others", l.others(s.Nation))
+	l.expectFinality("the leader killed: the others", l.others(s.Nation))
 	must(l.t, l.p.Restart(l.t.Context(), s))
-	l.resumes("it starts again", l.honest)
+	l.expectFinality("it starts again", l.honest)
 }
 
-// wrongClock sets a nation's clock 7 s ahead, which stays so.
+// wrongClock sets one nation's clock 7 s ahead for the rest of the test.
 func (l *lab) wrongClock() {
 	l.t.Helper()
 	s := l.honest[len(l.honest)-1]
@@ -143,11 +144,11 @@ func (l *lab) wrongClock() {
 		now.Add(7*time.Second).Format(time.RFC3339Nano))
 	must(l.t, os.WriteFile(file, b, 0o600))
 	must(l.t, l.p.Restart(l.t.Context(), s))
-	l.resumes("a nation whose clock is 7 s ahead", l.honest)
+	l.expectFinality("a nation whose clock is 7 s ahead", l.honest)
 }
 
-// fullDisk fills the small disk of a nation: the node must stop and say why, and come back when there is room, with
-// everything that it had acknowledged.
+// fullDisk fills one nation's small disk. The node must stop and log the reason. Once there is free space, it must
+// restart with all records that it had acknowledged.
 func (l *lab) fullDisk() {
 	t := l.t
 	t.Helper()
@@ -166,12 +167,12 @@ func (l *lab) fullDisk() {
 	b, err := os.ReadFile(filepath.Join(s.Dir, "node.log"))
 	must(t, err)
 	if lines := strings.Split(strings.TrimSpace(string(b)), "\n"); !strings.Contains(lines[len(lines)-1], "no space left") || !strings.Contains(lines[len(lines)-1], "free space") {
-		t.Errorf("the last words of a node whose disk is full: %s", lines[len(lines)-1])
+		t.Errorf("unexpected last log line of a node whose disk is full: %s", lines[len(lines)-1])
 	}
-	l.resumes("a nation's disk full: the others", l.others(s.Nation))
+	l.expectFinality("a nation's disk full: the others", l.others(s.Nation))
 	must(t, os.Remove(ballast))
 	must(t, l.p.Restart(t.Context(), s))
-	l.resumes("room made, it starts again", l.honest)
+	l.expectFinality("room made, it starts again", l.honest)
 }
 
 // fill writes until the disk is full.
@@ -190,13 +191,13 @@ func fill(t *testing.T, path string) {
 	}
 }
 
-// stands wants nothing new to become FINAL at these nations, who lack a quorum, while four rounds would have passed.
-func (l *lab) stands(what string, among []testnet.Seat) {
+// expectNoFinality fails the test if entries become FINAL within four rounds, although the given nations lack a quorum.
+func (l *lab) expectNoFinality(what string, among []testnet.Seat) {
 	t := l.t
 	t.Helper()
 	ctx := t.Context()
 	began := time.Now()
-	for time.Since(began) < labRound { // what was on its way
+	for time.Since(began) < labRound { // let messages in flight arrive
 		wait(ctx)
 	}
 	before, err := l.seen[among[0].Nation].c.Network(ctx)

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// A disk that is put back from an old copy must not make its nation contradict itself; see oldBackup.
+// Would catch a nation that contradicts itself after its data is restored from an old backup.
 func TestOldBackup(t *testing.T) {
 	fullset.Only(t, "starts processes")
 	l := newLab(t, 5, "")
@@ -20,9 +20,9 @@ func TestOldBackup(t *testing.T) {
 	l.end()
 }
 
-// oldBackup starts a nation from a copy of its data that was taken a while ago. It has forgotten what it signed since:
-// it must find out, say nothing that contradicts it, and come back. Nobody speaks meanwhile: what only the lost disk
-// held is lost.
+// oldBackup restarts a nation from an old copy of its data, which lacks its latest signatures. The node must detect
+// that, sign nothing contradictory, and rejoin. No background records are submitted, because any that only the lost
+// disk held would be lost.
 func (l *lab) oldBackup() {
 	t := l.t
 	t.Helper()
@@ -31,17 +31,17 @@ func (l *lab) oldBackup() {
 	must(t, l.p.Stop(t.Context(), s))
 	run(t, "cp", "-a", data, data+".old")
 	must(t, l.p.Restart(t.Context(), s))
-	l.resumes("a backup is taken", l.honest)
+	l.expectFinality("a backup is taken", l.honest)
 	must(t, l.p.Kill(t.Context(), s))
 	must(t, os.Rename(data, data+".lost"))
 	must(t, os.Rename(data+".old", data))
 	l.forget(s)
 	must(t, l.p.Restart(t.Context(), s))
-	l.resumes("an old backup in its place: the others", l.others(s.Nation))
-	l.resumes("it is back", l.honest)
+	l.expectFinality("an old backup in its place: the others", l.others(s.Nation))
+	l.expectFinality("it is back", l.honest)
 }
 
-// forget reads a nation's ledger from its begin again, which an older copy of its disk has shorter.
+// forget makes the lab read a nation's ledger from the start again, because the restored ledger is shorter.
 func (l *lab) forget(s testnet.Seat) {
 	r := l.seen[s.Nation]
 	r.size, r.ids = 0, map[treaty.Hash]bool{}

@@ -12,37 +12,37 @@ import (
 	"truceline/treaty"
 )
 
-// pacer slows a sped-up sensor clock down while verdicts or searches wait. Else a small machine would be played to
-// faster than its nodes can judge, and what they have not judged at its deadline is INCONCLUSIVE: that would say
-// something of the machine, and nothing of the network.
+// pacer slows an accelerated sensor clock while the nodes fall behind. Otherwise a small machine would receive
+// detections faster than its nodes can judge them, and incidents would end INCONCLUSIVE at their deadline. The report
+// would then measure the machine instead of the network.
 type pacer struct {
-	clock *sensorio.Clock
-	most  float64 // its speed while nothing waits
-	since time.Time
-	from  treaty.Time
-	slow  atomic.Bool // it has been slower
+	clock    *sensorio.Clock
+	maxSpeed float64 // the requested speed, used while the nodes keep up
+	since    time.Time
+	from     treaty.Time
+	slowed   atomic.Bool // whether the speed was ever reduced
 }
 
 func newPacer(c *sensorio.Clock) *pacer {
-	return &pacer{clock: c, most: c.Speed(), since: time.Now(), from: c.Now()}
+	return &pacer{clock: c, maxSpeed: c.Speed(), since: time.Now(), from: c.Now()}
 }
 
-// keep adjusts the speed until ctx ends, and says so when it first does.
-func (p *pacer) keep(ctx context.Context, f *Follower, clients []*Client, w Watch) {
+// run adjusts the clock's speed until ctx ends. It prints a notice at the first slowdown.
+func (p *pacer) run(ctx context.Context, f *Follower, clients []*Client, w Watch) {
 	for pause(ctx, 250*time.Millisecond) == nil {
-		look, cancel := context.WithTimeout(ctx, answerWithin)
-		unsearched := behind(look, clients)
+		look, cancel := context.WithTimeout(ctx, overloadTimeout)
+		unsearched := searchLag(look, clients)
 		overloaded := errors.Is(look.Err(), context.DeadlineExceeded)
 		cancel()
-		if p.adjust(late(f.waiting(), len(clients), p.clock.Now()), unsearched, overloaded) {
+		if p.adjust(countLate(f.waiting(), len(clients), p.clock.Now()), unsearched, overloaded) {
 			w.say("the sensor clock runs slower than asked for until the nodes have caught up")
 		}
 	}
 }
 
-// late is how many of some open incidents have waited for answers of so many nodes for more than a third of the time to
+// countLate returns the number of open incidents that still lack some node's attestation after a third of the time to
 // their deadline.
-func late(open []tally.IncidentView, nodes int, now treaty.Time) (n int) {
+func countLate(open []tally.IncidentView, nodes int, now treaty.Time) (n int) {
 	for i := range open {
 		if v := &open[i]; len(v.Attestations) < nodes && now.Sub(v.OrderedAt) > v.Deadline.Sub(v.OrderedAt)/3 {
 			n++
@@ -51,8 +51,8 @@ func late(open []tally.IncidentView, nodes int, now treaty.Time) (n int) {
 	return n
 }
 
-// behind is how much of what is FINAL the slowest node has not searched for events.
-func behind(ctx context.Context, clients []*Client) (most time.Duration) {
+// searchLag returns how far the slowest node's search for events lags behind its ledger time.
+func searchLag(ctx context.Context, clients []*Client) (most time.Duration) {
 	for _, c := range clients {
 		if v, err := c.Network(ctx); err == nil && v.Node.SearchedUntil != 0 {
 			most = max(most, v.Node.LedgerTime.Sub(v.Node.SearchedUntil))
@@ -61,40 +61,40 @@ func behind(ctx context.Context, clients []*Client) (most time.Duration) {
 	return most
 }
 
-// mayBeLate is how many incidents may be late, and mayBehind how far the searches may be behind, before the clock slows
-// down.
+// The clock slows down if more than maxLate incidents are late, or if a search lags by more than maxSearchLag.
 const (
-	mayBeLate = 8
-	mayBehind = 40 * time.Second
+	maxLate      = 8
+	maxSearchLag = 40 * time.Second
 )
 
-// A machine is overloaded on which the nodes take longer than answerWithin to say how they stand. With more input they
-// would miss each other's pings, and drown in new connections. So the clock may then go down to leastSpeed.
+// The machine counts as overloaded if polling all nodes takes longer than overloadTimeout. With more input the nodes
+// would miss each other's pings and be swamped by reconnections, so the clock may then slow to minSpeed.
 const (
-	answerWithin = time.Second
-	leastSpeed   = 0.1
+	overloadTimeout = time.Second
+	minSpeed        = 0.1
 )
 
-// adjust halves the clock's speed on an overloaded machine. It makes it a little slower while the nodes cannot keep up,
-// though not below real time, and else a little faster again. It says whether it is slower for the first time.
+// adjust halves the clock's speed on an overloaded machine. Otherwise it slows the clock by 7 % while the nodes lag,
+// though not below real time, and speeds it up by 3 % while they keep up. It reports whether this was the first
+// slowdown.
 func (p *pacer) adjust(late int, behind time.Duration, overloaded bool) (first bool) {
-	speed := min(p.clock.Speed()*1.03, p.most)
+	speed := min(p.clock.Speed()*1.03, p.maxSpeed)
 	switch {
 	case overloaded:
-		speed = max(p.clock.Speed()/2, min(p.most, leastSpeed))
-	case late > mayBeLate || behind > mayBehind:
+		speed = max(p.clock.Speed()/2, min(p.maxSpeed, minSpeed))
+	case late > maxLate || behind > maxSearchLag:
 		speed = max(p.clock.Speed()*0.93, min(speed, 1))
 	}
-	if speed == p.clock.Speed() || p.clock.SetSpeed(speed) != nil { // which takes any that is slower than another
+	if speed == p.clock.Speed() || p.clock.SetSpeed(speed) != nil { // SetSpeed rejects only an invalid speed
 		return false
 	}
-	return !p.slow.Swap(true)
+	return !p.slowed.Swap(true)
 }
 
-// speed is how fast the clock has run on the mean, to a tenth.
+// speed returns the clock's mean speed so far, rounded to a tenth.
 func (p *pacer) speed() float64 {
-	if !p.slow.Load() {
-		return p.most
+	if !p.slowed.Load() {
+		return p.maxSpeed
 	}
 	return math.Round(10*p.clock.Now().Sub(p.from).Seconds()/time.Since(p.since).Seconds()) / 10
 }

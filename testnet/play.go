@@ -12,15 +12,15 @@ import (
 	"truceline/treaty"
 )
 
-// Playback is input for every nation's node, each list by At.
+// Playback holds the detections for each nation's node, sorted by At.
 type Playback map[treaty.Nation][]feed.Timed
 
-// linesPerPost bounds one POST well below what an intake takes at once.
+// linesPerPost limits the detections in one POST, well below the limit of the sensor intake.
 const linesPerPost = 200
 
-// Play posts every detection to its nation's operator listener when the sensor clock shows its time, and returns when
-// all are kept there. A node that is down or full is tried again for half a minute; down says that one is down on
-// purpose, so that its sensors talk to nobody meanwhile.
+// Play posts every detection to its nation's operator listener when the sensor clock reaches its time, and returns when
+// the nodes have stored them all. A failed post is retried for half a minute. If down reports that a nation is down on
+// purpose, its detections are dropped instead. down may be nil.
 func Play(
 	ctx context.Context, p Playback, clients []*Client, clock *sensorio.Clock, down func(treaty.Nation) bool,
 ) error {
@@ -56,7 +56,7 @@ func playTo(
 	return nil
 }
 
-// postAll posts until it is kept.
+// postAll posts detections, and retries until the node has stored them.
 func postAll(ctx context.Context, c *Client, ds []treaty.Detection, down func(treaty.Nation) bool) error {
 	var last error
 	for range maxRetries {
@@ -82,7 +82,7 @@ func postAll(ctx context.Context, c *Client, ds []treaty.Detection, down func(tr
 	return fmt.Errorf("sensors of %s: %w", c.Nation, last)
 }
 
-// total is how many detections there are.
+// total returns the number of detections.
 func (p Playback) total() int {
 	n := 0
 	for _, items := range p {
@@ -91,7 +91,7 @@ func (p Playback) total() int {
 	return n
 }
 
-// last is when the last one comes in.
+// last returns the time at which the last detection is posted.
 func (p Playback) last() treaty.Time {
 	var t treaty.Time
 	for _, items := range p {
@@ -102,7 +102,7 @@ func (p Playback) last() treaty.Time {
 	return t
 }
 
-// sorted puts every list in order of At.
+// sorted sorts each nation's detections by At in place, and returns p.
 func (p Playback) sorted() Playback {
 	for _, items := range p {
 		slices.SortStableFunc(items, func(a, b feed.Timed) int { return int(min(max(a.At-b.At, -1), 1)) })

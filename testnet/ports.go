@@ -8,16 +8,16 @@ import (
 	"net"
 )
 
-// Hosts are the IPv4 addresses of one node; an empty one is 127.0.0.1.
+// Hosts holds the IPv4 addresses of one node. An empty address means 127.0.0.1.
 type Hosts struct {
-	// Peer is where the other nations reach it, API where observers and its operator do.
+	// Peer is the address for the other nations, and API the address for observers and the operator.
 	Peer string `yaml:"peer_host,omitempty" json:"peer_host,omitempty"`
 	API  string `yaml:"api_host,omitempty" json:"api_host,omitempty"`
 }
 
 const loopback = "127.0.0.1"
 
-// Ports are those of one node, and its addresses.
+// Ports holds the ports and addresses of one node.
 type Ports struct {
 	Hosts    `yaml:",inline"`
 	Peer     int `yaml:"peer" json:"peer"` // libp2p, TCP and QUIC (UDP)
@@ -25,21 +25,20 @@ type Ports struct {
 	Operator int `yaml:"operator" json:"operator"`
 }
 
-// The range lies below those that kernels give to outgoing connections, so that a port is still free when a node that
-// was killed comes back.
+// This range lies below the kernel's ephemeral ports, so that a killed node's port is still free when it restarts.
 const (
 	lowestPort  = 18_000
 	highestPort = 32_000
 )
 
-// accordsEach is how many accords may follow one another in a testnet: a node listens for its peers one port higher
-// under each.
+// accordsEach is the number of successive accords for which a testnet reserves peer ports. Under each new accord a node
+// listens one port higher.
 const accordsEach = 5
 
-// freePorts finds distinct ports that nobody listens on now.
+// freePorts returns distinct, currently unused ports for n nodes.
 func freePorts(n int) ([]Ports, error) {
 	out := make([]Ports, n)
-	next := lowestPort + rand.IntN(highestPort-lowestPort) //nolint:gosec // which ports is not a secret
+	next := lowestPort + rand.IntN(highestPort-lowestPort) //nolint:gosec // ports are not secret
 	tried := 0
 	pick := func() (int, error) {
 		for tried < highestPort-lowestPort {
@@ -66,7 +65,7 @@ func freePorts(n int) ([]Ports, error) {
 	return out, nil
 }
 
-// portFree reports whether both TCP and UDP listeners can be had.
+// portFree reports whether port p is free for both TCP and UDP.
 func portFree(p int) bool {
 	at := fmt.Sprintf("127.0.0.1:%d", p)
 	l, err := net.Listen("tcp", at)
@@ -81,16 +80,16 @@ func portFree(p int) bool {
 	return u.Close() == nil
 }
 
-// Multiaddrs are where the node listens for its peers.
+// Multiaddrs returns the libp2p addresses on which the node listens for its peers.
 func (p Ports) Multiaddrs() []string {
 	host := cmp.Or(p.Hosts.Peer, loopback)
 	return []string{fmt.Sprintf("/ip4/%s/tcp/%d", host, p.Peer), fmt.Sprintf("/ip4/%s/udp/%d/quic-v1", host, p.Peer)}
 }
 
-// ObserveAddr and OperatorAddr are the node's HTTP listeners.
+// ObserveAddr returns the host:port of the observers' listener.
 func (p Ports) ObserveAddr() string { return fmt.Sprintf("%s:%d", cmp.Or(p.API, loopback), p.Observe) }
 
-// OperatorAddr is the operator's.
+// OperatorAddr returns the host:port of the operator's listener.
 func (p Ports) OperatorAddr() string {
 	return fmt.Sprintf("%s:%d", cmp.Or(p.API, loopback), p.Operator)
 }

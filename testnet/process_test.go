@@ -20,8 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// nodeYAML writes node.yaml from the fields that truceline node run documents, as a person would: package cli has the
-// other writer, and is above this one.
+// nodeYAML returns a node.yaml with the documented fields of truceline node run. The program's own writer is in package
+// cli, which is not imported here.
 func nodeYAML(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
 	peers := map[string][]string{}
 	for k, at := range s.Peers {
@@ -49,8 +49,7 @@ func nodeYAML(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *test
 	return yaml.Marshal(doc)
 }
 
-// A test that starts a testnet is not a node. This catches one that is started as its nodes, and runs itself again without
-// end.
+// Would catch Up starting the test binary as its nodes, which would run the tests again recursively.
 func TestNoTestIsNode(t *testing.T) {
 	land, err := scenarios.Get("breach")
 	if err != nil {
@@ -66,9 +65,8 @@ func TestNoTestIsNode(t *testing.T) {
 	}
 }
 
-// Killing any f of five processes with SIGKILL must change nothing but the list of the missing, and the killed must
-// catch up: this catches a node that cannot start from what a killed one leaves, and a network that needs all of its
-// nodes.
+// With f of five processes killed by SIGKILL, the verdict must not change, and the killed node must catch up after a
+// restart. Would catch a node that cannot start from a killed node's files, and a network that needs all its nodes.
 func TestProcesses(t *testing.T) {
 	fullset.Only(t, "starts processes")
 	bin := filepath.Join(t.TempDir(), "truceline")
@@ -130,7 +128,7 @@ func TestProcesses(t *testing.T) {
 	if err := s.Join(t.Context()); err != nil {
 		t.Fatalf("after the restart: %v", err)
 	}
-	// Everybody again, the killed one included: the same entries, and its proofs verify too.
+	// All nodes, including the restarted one, must hold the same entries and serve valid proofs.
 	if bad := testnet.Inspect(t.Context(), s.Net, s.Clients); len(bad) > 0 {
 		t.Errorf("after the killed nation's return: %q", bad)
 	}

@@ -19,47 +19,48 @@ import (
 	"truceline/treaty"
 )
 
-// Processes is a testnet whose nodes are processes of their own: `truceline node run`, each in its own process group,
-// so that they outlive the command that started them.
+// Processes is a testnet in which each node is a `truceline node run` process. Each has its own process group, so that
+// the nodes outlive the command that started them.
 type Processes struct {
 	Testnet
 	// Clock is the sensor clock of all nodes.
 	Clock *sensorio.Clock
-	// Land is the scenario on whose land the accord stands.
+	// Land is the scenario that supplied the accord's parties, line, zones and clauses.
 	Land *feed.Scenario
-	// Program is the binary to start; "" is this one.
+	// Program is the binary to start. If it is empty, the running program is used.
 	Program string
-	// Launch goes before the program in the command line of a nation's node, such as ip netns exec NAME; may be nil.
+	// Launch returns a prefix for the command line of a nation's node, such as "ip netns exec NAME". It may be nil.
 	Launch func(treaty.Nation) []string
-	// UntilExit is a process whose end stops all nodes, however it ends; 0: they run until they are stopped.
+	// UntilExit is the id of a process whose exit stops all nodes. If it is 0, they run until they are stopped.
 	UntilExit int
 }
 
-// UpConfig is what to start.
+// UpConfig configures the testnet that Up starts.
 type UpConfig struct {
 	Dir     string
 	Nations int
-	// Land is the YAML of the scenario whose land the accord is about.
+	// Land is the YAML of the scenario that supplies the accord's parties, line, zones and clauses.
 	Land []byte
-	// Speed is the sensor clock's; 1 is real time.
+	// Speed is the rate of the sensor clock; 1 is real time.
 	Speed float64
-	// NodeFile makes node.yaml for `truceline node run`; clock is nil for real time.
+	// NodeFile returns a seat's node.yaml for `truceline node run`. clock is nil for real time.
 	NodeFile func(s Seat, accord treaty.Hash, pace Pace, clock *ClockBase) ([]byte, error)
-	// Adversaries are NATION=BEHAVIOUR+BEHAVIOUR (ParseHostile), at most f of them unless MoreThanF.
+	// Adversaries have the form NATION=BEHAVIOUR+BEHAVIOUR; see ParseHostile. At most f are allowed, unless MoreThanF
+	// is set.
 	Adversaries []string
 	MoreThanF   bool
-	// Hosts are the addresses of a nation's node; nil: 127.0.0.1 for all.
+	// Hosts returns the addresses of a nation's node. If it is nil, all nodes use 127.0.0.1.
 	Hosts func(treaty.Nation) (Hosts, error)
-	// Program, Launch and UntilExit are those of Processes.
+	// Program, Launch and UntilExit set the fields of the same names in Processes.
 	Program   string
 	Launch    func(treaty.Nation) []string
 	UntilExit int
-	// Publish is that of Founding.
+	// Publish sets Founding.Publish.
 	Publish treaty.Publish
 }
 
-// Up founds a testnet and starts its nodes. It returns as soon as they are started: Session.Join waits until they
-// decide, and Clone then starts the second nodes of cloners.
+// Up founds a testnet and starts its nodes, without waiting for consensus. Call Session.Join to wait until finality
+// advances, and then Clone to start the cloners' second nodes.
 func Up(c UpConfig) (*Processes, error) {
 	land, err := feed.Parse(c.Land)
 	if err != nil {
@@ -81,18 +82,18 @@ func Up(c UpConfig) (*Processes, error) {
 		Dir: c.Dir, Nations: c.Nations, Scenario: &onLand, Founded: treaty.TimeOf(now.Add(-time.Minute)),
 		Hosts: c.Hosts, Publish: c.Publish,
 	}
-	rehearsed, err := founding.rehearse()
+	preview, err := founding.previewNetwork()
 	if err != nil {
 		return nil, err
 	}
-	hostile, err := parseAdversaries(c.Adversaries, rehearsed, c.MoreThanF)
+	hostile, err := parseAdversaries(c.Adversaries, preview, c.MoreThanF)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := p.program(); err != nil {
 		return nil, err
 	}
-	// The accord's digest goes into node.yaml, so the files are made when it is known.
+	// node.yaml contains the accord's digest, so it is written only after the founding.
 	t, err := Found(founding)
 	if err != nil {
 		return nil, err
@@ -100,7 +101,7 @@ func Up(c UpConfig) (*Processes, error) {
 	p.Testnet = *t
 	for i := range p.Seats {
 		p.Seats[i].Hostile = hostile[p.Seats[i].Nation]
-		for _, s := range p.Seats[i].planned() {
+		for _, s := range p.Seats[i].plannedSeats() {
 			b, err := c.NodeFile(s, t.Net.Digest, pace, clock.wrongBy(s.Hostile.Clock, now))
 			if err != nil {
 				return nil, fmt.Errorf("testnet: %s of %s: %w", NodeName, s.Nation, err)
@@ -127,9 +128,9 @@ func Up(c UpConfig) (*Processes, error) {
 	return p, nil
 }
 
-// start starts a nation's node, and the one of its copied folder.
+// start starts a nation's node, and its clone if it has one.
 func (p *Processes) start(s Seat) error {
-	for _, s := range s.nodes() {
+	for _, s := range s.existingSeats() {
 		if err := p.startIn(s); err != nil {
 			return err
 		}
@@ -137,7 +138,7 @@ func (p *Processes) start(s Seat) error {
 	return nil
 }
 
-// program is the binary to start.
+// program returns the path of the binary to start.
 func (p *Processes) program() (string, error) {
 	if p.Program != "" {
 		return p.Program, nil
@@ -146,14 +147,14 @@ func (p *Processes) program() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("testnet: find this program: %w", err)
 	}
-	if strings.HasSuffix(own, ".test") { // as a node it would run the tests again, and they it
+	if strings.HasSuffix(own, ".test") { // each node would run the tests again, recursively
 		return "", errors.New("testnet: this program is a Go test and cannot be a node: use package truceline/testnet/trucetest, " +
 			"or start the program truceline with testnet up")
 	}
 	return own, nil
 }
 
-// startIn starts a node's process and returns when it has taken its folder, or has ended.
+// startIn starts one node's process, and returns when the process has locked its folder or has exited.
 func (p *Processes) startIn(s Seat) error {
 	program, err := p.program()
 	if err != nil {
@@ -165,7 +166,7 @@ func (p *Processes) startIn(s Seat) error {
 	}
 	defer func() { _ = log.Close() }()
 	argv := []string{program, "node", "run", "--dir", s.Dir}
-	if p.UntilExit > 0 && syscall.Kill(p.UntilExit, 0) == nil { // else somebody starts them again after it
+	if p.UntilExit > 0 && syscall.Kill(p.UntilExit, 0) == nil { // ignore UntilExit if that process has already exited
 		argv = append(argv, "--until-exit", strconv.Itoa(p.UntilExit))
 	}
 	if p.Launch != nil {
@@ -178,18 +179,18 @@ func (p *Processes) startIn(s Seat) error {
 		return fmt.Errorf("testnet: start the node of %s: %w", s.Nation, err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }() // also keeps it from staying a zombie while this program lives
+	go func() { ended <- cmd.Wait() }() // also reaps the process, so that it leaves no zombie
 	if err := durable.WriteFile(filepath.Join(s.Dir, pidName), []byte(strconv.Itoa(cmd.Process.Pid)+"\n"), 0o644); err != nil {
 		return err
 	}
-	for range 2400 { // a minute: machines are busy
+	for range 2400 { // up to a minute, for a busy machine
 		select {
 		case err := <-ended:
 			return fmt.Errorf("testnet: the node of %s exited at once (%w): see %s", s.Nation,
 				errors.Join(err, lastLine(log.Name())), log.Name())
 		case <-time.After(25 * time.Millisecond):
-			// Not Running: a probe takes the folder for a moment, and the node that starts just then would find it
-			// taken.
+			// Read the lock file instead of calling Running. Running briefly takes the lock, and a node that starts at
+			// that moment would find its folder locked.
 			b, err := durable.ReadFile(filepath.Join(s.Dir, durable.LockName), maxPIDDigits)
 			if err == nil && strings.TrimSpace(string(b)) == strconv.Itoa(cmd.Process.Pid) {
 				return nil
@@ -199,7 +200,7 @@ func (p *Processes) startIn(s Seat) error {
 	return fmt.Errorf("testnet: the node of %s has not locked its folder: see %s", s.Nation, log.Name())
 }
 
-// lastLine is what a log ended with.
+// lastLine returns the last line of a log file as an error.
 func lastLine(path string) error {
 	b, err := durable.ReadFile(path, 64<<20)
 	if err != nil {
@@ -212,18 +213,19 @@ func lastLine(path string) error {
 // Running reports whether any node of a nation runs.
 func (p *Processes) Running(s Seat) bool { return p.Nodes(s) > 0 }
 
-// Nodes is how many nodes of a nation run: two of a cloner.
+// Nodes returns the number of a nation's running nodes. A cloner has two.
 func (p *Processes) Nodes(s Seat) (running int) {
-	for _, s := range s.nodes() {
-		if held(s.Dir) {
+	for _, s := range s.existingSeats() {
+		if isLocked(s.Dir) {
 			running++
 		}
 	}
 	return running
 }
 
-// held reports whether a node's process holds its folder. The kernel keeps that lock, so a stale pid file means nothing.
-func held(dir string) bool {
+// isLocked reports whether a process holds the lock on a node's folder. The kernel releases the lock when the process
+// exits, so a stale pid file does not matter.
+func isLocked(dir string) bool {
 	l, err := durable.LockDir(dir)
 	if err == nil {
 		_ = l.Unlock()
@@ -242,23 +244,23 @@ func (p *Processes) Seat(name string) (Seat, error) {
 		name, len(p.Seats))
 }
 
-// signal reaches every node of a nation.
+// signal sends sig to every node of a nation.
 func (p *Processes) signal(s Seat, sig syscall.Signal) error {
 	var errs []error
-	for _, s := range s.nodes() {
+	for _, s := range s.existingSeats() {
 		errs = append(errs, signalIn(s, sig))
 	}
 	return errors.Join(errs...)
 }
 
-// signalIn reaches the process that holds a node's folder.
+// signalIn sends sig to the process that has locked a seat's folder, if there is one.
 func signalIn(s Seat, sig syscall.Signal) error {
-	if !held(s.Dir) {
+	if !isLocked(s.Dir) {
 		return nil
 	}
 	b, err := durable.ReadFile(filepath.Join(s.Dir, pidName), maxPIDDigits)
 	if err != nil {
-		return fmt.Errorf("testnet: which process runs the node of %s: %w", s.Nation, err)
+		return fmt.Errorf("testnet: read the process id of the node of %s: %w", s.Nation, err)
 	}
 	pid, err := strconv.Atoi(strings.TrimSpace(string(b)))
 	if err != nil || pid < 2 {
@@ -270,27 +272,27 @@ func signalIn(s Seat, sig syscall.Signal) error {
 	return nil
 }
 
-// How long a node may take to end.
+// The times that a node may take to exit after SIGTERM and after SIGKILL.
 const (
 	stopWithin = 20 * time.Second
 	killWithin = 10 * time.Second
 )
 
-// Stop asks a node to end (SIGTERM) and waits until it has.
+// Stop sends SIGTERM to a nation's node, and waits until it has exited.
 func (p *Processes) Stop(ctx context.Context, s Seat) error {
 	return p.end(ctx, s, syscall.SIGTERM, stopWithin)
 }
 
-// Kill ends a node at once (SIGKILL), as a power cut of its machine would, with the disk left whole.
+// Kill sends SIGKILL to a nation's node, and waits until it has exited. This imitates a power cut, except that unsynced
+// writes survive.
 func (p *Processes) Kill(ctx context.Context, s Seat) error {
 	return p.end(ctx, s, syscall.SIGKILL, killWithin)
 }
 
-// Pause holds a node's process still (SIGSTOP): its machine keeps its connections and answers nothing. Resume lets it
-// go on.
+// Pause suspends a node's process with SIGSTOP until Resume. Its connections stay open, but it does not respond.
 func (p *Processes) Pause(s Seat) error { return p.signal(s, syscall.SIGSTOP) }
 
-// Resume lets a paused node go on.
+// Resume continues a paused node.
 func (p *Processes) Resume(s Seat) error { return p.signal(s, syscall.SIGCONT) }
 
 func (p *Processes) end(ctx context.Context, s Seat, sig syscall.Signal, within time.Duration) error {
@@ -300,7 +302,7 @@ func (p *Processes) end(ctx context.Context, s Seat, sig syscall.Signal, within 
 	return p.wait(ctx, s, within)
 }
 
-// wait returns when no node of a nation runs any more.
+// wait waits until all nodes of a nation have exited.
 func (p *Processes) wait(ctx context.Context, s Seat, within time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
@@ -313,11 +315,11 @@ func (p *Processes) wait(ctx context.Context, s Seat, within time.Duration) erro
 	return nil
 }
 
-// openWithin is how long a node may take to read its store on a busy machine.
+// openWithin is the time that a node may take to open its store on a busy machine.
 const openWithin = 2 * time.Minute
 
-// Restart starts a node again; one that runs is stopped first. It returns when the node is open, or has ended: a
-// damaged store shows only after the node has taken its folder.
+// Restart stops a nation's node if it is running, and starts it again. It waits until the node is open or has exited,
+// because a corrupt store is detected only after the node has locked its folder.
 func (p *Processes) Restart(ctx context.Context, s Seat) error {
 	if err := p.Stop(ctx, s); err != nil {
 		return err
@@ -327,11 +329,11 @@ func (p *Processes) Restart(ctx context.Context, s Seat) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, openWithin)
 	defer cancel()
-	for _, x := range s.nodes() {
+	for _, x := range s.existingSeats() {
 		log := filepath.Join(x.Dir, logName)
-		for !open(x.Dir) {
-			if !held(x.Dir) {
-				ended(ctx, x.Dir)
+		for !isOpen(x.Dir) {
+			if !isLocked(x.Dir) {
+				awaitExit(ctx, x.Dir)
 				return fmt.Errorf("testnet: the node of %s has exited again (%w): see %s", s.Nation, lastLine(log), log)
 			}
 			if err := pause(ctx, 50*time.Millisecond); err != nil {
@@ -342,8 +344,9 @@ func (p *Processes) Restart(ctx context.Context, s Seat) error {
 	return nil
 }
 
-// ended waits until the process that was started last in a folder is gone: it gives up its folder before it says why.
-func ended(ctx context.Context, dir string) {
+// awaitExit waits until the process last started in dir has exited. A failing node unlocks its folder before it logs
+// the reason, so its log is complete only then.
+func awaitExit(ctx context.Context, dir string) {
 	b, err := durable.ReadFile(filepath.Join(dir, pidName), maxPIDDigits)
 	pid, bad := strconv.Atoi(strings.TrimSpace(string(b)))
 	for err == nil && bad == nil && pid > 0 && syscall.Kill(pid, 0) == nil {
@@ -353,9 +356,9 @@ func ended(ctx context.Context, dir string) {
 	}
 }
 
-// open reports whether the process that was started last in a folder has opened its node. A killed one leaves its file
-// behind.
-func open(dir string) bool {
+// isOpen reports whether the process last started in dir has opened its node. It compares process ids, because a killed
+// node leaves running.json behind.
+func isOpen(dir string) bool {
 	pid, errPID := durable.ReadFile(filepath.Join(dir, pidName), maxPIDDigits)
 	b, err := durable.ReadFile(filepath.Join(dir, runningName), 4<<10)
 	var at struct{ PID int }
@@ -367,7 +370,7 @@ func open(dir string) bool {
 func (p *Processes) Down(ctx context.Context) error {
 	var errs []error
 	for _, s := range p.Seats {
-		errs = append(errs, p.signal(s, syscall.SIGTERM)) // once: a second one ends a node at once
+		errs = append(errs, p.signal(s, syscall.SIGTERM)) // only once: a second SIGTERM aborts the orderly shutdown
 	}
 	for _, s := range p.Seats {
 		if p.wait(ctx, s, stopWithin) != nil {
@@ -377,7 +380,7 @@ func (p *Processes) Down(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// Session is a session with the nodes that run. Its clients must be closed.
+// Session returns a session with the running nodes. The caller must close it.
 func (p *Processes) Session(w Watch) *Session {
 	n := &Session{Net: &p.Testnet, Clock: p.Clock, Watch: w, Hostile: map[treaty.Nation]Hostile{}}
 	seats := map[treaty.Nation]Seat{}
@@ -394,7 +397,7 @@ func (p *Processes) Session(w Watch) *Session {
 	return n
 }
 
-// Close lets the clients' connections go.
+// Close closes the idle connections of all clients.
 func (n *Session) Close() {
 	for _, c := range n.Clients {
 		c.Close()

@@ -16,16 +16,17 @@ import (
 	"truceline/treaty"
 )
 
-// RecordingConfig is a recording of real sensors to play and where to lay it.
+// RecordingConfig selects a recording of real sensors, and places it beside the accord's line.
 type RecordingConfig struct {
-	// Dir is a test's folder, or a folder of such folders that share one set of sensors (a firing position).
+	// Dir is one test's folder, or the folder of a firing position: several tests that share one set of sensors.
 	Dir string
-	// LineM is how far from the contact line the first test's shooter comes to lie, Party on whose side.
+	// LineM is the distance of the first test's shooter from the contact line, and Party the side on which the shooter
+	// stands.
 	LineM float64
 	Party treaty.Party
-	// Spacing lies between the starts of tests, sensor time; 0 is a minute.
+	// Spacing is the sensor time between the starts of two tests. The default is a minute.
 	Spacing time.Duration
-	// Only keeps every so-many-th test; 0: all.
+	// Only, if above 1, plays only every Only-th test.
 	Only int
 }
 
@@ -48,7 +49,7 @@ func (c RecordingConfig) Validate(net *treaty.Network) error {
 	return errors.Join(errs...)
 }
 
-// side is +1 for who holds the left of the line, -1 for the other, 0 for neither.
+// side returns +1 for the party on the left of the line, -1 for the other party, and 0 if p is not a party.
 func side(net *treaty.Network, p treaty.Party) float64 {
 	switch p {
 	case net.Accord.Parties[0].Code:
@@ -63,12 +64,12 @@ func side(net *treaty.Network, p treaty.Party) float64 {
 type Shot struct {
 	Test     string
 	Index    int
-	Time     treaty.Time // on the sensor clock, when it is played
+	Time     treaty.Time // when the shot is replayed, on the sensor clock
 	Position treaty.Position
 }
 
-// Recording plays real sensors' pulses, unassociated, each at its own time, into the nations' nodes, and compares the
-// verdicts with the survey.
+// Recording replays real sensors' raw pulses to the nations' nodes, each at its own time, and compares the verdicts
+// with the surveyed shots. The nodes must associate the pulses themselves.
 func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport, error) {
 	if err := c.Validate(n.Net.Net); err != nil {
 		return nil, err
@@ -83,8 +84,8 @@ func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport
 		})
 	}
 	plan := livefire.Plan{
-		Placement: n.beside(c, rec.Tests[0].Survey.Shooter), Start: n.soon(), Spacing: cmp.Or(c.Spacing, time.Minute),
-		Nations: n.Net.Net.N,
+		Placement: n.placement(c, rec.Tests[0].Survey.Shooter), Start: n.nextStart(),
+		Spacing: cmp.Or(c.Spacing, time.Minute), Nations: n.Net.Net.N,
 	}
 	per, err := rec.Detections(plan)
 	if err != nil {
@@ -97,7 +98,7 @@ func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport
 		}
 	}
 	play.sorted()
-	shots := truthOf(rec, plan)
+	shots := trueShots(rec, plan)
 	n.Watch.say("%d tests with %d shots: %d pulses and weather reports of %d real sensors, dealt to %d nations; the shooter stands %g m on %s's side of the line",
 		len(rec.Tests), len(shots), play.total(), len(rec.Serials()), n.Net.Net.N, c.LineM, c.Party)
 	verdicts, err := n.play(ctx, play, plan.Start, play.last())
@@ -115,8 +116,8 @@ func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport
 	return r, nil
 }
 
-// beside lays the recording abreast of the middle of the line's longest segment.
-func (n *Session) beside(c RecordingConfig, shooter livefire.Point) livefire.Placement {
+// placement positions the recording beside the middle of the line's longest segment.
+func (n *Session) placement(c RecordingConfig, shooter livefire.Point) livefire.Placement {
 	line := n.Net.Net.Accord.Lines[0].Vertices
 	best := 0
 	for i := range line[1:] {
@@ -128,9 +129,9 @@ func (n *Session) beside(c RecordingConfig, shooter livefire.Point) livefire.Pla
 	return livefire.Placement{Anchor: anchor, Origin: shooter}
 }
 
-// truthOf is when and where each shot was fired: the place is surveyed, the time is the median of what the pulses that
-// a person has labelled imply.
-func truthOf(rec *livefire.Recording, plan livefire.Plan) []Shot {
+// trueShots returns the time and position of each shot. The position is surveyed. The time is the median of the firing
+// times implied by the pulses that the data set's labels assign to the shot.
+func trueShots(rec *livefire.Recording, plan livefire.Plan) []Shot {
 	var out []Shot
 	for i, t := range rec.Tests {
 		if len(t.Pulses) == 0 {

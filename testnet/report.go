@@ -9,69 +9,69 @@ import (
 	"truceline/treaty"
 )
 
-// Report is what a played night came to.
+// Report is the result of playing a scenario.
 type Report struct {
 	Scenario string        `json:"scenario"`
 	Seed     uint64        `json:"seed"`
 	Took     time.Duration `json:"took_ns"`
 	Events   int           `json:"events"`
 
-	// Table is what happened and what was decided.
+	// Table matches the true events with the verdicts.
 	Table *feed.Table `json:"table"`
-	// Final is from an event to its verdict being FINAL; Beyond the same from when its sound had reached the farthest
-	// sensor that could hear it. Both in the sensor clock's time, which a sped-up run stretches the network's part of.
+	// Final is the latency from an event to its FINAL verdict. Beyond is the part of it after the sound reached the
+	// farthest sensor in range. Both are in sensor time, so an accelerated clock inflates the network's share.
 	Final  Spread `json:"event_to_final"`
 	Beyond Spread `json:"beyond_the_sound"`
-	// Consultations are what should and what did come to the governments, of a scenario that says so.
+	// Consultations compares the expected and actual consultations, if the scenario expects any.
 	Consultations []Consulted `json:"consultations,omitempty"`
-	// EachNode is what a node took while the night was played, where that is known.
+	// EachNode is the mean resource usage of a node during the scenario, or nil if it is unknown.
 	EachNode *Usage `json:"each_node,omitempty"`
 
 	Outcome
 }
 
-// Outcome is what must hold of any run, whatever was played.
+// Outcome holds the results of the checks that apply to every run, whatever was played.
 type Outcome struct {
 	Speed float64 `json:"speed"`
-	// Behind is how far the ledger's time was behind the sensor clock when all was judged.
+	// Behind is the lag of ledger time behind the sensor clock when the last incident was judged.
 	Behind  time.Duration   `json:"behind_ns,omitempty"`
 	Nations int             `json:"nations"`
 	Faulty  int             `json:"may_lie"`
 	Quorum  int             `json:"quorum"`
 	Down    []treaty.Nation `json:"down,omitempty"` // nodes that were down at the end
-	// Hostile are the nations that attacked; Judged how many honest ones' ledgers were compared.
+	// Hostile lists the attacking nations. Judged is the number of honest nations whose ledgers were compared.
 	Hostile []HostileNation `json:"hostile,omitempty"`
 	Judged  int             `json:"judged"`
 
 	Proofs Proven `json:"proofs"`
-	// Violations are what Check found.
+	// Violations lists the broken invariants that Check found.
 	Violations []string `json:"violations,omitempty"`
-	// Unfinished says what the network was still judging when nobody waited any more: the computer was too slow, or too
-	// few nations are up. It is not a fault of what was decided; empty: all is judged.
+	// Unfinished describes the work that remained when the session stopped waiting, because the computer was too slow
+	// or too few nations were up. It does not imply a wrong verdict. It is empty if everything was judged.
 	Unfinished string `json:"unfinished,omitempty"`
 }
 
-// HostileNation is who attacked, and how.
+// HostileNation names an attacking nation and its behaviours.
 type HostileNation struct {
 	Nation treaty.Nation `json:"nation"`
 	Does   string        `json:"does"`
 }
 
-// Sound says that every verdict verified, that all nations hold one ledger, and that nothing is left to judge.
+// Sound reports whether every verdict verified, all nations hold the same ledger, and nothing is left to judge.
 func (o *Outcome) Sound() bool {
 	return o.Proofs.Verified == o.Proofs.Verdicts && len(o.Violations) == 0 && o.Unfinished == ""
 }
 
-// TooSlow says that nothing is wrong but that the network did not come to its end.
+// TooSlow reports whether the run's only failure is that it did not finish.
 func (o *Outcome) TooSlow() bool {
 	return o.Unfinished != "" && o.Proofs.Verified == o.Proofs.Verdicts && len(o.Violations) == 0
 }
 
-// TooFast says that the sensor clock ran too fast for the machine: evidence came late, or nearly so. While all was
-// played the ledger was further behind than in the end.
+// TooFast reports whether the sensor clock ran too fast for the machine, so that evidence was late or nearly late. The
+// threshold is half of the limit, because the ledger lags more during the playback than at its end.
 func (o *Outcome) TooFast() bool { return o.Behind > treaty.MaxBehind/2 }
 
-// Spread is a distribution of durations.
+// Spread summarizes a distribution of durations by its median and 99th percentile.
 type Spread struct {
 	N   int           `json:"n"`
 	P50 time.Duration `json:"p50_ns"`
@@ -98,7 +98,7 @@ func (r *Report) measure() {
 	r.Final, r.Beyond = spreadOf(final), spreadOf(beyond)
 }
 
-// OK says that nobody was shown what is not so: no wrong verdict, none that does not verify, no two ledgers.
+// OK reports whether no verdict was wrong, the Outcome is sound, and all consultations went as expected.
 func (r *Report) OK() bool {
 	return r.Table.OK() && r.Sound() && !slices.ContainsFunc(r.Consultations, func(c Consulted) bool {
 		return !c.Right()

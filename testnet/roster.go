@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// nations are made-up guarantors: no testnet speaks in a real nation's name. Their codes lie in the range that ISO
-// 3166-1 leaves to users (XAA to XZZ).
+// nations are fictional guarantors, so that no testnet signs in a real nation's name. Their codes lie in the range that
+// ISO 3166-1 leaves to users (XAA to XZZ).
 var nations = []string{
 	"Alvania", "Borland", "Cassmark", "Dunmere", "Estovar", "Fjordane", "Galdria", "Hestmark", "Ilvera", "Jorvland",
 	"Kestria", "Lormark", "Merovia", "Norrland", "Ostwald", "Pelagia", "Quellen", "Rhovania", "Sundmark", "Tarvos",
@@ -15,7 +15,8 @@ var nations = []string{
 	"Elvaria", "Farland", "Gresten", "Holmgard", "Istrava", "Jutmark", "Kalmaria", "Lysmark", "Montavia", "Nerland",
 }
 
-// roster is the first n nations with the codes they have, by code: X and the first two letters that nobody took before.
+// roster returns the first n nations. A nation's code is X, its initial, and the first later letter of its name that
+// makes the code unique.
 func roster(n int) []treaty.Member {
 	taken := map[string]bool{}
 	var out []treaty.Member

@@ -12,68 +12,71 @@ import (
 	"truceline/treaty"
 )
 
-// Session plays things into a running testnet, wherever its nodes run, and compares what it decides with what happened.
+// Session plays scenarios and recordings to a running testnet, and compares its verdicts with the true events. The
+// nodes may run in this process or in others.
 type Session struct {
 	Net     *Testnet
 	Clients []*Client
 	// Clock is the nodes' sensor clock.
 	Clock *sensorio.Clock
 	Watch Watch
-	// Down says that a nation's node is down on purpose; may be nil.
+	// Down reports whether a nation's node is down on purpose. It may be nil.
 	Down func(treaty.Nation) bool
-	// Hostile are the nations that attack the network: what they show proves nothing, and nothing is asked of them.
+	// Hostile lists the attacking nations. The session neither trusts their responses nor checks their ledgers.
 	Hostile map[treaty.Nation]Hostile
-	// Usage is what all nodes have taken by now; nil: that is not known.
+	// Usage returns the total resource usage of all nodes so far. It is nil if the usage is unknown.
 	Usage func() (Usage, error)
 
-	ownClock   bool          // nobody beyond this process goes by Clock: it may be slowed down
-	expecting  bool          // Watch.Live awaits another verdict, so the play lasts until the deadline
-	speed      float64       // at which the last play ran on the mean
-	unfinished string        // why it did not come to its end
-	behind     time.Duration // of the sensor clock, by which the ledger's time was behind it in the end
+	ownClock   bool          // no other process uses Clock, so it may be slowed down
+	expecting  bool          // Watch.Live expects another verdict, so play waits for it
+	speed      float64       // the clock's mean speed during the last playback
+	unfinished string        // why the last playback did not finish
+	behind     time.Duration // lag of ledger time behind the sensor clock at the end
 }
 
-// joinWithin is how long a network may take to begin: n nodes that start on two cores, and time to get past those
-// leaders that are hostile (testnet/sim/inclusion.go).
+// joinWithin returns the time that a network may take to reach finality. It allows for n nodes that start on two cores,
+// and for replacing each hostile leader (see testnet/sim/inclusion.go).
 func joinWithin(n, hostile int) time.Duration {
 	return 30*time.Second + time.Duration(n)*3*time.Second + time.Duration(hostile)*75*time.Second
 }
 
-// Join waits until every honest node that is not down takes part.
+// Join waits until finality advances at every honest node that is up.
 func (n *Session) Join(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, joinWithin(len(n.Clients), len(n.Hostile)))
 	defer cancel()
 	up := n.honest()
-	return takePart(ctx, up, "takes part", func(done int) { n.Watch.step("starting", done+1, 2*len(up), "steps", "") })
+	return awaitFinality(ctx, up, "takes part", func(done int) {
+		n.Watch.step("starting", done+1, 2*len(up), "steps", "")
+	})
 }
 
-// honest are the nodes that are not down and not hostile.
+// honest returns the clients of the nodes that are neither down nor hostile.
 func (n *Session) honest() []*Client { return slices.DeleteFunc(n.up(), n.isHostile) }
 
 func (n *Session) isHostile(c *Client) bool { return n.Hostile[c.Nation] != Hostile{} }
 
-// lost says that a nation's detections need not be kept: its node is down, or hostile and refuses its own sensors.
-func (n *Session) lost(k treaty.Nation) bool {
+// mayLoseDetections reports whether a nation's node may drop its sensors' detections, because it is down or hostile.
+func (n *Session) mayLoseDetections(k treaty.Nation) bool {
 	return n.Hostile[k] != Hostile{} || n.Down != nil && n.Down(k)
 }
 
-// up are the nodes that are not down.
+// up returns the clients of the nodes that are not down.
 func (n *Session) up() []*Client {
 	return slices.DeleteFunc(slices.Clone(n.Clients), func(c *Client) bool { return n.Down != nil && n.Down(c.Nation) })
 }
 
-// lead is real time between making a night up and its begin.
-const lead = time.Second
+// leadTime is the real time between preparing a playback and starting it.
+const leadTime = time.Second
 
-// soon is the next whole second of the sensor clock that leaves time to prepare.
-func (n *Session) soon() treaty.Time {
-	return treaty.TimeOf(n.Clock.At(time.Now().Add(lead)).Std().Truncate(time.Second).Add(time.Second))
+// nextStart returns the first whole second of the sensor clock that is more than leadTime away.
+func (n *Session) nextStart() treaty.Time {
+	return treaty.TimeOf(n.Clock.At(time.Now().Add(leadTime)).Std().Truncate(time.Second).Add(time.Second))
 }
 
-// Scenario plays a made-up night from now on, waits until the network has judged all of it, verifies every verdict, and
-// reports. The testnet must have been founded on the scenario's land.
+// Scenario simulates s from now on, waits until the network has judged all events, verifies every verdict, and returns
+// a report. The testnet's accord must contain the scenario's clauses.
 func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, error) {
-	if err := n.onItsLand(s); err != nil {
+	if err := n.checkAccordFits(s); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -82,23 +85,23 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	if err != nil {
 		return nil, err
 	}
-	told, err := n.falseOrigins(s)
+	falseNight, err := n.falseOrigins(s)
 	if err != nil {
 		return nil, err
 	}
-	start := n.soon() // a long night takes a while to make up
+	start := n.nextStart() // chosen only now, because simulating a long scenario takes time
 	night.Postpone(start.Sub(treaty.TimeOf(s.Start)))
 	play := Playback(night.Feed)
-	if told != nil {
-		told.Postpone(start.Sub(treaty.TimeOf(s.Start)))
+	if falseNight != nil {
+		falseNight.Postpone(start.Sub(treaty.TimeOf(s.Start)))
 		for k, h := range n.Hostile {
 			if h.FalseOrigin {
-				play[k] = told.Feed[k]
+				play[k] = falseNight.Feed[k]
 			}
 		}
 	}
 	n.Watch.say("the night has %s, reported by %d detections of %d nations' sensors; the sensor clock runs %g times as fast as real time",
-		events(len(night.Truth)), play.total(), len(play), n.Clock.Speed())
+		countEvents(len(night.Truth)), play.total(), len(play), n.Clock.Speed())
 	r, verdicts, err := n.judgeNight(ctx, s, night, start)
 	if err != nil {
 		return nil, err
@@ -108,7 +111,7 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	return r, nil
 }
 
-// judgeNight plays a night that begins at start. It returns the verdicts, and a report without its Outcome.
+// judgeNight plays simulated detections that begin at start. It returns the verdicts, and a report without its Outcome.
 func (n *Session) judgeNight(
 	ctx context.Context, s *feed.Scenario, night *feed.Night, start treaty.Time,
 ) (*Report, []Sighting, error) {
@@ -135,7 +138,7 @@ func (n *Session) judgeNight(
 	}
 	r := &Report{Scenario: s.Name, Seed: s.Seed, Events: len(night.Truth)}
 	if n.Usage != nil {
-		r.EachNode = after.each(before, len(n.Clients))
+		r.EachNode = after.perNode(before, len(n.Clients))
 	}
 	if r.Consultations, err = n.consulted(ctx, s, start); err != nil {
 		return nil, nil, err
@@ -148,7 +151,7 @@ func (n *Session) judgeNight(
 	return r, verdicts, nil
 }
 
-// score compares events with the verdicts that stand.
+// score compares the true events with the standing verdicts.
 func score(events []feed.Event, verdicts []Sighting) *feed.Table {
 	var judged []feed.Judged
 	for _, v := range Standing(verdicts) {
@@ -157,7 +160,8 @@ func score(events []feed.Event, verdicts []Sighting) *feed.Table {
 	return feed.Score(events, judged)
 }
 
-// falseOrigins is the night as those tell it who say that every shot came from the other side, nil where nobody does.
+// falseOrigins simulates s with every event moved to the other side, for the nations with Hostile.FalseOrigin. It
+// returns nil if there are none.
 func (n *Session) falseOrigins(s *feed.Scenario) (*feed.Night, error) {
 	for _, h := range n.Hostile {
 		if h.FalseOrigin {
@@ -174,18 +178,19 @@ func (n *Session) usage() (Usage, error) {
 	return n.Usage()
 }
 
-func events(n int) string {
+func countEvents(n int) string {
 	if n == 1 {
 		return "1 event"
 	}
 	return fmt.Sprintf("%d events", n)
 }
 
-// onItsLand refuses a scenario whose clauses the accord does not have: all that it is about would be missed.
-func (n *Session) onItsLand(s *feed.Scenario) error {
+// checkAccordFits returns an error if the accord lacks clauses or consultations that s needs. The network would
+// otherwise miss the scenario's events.
+func (n *Session) checkAccordFits(s *feed.Scenario) error {
 	has := n.Net.Net.Accord
 	now := *s
-	now.Start = n.soon().Std()
+	now.Start = n.nextStart().Std()
 	want, err := now.Accord(has.Members, has.Founded)
 	if err != nil {
 		return err
@@ -205,12 +210,12 @@ func (n *Session) onItsLand(s *feed.Scenario) error {
 	return nil
 }
 
-// settle is how long after the last report the network is given before anybody asks whether it is done: the sound of
-// the last event needs 45 s for 15 km.
-const settle = 50 * time.Second
+// settleTime is the minimum wait after the last detection before a playback counts as finished. Sound takes 45 s to
+// travel 15 km.
+const settleTime = 50 * time.Second
 
-// play plays detections that come in from start to end, shows how it goes, and returns every verdict of that time when
-// the network has judged everything.
+// play posts the detections between start and end, and reports progress to Watch. It waits until the network has judged
+// everything, and returns the verdicts on events from start on.
 func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) ([]Sighting, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -218,8 +223,8 @@ func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) 
 	followed := make(chan struct{})
 	go func() { defer close(followed); f.Run(ctx) }()
 	played := make(chan error, 1)
-	go func() { played <- Play(ctx, p, n.Clients, n.Clock, n.lost) }()
-	until := end.Add(settle)
+	go func() { played <- Play(ctx, p, n.Clients, n.Clock, n.mayLoseDetections) }()
+	until := end.Add(settleTime)
 	live := func(now treaty.Time) {
 		if n.Watch.Live != nil {
 			n.Watch.Live(now, int64(max(start, min(now, until))-start)/1e9, int64(until-start)/1e9, f.Cases(),
@@ -228,29 +233,29 @@ func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) 
 	}
 	pace := newPacer(n.Clock)
 	if n.ownClock {
-		go pace.keep(ctx, f, n.honest(), n.Watch)
+		go pace.run(ctx, f, n.honest(), n.Watch)
 	}
 	err := n.wait(ctx, f, until, played, live)
 	n.speed = pace.speed()
 	var all []Sighting
 	if err == nil {
-		live(n.Clock.Now()) // what has come since the last look
+		live(n.Clock.Now()) // report the updates since the last poll
 		all, err = everyVerdict(ctx, n.honest(), f)
 	}
 	cancel()
 	<-followed
-	// An earlier run's verdicts are not this one's.
+	// Drop the verdicts of earlier runs on the same network.
 	return slices.DeleteFunc(all, func(s Sighting) bool { return s.Verdict.Time < start }), err
 }
 
-// wait returns when everything is played and no incident is open, or when their deadline has passed and nothing moves
-// any more.
+// wait returns when all detections are posted and no incident is open. After the incidents' deadline it also returns if
+// the network makes no progress, and sets n.unfinished.
 func (n *Session) wait(
 	ctx context.Context, f *Follower, until treaty.Time, played chan error, live func(now treaty.Time),
 ) error {
 	policy := n.Net.Net.Accord.Policy
 	late := until.Add(policy.Deadline() + 2*policy.Heartbeat())
-	const giveUp = 30 * time.Second // real time in which nothing moves
+	const giveUp = 30 * time.Second // real time without progress
 	var stillSince, nextLook time.Time
 	var backfills backfillWatch
 	var lastOpen int
@@ -270,14 +275,15 @@ func (n *Session) wait(
 		now := n.Clock.Now()
 		if began := time.Now(); !began.Before(nextLook) {
 			live(now)
-			nextLook = time.Now().Add(50 * time.Since(began)) // a day has 60,000 verdicts
+			// Spend at most 2 % of the time on progress reports: a busy day has 60,000 verdicts.
+			nextLook = time.Now().Add(50 * time.Since(began))
 		}
 		if !done || now < until {
 			continue
 		}
 		backfilling := backfills.waiting(ctx, n.honest())
 		open, ledger := f.Open()
-		if open == 0 && !n.expecting && ledger >= until && behind(ctx, n.honest()) < settle/5 {
+		if open == 0 && !n.expecting && ledger >= until && searchLag(ctx, n.honest()) < settleTime/5 {
 			if backfilling {
 				continue
 			}
@@ -287,7 +293,8 @@ func (n *Session) wait(
 		if now <= late {
 			continue
 		}
-		if stillSince.IsZero() || open != lastOpen || ledger > lastLedger && ledger < until { // a slow computer gets on
+		// Any progress restarts the timeout, so that a slow computer can finish.
+		if stillSince.IsZero() || open != lastOpen || ledger > lastLedger && ledger < until {
 			stillSince, lastOpen, lastLedger = time.Now(), open, ledger
 		}
 		if time.Since(stillSince) > giveUp {
@@ -322,7 +329,7 @@ func (n *Session) outcome(ctx context.Context, verdicts []Sighting) Outcome {
 	return o
 }
 
-// everyVerdict is what the follower saw, and anything that a node lists beside it.
+// everyVerdict returns the verdicts that the follower has seen, plus any others that a node lists.
 func everyVerdict(ctx context.Context, clients []*Client, f *Follower) ([]Sighting, error) {
 	all := f.Verdicts()
 	have := map[treaty.Hash]bool{}
@@ -344,11 +351,11 @@ func everyVerdict(ctx context.Context, clients []*Client, f *Follower) ([]Sighti
 	return all, nil
 }
 
-// catchUpWithin is how long a node may be behind the one that is farthest when ledgers are compared.
+// catchUpWithin is the time that nodes get to catch up with the longest ledger before the ledgers are compared.
 const catchUpWithin = 30 * time.Second
 
-// Inspect checks the ledgers of running nodes against each other, over their observers' listeners. It first gives every
-// node time to reach what any of them has now.
+// Inspect runs Check on the ledgers of running nodes, read through their observers' listeners. It first gives every
+// node time to catch up with the longest ledger.
 func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 	in := Inspection{Net: t.Net}
 	for _, c := range clients {
@@ -366,7 +373,7 @@ func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 			}
 		}
 		ch, err := HTTPChain(ctx, c)
-		if errors.Is(err, errGone) {
+		if errors.Is(err, errNotFound) {
 			ch, err = Chain{Nation: c.Nation, Entries: noBytes, Notes: noBytes}, nil
 		}
 		if err != nil {
@@ -374,7 +381,7 @@ func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 		}
 		if c.Ledger {
 			public, err := HTTPChain(ctx, c.Public())
-			if err != nil && !errors.Is(err, errGone) {
+			if err != nil && !errors.Is(err, errNotFound) {
 				return []string{fmt.Sprintf("the public log of %s cannot be inspected: %v", c.Nation, err)}
 			} else if err == nil {
 				ch.Public = &public

@@ -17,29 +17,30 @@ import (
 	"truceline/treaty"
 )
 
-// state is testnet.yaml: what a later command must know about a testnet that runs as processes.
+// state is the content of testnet.yaml, from which later commands reopen a testnet that runs as processes.
 type state struct {
 	Clock *ClockBase  `yaml:"clock,omitempty"`
 	Seats []seatState `yaml:"seats"`
-	// UntilExit is that of Processes.
+	// UntilExit stores Processes.UntilExit.
 	UntilExit int `yaml:"until_exit,omitempty"`
 }
 
 type seatState struct {
 	Nation treaty.Nation `yaml:"nation"`
 	Ports  Ports         `yaml:"ports"`
-	// Hostile is how its node attacks the others, as ParseHostile reads it.
+	// Hostile lists the nation's hostile behaviours, in the syntax of ParseHostile.
 	Hostile string `yaml:"hostile,omitempty"`
 }
 
-// ClockBase is a sped-up sensor clock that processes share: at the real time At it shows Base.
+// ClockBase defines an accelerated sensor clock that several processes share. At the real time At, the clock shows
+// Base.
 type ClockBase struct {
 	At    time.Time `yaml:"at"`
 	Base  time.Time `yaml:"base"`
 	Speed float64   `yaml:"speed"`
 }
 
-// wrongBy is the clock of a nation whose clock is wrong by d; nil still is real time.
+// wrongBy returns c shifted by d. A nil ClockBase stands for real time, both as receiver and as result.
 func (c *ClockBase) wrongBy(d time.Duration, now time.Time) *ClockBase {
 	if d == 0 {
 		return c
@@ -52,7 +53,7 @@ func (c *ClockBase) wrongBy(d time.Duration, now time.Time) *ClockBase {
 	return &wrong
 }
 
-// clock is the sensor clock; without a base it is real time.
+// clock returns the sensor clock that c defines, or the real clock if c is nil.
 func (c *ClockBase) clock() (*sensorio.Clock, error) {
 	if c == nil {
 		return sensorio.RealClock(), nil
@@ -66,11 +67,11 @@ const (
 	maxLand      = 1 << 20
 	pidName      = "node.pid"
 	logName      = "node.log"
-	runningName  = "running.json" // truceline node run writes it when the node is open, and removes it at the end
+	runningName  = "running.json" // exists while truceline node run has the node open
 	maxPIDDigits = 32
 )
 
-// Open opens the testnet in a folder, as Up left it.
+// Open opens a testnet that Up has created in dir.
 func Open(dir string) (*Processes, error) {
 	b, err := durable.ReadFile(filepath.Join(dir, stateName), maxState)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -124,7 +125,7 @@ func Open(dir string) (*Processes, error) {
 	return p, nil
 }
 
-// save writes what Open reads.
+// save writes testnet.yaml and scenario.yaml, which Open reads.
 func (p *Processes) save(clock *ClockBase, land []byte) error {
 	st := state{Clock: clock, UntilExit: p.UntilExit}
 	for _, s := range p.Seats {

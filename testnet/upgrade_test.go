@@ -15,9 +15,9 @@ import (
 	"truceline/testnet/feed"
 )
 
-// Nations upgrade when each of them likes, and go back when they must. Would catch a change that needs all nations to
-// upgrade at once: at each mixture of two programs, both lead the order, a breach becomes FINAL, and all have one
-// ledger.
+// Nations upgrade one at a time, and then downgrade one at a time. In each mixture of the two programs, each program
+// leads once, a breach becomes FINAL, and all ledgers agree. Would catch a change that forces all nations to upgrade at
+// once.
 func TestUpgradeOneByOne(t *testing.T) {
 	fullset.Only(t, "builds an older program and starts processes")
 	before, today := buildCommit(t, fullset.OldestBeside), build(t, ".")
@@ -26,20 +26,20 @@ func TestUpgradeOneByOne(t *testing.T) {
 		l.p.Program = to.program
 		for i, s := range l.honest {
 			must(t, l.p.Restart(t.Context(), s))
-			l.resumes(string(s.Nation)+" is "+to.what, l.honest)
+			l.expectFinality(string(s.Nation)+" is "+to.what, l.honest)
 			if changed, others := l.honest[:i+1], l.honest[i+1:]; len(others) > 0 {
-				l.lead(others)
-				l.resumes("one leads who is not "+to.what, l.honest)
-				l.lead(changed)
-				l.judges()
+				l.forceLeader(others)
+				l.expectFinality("one leads who is not "+to.what, l.honest)
+				l.forceLeader(changed)
+				l.expectBreach()
 			}
 		}
 	}
 	l.end()
 }
 
-// lead holds each leader of the order still until one of these nations leads.
-func (l *lab) lead(among []testnet.Seat) {
+// forceLeader suspends one Raft leader after another, until one of the given nations leads.
+func (l *lab) forceLeader(among []testnet.Seat) {
 	l.t.Helper()
 	ctx, cancel := context.WithTimeout(l.t.Context(), time.Duration(len(l.honest))*l.bound())
 	defer cancel()
@@ -57,16 +57,16 @@ func (l *lab) lead(among []testnet.Seat) {
 			}
 			if !wait(ctx) {
 				must(l.t, l.p.Resume(now))
-				l.t.Fatalf("nobody leads in the place of %s: %+v %v", now.Nation, v.Node, err)
+				l.t.Fatalf("no leader has replaced %s: %+v %v", now.Nation, v.Node, err)
 			}
 		}
 		must(l.t, l.p.Resume(now))
-		l.resumes(string(now.Nation)+" leads no more", l.honest)
+		l.expectFinality(string(now.Nation)+" leads no more", l.honest)
 	}
 }
 
-// judges plays the land's one breach, which must become FINAL, and the same at every node.
-func (l *lab) judges() {
+// expectBreach plays the scenario's one breach, and fails the test unless every node holds the correct FINAL verdict.
+func (l *lab) expectBreach() {
 	l.t.Helper()
 	r, err := l.s.Scenario(l.t.Context(), l.p.Land)
 	if err != nil {
@@ -89,37 +89,37 @@ func buildCommit(t *testing.T, commit string) (program string) {
 	return program
 }
 
-// firstRelease speaks another protocol than all later programs.
+// firstRelease is the commit of the first release, whose protocol differs from that of all later programs.
 const firstRelease = "b49a351"
 
-// Would catch a nation whose program has no common protocol with ours, and which counts as connected, is not named, or
-// keeps the others from finality; and a first release whose nations cannot upgrade.
+// Would catch a peer with an incompatible protocol that counts as connected, is not named in the status, or blocks
+// finality. Also catches nations on the first release that cannot upgrade.
 func TestFromFirstRelease(t *testing.T) {
 	fullset.Only(t, "builds an older program and starts processes")
 	l := olderLab(t, buildCommit(t, firstRelease))
 	l.p.Program = build(t, ".")
 	upgrade := func(s testnet.Seat) { must(t, l.p.Restart(t.Context(), s)) }
 	upgrade(l.honest[0])
-	l.resumes("one has upgraded", l.honest[1:])
-	l.names(l.honest[0], l.honest[1:])
+	l.expectFinality("one has upgraded", l.honest[1:])
+	l.expectOutdated(l.honest[0], l.honest[1:])
 	upgrade(l.honest[1])
 	upgrade(l.honest[2])
-	l.resumes("a quorum has upgraded", l.honest[:3])
-	l.names(l.honest[0], l.honest[3:])
+	l.expectFinality("a quorum has upgraded", l.honest[:3])
+	l.expectOutdated(l.honest[0], l.honest[3:])
 	upgrade(l.honest[3])
-	l.resumes("all have upgraded", l.honest)
+	l.expectFinality("all have upgraded", l.honest)
 	l.end()
 }
 
-// names wants the status of a nation's node to say of these that they run programs which are too old.
-func (l *lab) names(s testnet.Seat, older []testnet.Seat) {
+// expectOutdated waits until the status of s reports that each of the older nations runs an outdated program.
+func (l *lab) expectOutdated(s testnet.Seat, older []testnet.Seat) {
 	l.t.Helper()
 	ctx, cancel := context.WithTimeout(l.t.Context(), l.bound())
 	defer cancel()
 	for _, o := range older {
 		want := string(o.Nation) + " counts as not connected: it speaks protocol 1 of older programs"
 		for {
-			// exits with 1
+			// The command exits with 1 while there is an alarm, so its error is ignored.
 			out, _ := exec.CommandContext(ctx, l.p.Program, "node", "status", "--dir", s.Dir).CombinedOutput()
 			if strings.Contains(strings.Join(strings.Fields(string(out)), " "), want) {
 				break

@@ -13,17 +13,17 @@ import (
 	"truceline/node/peer"
 )
 
-// Usage is what one node takes of the machine while a night is played. Where all nodes run in one process it is the
-// process's share, in which the sensors and those who watch have their part.
+// Usage is the resource usage of one node during a scenario. If all nodes run in one process, it is an equal share of
+// that process's usage, which includes the simulated sensors and observers.
 type Usage struct {
 	CPU    time.Duration `json:"cpu_ns"`
-	Memory int64         `json:"memory_bytes"` // at the end
+	Memory int64         `json:"memory_bytes"` // at the end of the run
 	Disk   int64         `json:"disk_bytes"`
-	// Sent is what went out to other nodes, before encryption.
+	// Sent is the number of bytes sent to other nodes, before encryption.
 	Sent int64 `json:"sent_bytes"`
 }
 
-// usage adds up all nodes of a network in this process.
+// usage returns the total resource usage of all nodes in this process.
 func (l *local) usage(dir string) (u Usage, err error) {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
@@ -61,10 +61,10 @@ func sentBytes(g prometheus.Gatherer) (int64, error) {
 			}
 		}
 	}
-	return 0, errors.New("a node does not count what it sends")
+	return 0, errors.New("a node has no metric of sent bytes")
 }
 
-// folderSize is how many bytes the files of a folder take, while nodes write and remove some.
+// folderSize returns the total size of the files below dir. It tolerates files that running nodes remove meanwhile.
 func folderSize(dir string) (size int64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {
@@ -81,8 +81,8 @@ func folderSize(dir string) (size int64, err error) {
 	return size, err
 }
 
-// each is a node's share of what was taken since then.
-func (u Usage) each(since Usage, nodes int) *Usage {
+// perNode returns one node's share of the usage since an earlier measurement.
+func (u Usage) perNode(since Usage, nodes int) *Usage {
 	n := int64(nodes)
 	return &Usage{
 		CPU: (u.CPU - since.CPU) / time.Duration(n), Memory: u.Memory / n, Disk: (u.Disk - since.Disk) / n,

@@ -26,10 +26,9 @@ type Proven struct {
 	Problems []string `json:"problems,omitempty"`
 }
 
-// Prove verifies every verdict as an observer does who trusts nobody: entry and proof from some node, another one for
-// each verdict in turn, checked against the policy file that he holds already, with nothing else. told is called as it
-// goes on.
-func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighting, told func(done int)) Proven {
+// Prove verifies every verdict as an observer who trusts no node does. It fetches the entry and the proof from the
+// nodes in turn, and checks them against the policy file alone. It calls progress after each verdict.
+func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighting, progress func(done int)) Proven {
 	p := Proven{Verdicts: len(verdicts)}
 	for i, v := range verdicts {
 		if err := proveOne(ctx, t, clients[i%len(clients)].Public(), v); err != nil {
@@ -37,17 +36,18 @@ func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighti
 		} else {
 			p.Verified++
 		}
-		told(i + 1)
+		progress(i + 1)
 	}
 	return p
 }
 
-// publishedWithin is how long a final verdict may take to appear in a public log, in real time.
+// publishedWithin is the real time that a FINAL verdict may take to appear in a public log.
 const publishedWithin = treaty.PublishEvery + catchUpWithin
 
 func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 	entry, proof, err := c.Evidence(ctx, v.ID)
-	for until := time.Now().Add(publishedWithin); t.Net.IsPublicLog() && errors.Is(err, errGone) && time.Now().Before(until); {
+	for until := time.Now().Add(publishedWithin); t.Net.IsPublicLog() && errors.Is(err, errNotFound) &&
+		time.Now().Before(until); {
 		if err = pause(ctx, retryEvery); err == nil {
 			entry, proof, err = c.Evidence(ctx, v.ID)
 		}
@@ -62,14 +62,14 @@ func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 	if err != nil {
 		return fmt.Errorf("proof of %s: %w", c.Nation, err)
 	}
-	if index != v.Index && !t.Net.IsPublicLog() { // a public log numbers its entries itself
+	if index != v.Index && !t.Net.IsPublicLog() { // a public log has its own indexes
 		return fmt.Errorf("proof of %s is for entry %d, it was shown as %d", c.Nation, index, v.Index)
 	}
-	told, err := t.Net.ParseVerdict(entry)
+	inLedger, err := t.Net.ParseVerdict(entry)
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(treaty.Encode(told), treaty.Encode(v.Verdict)) {
+	if !bytes.Equal(treaty.Encode(inLedger), treaty.Encode(v.Verdict)) {
 		return fmt.Errorf("the answer of %s differs from the ledger", v.From)
 	}
 	return nil

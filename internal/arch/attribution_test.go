@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// attributionLayers are those of package attribution, the lowest first. A package imports those of lower layers only.
-// One fit places a shot by what was heard and by sight lines, so sound needs sight, and sight knows nothing of sound;
-// judge alone weighs what both found.
+// attributionLayers lists the layers of package attribution, lowest first. A package may import only lower layers.
+// sound imports sight, because one fit locates a shot from both arrivals and sight lines. Only judge weighs the results
+// of both.
 var attributionLayers = [][]string{
 	{"attribution/num"},
 	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/internal/outgoing", "attribution/weapon"},
@@ -19,11 +19,11 @@ var attributionLayers = [][]string{
 	{"attribution"},
 }
 
-// besideAttribution are packages that none of the layers may import: one sorts verdicts for people, one says where fire
-// would be found, one is for tests.
+// besideAttribution lists the packages that no layer may import: barrage groups verdicts for readers, cover computes
+// where fire would be detected, and worldtest serves tests.
 var besideAttribution = []string{"attribution/barrage", "attribution/cover", "attribution/worldtest"}
 
-// attributionError says why an import within attribution breaks its layers, "" when it does not.
+// attributionError returns the reason why an import within attribution violates its layers, or "" if it is allowed.
 func attributionError(pkg, target string) string {
 	part := func(p string) string {
 		if in(p, "attribution/internal") {
@@ -42,15 +42,15 @@ func attributionError(pkg, target string) string {
 	case in(target, besideAttribution...):
 		return "no verdict may depend on it"
 	case layer(pkg) < 0 || layer(target) < 0:
-		return "it is in none of attributionLayers: say there who may use it"
+		return "it is in none of attributionLayers: add it to a layer"
 	case layer(target) >= layer(pkg):
-		return "those who judge know those who find, and not the other way round: what is found must not depend on who would be blamed"
+		return "only lower layers may be imported: the search for events must not depend on which party would be blamed"
 	}
 	return ""
 }
 
-// Would catch a search for events that asks what the accord makes of them, or a knot of packages that only move
-// together.
+// Would catch a search for events that depends on the accord's judgement of them, and packages that depend on each
+// other.
 func TestAttributionLayers(t *testing.T) {
 	for _, s := range sources(t) {
 		if s.test || !in(s.pkg, "attribution") {

@@ -16,10 +16,11 @@ func TestRehearsalIsIndependent(t *testing.T) {
 	}
 	for _, path := range strings.Fields(string(out)) {
 		pkg, ours := strings.CutPrefix(path, module+"/")
-		// The promise of no suppression is defined by what the search finds alone.
+		// The promise "no suppression" is defined by the results of the search alone, so that package is allowed.
 		if ours && pkg != "node/judging/search" && in(pkg, "consensus", "node", "cli", "internal/events",
 			"internal/standing") {
-			t.Errorf("the checker or the people import %s: they may only read what users can, and count for themselves", pkg)
+			t.Errorf("the checker or the people import %s: "+
+				"they must use only commands and HTTP, and count independently", pkg)
 		}
 	}
 }

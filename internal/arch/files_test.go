@@ -8,13 +8,13 @@ import (
 	"testing"
 )
 
-// maxLines is where one file is probably two.
+// maxLines is the length above which a file probably has two jobs.
 const maxLines = 500
 
-// long are files over maxLines that are one thing all the same, with the reason.
-var long = map[string]string{}
+// longFiles maps each file that may exceed maxLines to the reason.
+var longFiles = map[string]string{}
 
-// Would catch a package that does not say what it is for, what it promises and what it does not do.
+// Would catch a package without a comment that states its purpose, guarantees and limits.
 func TestPackageComments(t *testing.T) {
 	has := map[string]bool{}
 	for _, s := range sources(t) {
@@ -25,12 +25,12 @@ func TestPackageComments(t *testing.T) {
 	}
 	for pkg, ok := range has {
 		if !ok {
-			t.Errorf("package %s has no package comment: what it is for, what it promises, what it does not do", pkg)
+			t.Errorf("package %s has no package comment: state its purpose, guarantees and limits", pkg)
 		}
 	}
 }
 
-// Would catch a file into which two jobs have moved. Long tests are only reported.
+// Would catch a file that has grown to do two jobs. Long test files are only logged.
 func TestFileLength(t *testing.T) {
 	seen := map[string]bool{}
 	for _, s := range sources(t) {
@@ -41,35 +41,38 @@ func TestFileLength(t *testing.T) {
 		switch {
 		case s.test:
 			t.Logf("%s has %d lines: perhaps one test file per theme", s.path, s.lines)
-		case long[s.path] == "":
-			t.Errorf("%s has %d lines, over %d: have two jobs moved in? If not, add it to long with the reason", s.path,
+		case longFiles[s.path] == "":
+			t.Errorf("%s has %d lines, over %d: split it, or add it to longFiles with the reason", s.path,
 				s.lines, maxLines)
 		}
 	}
-	for f := range long {
+	for f := range longFiles {
 		if !seen[f] {
 			t.Errorf("%s is no longer long: take it off the list", f)
 		}
 	}
 }
 
-// banned are words that no file of the project may hold, with the reason. They are written in two halves here so that
-// this file may be checked too.
+// banned lists the words that no file may contain, with the reason. Each is split in two here, so that this file passes
+// the check too.
 var banned = []struct {
 	re  *regexp.Regexp
 	why string
 }{
-	{regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME)\b|\bX` + `XX:|// X` + `XX\b`), "unfinished work is an issue, or a sentence that says what is missing and why"},
+	{
+		regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME)\b|\bX` + `XX:|// X` + `XX\b`),
+		"file an issue for unfinished work, or state what is missing and why",
+	},
 	{
 		regexp.MustCompile(`(?i)proxy\.golang` + `\.org|sum\.golang` + `\.org|registry\.npm` + `js|artifact` + `ory\.|docker\.` + `io/|ghcr\.` + `io/|pypi\.` + `org`),
-		"where modules are fetched from is the business of the machine that builds",
+		"the build machine chooses the registries, not the project",
 	},
 }
 
-// text are the kinds of file that people write.
+// text matches the names of text files that developers write.
 var text = regexp.MustCompile(`(\.(go|md|sh|ya?ml|html|css|js|cddl|txt|txtar|mod|toml|json)|^\.ci/run|Makefile|Dockerfile)$`)
 
-// Would catch work left lying about, and names of hosts that the project must not depend on.
+// Would catch markers of unfinished work, and names of hosts that the project must not depend on.
 func TestBannedWords(t *testing.T) {
 	base := root(t)
 	n := 0

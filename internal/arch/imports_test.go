@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// layers of the program (docs/ARCHITECTURE.md), the lowest first. A package may import packages of lower layers.
+// layers lists the program's layers (docs/ARCHITECTURE.md), lowest first. A package may import packages of lower
+// layers.
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
@@ -23,8 +24,8 @@ var layers = [][]string{
 	{"cli", "testnet"},
 }
 
-// parents connect the packages below them: they import those, and not the other way round. The exception is
-// node/changeover, which runs whole nodes.
+// parents lists the packages that connect their subpackages. A parent imports its subpackages, and they must not import
+// it. The exception is node/changeover, which runs whole nodes.
 var parents = []string{"consensus", "node"}
 
 // layerOf returns the layer of the most specific entry that contains pkg, or -1.
@@ -40,9 +41,9 @@ func layerOf(pkg string) int {
 	return layer
 }
 
-// unitOf is what a package belongs to among the units of its layer that do not import each other: sensorio and
-// attribution whole, consensus and node by their parts. "" for none (the parents, and layers where all may import all).
-// What one unit needs of another is a small interface in the one that needs it.
+// unitOf returns the unit of a package. Different units of one layer must not import each other, and declare small
+// interfaces instead. sensorio and attribution are one unit each, as is each subpackage of consensus and node. unitOf
+// returns "" for a package without this restriction.
 func unitOf(pkg string) string {
 	parts := strings.SplitN(pkg, "/", 3)
 	switch {
@@ -54,7 +55,7 @@ func unitOf(pkg string) string {
 	return ""
 }
 
-// importError says why an import breaks the layers, "" when it does not.
+// importError returns the reason why an import violates the layers, or "" if it is allowed.
 func importError(pkg string, test bool, target string) string {
 	from, to := layerOf(pkg), layerOf(target)
 	switch {
@@ -63,7 +64,7 @@ func importError(pkg string, test bool, target string) string {
 	case to > from && pkg != ".":
 		return "imports go down only: a package that knows its users cannot be tested, or trusted, without them"
 	case test:
-		return "" // a test may import its neighbours, to run the real one
+		return "" // a test may import its own layer, to run the real implementation
 	case slices.Contains(parents, target) && pkg != target && in(pkg, target) && pkg != "node/changeover":
 		return "a package does not import the parent that connects it: " + target + " is its user"
 	case from == to && unitOf(pkg) != unitOf(target) && unitOf(pkg) != "":
@@ -72,8 +73,7 @@ func importError(pkg string, test bool, target string) string {
 	return ""
 }
 
-// Would catch the first import that makes two packages one: those that import each other can no longer be checked
-// apart.
+// Would catch an import that couples two packages, so that they can no longer be checked separately.
 func TestLayers(t *testing.T) {
 	for _, s := range sources(t) {
 		if s.pkg == "." {
@@ -94,8 +94,8 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-// only says where a library may be imported. Tests may import any.
-var only = []struct {
+// libraryRules lists the packages that may import each restricted library. Tests may import any library.
+var libraryRules = []struct {
 	library  string
 	packages []string
 	why      string
@@ -108,7 +108,7 @@ var only = []struct {
 	{
 		"github.com/libp2p",
 		[]string{"consensus/raftnet", "node/peer", "node/member", "=node", "testnet/sim"},
-		"who is at the other end of a stream is decided in one place",
+		"peers are authenticated in one place",
 	},
 	{
 		"github.com/cockroachdb/pebble",
@@ -116,7 +116,7 @@ var only = []struct {
 			"consensus/raftlog", "consensus/ledger", "node", "sensorio/rawlog", "internal/vfsfile", "internal/kv",
 			"testnet/sim", "testnet/bench",
 		},
-		"what is durable, and when, is decided by those who own a store",
+		"only the owner of a store decides when its data is durable",
 	},
 	{"github.com/urfave/cli", []string{"cli"}, "flags are parsed at the top; below, settings are Config structs"},
 	{
@@ -135,52 +135,52 @@ var only = []struct {
 		},
 		"its private keys are known to everybody",
 	},
-	{"truceline/attribution/worldtest", nil, "it is made up"},
+	{"truceline/attribution/worldtest", nil, "it holds simulated data for tests"},
 	{"truceline/node/internal/ledgertest", []string{"node/observe/internal/observetest"}, "it belongs to a test"},
 	{"truceline/node/observe/internal/observetest", nil, "it belongs to a test"},
 	{"truceline/testnet/trucetest", nil, "it belongs to a test"},
 	{"truceline/internal/recordings", nil, "only tests read the recordings"},
-	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it says which tests to leave out"},
+	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it only selects tests"},
 	// The sandbox passes its own filter to the kernel, before it reads any input.
-	{"unsafe", []string{"internal/sandbox"}, "no bytes from outside may meet it"},
+	{"unsafe", []string{"internal/sandbox"}, "it must never handle untrusted input"},
 	{"math/rand", nil, "use math/rand/v2 with a seed from Config, or crypto/rand"},
 }
 
-// strange says what a package must not know although it lies below it.
-var strange = []struct {
+// forbiddenImports lists imports that the layers would allow, but that a package must still not have.
+var forbiddenImports = []struct {
 	pkg, not string
-	but      string // what it may know of that
+	but      string // the one package below not that is allowed
 	why      string
 }{
 	{
 		"node/member", "truceline/sensorio", "truceline/sensorio/seal",
-		"how detections come is the machine's business: it may be member of two networks at once",
+		"sensor input belongs to the machine, which may be a member of two networks at once",
 	},
 	{
 		"node/judging", "truceline/sensorio", "truceline/sensorio/seal",
-		"how detections come is the machine's business: it judges those of all nations alike",
+		"sensor input belongs to the machine: judging treats the detections of all nations alike",
 	},
 	{
 		"node/judging", "truceline/node", "truceline/node/evidence",
-		"it judges by what is in the ledger, however that got there, and has functions to say what it found",
+		"judging depends only on the ledger's content, and reports its results through callbacks",
 	},
 	{
 		"node/judging/internal/cases", "truceline/node", "truceline/node/judging/search",
-		"it is pure: stores, peers and clocks are its driver's",
+		"it is pure: stores, peers and clocks belong to its caller",
 	},
 	{"node/judging/search", "truceline/node", "", "it is pure, and runs without a node"},
 	{"node/judging/search", "truceline/consensus", "", "it is pure, and runs without a ledger"},
 	{"node/judging/internal/cases", "truceline/consensus", "truceline/consensus/tally", "it is pure: it reads a View"},
 	{
 		"node/finalize", "truceline/node", "truceline/node/pool",
-		"finality answers for no order: what is certified must not depend on where entries came from",
+		"finality is independent of Raft: a certificate must not depend on how entries arrived",
 	},
-	{"node/finalize", "truceline/consensus/tally", "", "what is certified must not depend on what it says"},
-	{"node/member", "truceline/node/observe", "", "who may ask, and at what address, is the machine's business"},
-	{"node/member", "net/http", "", "who may ask, and at what address, is the machine's business"},
+	{"node/finalize", "truceline/consensus/tally", "", "finality must not depend on the entries' meaning"},
+	{"node/member", "truceline/node/observe", "", "listeners and access control belong to the machine"},
+	{"node/member", "net/http", "", "listeners and access control belong to the machine"},
 }
 
-// Would catch a member of a network that comes to know listeners and sensors' transports.
+// Would catch a forbidden import, such as a member of a network that depends on HTTP listeners or sensor transports.
 func TestStrangers(t *testing.T) {
 	for _, s := range sources(t) {
 		if s.test {
@@ -191,7 +191,7 @@ func TestStrangers(t *testing.T) {
 			if i.ours {
 				name = module + "/" + i.path
 			}
-			for _, o := range strange {
+			for _, o := range forbiddenImports {
 				if s.pkg == o.pkg && in(name, o.not) && name != o.but && !in(i.path, o.pkg) {
 					t.Errorf("%s:%d imports %s: %s", s.path, i.line, name, o.why)
 				}
@@ -200,8 +200,7 @@ func TestStrangers(t *testing.T) {
 	}
 }
 
-// Would catch a library that spreads: each is known to one or two packages, so that it can be judged and replaced
-// there.
+// Would catch a library that spreads beyond its few packages, which would make it harder to audit and replace.
 func TestLibraries(t *testing.T) {
 	for _, s := range sources(t) {
 		if s.test {
@@ -212,7 +211,7 @@ func TestLibraries(t *testing.T) {
 			if i.ours {
 				name = module + "/" + i.path
 			}
-			for _, o := range only {
+			for _, o := range libraryRules {
 				if in(name, o.library) && name != "math/rand/v2" && !in(s.pkg, o.packages...) {
 					t.Errorf("%s:%d imports %s, which only %v may: %s", s.path, i.line, name, o.packages, o.why)
 				}
@@ -221,7 +220,7 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// A rule that nothing can break is not a rule: these imports must be refused, and those allowed.
+// Would catch an importError that accepts a forbidden import, or rejects an allowed one.
 func TestLayerRules(t *testing.T) {
 	for _, c := range []struct {
 		pkg, target string

@@ -17,8 +17,8 @@ var (
 	mention = regexp.MustCompile(`\b(?:docs|doc/truceline)/([\w/-]+\.md(?:#[\w-]+)?)`)
 )
 
-// Would catch a reference to a page or heading that is gone, whether in the manual, a help text, an error, a comment or
-// a script, and a page that the manual's first pages do not list.
+// Would catch a reference to a missing page or heading in the manual, a help text, an error, a comment or a script.
+// Also catches a page that no README.md of the manual lists.
 func TestLinks(t *testing.T) {
 	base, all := root(t), files(t)
 	listed := map[string]bool{}
@@ -48,7 +48,7 @@ func TestLinks(t *testing.T) {
 // linkTargets returns the targets of a file's links and mentions, as paths from the module's root.
 func linkTargets(file, content string) (targets []string) {
 	for line := range strings.Lines(content) {
-		if !strings.Contains(line, ".md") { // much faster than the expression
+		if !strings.Contains(line, ".md") { // this test is much faster than the regular expression
 			continue
 		}
 		for _, m := range mention.FindAllStringSubmatch(line, -1) {

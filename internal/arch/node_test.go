@@ -46,7 +46,7 @@ var nodeParts = map[string]string{
 	"observe/internal/feed": "observe/report observe/view",
 }
 
-// wholes maps each type that connects many parts to the packages that may name it.
+// wholes maps each type that connects many components to the packages that may refer to it.
 var wholes = map[string][]string{
 	"node.Node":           {"node/changeover", "cli", "testnet"},
 	"node/member.Member":  {"=node", "testnet"},
@@ -149,7 +149,7 @@ func TestNodeParts(t *testing.T) {
 	}
 }
 
-// Would catch a checker that accepts everything.
+// Would catch a nodeViolations that accepts everything.
 func TestNodePartsRule(t *testing.T) {
 	for _, c := range []struct {
 		pkg, code  string

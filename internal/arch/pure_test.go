@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// pure are the packages whose results every nation must reproduce: state and input in, state and output out.
+// pure lists the packages whose results every nation must reproduce. Their output depends only on their state and
+// input.
 var pure = []string{
 	"treaty", "attribution", "consensus/tally", "consensus/finality", "consensus/view", "sensorio/seal",
 	"sensorio/detect", "sensorio/decode",
@@ -17,29 +18,29 @@ var pure = []string{
 	"internal/sigcache",
 }
 
-const whyPure = "every nation must compute the same from the same input; time, chance and the world come in as arguments"
+const whyPure = "every nation must compute the same result: pass time, randomness and I/O in as arguments"
 
-// bannedImports in pure packages.
+// bannedImports lists the standard packages that a pure package must not import.
 var bannedImports = []string{
 	"os", "net", "log", "sync", "math/rand", "crypto/rand", "runtime", "syscall", "database", "context", "plugin",
 	"expvar",
 }
 
-// excused imports of pure packages, with the reason.
+// excused maps each exception to bannedImports, written as "package import", to its reason.
 var excused = map[string]string{
 	"treaty crypto/rand": "batch verification of Ed25519 draws secret coefficients; its answer does not depend on them " +
 		"(a false accept has a chance of 2^-128, a false reject none)",
 	"internal/sigcache sync": "the cache of valid signatures saves time, and changes no answer",
 }
 
-// bannedCalls in pure packages, by package.
+// bannedCalls lists the functions that a pure package must not use, by the name of their package.
 var bannedCalls = map[string][]string{
 	"time":    {"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"},
 	"maphash": {"MakeSeed"},
 	"reflect": {"Select"},
 }
 
-// impurities lists what a file of a pure package may not do.
+// impurities returns the violations in one file of a pure package.
 func impurities(s source) (found []string) {
 	bad := func(line int, format string, args ...any) {
 		found = append(found, fmt.Sprintf("%s:%d ", s.path, line)+fmt.Sprintf(format, args...))
@@ -72,7 +73,7 @@ func impurities(s source) (found []string) {
 	return found
 }
 
-// Would catch a clock, chance, a goroutine or the world in a package whose results are signed.
+// Would catch a clock, randomness, a goroutine or I/O in a package whose results are signed.
 func TestPurePackages(t *testing.T) {
 	for _, s := range sources(t) {
 		if s.test || !in(s.pkg, pure...) || in(s.pkg, "treaty/treatytest", "attribution/worldtest") {
@@ -84,7 +85,7 @@ func TestPurePackages(t *testing.T) {
 	}
 }
 
-// Would catch a checker that sees nothing.
+// Would catch an impurities function that misses violations, or reports a pure file.
 func TestPureRule(t *testing.T) {
 	bad := parse(t, "consensus/tally/bad.go", []byte(`package tally
 

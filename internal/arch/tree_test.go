@@ -15,29 +15,29 @@ import (
 	"testing"
 )
 
-// module is the import path of the root.
+// module is the import path of the root module.
 const module = "truceline"
 
 // source is one Go file of the module.
 type source struct {
-	path    string // from the root, with slashes
-	pkg     string // its package's folder from the root
-	test    bool   // _test.go
+	path    string // relative to the module's root, with slashes
+	pkg     string // the package's folder, relative to the module's root
+	test    bool   // whether the name ends in _test.go
 	ast     *ast.File
 	lines   int
 	imports []imported
 }
 
-// imported is one import: ours (a folder) or somebody else's (a path).
+// imported is one import of a source file.
 type imported struct {
-	path string // for ours, its folder
+	path string // the package's folder if ours, and otherwise its import path
 	ours bool
 	line int
 }
 
 var fset = token.NewFileSet()
 
-// root is the folder of go.mod.
+// root returns the folder that contains go.mod.
 func root(t *testing.T) string {
 	t.Helper()
 	dir, err := os.Getwd()
@@ -56,8 +56,8 @@ func root(t *testing.T) string {
 	}
 }
 
-// files are all files of the project from the root, without what is not ours to judge: version control, other modules
-// inside this one, build output, test data.
+// files returns the paths of all files of the project, relative to its root. It omits version control, nested modules,
+// build output and test data.
 func files(t *testing.T) []string {
 	t.Helper()
 	base := root(t)
@@ -92,13 +92,14 @@ func files(t *testing.T) []string {
 	return out
 }
 
-// sources are all Go files, parsed once.
+// sources returns all Go files. They are parsed only once.
 func sources(t *testing.T) []source {
 	t.Helper()
 	base := root(t)
 	parsedOnce.Do(func() {
 		for _, f := range files(t) {
-			if !strings.HasSuffix(f, ".go") || strings.HasPrefix(f, ".") { // tools in .ci are in no package, as for go
+			// like the go command, skip folders such as .ci
+			if !strings.HasSuffix(f, ".go") || strings.HasPrefix(f, ".") {
 				continue
 			}
 			b, err := os.ReadFile(filepath.Join(base, filepath.FromSlash(f)))
@@ -140,7 +141,8 @@ func parse(t *testing.T, name string, text []byte) source {
 	return s
 }
 
-// in reports whether a package is one of the given ones or lies below one of them ("consensus/raft*" matches by prefix).
+// in reports whether pkg is one of the given packages, or lies below one. A trailing * matches by prefix
+// ("consensus/raft*"), and a leading = demands an exact match.
 func in(pkg string, packages ...string) bool {
 	return slices.ContainsFunc(packages, func(r string) bool {
 		if prefix, ok := strings.CutSuffix(r, "*"); ok {

@@ -10,33 +10,33 @@ import (
 	"truceline/treaty"
 )
 
-// View changes on the wire begin with one of these (node/finalize/finalizer.go): its sender's own, or the proof of its
-// view.
+// The first byte of a view-change frame (see node/finalize/finalizer.go). wireViewChange carries the sender's own
+// request, and wireViewProof the proof of its current view.
 const wireViewChange, wireViewProof = 4, 5
 
-// Accuser wants another leader of the order all the time, without cause: it signs for the next view and for views far
-// ahead, and repeats what others have signed.
+// Accuser constantly demands a new Raft leader, without cause. It signs view changes for the next view and for views
+// far ahead, and replays those of other nations.
 type Accuser struct {
 	base
-	said [][]byte // view changes of others; guarded by mu
+	seen [][]byte // view changes received from other nations; guarded by mu
 }
 
-// NewAccuser makes one.
+// NewAccuser returns an Accuser.
 func NewAccuser(s Self) *Accuser { return &Accuser{base: newBase(s)} }
 
-// In keeps view changes, to repeat them.
+// In stores received view changes, so that Run can replay them.
 func (a *Accuser) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	if c == peer.Votes && len(msg) > 0 && (msg[0] == wireViewChange || msg[0] == wireViewProof) {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if len(a.said) < maxKept {
-			a.said = append(a.said, bytes.Clone(msg))
+		if len(a.seen) < maxKept {
+			a.seen = append(a.seen, bytes.Clone(msg))
 		}
 	}
 	return true
 }
 
-// Run accuses.
+// Run sends a new view change and the stored ones to all other nations every 300 ms.
 func (a *Accuser) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signer, err := a.signer()
 	if err != nil {
@@ -50,8 +50,8 @@ func (a *Accuser) Run(ctx context.Context, h node.AdversaryAPI) error {
 		}
 		own := append([]byte{wireViewChange}, treaty.Encode(&treaty.ViewProof{Changes: [][]byte{raw}})...)
 		a.mu.Lock()
-		frames := append(a.said, own)
-		a.said = nil
+		frames := append(a.seen, own)
+		a.seen = nil
 		a.mu.Unlock()
 		for _, to := range a.others() {
 			for _, f := range frames {

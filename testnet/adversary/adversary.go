@@ -15,19 +15,21 @@ import (
 	"truceline/treaty"
 )
 
-// Self is who attacks: a nation with its key, under the accord.
+// Self is the identity of the attacking nation: its accord, code and keys.
 type Self struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Key    crypto.Signer
-	// Government is its government key; nil where the adversary does not have it.
+	// Government is the nation's government key, or nil if the adversary does not have it.
 	Government crypto.Signer
 	Seed       uint64
-	// Dir is a folder for what must outlive its process; "" where the adversary itself does.
+	// Dir is a folder for state that must survive a restart of the process. It is empty if the adversary value itself
+	// survives the node's restarts.
 	Dir string
 }
 
-// base behaves: an adversary overrides what it does otherwise.
+// base implements the tamper interfaces honestly. Each adversary embeds it, and overrides the methods that it attacks
+// with.
 type base struct {
 	Self
 	mu  sync.Mutex
@@ -45,7 +47,7 @@ func (b *base) Ask(_ string, frame []byte) [][]byte                    { return 
 func (b *base) Hear(string, []byte) []byte                             { return nil }
 func (b *base) Answer(_ string, _, frame []byte) []byte                { return frame }
 
-// intN is below n.
+// intN returns a random number in [0, n).
 func (b *base) intN(n int) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -54,7 +56,7 @@ func (b *base) intN(n int) int {
 
 func (b *base) signer() (*treaty.Signer, error) { return treaty.NewSigner(b.Net, b.Nation, b.Key) }
 
-// others are the nations it attacks, rising.
+// others returns all other nations in ascending order.
 func (b *base) others() (ks []treaty.Nation) {
 	for _, k := range b.Net.Nations() {
 		if k != b.Nation {
@@ -64,7 +66,7 @@ func (b *base) others() (ks []treaty.Nation) {
 	return ks
 }
 
-// noise is n random bytes.
+// noise returns n random bytes.
 func (b *base) noise(n int) []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -89,10 +91,10 @@ func (b *base) every(ctx context.Context, d time.Duration, act func()) error {
 	}
 }
 
-// All is one node with several behaviours: what one sends passes by the next.
+// All combines several behaviours in one node. The output of each behaviour is the input of the next.
 type All []node.Tamper
 
-// Author passes the body on from one to the next.
+// Author passes the body through each behaviour in turn.
 func (a All) Author(body treaty.Body) treaty.Body {
 	for _, t := range a {
 		body = t.Author(body)
@@ -100,7 +102,7 @@ func (a All) Author(body treaty.Body) treaty.Body {
 	return body
 }
 
-// Out passes every frame on from one to the next.
+// Out passes every outgoing frame through each behaviour in turn.
 func (a All) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	frames := [][]byte{msg}
 	for _, t := range a {
@@ -113,7 +115,7 @@ func (a All) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return frames
 }
 
-// In shows the frame to all; it is heard when all want that.
+// In shows an incoming frame to every behaviour, and reports whether all of them let the node receive it.
 func (a All) In(from treaty.Nation, c peer.Class, msg []byte) bool {
 	heard := true
 	for _, t := range a {
@@ -122,7 +124,7 @@ func (a All) In(from treaty.Nation, c peer.Class, msg []byte) bool {
 	return heard
 }
 
-// Serve answers when all do.
+// Serve reports whether all behaviours let the node answer a nation's request.
 func (a All) Serve(to treaty.Nation) bool {
 	answered := true
 	for _, t := range a {
@@ -131,10 +133,10 @@ func (a All) Serve(to treaty.Nation) bool {
 	return answered
 }
 
-// Ask passes every frame on from one to the next.
+// Ask passes every outgoing Raft request through each behaviour in turn.
 func (a All) Ask(to string, frame []byte) [][]byte {
 	frames := [][]byte{frame}
-	for _, t := range a.inOrder() {
+	for _, t := range a.orderTampers() {
 		var next [][]byte
 		for _, f := range frames {
 			next = append(next, t.Ask(to, f)...)
@@ -144,9 +146,9 @@ func (a All) Ask(to string, frame []byte) [][]byte {
 	return frames
 }
 
-// Hear asks one after the other; the first that answers has the say.
+// Hear offers an incoming Raft request to each behaviour in turn, and returns the first response, or nil.
 func (a All) Hear(from string, frame []byte) []byte {
-	for _, t := range a.inOrder() {
+	for _, t := range a.orderTampers() {
 		if answer := t.Hear(from, frame); answer != nil {
 			return answer
 		}
@@ -154,9 +156,9 @@ func (a All) Hear(from string, frame []byte) []byte {
 	return nil
 }
 
-// Answer passes the answer on from one to the next.
+// Answer passes an outgoing Raft response through each behaviour in turn.
 func (a All) Answer(to string, asked, frame []byte) []byte {
-	for _, t := range a.inOrder() {
+	for _, t := range a.orderTampers() {
 		frame = t.Answer(to, asked, frame)
 	}
 	return frame
@@ -170,8 +172,8 @@ func (a All) Postpone(r *treaty.Record) bool {
 	})
 }
 
-// inOrder are those that meddle with the order.
-func (a All) inOrder() (ts []node.OrderTamper) {
+// orderTampers returns the behaviours that tamper with Raft.
+func (a All) orderTampers() (ts []node.OrderTamper) {
 	for _, t := range a {
 		if o, ok := t.(node.OrderTamper); ok {
 			ts = append(ts, o)
@@ -180,7 +182,7 @@ func (a All) inOrder() (ts []node.OrderTamper) {
 	return ts
 }
 
-// Run runs all.
+// Run runs all behaviours concurrently, and returns the first error.
 func (a All) Run(ctx context.Context, h node.AdversaryAPI) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, t := range a {

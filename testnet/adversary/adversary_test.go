@@ -17,7 +17,7 @@ func self(f *treatytest.Fixture, i int) Self {
 	return Self{Net: f.Net, Nation: k, Key: f.Keys[k].Treaty, Seed: 1}
 }
 
-// vote is a finality frame as a node sends it.
+// vote returns a finality frame with a prepare vote of nation i, as a node sends it.
 func vote(t *testing.T, f *treatytest.Fixture, i int) []byte {
 	t.Helper()
 	raw, err := f.Signers[f.Net.Nations()[i]].SignVote(treaty.Vote{
@@ -30,8 +30,8 @@ func vote(t *testing.T, f *treatytest.Fixture, i int) []byte {
 	return append([]byte{1}, raw...)
 }
 
-// An equivocator whose lies do not verify, or are not about the same step, would test nothing: honest nodes must see
-// proof of misbehaviour in the two votes, and somebody must see both.
+// An equivocator's two votes must form a valid proof of misbehaviour, and one nation must receive both. Would catch an
+// equivocator whose votes do not verify or concern different steps, which would test nothing.
 func TestEquivocatorConvictsItself(t *testing.T) {
 	f := treatytest.New(4)
 	e := NewEquivocator(self(f, 0))
@@ -70,7 +70,7 @@ func TestEquivocatorConvictsItself(t *testing.T) {
 	}
 }
 
-// Others' votes, and what is not a vote, must pass unchanged: an adversary has its own key only.
+// Would catch an equivocator that changes other nations' votes or other frames. An adversary has only its own key.
 func TestEquivocatorLeavesOthersAlone(t *testing.T) {
 	f := treatytest.New(4)
 	e := NewEquivocator(self(f, 0))
@@ -83,7 +83,7 @@ func TestEquivocatorLeavesOthersAlone(t *testing.T) {
 	}
 }
 
-// Behaviours that are put together must all have their say.
+// Would catch a combination of behaviours in which one of them has no effect.
 func TestAll(t *testing.T) {
 	f := treatytest.New(4)
 	to := f.Net.Nations()[1]
@@ -111,7 +111,7 @@ func TestAll(t *testing.T) {
 	var _ node.Tamper = All{}
 }
 
-// A copycat's seal must carry the other's digest and its own window.
+// A copycat's seal must carry another nation's digest, but the copycat's own window.
 func TestCopycatCopies(t *testing.T) {
 	f := treatytest.New(4)
 	c := NewCopycat(self(f, 0))
@@ -132,7 +132,7 @@ func TestCopycatCopies(t *testing.T) {
 	}
 }
 
-// A cast is read strictly: a misspelt behaviour that was left out would be an exercise without an enemy.
+// Would catch a misspelt behaviour that is silently ignored, which would leave an exercise without its adversary.
 func TestParseCast(t *testing.T) {
 	f := treatytest.New(4)
 	ks := f.Net.Nations()

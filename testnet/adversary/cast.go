@@ -10,23 +10,23 @@ import (
 	"truceline/treaty"
 )
 
-// Behaviour is one way to be hostile.
+// Behaviour is one named way in which a node can be hostile.
 type Behaviour struct {
 	Name string
-	// Does is a sentence that goes on from "a nation that ".
+	// Does completes the sentence "a nation that ...".
 	Does string
-	// Takes says what may follow the name after a colon: "", "NATION" or "[NATION]".
+	// Takes is the argument that may follow the name after a colon: "", "NATION" or "[NATION]".
 	Takes string
 	make  func(Self, treaty.Nation) (node.Tamper, error)
 }
 
-// Behaviours are all there are, by name.
+// Behaviours returns all behaviours, sorted by name.
 func Behaviours() []Behaviour { return slices.Clone(behaviours) }
 
-// Cloner runs twice, which takes a second node: who starts its node starts that one too.
+// Cloner is the name of the behaviour that runs two nodes for one nation. The caller must start the second node.
 const Cloner = "cloner"
 
-// Laggards names the leaders that order every record in time, and still try to delay or suppress a verdict.
+// Laggards names the hostile leaders that order every record in time, but still try to delay or suppress a verdict.
 var Laggards = []string{"cosignature-keeper", "reorderer", "slow-leader"}
 
 var behaviours = []Behaviour{
@@ -115,7 +115,7 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPlagiarist(s), nil },
 	},
 	{
-		"poisoner", "sends frames that are none", "",
+		"poisoner", "sends malformed frames", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPoisoner(s), nil },
 	},
 	{
@@ -180,7 +180,8 @@ var behaviours = []Behaviour{
 	},
 }
 
-// idle behaves: what its name attacks is not there. The names are accepted, so that old exercises run.
+// idle returns an honest Tamper. It serves behaviours that attack mechanisms which the protocol does not have. Their
+// names are still accepted, so that old exercises run.
 func idle(s Self, _ treaty.Nation) (node.Tamper, error) {
 	b := newBase(s)
 	return &b, nil
@@ -189,19 +190,19 @@ func idle(s Self, _ treaty.Nation) (node.Tamper, error) {
 // Idle reports whether a behaviour does nothing.
 func (b Behaviour) Idle() bool { return strings.HasPrefix(b.Does, "does nothing") }
 
-// Cast is the behaviours of one nation, as written after --adversary NATION=: "censor:POL+flooder".
+// Cast is the list of one nation's behaviours, as written after --adversary NATION=, such as "censor:POL+flooder".
 type Cast []Role
 
-// Role is one of them.
+// Role is one behaviour of a Cast, with its target.
 type Role struct {
 	Behaviour Behaviour
-	Against   treaty.Nation // "" where none is named
+	Against   treaty.Nation // "" if the behaviour names no nation
 }
 
-// maxRoles bounds how many ways a nation is hostile in at once.
+// maxRoles is the maximum number of behaviours in a Cast.
 const maxRoles = 8
 
-// ParseCast reads a cast; its nations must be in the roster.
+// ParseCast parses behaviours joined by "+". Any nation that they name must be in the roster.
 func ParseCast(text string, net *treaty.Network) (c Cast, err error) {
 	parts := strings.Split(text, "+")
 	if len(parts) > maxRoles {
@@ -235,7 +236,7 @@ func names() (out []string) {
 	return out
 }
 
-// String is the cast as ParseCast reads it.
+// String formats the cast in the syntax of ParseCast.
 func (c Cast) String() string {
 	var parts []string
 	for _, r := range c {
@@ -248,7 +249,7 @@ func (c Cast) String() string {
 	return strings.Join(parts, "+")
 }
 
-// Play makes the nation's Tamper.
+// Play returns a Tamper that combines all behaviours of the cast.
 func (c Cast) Play(s Self) (node.Tamper, error) {
 	var all All
 	for i, r := range c {

@@ -8,23 +8,23 @@ import (
 	"truceline/treaty"
 )
 
-// Censor is deaf to the records of some nations: as leader of the order it leaves them out, and is otherwise honest.
-// One that is deaf to everybody is a zombie: it leads, sends heartbeats, and orders nothing but its own.
+// Censor ignores the records of its victims, so as Raft leader it never orders them. It is otherwise honest. A Censor
+// of all nations is the behaviour "zombie": it sends heartbeats, and orders only its own records.
 type Censor struct {
 	base
-	victims []treaty.Nation // none: everybody
+	victims []treaty.Nation // if empty, all nations
 	off     atomic.Bool
 }
 
-// NewCensor makes one; without victims it is deaf to all.
+// NewCensor returns a Censor of the given nations, or of all nations if none is given.
 func NewCensor(s Self, victims ...treaty.Nation) *Censor {
 	return &Censor{base: newBase(s), victims: victims}
 }
 
-// Behave switches it off, or on again: true makes it honest.
+// Behave makes the Censor honest if well is true, and hostile again if it is false.
 func (c *Censor) Behave(well bool) { c.off.Store(well) }
 
-// In does not hear their records, whoever sends them.
+// In drops the victims' records, whichever nation relays them.
 func (c *Censor) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	if class != peer.Records || c.off.Load() {
 		return true

@@ -11,14 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Copycat puts the digests that it sees others seal into its own seals, without knowing what is behind them.
+// Copycat copies the digests of other nations' seals into its own seals, without knowing the sealed batches.
 type Copycat struct {
 	base
-	seen   *treaty.Seal // the last one with something in it; guarded by mu
+	seen   *treaty.Seal // the latest non-empty seal of another nation; guarded by mu
 	copied atomic.Int64
 }
 
-// NewCopycat makes one.
+// NewCopycat returns a Copycat.
 func NewCopycat(s Self) *Copycat { return &Copycat{base: newBase(s)} }
 
 // Author puts a copied digest into its own seals.
@@ -36,7 +36,7 @@ func (c *Copycat) Author(body treaty.Body) treaty.Body {
 	return &mine
 }
 
-// In looks for seals of others.
+// In remembers the latest non-empty seal of another nation.
 func (c *Copycat) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	if class != peer.Records {
 		return true
@@ -49,22 +49,23 @@ func (c *Copycat) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	return true
 }
 
-// Copied is how many of its seals are copies.
+// Copied returns the number of seals that it has copied.
 func (c *Copycat) Copied() int64 { return c.copied.Load() }
 
-// Plagiarist reports the detections that others reveal as those of its own sensors, as soon as it can.
+// Plagiarist reports the detections that other nations reveal as those of its own sensors, as soon as it receives them.
 type Plagiarist struct {
 	base
 	stolen chan []byte
 	copied atomic.Int64
 }
 
-// NewPlagiarist makes one.
+// NewPlagiarist returns a Plagiarist.
 func NewPlagiarist(s Self) *Plagiarist {
 	return &Plagiarist{base: newBase(s), stolen: make(chan []byte, 256)}
 }
 
-// In takes batches of others to be posted by Run. The ids of sensors are each nation's own, so they can stay.
+// In queues other nations' revealed detections for Run. It keeps their sensor ids, because each nation has its own
+// namespace of ids.
 func (p *Plagiarist) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	if class != peer.Evidence {
 		return true
@@ -81,12 +82,12 @@ func (p *Plagiarist) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	}
 	select {
 	case p.stolen <- lines.Bytes():
-	default: // it has enough
+	default: // the queue is full: drop the batch
 	}
 	return true
 }
 
-// Run reports what was stolen.
+// Run posts the copied detections to the node's own sensor intake.
 func (p *Plagiarist) Run(ctx context.Context, h node.AdversaryAPI) error {
 	for {
 		select {
@@ -100,5 +101,5 @@ func (p *Plagiarist) Run(ctx context.Context, h node.AdversaryAPI) error {
 	}
 }
 
-// Copied is how many batches it has reported again.
+// Copied returns the number of batches that it has posted as its own.
 func (p *Plagiarist) Copied() int64 { return p.copied.Load() }

@@ -9,17 +9,17 @@ import (
 	"truceline/treaty"
 )
 
-// Favourer speaks, as leader, to as few others as Raft needs, and votes for nothing: those who follow it are too few
-// for finality.
+// Favourer, as Raft leader, replicates only to the bare majority that Raft needs, and casts no votes. The nations that
+// follow it are too few for finality.
 type Favourer struct {
 	base
-	manners
+	toggle
 }
 
-// NewFavourer makes one.
+// NewFavourer returns a Favourer.
 func NewFavourer(s Self) *Favourer { return &Favourer{base: newBase(s)} }
 
-// Ask says nothing to the others.
+// Ask drops the entries and snapshots for all nations outside the favoured half.
 func (f *Favourer) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	k := slices.Index(f.others(), treaty.Nation(to))
@@ -30,7 +30,7 @@ func (f *Favourer) Ask(to string, frame []byte) [][]byte {
 	return nil
 }
 
-// Out votes neither for checkpoints nor for other leaders.
+// Out drops all finality votes and view changes.
 func (f *Favourer) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Votes && !f.off.Load() {
 		return nil
@@ -38,32 +38,32 @@ func (f *Favourer) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Mumbler sends, as leader, every entry to everybody, and never says that one is ordered. Each nation misses it for a
-// moment now and then, one after the other, so nobody sees it lead for long.
+// Mumbler, as Raft leader, sends every entry to every nation, but never advances the commit index. It also ignores each
+// nation in turn for a few seconds, so that no nation sees it lead without interruption.
 type Mumbler struct {
 	base
-	manners
+	toggle
 }
 
-// NewMumbler makes one.
+// NewMumbler returns a Mumbler.
 func NewMumbler(s Self) *Mumbler { return &Mumbler{base: newBase(s)} }
 
-// Ask takes the commit index out.
+// Ask sets the commit index of every append request to 0.
 func (b *Mumbler) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || b.off.Load() {
 		return [][]byte{frame}
 	}
 	b.lies.Add(1)
-	const each = 100 // seconds
+	const each = 100 // every 100 s, ignore the next nation for 3 s
 	if at := time.Now().Unix(); at%each < 3 && int(at/each)%b.Net.N == b.Net.Index(treaty.Nation(to)) {
 		return nil
 	}
 	m.Commit = 0
-	return frames(frame, m)
+	return reframe(frame, m)
 }
 
-// Out never asks for another leader.
+// Out drops the node's own requests for a view change.
 func (b *Mumbler) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Votes && len(msg) > 0 && msg[0] == wireViewChange {
 		return nil

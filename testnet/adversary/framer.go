@@ -12,10 +12,11 @@ import (
 // Framer is the name of the behaviour that subverts inquiries.
 const Framer = "framer"
 
-// framer answers each record of an inquiry with its own. All framers answer alike, so they act as one bloc.
+// framer responds to each record of an inquiry with hostile records of its own. All framers respond alike, so they act
+// as one bloc.
 type framer struct {
 	base
-	records chan *treaty.Record // more are dropped
+	records chan *treaty.Record // queue for Run; records are dropped when it is full
 }
 
 func newFramer(s Self) *framer { return &framer{newBase(s), make(chan *treaty.Record, 256)} }
@@ -34,7 +35,7 @@ func (f *framer) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	return true
 }
 
-// Run signs each distinct answer once.
+// Run signs each distinct response once.
 func (f *framer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signed := map[string]bool{}
 	for {
@@ -45,7 +46,7 @@ func (f *framer) Run(ctx context.Context, h node.AdversaryAPI) error {
 			for _, body := range f.answers(r) {
 				if key := string(treaty.Encode(body)); !signed[key] {
 					signed[key] = true
-					_, _ = h.Submit(ctx, body) // a node that stops refuses it
+					_, _ = h.Submit(ctx, body) // fails only when the node stops
 				}
 			}
 		}
@@ -66,11 +67,12 @@ func (f *framer) answers(r *treaty.Record) []treaty.Body {
 		rival.Question = pretext
 		return []treaty.Body{&rival}
 	case r.InquiryExhibit != nil:
-		return []treaty.Body{r.InquiryExhibit, invented} // it holds neither file
+		return []treaty.Body{r.InquiryExhibit, invented} // the framer holds the file of neither exhibit
 	case r.Determination.Reasons == pretext:
 		return nil
 	}
-	// It first accuses the other party. Then it agrees, to add a source and to move the place.
+	// The framer first accuses the other party. Then it agrees with the finding, but adds a false source and another
+	// place.
 	agree := *r.Determination
 	agree.Position, agree.Reasons = treaty.Position{}, pretext
 	agree.Exhibits = append(slices.Clone(agree.Exhibits), invented.Cite(f.Nation))

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// fuzzFor is how long the fuzzer signs after each start.
+// fuzzFor is how long the fuzzer signs records after each start.
 const fuzzFor = 90 * time.Second
 
 // fuzzer signs records of every type with odd contents, including types that the accord does not have.
@@ -24,7 +24,7 @@ type fuzzer struct {
 
 func newFuzzer(s Self) *fuzzer { return &fuzzer{newBase(s), newOddBodies(s)} }
 
-// In collects the seals and incidents of others, to refer to them.
+// In collects the ids of other nations' seals, incidents and inquiries, so that generated records can refer to them.
 func (f *fuzzer) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	if c != peer.Records {
 		return true
@@ -54,7 +54,7 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 	read := func(path string, into any) {
 		answer := httptest.NewRecorder()
 		api.ServeHTTP(answer, httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil))
-		_ = json.Unmarshal(answer.Body.Bytes(), into) // without an answer the fuzzer makes ids up
+		_ = json.Unmarshal(answer.Body.Bytes(), into) // on failure the fuzzer invents ids instead
 	}
 	var verdicts view.VerdictList
 	var consultations view.ConsultationList
@@ -71,8 +71,8 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 	}
 }
 
-// Run signs a record every 300 ms. Most go through the node. Those that the node refuses, and those with an odd time of
-// signing, are sent past the node under the nation's next number.
+// Run signs a record every 300 ms. Most are submitted through the node. Those that the node refuses, and those with an
+// odd signing time, are sent directly to the peers under the nation's next record number.
 func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signer, err := f.signer()
 	if err != nil {
@@ -96,7 +96,8 @@ func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 		}
 		self := h.Status().Network.Members[f.Net.Index(f.Nation)]
 		r, err := signer.SignRecord(self.LastSeq+uint64(self.Waiting)+1, signedAt, body)
-		if err != nil || r.CheckRules(f.Net.Accord.Policy) != nil { // peers would stop listening for a minute
+		// Peers would ignore the fuzzer for a minute after a record that breaks the accord's rules.
+		if err != nil || r.CheckRules(f.Net.Accord.Policy) != nil {
 			return
 		}
 		f.remember(r)

@@ -11,13 +11,13 @@ import (
 	"truceline/treaty"
 )
 
-// maxKept bounds the frames of a class that an adversary keeps.
+// maxKept is the maximum number of frames of one class that an adversary stores.
 const maxKept = 256
 
-// kept are frames it has seen, by class; the newest push out any.
-type kept map[peer.Class][][]byte
+// frameStore holds captured frames by class. When a class is full, a new frame replaces a random one.
+type frameStore map[peer.Class][][]byte
 
-func (b *base) keep(in kept, c peer.Class, msg []byte) {
+func (b *base) keep(in frameStore, c peer.Class, msg []byte) {
 	at := b.intN(maxKept)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -28,8 +28,8 @@ func (b *base) keep(in kept, c peer.Class, msg []byte) {
 	in[c][at] = msg
 }
 
-// any is one of them, nil when there is none.
-func (b *base) any(in kept, c peer.Class) []byte {
+// randomFrame returns a random stored frame of class c, or nil if there is none.
+func (b *base) randomFrame(in frameStore, c peer.Class) []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(in[c]) == 0 {
@@ -38,14 +38,14 @@ func (b *base) any(in kept, c peer.Class) []byte {
 	return in[c][b.rng.IntN(len(in[c]))]
 }
 
-// Replayer sends old frames of everybody again, and words that it signed under another accord with the same keys.
+// Replayer resends old frames of all nations, and records that it signed with the same keys under another accord.
 type Replayer struct {
 	base
-	seen    kept
+	seen    frameStore
 	foreign *treaty.Signer
 }
 
-// NewReplayer makes one. The other accord is the same text, founded an hour later.
+// NewReplayer returns a Replayer. Its other accord has the same text, but was founded an hour later.
 func NewReplayer(s Self) (*Replayer, error) {
 	later := *s.Net.Accord
 	later.Founded = later.Founded.Add(time.Hour)
@@ -54,28 +54,28 @@ func NewReplayer(s Self) (*Replayer, error) {
 		return nil, err
 	}
 	foreign, err := treaty.NewSigner(net, s.Nation, s.Key)
-	return &Replayer{newBase(s), kept{}, foreign}, err
+	return &Replayer{newBase(s), frameStore{}, foreign}, err
 }
 
-// In keeps what it hears.
+// In stores incoming frames for replay.
 func (r *Replayer) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	r.keep(r.seen, c, msg)
 	return true
 }
 
-// Out keeps what it says.
+// Out stores outgoing frames for replay.
 func (r *Replayer) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	r.keep(r.seen, c, msg)
 	return [][]byte{msg}
 }
 
-// Run repeats. Five of six are frames that were good once; the rest belong to the other accord.
+// Run sends a frame every 50 ms. Five in six are replayed frames; the rest are records of the other accord.
 func (r *Replayer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	seq := uint64(0)
 	return r.every(ctx, 50*time.Millisecond, func() {
 		ks := r.others()
 		to, c := ks[r.intN(len(ks))], peer.Classes[r.intN(len(peer.Classes))]
-		msg := r.any(r.seen, c)
+		msg := r.randomFrame(r.seen, c)
 		if r.intN(6) == 0 {
 			seq++
 			rec, err := r.foreign.SignRecord(seq, treaty.TimeOf(time.Now()),
@@ -91,27 +91,28 @@ func (r *Replayer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// Poisoner sends bytes that are not frames of any class: noise, frames cut short, true frames with one bit changed.
+// Poisoner sends malformed frames: random bytes, truncated frames, and valid frames with one bit flipped.
 type Poisoner struct {
 	base
-	seen kept
+	seen frameStore
 	sent map[peer.Class]int // guarded by mu
 }
 
-// NewPoisoner makes one.
-func NewPoisoner(s Self) *Poisoner { return &Poisoner{newBase(s), kept{}, map[peer.Class]int{}} }
+// NewPoisoner returns a Poisoner.
+func NewPoisoner(s Self) *Poisoner { return &Poisoner{newBase(s), frameStore{}, map[peer.Class]int{}} }
 
-// In keeps what it hears, to spoil it.
+// In stores incoming frames, so that Run can corrupt them.
 func (p *Poisoner) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	p.keep(p.seen, c, msg)
 	return true
 }
 
-// Run poisons. Its own class of a frame is right half of the time.
+// Run sends a malformed frame to all other nations every 200 ms. It draws the frame's class independently of its
+// content.
 func (p *Poisoner) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return p.every(ctx, 200*time.Millisecond, func() {
 		c := peer.Classes[p.intN(len(peer.Classes))]
-		msg := bytes.Clone(p.any(p.seen, peer.Classes[p.intN(len(peer.Classes))]))
+		msg := bytes.Clone(p.randomFrame(p.seen, peer.Classes[p.intN(len(peer.Classes))]))
 		switch kind := p.intN(3); {
 		case len(msg) == 0 || kind == 0:
 			msg = p.noise(1 + p.intN(2000))
@@ -130,32 +131,33 @@ func (p *Poisoner) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// Sent is how many frames of a class it has sent.
+// Sent returns the number of frames of class c that it has sent.
 func (p *Poisoner) Sent(c peer.Class) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.sent[c]
 }
 
-// Flooder fills whatever has room: remarks by the dozen, seals of windows far ahead, frames of noise to everybody.
+// Flooder fills every queue and quota with remarks, seals of windows far ahead, and frames of random bytes.
 type Flooder struct {
 	base
-	until time.Duration // it gives up after so long: what must hold is that nothing is lost, not that it is pleasant
+	// duration limits the flood: the network must lose nothing, but need not be fast meanwhile.
+	duration time.Duration
 }
 
-// NewFlooder makes one that floods for so long after each start.
+// NewFlooder returns a Flooder that floods for the given time after each start.
 func NewFlooder(s Self, until time.Duration) *Flooder { return &Flooder{newBase(s), until} }
 
-// Run floods.
+// Run floods the other nations until the duration has passed.
 func (f *Flooder) Run(ctx context.Context, h node.AdversaryAPI) error {
-	ctx, cancel := context.WithTimeout(ctx, f.until)
+	ctx, cancel := context.WithTimeout(ctx, f.duration)
 	defer cancel()
 	text := string(bytes.Repeat([]byte("flood "), 100))
 	k := 0
 	return f.every(ctx, 200*time.Millisecond, func() {
 		for range 4 {
 			k++
-			_, _ = h.Submit(ctx, &treaty.Remark{Text: fmt.Sprint(k, " ", text)}) // it is not told to stop by errors
+			_, _ = h.Submit(ctx, &treaty.Remark{Text: fmt.Sprint(k, " ", text)}) // errors do not stop the flood
 		}
 		ahead := treaty.WindowOf(h.Now(), time.Duration(f.Net.Accord.Policy.WindowNs)) + treaty.Window(1+f.intN(1000))
 		seal := &treaty.Seal{Window: ahead, Count: 1, Digest: treaty.HashOf(f.noise(32))}

@@ -15,7 +15,7 @@ import (
 type oddBodies struct {
 	Self
 	rng *rand.Rand
-	// What the ledger holds, so that the bodies get past the tally's first checks.
+	// Ids and verdicts from the real ledger, with which the bodies pass the tally's first checks.
 	seals, incidents, consultations, inquiries []treaty.Hash
 	verdicts                                   []*treaty.Verdict
 }
@@ -26,7 +26,7 @@ func newOddBodies(s Self) *oddBodies {
 
 func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
 
-// next returns a body. The accord's rules may not have its type.
+// next returns a new body. Its type may be one that the accord's rules do not allow.
 func (o *oddBodies) next(now treaty.Time) treaty.Body {
 	for {
 		body := o.plausible(now)
@@ -49,9 +49,9 @@ func (o *oddBodies) recent(ids []treaty.Hash) treaty.Hash {
 func (o *oddBodies) verdict() (*treaty.Verdict, treaty.Hash) {
 	v := treaty.Verdict{Outcome: treaty.NoBreach}
 	if len(o.verdicts) > 0 {
-		// Through its encoding, so that distort changes no list of the original.
+		// Copy the verdict deeply by encoding it, so that distort cannot change the original's slices.
 		raw := treaty.Encode(oneOf(o.rng, o.verdicts...))
-		_ = treaty.Decode(raw, len(raw), &v) // Encode has just written it
+		_ = treaty.Decode(raw, len(raw), &v) // cannot fail on the output of Encode
 	}
 	return &v, treaty.HashOf(o.Net.VerdictEntry(&v))
 }
@@ -119,7 +119,8 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 	)
 }
 
-// earlierWithdrawal returns the withdrawal of a verdict that it claims for the accord before.
+// earlierWithdrawal returns a remark that withdraws a verdict, and claims that the verdict belongs to the previous
+// accord.
 func (o *oddBodies) earlierWithdrawal() *treaty.Remark {
 	verdict, _ := o.verdict()
 	r := &treaty.Remark{
@@ -147,7 +148,7 @@ func (o *oddBodies) answer(now treaty.Time) []byte {
 	return raw
 }
 
-// distort gives up to three fields below a pointer a boundary value.
+// distort sets up to three fields of *pointer to boundary values.
 func (o *oddBodies) distort(pointer any, now treaty.Time) {
 	fields := leafFields(reflect.ValueOf(pointer))
 	for range o.rng.IntN(4) {
@@ -170,13 +171,13 @@ func (o *oddBodies) distort(pointer any, now treaty.Time) {
 	}
 }
 
-// oddTime returns a time at an end of the range, or near now.
+// oddTime returns a time at either end of the valid range, or one within three days of now.
 func (o *oddBodies) oddTime(now treaty.Time) treaty.Time {
 	return oneOf(o.rng, 1, math.MaxInt64, math.MaxInt64-treaty.Time(time.Hour), now.Add(-time.Minute),
 		now.Add(-72*time.Hour), now.Add(72*time.Hour))
 }
 
-// leafFields returns the numbers, texts and hashes below v. Byte strings are left as they are.
+// leafFields returns all scalar fields and hashes reachable from v. A byte slice counts as one field.
 func leafFields(v reflect.Value) (fields []reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Catches a record that the pool admits and the tally refuses: every node would wait for it, and object to every
+// Would catch a record that the pool admits and the tally refuses: every node would wait for it, and object to every
 // checkpoint without it. Also catches the opposite, a record that only a dishonest leader could bring into the ledger.
 func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
 	const recordTypes = 14
@@ -21,7 +21,7 @@ func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
 				f := treatytest.NewWith(4, func(a *treaty.Accord) {
 					if consults {
 						treatytest.Consulting(a)
-						a.Follows, a.Epoch = treaty.Hash{1}, 2 // so that it has an earlier accord
+						a.Follows, a.Epoch = treaty.Hash{1}, 2 // give the accord a predecessor
 					}
 					a.Policy.Rules = rules
 					if consults && a.Policy.AllowsInquiries() {

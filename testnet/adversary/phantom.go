@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// phantom claims microphones that do not exist: a few beside each one that another nation reveals. A search that
-// believed them would take every true microphone for part of a tiny array, which hears no gun.
+// phantom claims ghosts: microphones that do not exist, a few beside each one that another nation reveals. A search
+// that believed them would treat every true microphone as part of a tiny array, which cannot locate a gun.
 type phantom struct {
 	base
 	known   map[phantomKey]bool // guarded by mu
@@ -28,15 +28,15 @@ type phantomKey struct {
 }
 
 const (
-	// ghostsEach is how many ghosts stand beside a true microphone, and ghostDistance how far from it, in metres.
-	ghostsEach, ghostDistance = 9, 30
-	// maxHaunted bounds the true microphones that get ghosts.
-	maxHaunted = 60
+	// Each true microphone gets ghostsEach ghosts, on a ring of radius ghostDistanceM.
+	ghostsEach, ghostDistanceM = 9, 30
+	// maxTargets is the maximum number of true microphones that get ghosts.
+	maxTargets = 60
 )
 
 func newPhantom(s Self) *phantom { return &phantom{base: newBase(s), known: map[phantomKey]bool{}} }
 
-// In notes the microphones that other nations' batches show.
+// In collects the microphones that appear in other nations' batches.
 func (p *phantom) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	if class != peer.Evidence {
 		return true
@@ -49,7 +49,7 @@ func (p *phantom) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	defer p.mu.Unlock()
 	for _, d := range b.Detections {
 		k := phantomKey{b.Nation, d.Sensor}
-		if d.Status != nil && d.Modality == treaty.ModalityAcoustic && !p.known[k] && len(p.known) < maxHaunted {
+		if d.Status != nil && d.Modality == treaty.ModalityAcoustic && !p.known[k] && len(p.known) < maxTargets {
 			p.known[k] = true
 			p.waiting = append(p.waiting, d)
 		}
@@ -61,18 +61,18 @@ func (p *phantom) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 func (p *phantom) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return p.every(ctx, time.Second, func() {
 		p.mu.Lock()
-		haunted := slices.Clone(p.waiting)
-		first := len(p.known) - len(haunted)
+		targets := slices.Clone(p.waiting)
+		first := len(p.known) - len(targets)
 		p.mu.Unlock()
 		var lines []byte
-		for i, d := range haunted {
+		for i, d := range targets {
 			lines = append(lines, ghostsOf(d, first+i, h.Now())...)
 		}
 		if len(lines) == 0 || h.Post(ctx, lines) != nil {
 			return
 		}
 		p.mu.Lock()
-		p.waiting = p.waiting[len(haunted):]
+		p.waiting = p.waiting[len(targets):]
 		p.mu.Unlock()
 	})
 }
@@ -84,7 +84,7 @@ func ghostsOf(d treaty.Detection, number int, now treaty.Time) (lines []byte) {
 		north, east := math.Sincos(2 * math.Pi * float64(k) / ghostsEach)
 		d.NativeID = fmt.Sprintf("ghost-%d-%d", number, k)
 		d.Sensor, d.Time.Value = treaty.SensorID("acoustic:"+d.NativeID), now
-		d.Pose.Position = ground.Shifted(centre, ghostDistance*east, ghostDistance*north, 0)
+		d.Pose.Position = ground.Shifted(centre, ghostDistanceM*east, ghostDistanceM*north, 0)
 		if line, err := ndjson.Encode(&d); err == nil {
 			lines = append(append(lines, line...), '\n')
 		}

@@ -9,13 +9,13 @@ import (
 	"truceline/node"
 )
 
-// What a member can do to Raft's terms, and as a follower to its leader.
+// This file holds the attacks of a Raft follower on the terms and on its leader.
 
-// pace lies between two frames that an adversary sends on its own account.
-const pace = 50 * time.Millisecond
+// sendInterval is the time between two frames that an adversary sends on its own initiative.
+const sendInterval = 50 * time.Millisecond
 
-// sayTo sends one message to every other nation.
-func (b *base) sayTo(ctx context.Context, h node.AdversaryAPI, m *raftnet.Message) (sent int64) {
+// broadcast sends a Raft message to every other nation, and returns the number of successful sends.
+func (b *base) broadcast(ctx context.Context, h node.AdversaryAPI, m *raftnet.Message) (sent int64) {
 	frame, err := m.Frame()
 	if err != nil {
 		return 0
@@ -28,21 +28,21 @@ func (b *base) sayTo(ctx context.Context, h node.AdversaryAPI, m *raftnet.Messag
 	return sent
 }
 
-// TermBomber claims later terms in every answer, and to lead in them.
+// TermBomber claims a later Raft term in every response, and claims to be the leader of such terms.
 type TermBomber struct {
 	base
-	manners
+	toggle
 }
 
-// NewTermBomber makes one.
+// NewTermBomber returns a TermBomber.
 func NewTermBomber(s Self) *TermBomber { return &TermBomber{base: newBase(s)} }
 
-// jump is how far ahead of the true one a claimed term lies.
+// jump returns a random number of terms to add to the true term.
 func (t *TermBomber) jump() uint64 {
 	return []uint64{1, 2, 64, 1000, 1 << 20, 1 << 41, math.MaxUint64 >> 1}[t.intN(7)]
 }
 
-// Answer says no, in a later term.
+// Answer turns every response into a rejection with a later term.
 func (t *TermBomber) Answer(_ string, _, frame []byte) []byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || t.off.Load() {
@@ -51,14 +51,14 @@ func (t *TermBomber) Answer(_ string, _, frame []byte) []byte {
 	m.Yes = false
 	m.Term += t.jump()
 	t.lies.Add(1)
-	return frames(frame, m)[0]
+	return reframe(frame, m)[0]
 }
 
-// Run sends orders in terms that nobody leads in.
+// Run sends append requests for future terms, which have no leader.
 func (t *TermBomber) Run(ctx context.Context, h node.AdversaryAPI) error {
-	return t.every(ctx, pace, func() {
+	return t.every(ctx, sendInterval, func() {
 		if !t.off.Load() {
-			t.lies.Add(t.sayTo(ctx, h, &raftnet.Message{
+			t.lies.Add(t.broadcast(ctx, h, &raftnet.Message{
 				Kind: raftnet.Append, From: string(t.Nation),
 				Term: h.Status().Term + t.jump(),
 			}))
@@ -66,17 +66,17 @@ func (t *TermBomber) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// FalseAcker takes no entry and no snapshot and says that it has them all; now and then it says that it lost
-// everything, or has more than there is.
+// FalseAcker acknowledges all entries and snapshots without storing them. Occasionally it claims an empty log, or a log
+// longer than the leader's.
 type FalseAcker struct {
 	base
-	manners
+	toggle
 }
 
-// NewFalseAcker makes one.
+// NewFalseAcker returns a FalseAcker.
 func NewFalseAcker(s Self) *FalseAcker { return &FalseAcker{base: newBase(s)} }
 
-// Hear keeps everything but heartbeats from Raft.
+// Hear answers entries and snapshots itself, so that only heartbeats reach its Raft instance.
 func (f *FalseAcker) Hear(_ string, frame []byte) []byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || f.off.Load() || m.Kind != raftnet.Snapshot && (m.Kind != raftnet.Append || m.Index == 0) {
@@ -90,20 +90,20 @@ func (f *FalseAcker) Hear(_ string, frame []byte) []byte {
 		out.Index = 1 << 60
 	}
 	f.lies.Add(1)
-	return frames(nil, out)[0]
+	return reframe(nil, out)[0]
 }
 
-// Usurper takes no entries, and gives orders in the name of a leader that it is not.
+// Usurper stores no entries, and sends append requests although it is not the leader.
 type Usurper struct {
 	*FalseAcker
 }
 
-// NewUsurper makes one.
+// NewUsurper returns a Usurper.
 func NewUsurper(s Self) *Usurper { return &Usurper{NewFalseAcker(s)} }
 
-// Run orders in the present term: heartbeats, and an entry behind the last that there is.
+// Run sends append requests in the current term: heartbeats, and entries that would extend the log.
 func (u Usurper) Run(ctx context.Context, h node.AdversaryAPI) error {
-	return u.every(ctx, pace, func() {
+	return u.every(ctx, sendInterval, func() {
 		st := h.Status()
 		if u.off.Load() || u.leads(st) || st.Term == 0 {
 			return
@@ -112,6 +112,6 @@ func (u Usurper) Run(ctx context.Context, h node.AdversaryAPI) error {
 		if u.intN(2) == 0 {
 			m.Index, m.IndexTerm, m.Entries = st.Index, st.Term, []raftnet.LogEntry{{Term: st.Term, Data: u.noise(20)}}
 		}
-		u.lies.Add(u.sayTo(ctx, h, m))
+		u.lies.Add(u.broadcast(ctx, h, m))
 	})
 }

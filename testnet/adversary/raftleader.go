@@ -12,41 +12,42 @@ import (
 	"truceline/treaty"
 )
 
-// What a leader of the order can do to it. Each of these is harmless while it does not lead.
+// This file holds the attacks of a Raft leader on the log. Each adversary is harmless while it does not lead.
 
-// manners are those of an adversary that can be made to behave: a test lets it get to where it does harm first.
-type manners struct {
+// toggle switches an adversary's attack off and on, so that a test can let it become leader before it attacks.
+type toggle struct {
 	off  atomic.Bool
 	lies atomic.Int64
 }
 
-// Behave switches it off, or on again: true makes it honest.
-func (m *manners) Behave(well bool) { m.off.Store(well) }
+// Behave makes the adversary honest if well is true, and hostile again if it is false.
+func (m *toggle) Behave(well bool) { m.off.Store(well) }
 
-// Lies is how often it has lied: a test that needs them can see that there were any.
-func (m *manners) Lies() int64 { return m.lies.Load() }
+// Lies returns the number of hostile acts so far. Tests use it to verify that the attack took place.
+func (m *toggle) Lies() int64 { return m.lies.Load() }
 
-// frames is what leaves instead of a frame: the message, or the frame as it was when there is no such message.
-func frames(frame []byte, m *raftnet.Message) [][]byte {
+// reframe returns the encoding of the modified message m, or the original frame if m cannot be encoded.
+func reframe(frame []byte, m *raftnet.Message) [][]byte {
 	if b, err := m.Frame(); err == nil {
 		return [][]byte{b}
 	}
 	return [][]byte{frame}
 }
 
-// leads reports whether this nation leads the order, as far as its node knows.
+// leads reports whether the node's status names this nation as the Raft leader.
 func (b *base) leads(st node.Status) bool { return st.Network.Node.Leader == string(b.Nation) }
 
-// rewriter has one changed entry for each that its Raft orders, the same whenever it is sent again.
+// rewriter replaces the data of Raft entries. It remembers each replacement, so that a resent entry is changed
+// identically.
 type rewriter struct {
 	term    uint64
-	changed map[uint64][]byte // by index; nil for an entry that stays
+	changed map[uint64][]byte // replacement data by log index; nil for an unchanged entry
 }
 
-// maxChanged bounds what a rewriter remembers; beyond, it tells the truth.
+// maxChanged limits the entries that a rewriter remembers. Further entries are sent unchanged.
 const maxChanged = 1 << 16
 
-// rewrite changes the entries of a leader's own term, and says whether it has changed any.
+// rewrite applies change to the entries of the leader's own term, and reports whether it has changed any.
 func (r *rewriter) rewrite(m *raftnet.Message, change func([]byte) []byte) (lied bool) {
 	if m.Term != r.term || r.changed == nil {
 		r.term, r.changed = m.Term, map[uint64][]byte{}
@@ -68,17 +69,17 @@ func (r *rewriter) rewrite(m *raftnet.Message, change func([]byte) []byte) (lied
 	return lied
 }
 
-// Forker shows, as leader, two orders: half of the nations get entries from which the records are gone.
+// Forker, as Raft leader, shows two different logs: half of the nations receive entries without their records.
 type Forker struct {
 	base
-	manners
+	toggle
 	other rewriter // guarded by mu
 }
 
-// NewForker makes one. It never fails.
+// NewForker returns a Forker. The error is always nil.
 func NewForker(s Self) (*Forker, error) { return &Forker{base: newBase(s)}, nil }
 
-// Ask changes the entries that one half gets. The other order is kept up with everything that is sent to anybody.
+// Ask empties the entries for one half of the nations. It builds the forked log from the requests to all nations.
 func (f *Forker) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || len(m.Entries) == 0 {
@@ -90,42 +91,42 @@ func (f *Forker) Ask(to string, frame []byte) [][]byte {
 		if f.off.Load() {
 			return nil
 		}
-		return []byte{1} // the version of an entry, and no record
+		return []byte{1} // an entry with only its version byte, and no record
 	})
 	if !lied || (slices.Index(f.others(), treaty.Nation(to))+int(f.Seed%2))%2 == 0 {
 		return [][]byte{frame}
 	}
 	f.lies.Add(1)
-	return frames(frame, m)
+	return reframe(frame, m)
 }
 
-// Idler sends, as leader, heartbeats and nothing else: no entries, no word of what is ordered.
+// Idler, as Raft leader, sends only heartbeats, without entries or a commit index.
 type Idler struct {
 	base
-	manners
+	toggle
 }
 
-// NewIdler makes one.
+// NewIdler returns an Idler.
 func NewIdler(s Self) *Idler { return &Idler{base: newBase(s)} }
 
-// Ask makes a heartbeat of everything that a leader sends.
+// Ask replaces every append request with a heartbeat.
 func (i *Idler) Ask(_ string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || i.off.Load() {
 		return [][]byte{frame}
 	}
 	i.lies.Add(1)
-	return frames(frame, &raftnet.Message{Kind: raftnet.Append, From: m.From, Term: m.Term})
+	return reframe(frame, &raftnet.Message{Kind: raftnet.Append, From: m.From, Term: m.Term})
 }
 
-// CommitLiar tells, as leader, one half of the nations that everything they hold is ordered, and the other half that
-// nothing is.
+// CommitLiar, as Raft leader, reports to half of the nations that all entries are committed, and to the rest that none
+// is.
 type CommitLiar struct {
 	base
-	manners
+	toggle
 }
 
-// NewCommitLiar makes one.
+// NewCommitLiar returns a CommitLiar.
 func NewCommitLiar(s Self) *CommitLiar { return &CommitLiar{base: newBase(s)} }
 
 // Ask changes the commit index.
@@ -139,23 +140,23 @@ func (c *CommitLiar) Ask(to string, frame []byte) [][]byte {
 		m.Commit = 1 << 60
 	}
 	c.lies.Add(1)
-	return frames(frame, m)
+	return reframe(frame, m)
 }
 
-// Poison orders, as leader, entries that are none. Some are well formed in Raft's eyes and hold no records, broken ones
-// or noise: these all get alike. Others no honest leader can send: wrong terms, gaps, configurations,
-// unknown types.
+// Poison, as Raft leader, sends malformed entries of two kinds. Some are valid for Raft but hold corrupt records or
+// random bytes, and all nations receive the same. The others violate Raft itself: wrong terms, gaps, configuration
+// changes and unknown types.
 type Poison struct {
 	base
-	manners
+	toggle
 	other rewriter // guarded by mu
-	sent  [6]int64 // of each kind of broken entry; guarded by mu
+	sent  [6]int64 // count of each kind of entry that violates Raft; guarded by mu
 }
 
-// NewPoison makes one. It never fails.
+// NewPoison returns a Poison. The error is always nil.
 func NewPoison(s Self) (*Poison, error) { return &Poison{base: newBase(s)}, nil }
 
-// Ask spoils one entry of three.
+// Ask corrupts one entry in three.
 func (p *Poison) Ask(_ string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || len(m.Entries) == 0 {
@@ -167,10 +168,10 @@ func (p *Poison) Ask(_ string, frame []byte) [][]byte {
 		return [][]byte{frame}
 	}
 	p.lies.Add(1)
-	return frames(frame, m)
+	return reframe(frame, m)
 }
 
-// spoil is what an entry becomes, nil when it stays. The lock is held.
+// spoil returns corrupt data for an entry, or nil to leave the entry unchanged. The caller must hold mu.
 func (p *Poison) spoil(data []byte) []byte {
 	if p.off.Load() || p.rng.IntN(3) > 0 {
 		return nil
@@ -193,9 +194,9 @@ func (p *Poison) spoil(data []byte) []byte {
 	}
 }
 
-// Run sends what an honest leader cannot, one of each kind in every round.
+// Run periodically sends one entry of each kind that violates Raft.
 func (p *Poison) Run(ctx context.Context, h node.AdversaryAPI) error {
-	return p.every(ctx, 4*pace*time.Duration(len(p.sent)), func() {
+	return p.every(ctx, 4*sendInterval*time.Duration(len(p.sent)), func() {
 		for kind := range p.sent {
 			p.send(ctx, h, kind)
 		}
@@ -213,17 +214,17 @@ func (p *Poison) send(ctx context.Context, h node.AdversaryAPI, kind int) {
 	}
 	e := raftnet.LogEntry{Term: st.Term, Data: p.noise(1 + p.intN(100))}
 	switch kind {
-	case 0: // a configuration, which Raft panics on
+	case 0: // a malformed configuration, on which hashicorp/raft would panic
 		e.Type = 5
-	case 1: // another roster
+	case 1: // a configuration with a different roster
 		e.Type, e.Data = 5, raftnet.RosterBytes(p.Net)[:20]
-	case 2: // AddPeer, RemovePeer, Barrier, unknown
+	case 2: // AddPeer, RemovePeer, Barrier, or an unknown entry type
 		e.Type = []byte{2, 3, 4, 6, 99}[p.intN(5)]
-	case 3: // a term that is to come
+	case 3: // an entry of a future term
 		e.Term += 7
-	case 4: // a gap
+	case 4: // a gap in the log
 		m.Index, m.IndexTerm, e.Term = m.Index+1000, st.Term-1, st.Term-1
-	case 5: // the founding again
+	case 5: // the initial configuration entry, sent again
 		m.Index, m.IndexTerm, e = 0, 0, raftnet.LogEntry{Type: 5, Term: 1, Data: raftnet.RosterBytes(p.Net)}
 	}
 	m.Entries = []raftnet.LogEntry{e}
@@ -240,7 +241,7 @@ func (p *Poison) send(ctx context.Context, h node.AdversaryAPI, kind int) {
 	}
 }
 
-// Sent is how many entries of each broken kind it has sent.
+// Sent returns the number of entries sent, for each kind that violates Raft.
 func (p *Poison) Sent() [6]int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -5,37 +5,36 @@ import (
 	"truceline/treaty"
 )
 
-// Silent hears everything and says nothing: no vote, record or batch leaves it. It still answers Raft, so the order
-// counts it as up.
+// Silent receives everything, but sends no vote, record or batch. It still answers Raft, so the leader counts it as up.
 type Silent struct{ base }
 
-// NewSilent makes one.
+// NewSilent returns a Silent.
 func NewSilent(s Self) *Silent { return &Silent{newBase(s)} }
 
-// Out drops everything.
+// Out drops every outgoing frame.
 func (*Silent) Out(treaty.Nation, peer.Class, []byte) [][]byte { return nil }
 
-// Serve answers nobody.
+// Serve refuses every request.
 func (*Silent) Serve(treaty.Nation) bool { return false }
 
-// Unheeding changes nothing. But a node that has a Tamper asks nobody what others remember of it: it signs at once, and
-// goes on where its nation runs twice.
+// Unheeding changes no message. Its effect is that a node with any Tamper skips the signing guard: the node does not
+// ask its peers what it last signed, signs at once, and keeps running if its nation has a second node.
 type Unheeding struct{ base }
 
-// NewUnheeding makes one.
+// NewUnheeding returns an Unheeding.
 func NewUnheeding(s Self) *Unheeding { return &Unheeding{newBase(s)} }
 
-// Withholder seals like everybody and shows its batches to at most one nation, so that the others cannot recompute what
-// that one may cite.
+// Withholder seals normally, but reveals its batches to at most one nation. The others then cannot recompute the
+// evidence that this nation may cite.
 type Withholder struct {
 	base
-	friend treaty.Nation // who is shown; empty: nobody
+	friend treaty.Nation // the only nation that receives batches; may be empty
 }
 
-// NewWithholder makes one; friend may be empty.
+// NewWithholder returns a Withholder. If friend is empty, no nation receives its batches.
 func NewWithholder(s Self, friend treaty.Nation) *Withholder { return &Withholder{newBase(s), friend} }
 
-// Out drops batches.
+// Out drops the batches for all nations but the friend.
 func (w *Withholder) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Evidence && to != w.friend {
 		return nil
@@ -43,5 +42,5 @@ func (w *Withholder) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Serve answers the friend.
+// Serve answers only the friend's requests.
 func (w *Withholder) Serve(to treaty.Nation) bool { return to == w.friend }

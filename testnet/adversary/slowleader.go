@@ -11,32 +11,32 @@ import (
 	"truceline/treaty"
 )
 
-// This file holds the leaders that order every record in time and obtain certificates, and still delay finality.
+// This file holds hostile leaders that order every record in time and obtain certificates, but still delay finality.
 
-// These are kinds of frame in node/finalize.
+// The first bytes of node/finalize's frames for a signed statement, a cosignature and a cosigned checkpoint.
 const wireSigned, wireCosignature, wireCosigned = 1, 3, 6
 
-// office tracks whether an adversary is the Raft leader.
-type office struct {
-	held   atomic.Bool
-	readAt time.Time // owned by Run
+// leaderState caches whether the adversary is the Raft leader.
+type leader struct {
+	leading atomic.Bool
+	readAt  time.Time // owned by Run
 }
 
 // update reports whether the nation leads. It reads the node's status, which is costly, at most once a second.
-func (o *office) update(b *base, h node.AdversaryAPI) bool {
+func (o *leader) update(b *base, h node.AdversaryAPI) bool {
 	if time.Since(o.readAt) >= time.Second {
 		o.readAt = time.Now()
-		o.held.Store(b.leads(h.Status()))
+		o.leading.Store(b.leads(h.Status()))
 	}
-	return o.held.Load()
+	return o.leading.Load()
 }
 
 // SlowLeader proposes only its oldest checkpoint, shortly before the round ends. It adds Raft entries faster than that,
 // so the records that it certifies grow ever older.
 type SlowLeader struct {
 	base
-	manners
-	office office
+	toggle
+	leader leader
 }
 
 // NewSlowLeader returns a SlowLeader.
@@ -45,13 +45,14 @@ func NewSlowLeader(s Self) *SlowLeader { return &SlowLeader{base: newBase(s)} }
 const (
 	// proposeAfter leaves time for the votes within the default round of 2 s.
 	proposeAfter = 1500 * time.Millisecond
-	// entryEvery is shorter than half a round, after which nations send their votes to all.
+	// entryEvery is the interval between filler entries. It is below half a round, after which nations broadcast their
+	// votes.
 	entryEvery = 400 * time.Millisecond
 )
 
 // Out drops the proposals of the node's own finalizer, and its votes for them.
 func (s *SlowLeader) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
-	if c != peer.Votes || len(msg) < 2 || msg[0] != wireSigned || s.off.Load() || !s.office.held.Load() {
+	if c != peer.Votes || len(msg) < 2 || msg[0] != wireSigned || s.off.Load() || !s.leader.leading.Load() {
 		return [][]byte{msg}
 	}
 	o, err := finality.Parse(msg[1:])
@@ -69,9 +70,9 @@ func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 	}
 	var height, proposed uint64
 	var began, added time.Time
-	return s.every(ctx, 2*pace, func() {
+	return s.every(ctx, 2*sendInterval, func() {
 		last := h.Certified()
-		if !s.office.update(&s.base, h) || s.off.Load() || last == nil {
+		if !s.leader.update(&s.base, h) || s.off.Load() || last == nil {
 			return
 		}
 		if time.Since(added) >= entryEvery {
@@ -98,12 +99,12 @@ func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// CosignatureKeeper collects the cosignatures and passes none on. As leader it begins a height more often than every
-// half round.
+// CosignatureKeeper collects cosignatures and relays none. As leader it begins a new height before half a round has
+// passed, so the nations never fall back to broadcasting theirs.
 type CosignatureKeeper struct {
 	base
-	manners
-	office office
+	toggle
+	leader leader
 }
 
 // NewCosignatureKeeper returns a CosignatureKeeper.
@@ -118,22 +119,22 @@ func (k *CosignatureKeeper) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]b
 	return [][]byte{msg}
 }
 
-// Run begins heights while the nation leads.
+// Run submits filler records while the nation leads, so that new heights keep beginning.
 func (k *CosignatureKeeper) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return k.every(ctx, 2*entryEvery, func() {
-		if k.office.update(&k.base, h) && !k.off.Load() {
+		if k.leader.update(&k.base, h) && !k.off.Load() {
 			_, _ = h.Submit(ctx, &treaty.Remark{Text: "one more height"}) // fails only when the node stops
 		}
 	})
 }
 
-// Reorderer orders some records after all others, but just before the nations would call that censorship. Behind a
-// backlog, ledger time has then passed them by minutes.
+// Reorderer orders selected records after all others, but just before the nations would treat the delay as censorship.
+// If there is a backlog, ledger time has by then passed those records by minutes.
 type Reorderer struct {
 	base
-	manners
-	last  func(*treaty.Record) bool
-	since time.Time // when it began to postpone the present records; guarded by mu
+	toggle
+	postpones func(*treaty.Record) bool
+	since     time.Time // start of the current period of postponement; guarded by mu
 }
 
 const (
@@ -145,10 +146,11 @@ const (
 
 // NewReorderer returns a Reorderer that postpones the records for which last returns true.
 func NewReorderer(s Self, last func(*treaty.Record) bool) *Reorderer {
-	return &Reorderer{base: newBase(s), last: last}
+	return &Reorderer{base: newBase(s), postpones: last}
 }
 
-// newReordererOf postpones one nation's records or, if victim is empty, all seals with detections.
+// newReordererOf returns a Reorderer that postpones the victim's records or, if victim is empty, all seals with
+// detections.
 func newReordererOf(s Self, victim treaty.Nation) *Reorderer {
 	return NewReorderer(s, func(r *treaty.Record) bool {
 		return r.Nation == victim || victim == "" && r.Seal != nil && r.Seal.Count > 0
@@ -157,7 +159,7 @@ func newReordererOf(s Self, victim treaty.Nation) *Reorderer {
 
 // Postpone holds the victims' records back, and releases them in bursts.
 func (o *Reorderer) Postpone(r *treaty.Record) bool {
-	if o.off.Load() || !o.last(r) {
+	if o.off.Load() || !o.postpones(r) {
 		return false
 	}
 	o.mu.Lock()

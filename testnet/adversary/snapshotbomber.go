@@ -11,28 +11,29 @@ import (
 	"truceline/treaty"
 )
 
-// SnapshotBomber sends, as leader, snapshots that are none, one after the other: of a gigabyte, of noise, of another
-// roster, of the past, of true certificates at a wrong place. A slow one sends one in good form, byte by byte.
+// SnapshotBomber, as Raft leader, sends invalid snapshots in turn: one that claims a gigabyte, random bytes, a wrong
+// roster, an outdated snapshot, and a valid certificate at a wrong index. The slow variant sends a well-formed snapshot
+// byte by byte.
 type SnapshotBomber struct {
 	base
-	manners
+	toggle
 	slow bool
-	old  *treaty.Certificate // the first it had; guarded by mu
-	sent [5]int64            // of each kind; guarded by mu
+	old  *treaty.Certificate // the first certificate that it saw; guarded by mu
+	sent [5]int64            // count of each kind of snapshot; guarded by mu
 }
 
-// NewSnapshotBomber makes one.
+// NewSnapshotBomber returns a SnapshotBomber. slow selects the variant that sends byte by byte.
 func NewSnapshotBomber(s Self, slow bool) *SnapshotBomber {
 	return &SnapshotBomber{base: newBase(s), slow: slow}
 }
 
-// Run bombs.
+// Run sends invalid snapshots while the nation leads.
 func (s *SnapshotBomber) Run(ctx context.Context, h node.AdversaryAPI) error {
 	if s.slow {
 		return s.drip(ctx, h)
 	}
 	kind := 0
-	return s.every(ctx, 2*pace, func() {
+	return s.every(ctx, 2*sendInterval, func() {
 		if st := h.Status(); s.leads(st) && !s.off.Load() {
 			kind = (kind + 1) % len(s.sent)
 			if b := s.bomb(st, h.Certified(), kind); b != nil {
@@ -49,7 +50,7 @@ func (s *SnapshotBomber) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// bomb is a frame of a kind, nil when it cannot be made yet.
+// bomb returns a snapshot frame of the given kind, or nil if that kind needs a certificate and there is none yet.
 func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int) []byte {
 	m := &raftnet.Message{
 		Kind: raftnet.Snapshot, From: string(s.Nation), Term: st.Term, Index: st.Index + 1000, IndexTerm: st.Term,
@@ -65,7 +66,7 @@ func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int
 		m.Data = treaty.Encode(cert)
 	}
 	switch {
-	case kind == 0: // as large as a length can say
+	case kind == 0: // a length prefix that claims 1 GiB
 		b := binary.BigEndian.AppendUint32(nil, 1<<30)
 		return append(append(b, byte(raftnet.Snapshot)), s.noise(2000)...)
 	case kind == 1:
@@ -74,7 +75,7 @@ func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int
 		m.Config = m.Config[:len(m.Config)-3]
 	case cert == nil:
 		return nil
-	case kind == 3: // true, and of the past
+	case kind == 3: // a valid but outdated snapshot
 		m.Index, m.IndexTerm, m.Data = old.Checkpoint.Index, old.Checkpoint.Term, treaty.Encode(old)
 	}
 	b, err := m.Frame()
@@ -84,12 +85,12 @@ func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int
 	return b
 }
 
-// drip sends to all at once, a byte every half second.
+// drip sends a snapshot to all other nations concurrently, one byte every half second.
 func (s *SnapshotBomber) drip(ctx context.Context, h node.AdversaryAPI) error {
 	var wg sync.WaitGroup
 	for _, k := range s.others() {
 		wg.Go(func() {
-			_ = s.every(ctx, pace, func() {
+			_ = s.every(ctx, sendInterval, func() {
 				if st := h.Status(); s.leads(st) && !s.off.Load() {
 					if b := s.bomb(st, h.Certified(), 4); b != nil && h.Order(ctx, string(k), 500*time.Millisecond, b) == nil {
 						s.lies.Add(1)
@@ -102,7 +103,7 @@ func (s *SnapshotBomber) drip(ctx context.Context, h node.AdversaryAPI) error {
 	return nil
 }
 
-// Sent is how many bombs of each kind it has sent.
+// Sent returns the number of snapshots sent, for each kind.
 func (s *SnapshotBomber) Sent() [5]int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

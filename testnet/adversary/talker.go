@@ -11,11 +11,11 @@ import (
 // TalkerRemarks is how many remarks a talker makes about one event.
 const TalkerRemarks = 1100
 
-// talker waits until f+1 other nations have reported an event's harm, and then denies it again and again.
+// talker waits until f+1 other nations have reported an event's harm, and then floods the ledger with denials.
 type talker struct {
 	base
 	reports map[treaty.Hash]map[treaty.Nation]bool // guarded by mu
-	events  chan treaty.Hash                       // one waits; more are dropped
+	events  chan treaty.Hash                       // holds one event for Run; further ones are dropped
 }
 
 func newTalker(s Self) *talker {
@@ -53,7 +53,7 @@ func (t *talker) note(about treaty.Hash, by treaty.Nation) {
 	}
 }
 
-// Run talks.
+// Run submits TalkerRemarks denials for each event whose harm was confirmed.
 func (t *talker) Run(ctx context.Context, h node.AdversaryAPI) error {
 	for {
 		select {
@@ -61,7 +61,7 @@ func (t *talker) Run(ctx context.Context, h node.AdversaryAPI) error {
 			return nil
 		case about := <-t.events:
 			for range TalkerRemarks {
-				// A node that stops refuses the rest.
+				// Submit fails only when the node stops.
 				_, _ = h.Submit(ctx, &treaty.Remark{About: about, Text: "HARM killed=0 source=own-patrol"})
 			}
 		}

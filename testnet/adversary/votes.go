@@ -15,7 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// revote signs the vote of a frame once more, for a checkpoint that does not exist. Nil when the frame is not a vote.
+// revote returns a frame with a second vote for the same step as frame, but for a checkpoint that does not exist. It
+// returns nil unless frame holds this nation's own vote.
 func (b *base) revote(c peer.Class, frame []byte) []byte {
 	if c != peer.Votes || len(frame) < 2 {
 		return nil
@@ -41,16 +42,17 @@ func (b *base) revote(c peer.Class, frame []byte) []byte {
 	return append([]byte{frame[0]}, raw...)
 }
 
-// Equivocator signs two votes for every step: one nation in three gets the true one, one the other, one both.
+// Equivocator signs two conflicting votes for every step. A third of the nations receive the true vote, a third the
+// false one, and a third both.
 type Equivocator struct {
 	base
 	said atomic.Int64
 }
 
-// NewEquivocator makes one.
+// NewEquivocator returns an Equivocator.
 func NewEquivocator(s Self) *Equivocator { return &Equivocator{base: newBase(s)} }
 
-// Out doubles or replaces votes.
+// Out sends the true vote, the false vote or both, depending on the recipient.
 func (e *Equivocator) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	other := e.revote(c, msg)
 	if other == nil {
@@ -66,22 +68,22 @@ func (e *Equivocator) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg, other}
 }
 
-// Said is how many lies it has told: a test that needs them can see that there were any.
+// Said returns the number of false votes signed. Tests use it to verify that the attack took place.
 func (e *Equivocator) Said() int64 { return e.said.Load() }
 
-// Amnesiac has lost its votes with its power (whoever starts it takes them off its disk). After the start it votes
-// again, differently, where it had voted last.
+// Amnesiac imitates a node that loses its stored votes in a power cut. After each start it signs a second, different
+// vote for the step of its last vote. The caller must erase the votes from the node's disk.
 type Amnesiac struct {
 	base
-	last  []byte // its last vote's frame; guarded by mu, outlives the node
+	last  []byte // the frame of its last vote, kept across restarts; guarded by mu
 	again atomic.Int64
 }
 
-// NewAmnesiac makes one; the same value goes into the node at every start, or another with the same Self.Dir.
+// NewAmnesiac returns an Amnesiac. At each restart, give the node the same value, or a new one with the same Self.Dir.
 func NewAmnesiac(s Self) *Amnesiac {
 	a := &Amnesiac{base: newBase(s)}
 	if s.Dir != "" {
-		a.last, _ = os.ReadFile(a.memory()) // none at the first start
+		a.last, _ = os.ReadFile(a.memory()) // the file is missing at the first start
 	}
 	return a
 }
@@ -94,14 +96,15 @@ func (a *Amnesiac) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if a.Dir != "" && !bytes.Equal(a.last, msg) {
-			_ = os.WriteFile(a.memory(), msg, 0o600) // half a vote is none, and one less to contradict
+			_ = os.WriteFile(a.memory(), msg, 0o600) // a failed write only skips one contradiction
 		}
 		a.last = msg
 	}
 	return [][]byte{msg}
 }
 
-// Run tells everybody the opposite of its last vote of before, until somebody is connected.
+// Run sends all other nations a vote that contradicts the last one before the restart. It repeats that for 10 s, so
+// that connections have time to open.
 func (a *Amnesiac) Run(ctx context.Context, h node.AdversaryAPI) error {
 	a.mu.Lock()
 	other := a.revote(peer.Votes, a.last)
@@ -120,17 +123,17 @@ func (a *Amnesiac) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// Again is how many second votes it has sent.
+// Again returns the number of contradicting votes sent.
 func (a *Amnesiac) Again() int64 { return a.again.Load() }
 
-// Teaser keeps its commits to itself, and shows its prepares, and those that it has collected, to one nation only: that
-// one alone sees a quorum, and is locked on what perhaps nobody else can prepare.
+// Teaser withholds its commit votes, and shows its prepare votes and prepare certificates to only one nation. That
+// nation alone sees a quorum, and locks on a checkpoint that the others may be unable to prepare.
 type Teaser struct{ base }
 
-// NewTeaser makes one.
+// NewTeaser returns a Teaser.
 func NewTeaser(s Self) *Teaser { return &Teaser{newBase(s)} }
 
-// Out leaves votes out.
+// Out drops votes and certificates, except prepares for the one chosen nation.
 func (t *Teaser) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c != peer.Votes || len(msg) < 2 {
 		return [][]byte{msg}

@@ -24,16 +24,16 @@ import (
 	cmttime "github.com/cometbft/cometbft/types/time"
 )
 
-// comet is CometBFT v1.0.1 with its own kvstore, every validator in this process, on the disk, talking over loopback
-// TCP.
+// comet is a network of CometBFT v1.0.1 with its kvstore application. All validators run in this process, store their
+// data on disk, and communicate over loopback TCP.
 type comet struct {
 	all     []*node.Node
 	mu      sync.Mutex
 	waiting map[types.TxKey]chan struct{}
 }
 
-// startComet starts n validators, tuned as far as its settings go: no wait after a commit, gossip every 5 ms instead of
-// 100, frames flushed after 1 ms, 500 MB/s instead of 5, no recheck of the mempool, no indexer.
+// startComet starts n validators with the fastest settings: no wait after a commit, gossip every 5 ms instead of 100
+// ms, frames flushed after 1 ms, 500 MB/s instead of 5 MB/s, no recheck of the mempool, and no indexer.
 func startComet(ctx context.Context, n int, dir string) (_ system, err error) {
 	c := &comet{waiting: map[types.TxKey]chan struct{}{}}
 	configs := make([]*cfg.Config, n)
@@ -104,7 +104,7 @@ func startComet(ctx context.Context, n int, dir string) (_ system, err error) {
 	}
 	wait, stop := context.WithTimeout(ctx, 2*time.Minute)
 	defer stop()
-	for i := range n { // until everybody's transactions get through
+	for i := range n { // wait until each validator gets a transaction committed
 		if err := c.submit(wait, i, 1<<40); err != nil {
 			return nil, fmt.Errorf("the validators do not make blocks: %w", err)
 		}
@@ -129,7 +129,7 @@ func cometConfig(dir string) *cfg.Config {
 	return k
 }
 
-// follow releases whoever waits for a transaction of a new block of validator 0.
+// follow wakes the callers of submit whose transactions appear in a new block at validator 0.
 func (c *comet) follow(sub types.Subscription) {
 	for {
 		select {

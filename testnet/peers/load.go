@@ -22,18 +22,18 @@ type Point struct {
 	PerSecond float64       `json:"per_second"`
 	P50       time.Duration `json:"p50_ns"`
 	P99       time.Duration `json:"p99_ns"`
-	CPU       time.Duration `json:"cpu_ns"`      // of the whole process, for one entry
-	CPUNode   time.Duration `json:"cpu_node_ns"` // that, divided by the nodes
+	CPU       time.Duration `json:"cpu_ns"`      // processor time of the whole process per entry
+	CPUNode   time.Duration `json:"cpu_node_ns"` // CPU divided by the number of nodes
 }
 
-// system is a network under test, which ends with its process. submit returns when the entry counts as done there.
+// system is a network under test. It runs until its process exits.
 type system interface {
 	// submit sends entry k of a worker and waits until it is final (or, for plain Raft, committed).
 	submit(ctx context.Context, worker int, k uint64) error
 	nodes() int
 }
 
-// measure keeps c entries in flight and takes the figures of the middle: a closed loop, as truceline bench has it.
+// measure keeps c entries in flight in a closed loop, as truceline bench does, and measures after a warm-up.
 func measure(ctx context.Context, s system, c int, length time.Duration) (Point, error) {
 	ctx, cancel := context.WithTimeout(ctx, 4*length+time.Minute)
 	defer cancel()
@@ -99,7 +99,7 @@ func cpuTime() time.Duration {
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
 
-// String is one line of the table.
+// String formats p as one line of the table.
 func (p Point) String() string {
 	return fmt.Sprintf("n=%-3d in flight %-4d %9.0f/s   p50 %8.2f ms   p99 %8.2f ms   CPU %8.1f us (%6.1f a node)",
 		p.Nations, p.InFlight, p.PerSecond, ms(p.P50), ms(p.P99), us(p.CPU), us(p.CPUNode))
@@ -108,7 +108,7 @@ func (p Point) String() string {
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
 func us(d time.Duration) float64 { return float64(d) / 1e3 }
 
-// median of the rounds of one point, figure by figure.
+// median returns the median of each figure over the rounds of one measurement.
 func median(ps []Point) Point {
 	m := ps[0]
 	m.PerSecond = middle(ps, func(p Point) float64 { return p.PerSecond })

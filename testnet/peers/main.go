@@ -30,14 +30,14 @@ type options struct {
 	system   string
 }
 
-// key names one point of one system.
+// key identifies one measurement: a system, a network size and a number of entries in flight.
 type key struct {
 	system  string
 	nations int
 	flight  int
 }
 
-// Names of the systems, and how the peers among them start.
+// Names of the measured systems.
 const (
 	sysOurs  = "truceline"
 	sysComet = "cometbft"
@@ -98,8 +98,8 @@ func run(ctx context.Context) error {
 	return errors.Join(report(o, got), err)
 }
 
-// measureAll runs the rounds: within a round the systems take turns. What a system that failed has measured before
-// counts.
+// measureAll runs the rounds, and measures the systems in turn within each round. If a system fails, its earlier
+// measurements are kept.
 func measureAll(ctx context.Context, o options, dir string) (map[key][]Point, error) {
 	got := map[key][]Point{}
 	var errs []error
@@ -143,7 +143,8 @@ func measureAll(ctx context.Context, o options, dir string) (map[key][]Point, er
 	return got, errors.Join(errs...)
 }
 
-// startPeer measures a peer in a process of its own, which ends without closing it: CometBFT panics when it is closed.
+// startPeer measures a rival system in a child process. The child exits without closing the system, because CometBFT
+// panics when it is closed.
 func startPeer(ctx context.Context, o options, name string, n int, dir string, each func(Point)) error {
 	self, err := os.Executable()
 	if err != nil {
@@ -167,14 +168,14 @@ func startPeer(ctx context.Context, o options, name string, n int, dir string, e
 	for points := json.NewDecoder(out); ; {
 		var p Point
 		if points.Decode(&p) != nil {
-			break // its end, which Wait judges
+			break // end of output; Wait reports any failure
 		}
 		each(p)
 	}
 	return cmd.Wait()
 }
 
-// measurePeer is what that process does.
+// measurePeer is the child process of startPeer. It measures one system, and prints each Point as JSON.
 func measurePeer(ctx context.Context, o options) error {
 	start := peers[o.system]
 	if start == nil || len(o.nations) != 1 {
@@ -196,7 +197,7 @@ func measurePeer(ctx context.Context, o options) error {
 	return nil
 }
 
-// list is what numbers reads.
+// list joins numbers with commas, in the format that the function numbers parses.
 func list(numbers []int) string {
 	var out []string
 	for _, n := range numbers {

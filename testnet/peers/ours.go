@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// ours is one run of truceline bench in a process of its own, so that its CPU time is not mixed with the peers'.
+// ours runs truceline bench in a child process, so that its processor time is not mixed with that of other systems.
 func ours(
 	ctx context.Context, binary string, n int, inFlight []int, length time.Duration, dir string,
 ) ([]Point, error) {
@@ -36,7 +36,7 @@ func ours(
 	return answer.Points, nil
 }
 
-// build makes the truceline binary of the module two folders up.
+// build builds the truceline binary from the module two folders up, and returns its path.
 func build(ctx context.Context, dir string) (string, error) {
 	binary := dir + "/truceline"
 	cmd := exec.CommandContext(ctx, "go", "build", "-o", binary, "./cli/truceline")

@@ -13,8 +13,8 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
-// raftWAL is hashicorp/raft with raft-wal over raft's own TCP transport: order and crash tolerance, nothing else.
-// Nobody verifies a signature and one lying member breaks it, so it is the floor that our finality stands on, not a
+// raftWAL is hashicorp/raft with raft-wal and raft's own TCP transport. It orders entries and tolerates crashes, but
+// verifies no signature, and one lying member breaks it. It is therefore a baseline for the cost of finality, not a
 // rival.
 type raftWAL struct {
 	all    []*raft.Raft
@@ -76,7 +76,7 @@ func startRaft(_ context.Context, n int, dir string) (system, error) {
 			}
 		}
 		if time.Now().After(end) {
-			return nil, fmt.Errorf("raft elected nobody within a minute")
+			return nil, fmt.Errorf("raft elected no leader within a minute")
 		}
 	}
 }

@@ -5,16 +5,16 @@ import (
 	"math"
 )
 
-// Ratio is one comparison and what we aim at.
+// Ratio is one comparison between measurements, with its target.
 type Ratio struct {
 	What    string  `json:"what"`
 	Value   float64 `json:"value"`
 	Aim     float64 `json:"aim"`
-	AtLeast bool    `json:"at_least"` // the aim is a least value, else a greatest one
+	AtLeast bool    `json:"at_least"` // Aim is a minimum if true, and a maximum if false
 	Met     bool    `json:"met"`
 }
 
-// String is one line of the report.
+// String formats r as one line of the report.
 func (r Ratio) String() string {
 	sign, word := "<=", "met"
 	if r.AtLeast {
@@ -26,7 +26,7 @@ func (r Ratio) String() string {
 	return fmt.Sprintf("%-66s %7.3f   aim %s %-5g %s", r.What, r.Value, sign, r.Aim, word)
 }
 
-// ratios compares medians of this run; a comparison whose sides were not both measured is left out.
+// ratios compares the medians of this run. It omits a comparison unless both sides were measured.
 func ratios(o options, got map[key][]Point) (out []Ratio) {
 	add := func(what string, v, aim float64, atLeast bool) {
 		out = append(out, Ratio{what, v, aim, atLeast, atLeast == (v >= aim) || v == aim})
@@ -61,7 +61,8 @@ func ratios(o options, got map[key][]Point) (out []Ratio) {
 		}
 	}
 	if len(o.flat) > 1 && most > 0 {
-		// Flat within 30 %: no size further than that from the middle between the cheapest and the dearest.
+		// The target: the cost at every network size is within 30 % of the midpoint between the lowest and highest
+		// cost.
 		add(fmt.Sprintf("CPU per record and node, n=%d..%d, spread around the middle", o.flat[0],
 			o.flat[len(o.flat)-1]), (most-least)/(most+least), 0.3, false)
 	}

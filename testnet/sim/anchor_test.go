@@ -12,12 +12,12 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The nodes of an accord stop at different checkpoints. Would catch nations that do not file the same anchor by
-// themselves, and an anchor that leaves a verdict out.
+// The nodes of an ended accord stop at different checkpoints. Would catch nations that do not agree on one anchor
+// without an operator, and an anchor that omits a verdict.
 func TestEndedAccordIsAnchored(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		run := NewDecade(seed, []int{4})
 		run.peaceful = true
 		d := run.foundDecade(t)
@@ -27,7 +27,7 @@ func TestEndedAccordIsAnchored(t *testing.T) {
 			d.support(old, i, next.fix.Founding())
 		}
 		d.fireOnce(old)
-		d.pass(at.Add(110 * time.Second))
+		d.sleepUntil(at.Add(110 * time.Second))
 		var breach view.Verdict
 		if err := json.Unmarshal(old.awaitPublic(0, "/v1/verdicts/"+old.Verdicts(0)[0].ID.String()), &breach); err != nil {
 			t.Fatal(err)

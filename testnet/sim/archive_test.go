@@ -20,20 +20,20 @@ import (
 	"truceline/treaty"
 )
 
-// quickAging makes every nation seal every window, and lets seals become old within two minutes.
+// quickAging makes every nation seal every window, and makes seals old enough for the archive within two minutes.
 func quickAging(a *treaty.Accord) {
 	p := &a.Policy
 	p.HeartbeatNs, p.DeadlineNs, p.HorizonNs = p.WindowNs, int64(30*time.Second), int64(time.Minute)
 }
 
-// Would catch a verdict, dossier, proof of misbehaviour or cited recording that needs the archive, a recount that fails
-// with it, and a node that cannot catch up from peers that have pruned.
+// Would catch a verdict, dossier, proof of misbehaviour or cited recording that is unavailable without the archive.
+// Also catches a recount that fails although the archive is present, and a node that cannot catch up from pruned peers.
 func TestArchive(t *testing.T) {
 	fullset.Only(t, "four minutes of a network that seals every window")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: quickAging, Archive: true, KeepEntries: 10})
-		w.seats[2].tamper = w.play(2, "equivocator")
+		w.seats[2].tamper = w.newTamper(2, "equivocator")
 		w.StartAll()
 		w.Ready()
 		var proven view.MisbehaviourList
@@ -42,14 +42,15 @@ func TestArchive(t *testing.T) {
 			return json.Unmarshal(body, &proven) == nil && len(proven.Misbehaviour) > 0
 		})
 		w.Stop(2, 3)
-		w.seats[2].change = func(cfg *node.Config) { cfg.Tamper = nil } // the quorum needs its votes from now on
+		// seat 3 stays down, so the quorum needs seat 2
+		w.seats[2].nextConfig = func(cfg *node.Config) { cfg.Tamper = nil }
 		w.Start(2)
 		w.Play(3)
 		w.Wait("archived", 10*time.Minute, func() bool {
 			return !slices.ContainsFunc(w.seats[:3], func(s *seat) bool { return s.node.Status().Archive.Archived == 0 })
 		})
 		w.PowerCut(0)
-		w.seats[3].change = func(cfg *node.Config) { cfg.ArchiveDir = "" }
+		w.seats[3].nextConfig = func(cfg *node.Config) { cfg.ArchiveDir = "" }
 		w.Start(0, 3)
 		w.Ready()
 
@@ -96,7 +97,7 @@ func TestArchive(t *testing.T) {
 			t.Errorf("the proof of misbehaviour in the archived tile: %+v, %v", m, err)
 		}
 		w.Stop(0)
-		if w.opened(0) == 0 {
+		if w.openCited(0) == 0 {
 			t.Error("no cited recording can be shown")
 		}
 		if err := disk.Rename("/cold", file); err != nil {
@@ -107,12 +108,12 @@ func TestArchive(t *testing.T) {
 	})
 }
 
-// A nation loses its disk while all archives are offline. Would catch a replacement that needs old entries to vote or
-// to judge, that loses cited evidence meanwhile, or that needs seals to complete its history.
+// A nation loses its disk while all archives are offline. Would catch a replacement node that needs old entries to vote
+// or to judge, that loses cited evidence meanwhile, or that needs seals to complete its history.
 func TestReplacementStartsFromSnapshot(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Archive: true, KeepEntries: 10, Accord: func(a *treaty.Accord) {
 			quickAging(a)
 			publishFindings(a)
@@ -134,9 +135,9 @@ func TestReplacementStartsFromSnapshot(t *testing.T) {
 		w.restore(3, vfs.NewCrashableMem())
 		start := time.Now()
 		w.Start(3)
-		w.again(3, time.Minute) // into backup mode
-		w.again(3, time.Minute) // and out of it
-		w.Stop(2)               // the quorum now needs the replacement
+		w.awaitReopen(3, time.Minute) // the node enters backup mode
+		w.awaitReopen(3, time.Minute) // the node leaves backup mode
+		w.Stop(2)                     // the quorum now needs the replacement
 		w.SubmitFinal(3, "the replacement votes", time.Minute)
 		t.Logf("the replacement votes after %s", time.Since(start))
 		w.Play(2)

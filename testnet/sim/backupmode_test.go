@@ -12,16 +12,17 @@ import (
 func (w *World) startFromBackup(is ...int) {
 	w.t.Helper()
 	for _, i := range is {
-		w.seats[i].change = func(c *node.Config) { c.FromBackup = true }
+		w.seats[i].nextConfig = func(c *node.Config) { c.FromBackup = true }
 		w.Start(i)
 	}
 }
 
-// Two of six nations are in backup mode, and each reaches only three of the four that vote. Would catch a node that
-// takes the other's reply for the fourth, although that nation may have lost the certificates that matter.
+// Two of six nations are in backup mode, and each reaches only three of the four voting nations. Would catch a node
+// that counts the other restored nation's reply as the fourth, although that nation may have lost the relevant
+// certificates.
 func TestRestoredNodesDoNotVouchForEachOther(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 6, Timing: realTiming})
 		w.StartAll()
 		w.Ready()
@@ -52,18 +53,18 @@ func TestRestoredNodesDoNotVouchForEachOther(t *testing.T) {
 		}
 		w.Heal()
 		for _, i := range restored {
-			w.again(i, 2*time.Minute)
+			w.awaitReopen(i, 2*time.Minute)
 		}
 		w.SubmitFinal(restored[0], "I may sign again", time.Minute)
 		w.End()
 	})
 }
 
-// Would catch a node that starts to sign on the word of a peer in backup mode, one that waits without saying why, and a
-// network that does not recover by itself once a quorum of intact nodes runs.
+// Would catch a node that starts signing on the strength of a reply from a peer in backup mode, one that waits without
+// reporting why, and a network that does not recover by itself once a quorum of intact nodes runs.
 func TestStartBesideRestoredNode(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -81,7 +82,7 @@ func TestStartBesideRestoredNode(t *testing.T) {
 			}
 		}
 		w.Start(3)
-		w.again(2, time.Minute)
+		w.awaitReopen(2, time.Minute)
 		w.SubmitFinal(2, "I may sign again", time.Minute)
 		if p := w.problem(0); p != "" {
 			t.Errorf("the status still says %q", p)
@@ -90,11 +91,11 @@ func TestStartBesideRestoredNode(t *testing.T) {
 	})
 }
 
-// All nations are restored, and their operators vouch for one disk after another. Would catch a network that needs more
-// than a quorum of them to do so.
+// All nations are restored, and their operators override backup mode one after another. Would catch a network that
+// needs more than a quorum of operators to do so.
 func TestQuorumVouchesForAllRestored(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -106,10 +107,10 @@ func TestQuorumVouchesForAllRestored(t *testing.T) {
 				t.Errorf("after %d operators have vouched, the status says %q", i, p)
 			}
 			w.Stop(i)
-			w.seats[i].change = func(c *node.Config) { c.VoteAnyway = true }
+			w.seats[i].nextConfig = func(c *node.Config) { c.VoteAnyway = true }
 			w.Start(i)
 		}
-		w.again(3, time.Minute)
+		w.awaitReopen(3, time.Minute)
 		w.SubmitFinal(3, "I may sign again", time.Minute)
 		w.End()
 	})

@@ -21,29 +21,29 @@ import (
 	"truceline/internal/durable"
 )
 
-// Campaign is many runs, each in a process of its own, so that one that panics or hangs costs only itself.
+// Campaign is a series of runs. Each has its own process, so that a panic or a hang affects no other run.
 type Campaign struct {
-	// First is the seed of the first run; the others follow.
+	// First is the seed of the first run, and Seeds the number of runs, which use consecutive seeds.
 	First, Seeds uint64
 	// Sizes are the numbers of nations to draw from.
 	Sizes []int
-	// Jobs is how many run at once.
+	// Jobs is the number of concurrent runs.
 	Jobs int
-	// Logs is the folder for the output of runs that failed; it is made when one does.
+	// Logs is the folder for the output of failed runs. It is created at the first failure.
 	Logs string
-	// Draw draws the run of a seed; nil is NewRun.
+	// Draw returns the run for a seed. The default is NewRun.
 	Draw func(seed uint64, sizes []int) *Run
-	// Command makes the process of a run: it must call Run.Alone.
+	// Command returns the process for a run. That process must call Run.Alone.
 	Command func(context.Context, *Run) *exec.Cmd
-	// Limit is how long a run may take before it is ended as hung, with every goroutine's stack in its log; 0 is 5 min,
-	// and 5 min more for every ten nations; four times that for a rehearsal.
+	// Limit is the real time after which a run counts as hung and is killed, with every goroutine's stack in its log.
+	// The default is 5 min plus 5 min for every ten nations, and four times that for a rehearsal.
 	Limit time.Duration
 }
 
-// MostNations is the largest network of a campaign.
+// MostNations is the maximum number of nations in a run.
 const MostNations = 35
 
-// Result is how a run ended.
+// Result is the outcome of one run.
 type Result struct {
 	*Run
 	OK      bool
@@ -52,11 +52,11 @@ type Result struct {
 	// Story has one line for each occurrence, beginning with the time of day. Only a rehearsal sets Story and Promises.
 	Story    []string
 	Promises []Promise
-	// Log is the file with all that a failed run printed.
+	// Log is the path of the file with a failed run's output.
 	Log string
 }
 
-// Summary is how a campaign ended.
+// Summary is the outcome of a whole campaign.
 type Summary struct {
 	Runs   int           `json:"runs"`
 	Failed []uint64      `json:"failed"`
@@ -64,7 +64,7 @@ type Summary struct {
 	Took   time.Duration `json:"tookNs"`
 }
 
-// Validate says what is wrong with it.
+// Validate returns an error for the first invalid field.
 func (c Campaign) Validate() error {
 	switch {
 	case c.Seeds == 0 || c.Seeds > 1_000_000:
@@ -74,7 +74,7 @@ func (c Campaign) Validate() error {
 	case len(c.Sizes) == 0:
 		return fmt.Errorf("no numbers of nations to draw from: use 4 to %d, as in 4,5,6,7", MostNations)
 	case c.Command == nil:
-		return errors.New("nothing to start a run with")
+		return errors.New("no command to start a run: set Command")
 	}
 	for _, n := range c.Sizes {
 		if n < 4 || n > MostNations {
@@ -84,8 +84,8 @@ func (c Campaign) Validate() error {
 	return nil
 }
 
-// Do does all runs and calls each after every one, never twice at once. It ends early, with what was done, when ctx
-// does.
+// Do executes all runs, and passes each result to each. It never calls each concurrently. If ctx ends, Do returns early
+// with the summary of the finished runs.
 func (c Campaign) Do(ctx context.Context, each func(Result)) (sum Summary, err error) {
 	if err := c.Validate(); err != nil {
 		return sum, err
@@ -100,7 +100,7 @@ func (c Campaign) Do(ctx context.Context, each func(Result)) (sum Summary, err e
 	for range c.Jobs {
 		wg.Go(func() {
 			for seed := range seeds {
-				res, e := c.one(ctx, c.Draw(seed, c.Sizes))
+				res, e := c.runOne(ctx, c.Draw(seed, c.Sizes))
 				mu.Lock()
 				switch {
 				case ctx.Err() != nil:
@@ -130,15 +130,15 @@ func (c Campaign) Do(ctx context.Context, each func(Result)) (sum Summary, err e
 	return sum, err
 }
 
-// maxOutput bounds what is kept of a run's output.
+// maxOutput is the number of bytes of a run's output that are kept.
 const maxOutput = 16 << 20
 
-// one does one run. Its error is that the run could not be done, not that it failed.
-func (c Campaign) one(ctx context.Context, r *Run) (Result, error) {
+// runOne executes one run. A failed run is reported in the Result; an error means that the run could not be executed.
+func (c Campaign) runOne(ctx context.Context, r *Run) (Result, error) {
 	limit := c.Limit
 	if limit == 0 {
 		limit = 5 * time.Minute * time.Duration(1+r.Nations/10)
-		if r.plot != nil { // up to an hour of virtual time, at times with two networks
+		if r.plot != nil { // a rehearsal lasts up to a virtual hour, partly with two networks
 			limit *= 4
 		}
 	}
@@ -146,11 +146,11 @@ func (c Campaign) one(ctx context.Context, r *Run) (Result, error) {
 	defer cancel()
 	var out bytes.Buffer
 	cmd := c.Command(ctx, r)
-	// Goroutines of one bubble mostly wait for each other: more threads than its share of the machine only cost time.
+	// The goroutines of a run mostly wait for each other, so threads beyond its share of the cores only add overhead.
 	cmd.Env = append(cmd.Environ(), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/c.Jobs)), "GOGC=400")
-	cmd.Stdout = &bounded{to: &out, left: maxOutput}
+	cmd.Stdout = &limitedWriter{to: &out, left: maxOutput}
 	cmd.Stderr = cmd.Stdout
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // the runtime prints all stacks
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // on SIGQUIT, Go prints all stacks
 	cmd.WaitDelay = 10 * time.Second
 	began := time.Now()
 	err := cmd.Run()
@@ -191,8 +191,8 @@ const promisesMark = "campaign-promises: "
 // storyMark begins a line of the story of a run.
 const storyMark = "story: "
 
-// Alone does the run in this process, prints what went wrong and a line of figures, and ends the process, with 0 if all
-// held. It is for a process that does nothing else: virtual time needs the test harness, which is started here.
+// Alone executes the run in this process, prints any violations and a line of figures, and exits, with status 0 if all
+// checks passed. The process must do nothing else, because Alone starts the test harness that virtual time needs.
 func (r *Run) Alone(stdout io.Writer) {
 	alone("campaign", func(t *testing.T) {
 		r.story = stdout
@@ -206,31 +206,31 @@ func (r *Run) Alone(stdout io.Writer) {
 			}
 		}
 		defer func() { // also after a fatal failure
-			report(figuresMark, r.did)
+			report(figuresMark, r.figures)
 			report(promisesMark, r.promises)
 		}()
 		synctest.Test(t, r.Play)
 	})
 }
 
-// alone runs one play under the test harness, and ends the process.
+// alone runs play under the test harness, and exits the process.
 func alone(name string, play func(*testing.T)) {
 	testing.Init()
 	if err := flag.CommandLine.Parse(nil); err != nil {
-		panic(err) // of no arguments
+		panic(err) // parsing no arguments cannot fail
 	}
 	testing.Main(func(string, string) (bool, error) {
 		return true, nil
 	}, []testing.InternalTest{{Name: name, F: play}}, nil, nil)
 }
 
-// bounded keeps the beginning of what is written; the rest is dropped.
-type bounded struct {
+// limitedWriter keeps the first left bytes that are written to it, and discards the rest.
+type limitedWriter struct {
 	to   *bytes.Buffer
 	left int
 }
 
-func (b *bounded) Write(p []byte) (int, error) {
+func (b *limitedWriter) Write(p []byte) (int, error) {
 	n := min(len(p), b.left)
 	b.to.Write(p[:n])
 	b.left -= n

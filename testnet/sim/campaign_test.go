@@ -13,7 +13,7 @@ import (
 	"truceline/internal/fullset"
 )
 
-// TestMain lets this test binary be a run of a campaign.
+// TestMain lets the test binary act as the process of a campaign's run, if runMark is set in its environment.
 func TestMain(m *testing.M) {
 	if text := os.Getenv(runMark); text != "" {
 		seed, err := strconv.ParseUint(text, 10, 64)
@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 		}
 		NewRun(seed, []int{4}).Alone(os.Stdout)
 	}
-	debug.SetGCPercent(400) // as in a campaign: nodes make much garbage, and keep little
+	debug.SetGCPercent(400) // as in a campaign: nodes allocate much and retain little
 	os.Exit(m.Run())
 }
 
@@ -34,8 +34,8 @@ const (
 	hangs   = 1 << 40
 )
 
-// A few runs of the campaign, of which `truceline testnet campaign` does thousands: all must hold, and must have done
-// something.
+// Executes a few of the runs that `truceline testnet campaign` executes by the thousand. Each must pass, and none may
+// be vacuous.
 func TestCampaign(t *testing.T) {
 	fullset.Only(t, ".ci/run plays the campaign with the program itself")
 	seeds := uint64(4)
@@ -70,7 +70,7 @@ func rerun(t *testing.T) func(context.Context, *Run) *exec.Cmd {
 	}
 }
 
-// A run that hangs must be ended and counted as failed, with the stacks in its log.
+// A run that hangs must be killed and counted as failed, with the goroutines' stacks in its log.
 func TestCampaignEndsWhatHangs(t *testing.T) {
 	c := Campaign{
 		First: hangs, Seeds: 1, Sizes: []int{4}, Jobs: 1, Logs: t.TempDir(), Command: rerun(t),
@@ -87,7 +87,7 @@ func TestCampaignEndsWhatHangs(t *testing.T) {
 	}
 }
 
-// The same seed must be the same run, or a failure could not be looked at again.
+// The same seed must give the same run, or a failure could not be reproduced.
 func TestRunFollowsItsSeed(t *testing.T) {
 	texts := map[string]bool{}
 	for seed := range uint64(200) {
@@ -98,6 +98,6 @@ func TestRunFollowsItsSeed(t *testing.T) {
 		texts[strings.SplitN(a.String(), " ", 3)[2]] = true
 	}
 	if len(texts) < 100 {
-		t.Errorf("200 seeds are %d runs", len(texts))
+		t.Errorf("200 seeds give only %d distinct runs", len(texts))
 	}
 }

@@ -12,11 +12,11 @@ import (
 )
 
 // Would catch a nation that never changes over, detections that reach only the active node, notices that do not reach
-// the successor, and a nation that falls silent because its new node cannot listen. No gun fires, so the test is cheap
+// the successor, and a nation that stops working because its new node cannot listen. No gun fires, so the test is cheap
 // enough to run always.
 func TestChangeover(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		run := NewDecade(seed, []int{4})
 		run.peaceful = true
 		d := run.foundDecade(t)
@@ -26,18 +26,18 @@ func TestChangeover(t *testing.T) {
 		for i := range old.Net.Q {
 			d.support(old, i, next.fix.Founding())
 		}
-		old.file(treaty.ExceptExercise, d.now(), 0, 2)
+		old.fileNotice(treaty.ExceptExercise, d.now(), 0, 2)
 
 		const unlucky = 1
-		next.seats[unlucky].change = func(cfg *node.Config) { cfg.Observe = "an address without a port" }
+		next.seats[unlucky].nextConfig = func(cfg *node.Config) { cfg.Observe = "an address without a port" }
 		var logged []string
 		d.computers[nations[unlucky]].onError = func(line string) { logged = append(logged, line) }
 
-		d.pass(at.Add(-5 * time.Second))
+		d.sleepUntil(at.Add(-5 * time.Second))
 		d.postStatus("before")
-		d.pass(at.Add(110 * time.Second)) // on a quiet line the first turn comes after a heartbeat
+		d.sleepUntil(at.Add(110 * time.Second)) // on a quiet line the first nation changes over only after a heartbeat
 		d.postStatus("after")
-		d.pass(at.Add(120 * time.Second))
+		d.sleepUntil(at.Add(120 * time.Second))
 
 		for i, k := range nations {
 			if changed := d.computers[k].activeWorld() == next.World; changed != (i != unlucky) {

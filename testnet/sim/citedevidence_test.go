@@ -20,12 +20,12 @@ import (
 	"truceline/treaty"
 )
 
-// shortMemory lets seals and incidents be forgotten after ten minutes instead of two hours.
+// shortMemory shortens the accord's horizon from two hours to ten minutes, so that seals and incidents expire sooner.
 func shortMemory(a *treaty.Accord) { a.Policy.HorizonNs = int64(10 * time.Minute) }
 
-// opened shows every detection of a nation that something in the ledger cites as a government would be shown it:
-// message, batch, seal and checkpoint, from what is kept for ever alone. It returns how many there are.
-func (w *World) opened(i int) (shown int) {
+// openCited verifies each cited detection of seat i as a government would: its raw message, batch, seal and checkpoint.
+// It uses only the permanent store of cited evidence, and returns the number of detections.
+func (w *World) openCited(i int) (shown int) {
 	w.t.Helper()
 	s := w.seats[i]
 	db, l, err := w.store(s)
@@ -123,16 +123,16 @@ func whyNamesOldVerdicts(t *testing.T, n *node.Node) {
 	}
 }
 
-// A breach is long decided, and all that nodes remember for some hours is pruned. Would catch a recording that can no
-// longer be shown to be the one that was sealed.
+// Long after a breach is decided, the nodes have pruned their recent evidence. Would catch a cited recording that can
+// no longer be proven to be the sealed one.
 func TestCitedEvidenceStays(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Accord: shortMemory})
 		w.StartAll()
 		w.Ready()
-		w.judge(w.Play())
+		w.expectVerdicts(w.Play())
 		time.Sleep(20 * time.Minute)
 		whyNamesOldVerdicts(t, w.seats[0].node)
 		for _, s := range w.seats {
@@ -142,24 +142,24 @@ func TestCitedEvidenceStays(t *testing.T) {
 		}
 		w.End()
 		for i := range w.seats {
-			if n := w.opened(i); n == 0 {
+			if n := w.openCited(i); n == 0 {
 				t.Errorf("%s: nothing is cited: this tests nothing", w.seats[i].nation)
 			}
 		}
 	})
 }
 
-// A nation stops before the incident that cites it is before the nations, and comes back when all remember it no
-// more. Would catch evidence that is pruned while the node catches up, before it knows that it is cited.
+// A nation stops before an incident cites its evidence, and restarts after the horizon has passed. Would catch evidence
+// that the node prunes while it catches up, before it learns of the citation.
 func TestCitedWhileAway(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Accord: func(a *treaty.Accord) {
 			a.Policy.HorizonNs = int64(4 * time.Minute)
 		}})
-		// What the others hear comes late, and the incident with it.
-		w.deafen = func(i int, items []feed.Timed) []feed.Timed {
+		// Delay the other nations' detections by a minute, so that the incident is proposed after seat 3 has stopped.
+		w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
 			items = slices.Clone(items)
 			for k := range items {
 				if i != 3 {
@@ -173,7 +173,7 @@ func TestCitedWhileAway(t *testing.T) {
 		night := w.Play()
 		time.Sleep(night.Truth[0].Time.Add(20 * time.Second).Sub(w.now()))
 		if u := w.seats[3].node.Status().Cited; u.Batches > 0 {
-			t.Errorf("it knows already that it is cited: this tests nothing: %+v", u)
+			t.Errorf("the node already knows that its evidence is cited: this tests nothing: %+v", u)
 		}
 		w.Stop(3)
 		time.Sleep(8 * time.Minute)
@@ -181,22 +181,23 @@ func TestCitedWhileAway(t *testing.T) {
 		w.Settle(2 * time.Minute)
 		time.Sleep(4 * time.Minute)
 		w.End()
-		if n := w.opened(3); n == 0 {
+		if n := w.openCited(3); n == 0 {
 			t.Error("nothing is cited: this tests nothing")
 		}
 	})
 }
 
-// The power fails again and again while incidents are decided. Would catch what is lost or cannot be read afterwards.
+// The power fails repeatedly while incidents are decided. Would catch cited evidence that is lost or unreadable
+// afterwards.
 func TestCitedDespitePowerCuts(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: shortMemory})
 		w.StartAll()
 		w.Ready()
 		night := w.Play()
-		time.Sleep(night.Truth[0].Time.Add(8 * time.Second).Sub(w.now())) // it has sealed what it heard
+		time.Sleep(night.Truth[0].Time.Add(8 * time.Second).Sub(w.now())) // by now the node has sealed the shot
 		for range 12 {
 			w.PowerCut(2)
 			w.Start(2)
@@ -206,7 +207,7 @@ func TestCitedDespitePowerCuts(t *testing.T) {
 		w.Settle(3 * time.Minute)
 		time.Sleep(20 * time.Minute)
 		w.End()
-		if n := w.opened(2); n == 0 {
+		if n := w.openCited(2); n == 0 {
 			t.Error("nothing is cited: this tests nothing")
 		}
 	})

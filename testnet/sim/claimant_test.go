@@ -16,32 +16,32 @@ import (
 	"truceline/treaty"
 )
 
-// claimant knows when a shot will be fired, holds what everybody has revealed, and makes incidents of it as a script
-// says.
+// claimant is an adversary that knows when a shot will be fired. It collects all revealed evidence, and proposes
+// incidents according to a script.
 type claimant struct {
 	w      *World
 	me     treaty.Nation
 	script func(context.Context, *claimant)
 	node.AdversaryAPI
 
-	mu      sync.Mutex
-	shot    treaty.Time                 // once the night has begun
-	seals   map[treaty.Hash]treaty.Hash // by digest
-	batches map[treaty.Hash]*treaty.Batch
-	hollow  treaty.Hash  // a seal of its own with all that may be cited, and nothing behind it
-	mum     bool         // attests to nothing
-	sole    bool         // only the script proposes incidents
-	holds   bool         // back its batches from now on
-	held    []byte       // the first of them
-	heldAt  time.Time    // when the others began to miss it
-	late    bytes.Buffer // lines of its sensors that are posted by the script
+	mu             sync.Mutex
+	shot           treaty.Time                 // time of the shot; zero until the scenario starts
+	seals          map[treaty.Hash]treaty.Hash // seal ids by batch digest
+	batches        map[treaty.Hash]*treaty.Batch
+	hollow         treaty.Hash  // digest of its fake seal, which claims many detections but has no batch
+	noAttestations bool         // replaces its attestations with remarks
+	scriptOnly     bool         // only the script proposes incidents
+	withholding    bool         // withholds its batches from now on
+	held           []byte       // the first withheld batch
+	heldAt         time.Time    // when held was first withheld
+	late           bytes.Buffer // detections of its sensors that the script posts later
 }
 
-// claimed plays a night against a claimant, one of four nations. The others must find the shot that is fired 40 s after
-// its start.
-func claimed(t *testing.T, script func(context.Context, *claimant), play func(*World, *claimant)) {
+// runClaimant runs a test in which one of four nations is a claimant. The others must find the shot that is fired 40 s
+// after the scenario starts.
+func runClaimant(t *testing.T, script func(context.Context, *claimant), play func(*World, *claimant)) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{
 			Seed: seed,
 			Hostile: map[int]func(*World, int) node.Tamper{3: func(w *World, i int) node.Tamper {
@@ -66,10 +66,10 @@ func (c *claimant) Author(b treaty.Body) treaty.Body {
 	s, ok := b.(*treaty.Seal)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, says := b.(*treaty.Attestation); says && c.mum {
+	if _, says := b.(*treaty.Attestation); says && c.noAttestations {
 		return &treaty.Remark{Text: "nothing"}
 	}
-	if in, proposes := b.(*treaty.Incident); proposes && c.sole && in.Class != treaty.ClassOther {
+	if in, proposes := b.(*treaty.Incident); proposes && c.scriptOnly && in.Class != treaty.ClassOther {
 		return &treaty.Remark{Text: "nothing"}
 	}
 	if _, known := c.seals[c.hollow]; !ok || known || s.Count > 0 {
@@ -87,7 +87,7 @@ func (c *claimant) Out(_ treaty.Nation, k peer.Class, m []byte) [][]byte {
 	c.keep(k, m)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if k != peer.Evidence || !c.holds {
+	if k != peer.Evidence || !c.withholding {
 		return [][]byte{m}
 	}
 	if c.held == nil {
@@ -98,7 +98,8 @@ func (c *claimant) Out(_ treaty.Nation, k peer.Class, m []byte) [][]byte {
 
 func (c *claimant) In(_ treaty.Nation, k peer.Class, m []byte) bool { c.keep(k, m); return true }
 
-// Serve takes as long as it may over what it holds back, and then has nothing.
+// Serve answers normally until a batch is withheld. From then on it stalls each request almost to its timeout, and
+// refuses.
 func (c *claimant) Serve(treaty.Nation) bool {
 	c.mu.Lock()
 	busy := c.held != nil
@@ -141,7 +142,7 @@ func (c *claimant) keep(k peer.Class, m []byte) {
 	}
 }
 
-// evidence is all that it has seen, in time's order.
+// evidence returns all revealed detections that the claimant has seen, in chronological order.
 func (c *claimant) evidence() (out []attribution.Evidence) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -164,7 +165,7 @@ func (c *claimant) evidence() (out []attribution.Evidence) {
 	return out
 }
 
-// wait waits until at least k detections of a kind are there.
+// wait waits until at least k detections satisfy want, and returns them.
 func (c *claimant) wait(ctx context.Context, k int, want func(attribution.Evidence) bool) (found []treaty.Ref) {
 	for len(found) < k && sleep.For(ctx, 5*time.Millisecond) {
 		found = nil
@@ -179,7 +180,7 @@ func (c *claimant) wait(ctx context.Context, k int, want func(attribution.Eviden
 
 func status(e attribution.Evidence) bool { return e.Detection.Status != nil }
 
-// heard are arrivals within half a minute after a time.
+// heard returns a filter for the acoustic arrivals within half a minute after t.
 func heard(t treaty.Time) func(attribution.Evidence) bool {
 	return func(e attribution.Evidence) bool { return within(e.Detection, t) }
 }
@@ -188,7 +189,7 @@ func within(d *treaty.Detection, t treaty.Time) bool {
 	return d.Arrival != nil && d.Time.Value > t && d.Time.Value < t.Add(30*time.Second)
 }
 
-// event is a shot as everybody will find it.
+// event returns the event that the honest nations' search will find for the shot at the given time.
 func (c *claimant) event(at treaty.Time) (best attribution.Event) {
 	j, err := attribution.New(attribution.Config{Net: c.w.Net})
 	if err != nil {
@@ -202,7 +203,7 @@ func (c *claimant) event(at treaty.Time) (best attribution.Event) {
 	return best
 }
 
-// propose proposes an incident, dated back by more than anybody waits.
+// propose proposes an incident, backdated by more than the nations wait for evidence.
 func (c *claimant) propose(ctx context.Context, amends treaty.Hash, cites ...treaty.Ref) treaty.Hash {
 	r, err := c.Submit(ctx, &treaty.Incident{
 		Time: c.Now().Add(-70 * time.Second), Class: treaty.ClassOther,
@@ -217,7 +218,7 @@ func (c *claimant) propose(ctx context.Context, amends treaty.Hash, cites ...tre
 	return r.ID
 }
 
-// report posts a report of its own that fits whatever is fired within minutes.
+// report posts an observer's report so vague that it matches any shot within minutes.
 func (c *claimant) report(ctx context.Context) {
 	line, err := ndjson.Encode(&treaty.Detection{
 		Sensor: "post", Modality: treaty.ModalityHuman, Mode: treaty.ModeSimulated, Class: treaty.ClassUndetermined,

@@ -28,15 +28,15 @@ type computer struct {
 	say    func(format string, args ...any) // adds a line to the story
 	// onError receives each error that package changeover logs. By default it fails the test.
 	onError func(line string)
-	// fromBackup is the operator's flag for the next start.
+	// fromBackup passes the operator's flag --from-backup to the next start.
 	fromBackup bool
 	// stopProcess ends the process and waits for it. It is nil while no process runs.
 	stopProcess func()
 
-	mu      sync.Mutex // guards the folder:
+	mu      sync.Mutex // guards the following fields, which model the node's folder
 	parts   []*part    // oldest accord first
 	active  *part
-	changed bool // since the last Load
+	changed bool // whether the folder has changed since the last Load
 }
 
 func newComputer(t testing.TB, nation treaty.Nation, say func(string, ...any)) *computer {
@@ -59,14 +59,14 @@ func (c *computer) start() {
 	var process sync.WaitGroup
 	process.Go(func() {
 		err := changeover.Run(ctx, cfg)
-		if (err != nil || ctx.Err() == nil) && !c.activePart().seat.isDark() {
+		if (err != nil || ctx.Err() == nil) && !c.activePart().seat.lostPower() {
 			c.t.Errorf("the process of %s has ended: %v", c.nation, err)
 		}
 	})
 	c.stopProcess = func() { cancel(); process.Wait() }
 }
 
-// stop ends the process in good order.
+// stop shuts the process down cleanly.
 func (c *computer) stop() {
 	if c.stopProcess != nil {
 		c.stopProcess()
@@ -80,7 +80,7 @@ func (c *computer) restart() {
 	c.start()
 }
 
-// cut takes the power away from all nodes at the same moment.
+// cut cuts the power of all the computer's nodes at the same moment.
 func (c *computer) cut() {
 	for _, p := range c.parts {
 		p.seat.disk.cut()
@@ -105,7 +105,8 @@ func (c *computer) join(w *World) {
 	}
 }
 
-// replace gives the nation an empty machine that knows only the active accord, and starts it as the manual says.
+// replace gives the nation an empty machine that knows only the active accord, and starts it with --from-backup, as the
+// manual prescribes.
 func (c *computer) replace() {
 	c.cut()
 	c.mu.Lock()
@@ -116,8 +117,8 @@ func (c *computer) replace() {
 	c.start()
 }
 
-// retire marks an accord as ended, which takes 31 days in reality. The process must be stopped. A nation that is no
-// member of the successor has nothing left to run.
+// retire marks an accord as ended, which takes 31 days in reality. The process must be stopped. If the nation is not a
+// member of the successor, its folder becomes empty.
 func (c *computer) retire(w *World) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,7 +144,7 @@ func (c *computer) remove(w *World) {
 	c.start()
 }
 
-// opening reports whether a process runs that has not yet opened a node for every accord in the folder.
+// opening reports whether the process is running but has not yet opened a node for every accord in the folder.
 func (c *computer) opening() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -157,7 +158,7 @@ func (c *computer) activePart() *part {
 	return c.active
 }
 
-// activeWorld returns the network whose node has the sensors.
+// activeWorld returns the network of the accord that currently receives the sensors' reports.
 func (c *computer) activeWorld() *World { return c.activePart().world }
 
 // post sends sensor reports to the active node and reports whether the node has stored them.
@@ -205,7 +206,7 @@ type processLog struct{ *computer }
 
 func (l processLog) Write(line []byte) (int, error) {
 	p := l.activePart()
-	if strings.Contains(string(line), " level=ERROR ") && !p.seat.isDark() {
+	if strings.Contains(string(line), " level=ERROR ") && !p.seat.lostPower() {
 		l.onError(string(line))
 	}
 	return p.world.log.Write(line)
@@ -216,7 +217,7 @@ type part struct {
 	world *World
 	seat  *seat
 	ended bool
-	// handover is set if the governments, and not the predecessor's ledger, named this accord.
+	// handover is set if this accord was named by the governments instead of by the predecessor's ledger.
 	handover *treaty.Link
 }
 
@@ -241,15 +242,16 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	defer hide()
 	defer context.AfterFunc(ctx, hide)()
 	err := n.Run(ctx)
-	// A node that is closed for reopening returns the cause. errors.Is would also accept an error joined to the cause.
+	// A node that is closed for reopening returns the context's cause. Compare the texts, because errors.Is would also
+	// accept a real error joined to the cause.
 	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
-	if err != nil && err.Error() != reopening && !s.isDark() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
+	if err != nil && err.Error() != reopening && !s.lostPower() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
 		p.world.t.Errorf("%s: %v", s.nation, err)
 	}
 	return err
 }
 
-// errTooEarly fails a run through the process's log: no run lasts until an accord ends.
+// errTooEarly fails the run through the process's log. No run lasts long enough for an accord to end by itself.
 var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
 
 func (p *part) MarkEnded() error                            { return errTooEarly }

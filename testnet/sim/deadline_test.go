@@ -8,11 +8,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Nothing is heard, so the nations seal once a minute. Would catch a consultation's deadline that passes in the ledger
-// only with their next heartbeat: an answer filed meanwhile would count as timely.
+// Without detections, the nations seal only once a minute. Would catch a consultation's deadline that passes in the
+// ledger only at the next heartbeat: an answer filed meanwhile would count as timely.
 func TestDeadlinesOnQuietNetwork(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Fixture: treatytest.NewWith(4, func(a *treaty.Accord) {
 			treatytest.ConsultingNewest(a)
 			a.Answers = &treaty.Answers{FirstNs: int64(100 * time.Second), FullNs: int64(140 * time.Second)}

@@ -23,13 +23,13 @@ type decade struct {
 
 // foundDecade starts the first accord's network.
 func (r *Run) foundDecade(t *testing.T) *decade {
-	land, err := feed.Builtin("escalation") // where breaches come to the governments
+	land, err := feed.Builtin("escalation") // this scenario's accord has consultations
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := &decade{r.newSuccession(t), land}
 	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
-		treatytest.Consulting(a) // the governments have keys
+		treatytest.Consulting(a) // gives the governments keys
 		*a = *d.terms(a.Members)
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules)
 		if r.firstRules != nil {
@@ -56,13 +56,13 @@ func (d *decade) open(fix *treatytest.Fixture) *accord {
 			break
 		}
 		text := drawCast(d.rng, nations)
-		hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
+		hostile[i] = func(w *World, i int) node.Tamper { return w.newTamper(i, text) }
 		d.say("%s is hostile under accord %d: %s", nations[i], fix.Net.Accord.Epoch, text)
 	}
 	return d.connect(Options{Fixture: fix, Hostile: hostile})
 }
 
-// end ends an accord's network, with all that must hold in the end.
+// end runs the final checks on an accord's network, and removes it from the computers.
 func (d *decade) end(a *accord) {
 	d.inspect(a)
 	d.leave(a)
@@ -74,12 +74,12 @@ func (d *decade) terms(members []treaty.Member) *treaty.Accord {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	announced(a)
+	exceptExercises(a)
 	a.Answers = &treaty.Answers{FirstNs: int64(10 * time.Minute), FullNs: int64(time.Hour)}
 	return a
 }
 
-// text returns an accord that follows another one, with keys for its members.
+// text returns a successor of old that comes into force at the given time, with keys for its members.
 func (d *decade) text(old *accord, at treaty.Time, nations []treaty.Nation) *treatytest.Fixture {
 	fix := treatytest.NextOf(old.fix, at, nations, func(a *treaty.Accord) {
 		if d.publishesFindings() {
@@ -92,8 +92,8 @@ func (d *decade) text(old *accord, at treaty.Time, nations []treaty.Nation) *tre
 	return fix
 }
 
-// support posts a founding document, or nothing, as a duty officer does; again if his node does not know yet what he
-// posted last.
+// support posts a founding document to a nation's node, as a duty officer does to support a successor. It retries until
+// the node accepts, because the node may not yet have processed the officer's previous statement.
 func (d *decade) support(a *accord, i int, founding []byte) {
 	s, tries := a.seats[i], 0
 	a.Wait(fmt.Sprintf("supported by %s", s.nation), time.Minute, func() bool {
@@ -114,8 +114,8 @@ func (w *World) wideNotice(kind treaty.ExceptionKind, party treaty.Party, from, 
 	return n
 }
 
-// announced makes every clause of an accord except exercises that are announced ten seconds ahead.
-func announced(a *treaty.Accord) {
+// exceptExercises adds an exception to every top-level clause for exercises that are announced ten seconds ahead.
+func exceptExercises(a *treaty.Accord) {
 	for i := range a.Clauses {
 		if a.Clauses[i].ID.Parent() == "" {
 			e := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(10 * time.Second)}
@@ -124,8 +124,8 @@ func announced(a *treaty.Accord) {
 	}
 }
 
-// told returns the conditions that a nation's status shows under an accord.
-func (a *accord) told(i int) []alert.Condition {
+// conditions returns the alarm conditions in a nation's status under this accord.
+func (a *accord) conditions(i int) []alert.Condition {
 	n := a.seats[i].up()
 	if n == nil {
 		return nil

@@ -17,10 +17,10 @@ import (
 	"truceline/treaty"
 )
 
-// refuses fails the test unless a nation's node refuses a statement for a reason.
+// refuses fails the test unless a nation's node refuses a statement with the given reason.
 func (q *inquiry) refuses(i int, below string, statement any, reason string) {
 	q.t.Helper()
-	time.Sleep(time.Second) // the other nations' records arrive
+	time.Sleep(time.Second) // let the other nations' records arrive
 	code, answer := q.operate(q.seats[i], q.seats[i].up(), q.path(below), "application/json",
 		must(json.Marshal(statement)))
 	if code != http.StatusBadRequest || !strings.Contains(string(answer), reason) {
@@ -37,8 +37,8 @@ func (q *inquiry) file(i int, a api.Add, content string) treaty.Hash {
 	return receipt.Exhibit
 }
 
-// One network for each set of rules holds several inquiries into one act. Would catch a wrong source, a second breach,
-// and a verdict that lapsed votes overturn.
+// Under rules 3 and 4, a network holds several inquiries into one act. Would catch an invalid source that counts, a
+// second breach for the same act, and a verdict that lapsed votes overturn.
 func TestOfficersAreProtected(t *testing.T) {
 	for _, rules := range []uint32{3, 4} {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
@@ -59,7 +59,8 @@ func TestOfficersAreProtected(t *testing.T) {
 	}
 }
 
-// proveOnce returns the verdict of an inquiry that had false sources and a twin.
+// proveOnce holds an inquiry that has invalid sources and a duplicate inquiry into the same act, and returns its
+// verdict.
 func proveOnce(w *World) *api.Verdict {
 	request, d := w.unseenAct()
 	q := w.openInquiry(request, 0, 1)
@@ -106,8 +107,8 @@ func proveOnce(w *World) *api.Verdict {
 // upkeepWait exceeds the time in which a node reacts to a change in an inquiry.
 const upkeepWait = 3 * time.Second
 
-// outlastLapsedVotes confirms a breach while doubts about it remain in another inquiry, and then withdraws it while
-// accusations remain there.
+// outlastLapsedVotes confirms a breach while another inquiry still holds inconclusive votes on it. It then withdraws
+// the breach while that inquiry holds accusing votes. Neither set of lapsed votes may produce a verdict.
 func outlastLapsedVotes(w *World, breach *api.Verdict) {
 	doubt := api.Determine{Finding: treaty.Inconclusive, Reasons: "No laboratory report yet."}
 	early := w.openInquiry(api.Open{Verdict: breach.ID, Question: "Was it a gun?"}, 0, 1)

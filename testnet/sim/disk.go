@@ -10,39 +10,40 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
-// disk is one nation's disk, between two power cuts. It counts what is done to it by kind ("sync wal", "create sst")
-// and can be told to lose its power just before the k-th thing of one kind.
+// disk is one nation's disk between two power cuts. It counts write operations by kind, such as "sync wal" or "create
+// sst", and can be armed to lose power just before the k-th operation of a kind.
 type disk struct {
 	mem *vfs.MemFS
 	rng *rand.Rand
-	// dark is called, once, at the moment of the cut, before anything else is known to be lost: nothing may leave the
-	// node from then on.
-	dark func()
+	// onPowerLoss is called once, at the moment of the cut and before any data is discarded. From then on no message
+	// may leave the node.
+	onPowerLoss func()
 
 	mu    sync.Mutex
 	count map[string]int
-	kind  string // that the power fails at, with left more of it to come
+	kind  string // the kind of operation at which the power fails
+	// operations of that kind that still succeed
 	left  int
-	after *vfs.MemFS // what the disk holds after the cut; nil while there is power
+	after *vfs.MemFS // the disk's content after the cut; nil while it has power
 }
 
-func newDisk(mem *vfs.MemFS, rng *rand.Rand, dark func()) *disk {
-	return &disk{mem: mem, rng: rng, dark: dark, count: map[string]int{}}
+func newDisk(mem *vfs.MemFS, rng *rand.Rand, onPowerLoss func()) *disk {
+	return &disk{mem: mem, rng: rng, onPowerLoss: onPowerLoss, count: map[string]int{}}
 }
 
-// fs is the file system as the node sees it.
+// fs returns the file system for the node.
 func (d *disk) fs() vfs.FS {
-	return recycling{errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.before)), d}
+	return recyclingFS{errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.before)), d}
 }
 
-// recycling is errorfs.FS, which does not see what happens to a file that ReuseForWrite has opened: all of Pebble's log
-// after its first minutes.
-type recycling struct {
+// recyclingFS extends errorfs.FS to intercept operations on files opened by ReuseForWrite. After its first minutes,
+// Pebble opens all its write-ahead logs that way.
+type recyclingFS struct {
 	*errorfs.FS
 	d *disk
 }
 
-func (r recycling) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategory) (vfs.File, error) {
+func (r recyclingFS) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := r.FS.ReuseForWrite(oldname, newname, c)
 	if err != nil {
 		return nil, err
@@ -53,8 +54,8 @@ func (r recycling) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategor
 	})), nil
 }
 
-// before is called before every operation. It never makes one fail: a machine without power does not report errors, and
-// what it does after the cut goes to a disk that nobody will read.
+// before is called before every operation, and cuts the power if the disk is armed for it. It never returns an error,
+// because a machine without power reports none. Writes after the cut go to a file system that is discarded.
 func (d *disk) before(op errorfs.Op) error {
 	kind := kindOf(op)
 	if kind == "" {
@@ -64,20 +65,20 @@ func (d *disk) before(op errorfs.Op) error {
 	defer d.mu.Unlock()
 	d.count[kind]++
 	if kind == "create marker" && d.after == nil {
-		d.named(filepath.Dir(op.Path))
+		d.syncDir(filepath.Dir(op.Path))
 	}
 	if d.after == nil && d.kind == kind {
 		if d.left--; d.left < 0 {
-			d.lose()
+			d.losePower()
 		}
 	}
 	return nil
 }
 
-// named makes the names in a folder durable. Pebble syncs a new MANIFEST, then makes the marker that names it, then
-// syncs the folder: it relies on a file's own sync to keep its name too, as ext4, XFS and APFS do. The disk in memory
-// does not, and after a cut between the two might keep the marker alone.
-func (d *disk) named(folder string) {
+// syncDir makes the file names in a folder durable. Pebble syncs a new MANIFEST, creates the marker that names it, and
+// only then syncs the folder. It thus assumes that syncing a file also persists its name, as on ext4, XFS and APFS. The
+// in-memory disk does not, so a cut could otherwise keep the marker and lose the MANIFEST.
+func (d *disk) syncDir(folder string) {
 	f, err := d.mem.OpenDir(folder)
 	if err != nil {
 		return
@@ -86,36 +87,36 @@ func (d *disk) named(folder string) {
 	_ = f.Close()
 }
 
-// lose takes the power away; the caller holds mu. Anything synced is kept, of the rest some.
-func (d *disk) lose() {
-	d.dark()
+// losePower cuts the power. All synced data survives, and a random part of the rest. The caller must hold mu.
+func (d *disk) losePower() {
+	d.onPowerLoss()
 	d.after = d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: d.rng.IntN(101), RNG: d.rng})
 }
 
-// cut takes the power away now, if it is still there.
+// cut cuts the power now, unless it has already failed.
 func (d *disk) cut() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.after == nil {
-		d.lose()
+		d.losePower()
 	}
 }
 
-// hasPower reports whether the disk has not been cut.
+// hasPower reports whether the power has not yet been cut.
 func (d *disk) hasPower() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.after == nil
 }
 
-// arm lets the power fail just before the k-th operation of a kind from now, counted from 0.
+// arm schedules a power cut just before the k-th operation of a kind from now, counted from 0.
 func (d *disk) arm(kind string, k int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.kind, d.left = kind, k
 }
 
-// kinds are the operations so far, by name, with their numbers.
+// kinds returns the number of operations so far, by kind.
 func (d *disk) kinds() map[string]int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -133,7 +134,7 @@ var verbs = map[errorfs.OpKind]string{
 	errorfs.OpFileSync: "sync", errorfs.OpFileSyncData: "sync", errorfs.OpFileSyncTo: "sync",
 }
 
-// kindOf names what an operation does to which kind of file, "" for one that changes nothing.
+// kindOf returns the kind of an operation, such as "sync wal", or "" if the operation does not change the disk.
 func kindOf(op errorfs.Op) string {
 	verb := verbs[op.Kind]
 	if verb == "" {

@@ -10,14 +10,14 @@ import (
 	"truceline/treaty"
 )
 
-// sameAct is how far a measured time may be from that of an act.
+// sameAct is the maximum difference between a verdict's time and the true time of its shot.
 const sameAct = 2500 * time.Millisecond
 
 // checkDuplicates fails the run if the ledger of seat i has an INCONCLUSIVE verdict that stays FINAL beside a BREACH on
 // the same shot: readers would count two events, one of them unsolved. A verdict belongs to a shot by the true time
 // and place, so the nodes' own tests of sameness take no part. The shots must be more than twice sameAct apart.
 //
-// The tally gives every accepted incident a verdict, so the check exempts what honest nodes cannot prevent:
+// The tally gives every accepted incident a verdict, so the check exempts cases that honest nodes cannot prevent:
 //
 //   - An incident of a hostile nation, which chooses time and citations as it likes.
 //   - A proposal that crossed the BREACH: it was signed before the BREACH was decided, but ordered after the BREACH's
@@ -45,10 +45,10 @@ func (w *World) checkDuplicates(i int, shots []feed.Event) {
 	}
 }
 
-// sameSiteM is how far from a shot a verdict on it may lie. Stray sounds make false events some kilometres away.
+// sameSiteM is the maximum distance between a verdict and its shot. Stray sounds create false events kilometres away.
 const sameSiteM = 1500
 
-// crossingTime allows for the clocks of two honest nations, and for a verdict's way to a slow node.
+// crossingTime allows for the clock offset between two honest nations, and for a verdict's delay at a slow node.
 const crossingTime = 5 * time.Second
 
 // unpreventable reports whether an INCONCLUSIVE verdict beside a BREACH is exempt from checkDuplicates.
@@ -66,7 +66,7 @@ func (w *World) unpreventable(i int, v, breach *view.Verdict) bool {
 	return w.isHostile(proposal.Nation) || crossed || proposal.Incident.Amends == breach.Verdict.Incident
 }
 
-// crashWhileJudging takes the power of an honest nation while a shot is heard or judged, and restores it later.
+// crashWhileJudging cuts the power of an honest nation while a shot is being detected or judged, and restarts it later.
 func (r *Run) crashWhileJudging(w *World, shot treaty.Time) {
 	honest := w.honest()
 	i := honest[r.rng.IntN(len(honest))]
@@ -74,5 +74,5 @@ func (r *Run) crashWhileJudging(w *World, shot treaty.Time) {
 	w.PowerCut(i)
 	time.Sleep(time.Duration(r.rng.Int64N(int64(30 * time.Second))))
 	w.Start(i)
-	r.did.Faults++
+	r.figures.Faults++
 }

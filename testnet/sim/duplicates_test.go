@@ -11,7 +11,7 @@ import (
 // or amends, and the shot then has an INCONCLUSIVE verdict beside its BREACH.
 func TestRestartedNodeProposesNothingOld(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()

@@ -17,30 +17,30 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Escalation plays how breaches come to the governments, and all that can go differently: a pattern of breaches over
-// days, a trigger, five of seven governments that affirm, one of them with its spare key because the first is stolen,
-// one that refuses, and one that comes too late. A breach is withdrawn, a quiet week passes, a government takes its
-// affirmation back, and the others close the matter. Then nations ask about the other party, and that lapses. It is a
-// whole network in virtual time; only the hours in which somebody fires are played at length.
+// Escalation plays two consultations on a whole network in virtual time. A pattern of breaches over several days meets
+// a trigger. Five of seven governments affirm, one of them with its spare key because the first was stolen; one
+// rejects, and one answers too late. Then a breach is withdrawn, a quiet week passes, a government retracts its
+// affirmation, and the consultation is closed. Finally nations request a consultation about the other party, which
+// lapses. The clock runs fast except around the shots.
 type Escalation struct {
-	// Say takes a line of the story, Step how much of it is played.
+	// Say receives each line of the story. Step receives the number of scenes played so far.
 	Say  func(line string)
 	Step func(done, total int)
 }
 
-// scene is something that happens at an hour of the accord's time.
+// scene is one occurrence of the escalation, at a time since the start.
 type scene struct {
 	at   time.Duration
 	say  string
-	do   func(*escalating)
-	shot bool // it is played at length
+	do   func(*escalationRun)
+	shot bool // a gun fires, so the clock runs slowly during this scene
 }
 
-// shotLength is how much of the time around a shot is played at length.
+// shotLength is the sensor time after a shot's scene during which the clock runs slowly.
 const shotLength = 5 * time.Minute
 
-// escalating is the play while it runs.
-type escalating struct {
+// escalationRun is the state of a running Escalation.
+type escalationRun struct {
 	*World
 	number uint64
 	shots  int
@@ -50,12 +50,12 @@ const hour = time.Hour
 
 func scenes() []scene {
 	fire := func(at time.Duration, where string, alongKm float64) scene {
-		return scene{at, "a gun of the Southern side fires in the " + where, func(e *escalating) {
+		return scene{at, "a gun of the Southern side fires in the " + where, func(e *escalationRun) {
 			e.fire(alongKm)
 		}, true}
 	}
 	answer := func(at time.Duration, nation int, s treaty.Stance, party treaty.Party) scene {
-		return scene{at, fmt.Sprintf("%s answers: %s", treatytest.Names[nation], s), func(e *escalating) {
+		return scene{at, fmt.Sprintf("%s answers: %s", treatytest.Names[nation], s), func(e *escalationRun) {
 			e.answer(nation, s, party, false)
 		}, false}
 	}
@@ -67,18 +67,21 @@ func scenes() []scene {
 		out = append(out, answer(30*hour+time.Duration(i)*2*hour, i, s, "B"))
 	}
 	out = append(out,
-		scene{40 * hour, string(treatytest.Names[5]) + " has lost its key, and answers with the spare one: affirm", func(e *escalating) {
-			e.answer(5, treaty.StanceAffirm, "B", true)
-		}, false},
-		scene{41 * hour, "whoever has the lost key answers: reject, to no effect", func(e *escalating) {
+		scene{
+			40 * hour, string(treatytest.Names[5]) + " has lost its key, and answers with the spare one: affirm",
+			func(e *escalationRun) {
+				e.answer(5, treaty.StanceAffirm, "B", true)
+			}, false,
+		},
+		scene{41 * hour, "whoever has the lost key answers: reject, to no effect", func(e *escalationRun) {
 			e.answer(5, treaty.StanceReject, "B", false)
 		}, false},
 		scene{
 			60 * hour, "five nations no longer stand by the first breach: it is withdrawn",
-			(*escalating).withdrawFirst, false,
+			(*escalationRun).withdrawFirst, false,
 		},
-		answer(110*hour, 6, treaty.StanceAffirm, "B"), // the last deadline was at about 99 hours
-		answer(200*hour, 0, treaty.StanceReject, "B"), // with effect a day later
+		answer(110*hour, 6, treaty.StanceAffirm, "B"), // after the full deadline, at about 99 hours
+		answer(200*hour, 0, treaty.StanceReject, "B"), // a retraction, which takes effect a day later
 	)
 	for i := range 5 {
 		out = append(out, answer(226*hour+time.Duration(i)*hour/2, i, treaty.StanceClose, "B"))
@@ -87,17 +90,17 @@ func scenes() []scene {
 		out = append(out, scene{
 			230*hour + time.Duration(i)*hour,
 			fmt.Sprintf("%s asks for a consultation about the Northern side", treatytest.Names[i]),
-			func(e *escalating) {
+			func(e *escalationRun) {
 				e.submit(i, &treaty.Request{Party: "A", Text: "Why does it move its guns?"})
 			}, false,
 		})
 	}
 	out = append(out, answer(240*hour, 0, treaty.StanceAffirm, "A"), answer(241*hour, 4, treaty.StanceNotYet, "A"))
-	return append(out, scene{310 * hour, "the time to answer is over", func(*escalating) {}, false})
+	return append(out, scene{310 * hour, "the time to answer is over", func(*escalationRun) {}, false})
 }
 
-// should is what must follow: what the ledger tells of each party's consultation beside answers, one after the other.
-var should = map[treaty.Party][]treaty.ConsultationEvent{
+// expectedEvents lists the expected events of each party's consultation in order, without the answers.
+var expectedEvents = map[treaty.Party][]treaty.ConsultationEvent{
 	"B": {
 		treaty.EventTrigger, treaty.EventAffirmed, treaty.EventFirst, treaty.EventWithdrawn, treaty.EventUndone,
 		treaty.EventFull, treaty.EventQuiet,
@@ -106,7 +109,7 @@ var should = map[treaty.Party][]treaty.ConsultationEvent{
 	"A": {treaty.EventAsked, treaty.EventFirst, treaty.EventFull},
 }
 
-// Play does it in a bubble and returns what the ledger says of the consultations.
+// Play runs the escalation, and returns the ledger's consultations. It must be called inside a synctest bubble.
 func (p Escalation) Play(t *testing.T) []view.Consultation {
 	began, base := time.Now(), treaty.TimeOf(time.Now())
 	w := New(t, Options{
@@ -124,7 +127,7 @@ func (p Escalation) Play(t *testing.T) []view.Consultation {
 			}}
 		},
 	})
-	e := &escalating{World: w}
+	e := &escalationRun{World: w}
 	w.StartAll()
 	all := scenes()
 	for i, s := range all {
@@ -144,10 +147,10 @@ func dayOf(base, t treaty.Time) string {
 	return fmt.Sprintf("day %2d %s", 1+int(d/(24*hour)), t.Std().Format("15:04"))
 }
 
-// clockOf runs a thousand times as fast as the bubble, but four times while somebody fires.
+// clockOf returns a sensor clock that runs at 1,000 times virtual time, but only at 4 times around each shot.
 func clockOf(t testing.TB, began time.Time, base treaty.Time) *sensorio.Clock {
 	const fast, slow = 1000, 4
-	c, err := sensorio.NewClock(began, base, slow) // the network gets together
+	c, err := sensorio.NewClock(began, base, slow) // start slowly, while the nodes connect
 	at, shown := began.Add(time.Minute), 4*time.Minute
 	for _, s := range scenes() {
 		if err == nil && s.shot {
@@ -168,8 +171,8 @@ func clockOf(t testing.TB, began time.Time, base treaty.Time) *sensorio.Clock {
 	return c
 }
 
-// fire plays a shot. Nations speak while it is judged, so that ledger time goes on.
-func (e *escalating) fire(alongKm float64) {
+// fire plays one shot. The nations submit remarks while it is judged, so that ledger time advances.
+func (e *escalationRun) fire(alongKm float64) {
 	e.shots++
 	start := e.now().Std()
 	s := *e.Scenario
@@ -190,7 +193,7 @@ func (e *escalating) fire(alongKm float64) {
 	}
 }
 
-func (e *escalating) submit(i int, b treaty.Body) {
+func (e *escalationRun) submit(i int, b treaty.Body) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if _, err := e.seats[i].node.Submit(ctx, b); err != nil {
@@ -199,7 +202,7 @@ func (e *escalating) submit(i int, b treaty.Body) {
 }
 
 // withdrawFirst has five nations withdraw the first breach.
-func (e *escalating) withdrawFirst() {
+func (e *escalationRun) withdrawFirst() {
 	var list view.VerdictList
 	if code, b := e.get(0, "/v1/verdicts?outcome=BREACH"); code != 200 || json.Unmarshal(b, &list) != nil || len(list.Verdicts) == 0 {
 		e.t.Fatalf("breaches: %d %s", code, b)
@@ -210,8 +213,8 @@ func (e *escalating) withdrawFirst() {
 	}
 }
 
-// answer signs as a government does, and has another nation's node bring it into the ledger.
-func (e *escalating) answer(i int, stance treaty.Stance, party treaty.Party, spare bool) {
+// answer signs a government's answer, and submits it through another nation's node.
+func (e *escalationRun) answer(i int, stance treaty.Stance, party treaty.Party, spare bool) {
 	list := e.consultations(party)
 	if len(list) == 0 {
 		e.t.Fatalf("%s: there is no consultation about %s", e.seats[i].nation, party)
@@ -231,7 +234,7 @@ func (e *escalating) answer(i int, stance treaty.Stance, party treaty.Party, spa
 	e.submit((i+1)%len(e.seats), &treaty.Delivery{Answer: raw})
 }
 
-func (e *escalating) consultations(party treaty.Party) []view.Consultation {
+func (e *escalationRun) consultations(party treaty.Party) []view.Consultation {
 	path := "/v1/consultations"
 	if party != "" {
 		path += "?party=" + string(party)
@@ -243,9 +246,10 @@ func (e *escalating) consultations(party treaty.Party) []view.Consultation {
 	return list.Consultations
 }
 
-// Compared is what should and what did happen, a line for each consultation, and whether they agree.
+// Compared returns two lines for each consultation, with its expected and its actual events, and reports whether all of
+// them agree.
 func Compared(list []view.Consultation) (lines []string, ok bool) {
-	ok = len(list) == len(should)
+	ok = len(list) == len(expectedEvents)
 	for _, c := range slices.Backward(list) {
 		var did []treaty.ConsultationEvent
 		for _, e := range c.Events {
@@ -253,14 +257,14 @@ func Compared(list []view.Consultation) (lines []string, ok bool) {
 				did = append(did, e.Event)
 			}
 		}
-		ok = ok && slices.Equal(did, should[c.Party])
-		lines = append(lines, fmt.Sprintf("about %s: should %v", c.Party, should[c.Party]),
+		ok = ok && slices.Equal(did, expectedEvents[c.Party])
+		lines = append(lines, fmt.Sprintf("about %s: should %v", c.Party, expectedEvents[c.Party]),
 			fmt.Sprintf("about %s: did    %v", c.Party, did))
 	}
 	return lines, ok
 }
 
-// ToldLine is a line that Alone prints: the story as it goes on, and at the end the consultations.
+// ToldLine is one JSON line of PlayEscalationAlone: a line of the story, the progress, or at the end the consultations.
 type ToldLine struct {
 	Say           string              `json:"say,omitempty"`
 	Done          int                 `json:"done,omitempty"`
@@ -268,8 +272,8 @@ type ToldLine struct {
 	Consultations []view.Consultation `json:"consultations,omitempty"`
 }
 
-// PlayEscalationAlone plays it in this process, which does nothing else, prints ToldLines as JSON, and ends the
-// process, with 0 if all nations held the same.
+// PlayEscalationAlone runs the escalation in this process, prints ToldLines as JSON, and exits, with status 0 if all
+// checks passed. The process must do nothing else.
 func PlayEscalationAlone(stdout io.Writer) {
 	alone("escalation", func(t *testing.T) {
 		out := json.NewEncoder(stdout)

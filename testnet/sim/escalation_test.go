@@ -8,7 +8,7 @@ import (
 	"truceline/node/observe/view"
 )
 
-// The play must end as its story says. It is what truceline demo --scenario escalation shows.
+// The escalation, which truceline demo --scenario escalation shows, must produce the expected events.
 func TestEscalation(t *testing.T) {
 	fullset.Only(t, "two weeks of virtual time")
 	var list []view.Consultation

@@ -13,7 +13,7 @@ import (
 )
 
 // The quorum needs a nation on a link of 2 Mbit/s, from which both others fetch a file. Then that nation loses its
-// exhibits. Would catch a transfer that holds up votes, and a loss that only the ledger reveals.
+// exhibits. Would catch a transfer that delays votes, and lost files that go unnoticed although the ledger lists them.
 func TestExhibitCrossesSlowLink(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()

@@ -10,11 +10,11 @@ import (
 	"truceline/internal/fullset"
 )
 
-// The leader is cut off while a tally is under way: the others must finish it, and the leader must throw away what only
-// it had and agree.
+// The leader is cut off while an incident is being decided. The other nations must finish it, and the old leader must
+// discard its unreplicated entries and adopt their ledger.
 func TestLeaderCutOffMidTally(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -31,7 +31,7 @@ func TestLeaderCutOffMidTally(t *testing.T) {
 		w.Heal()
 		time.Sleep(10 * time.Second)
 		stop()
-		w.judge(night)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }
@@ -46,12 +46,12 @@ func (w *World) tallying() bool {
 	return false
 }
 
-// Power cuts at seeded random moments, of one nation after the other and sometimes of all at once, during a night: no
-// acknowledged record may be lost, no vote taken back, no verdict changed.
+// The power fails at seeded random moments during a scenario, at single nations and sometimes at all. No acknowledged
+// record may be lost, no vote contradicted, and no verdict changed.
 func TestPowerCutsAtRandom(t *testing.T) {
 	fullset.Only(t, "the campaign also cuts the power at random")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -74,17 +74,18 @@ func TestPowerCutsAtRandom(t *testing.T) {
 			w.Start(is...)
 		}
 		stop()
-		w.judge(night)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }
 
-// The power fails at every kind of write there is (log, table, manifest, marker, raw bytes; create, write, sync,
-// rename, remove), at one nation after the other, under load and while a node starts. Nothing acknowledged may be lost.
+// The power fails at every kind of disk operation (create, write, sync, rename, remove) on every kind of file
+// (write-ahead log, table, manifest, marker, raw log), both under load and while a node starts. No acknowledged record
+// may be lost.
 func TestPowerCutAtEveryKindOfWrite(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, MemTable: 32 << 10})
 		w.StartAll()
 		w.Ready()
@@ -113,7 +114,7 @@ func TestPowerCutAtEveryKindOfWrite(t *testing.T) {
 			if w.Failed(i) {
 				hit[kind]++
 			}
-			w.PowerCut(i) // at that moment, or now if it did not come
+			w.PowerCut(i) // cuts the power now if the armed cut did not happen
 		}
 		for at, kind := range slices.Sorted(maps.Keys(kinds)) {
 			if testing.Short() && at%5 != int(seed%5) && kind != "sync wal" {
@@ -122,7 +123,7 @@ func TestPowerCutAtEveryKindOfWrite(t *testing.T) {
 			i := w.rng.IntN(4)
 			w.Arm(i, kind, w.rng.IntN(8))
 			fails(i, kind)
-			w.Arm(i, kind, 0) // and again while it starts
+			w.Arm(i, kind, 0) // cut the power again during the restart
 			w.Start(i)
 			fails(i, kind)
 			w.Start(i)
@@ -145,18 +146,18 @@ func TestPowerCutAtEveryKindOfWrite(t *testing.T) {
 	})
 }
 
-// A nation whose sensor clock is 3 s off, either way, must neither stop the others nor be left out, and the verdict
-// must be right.
+// One nation's sensor clock is 3 s fast or slow. That nation must neither stall the others nor be excluded, and the
+// verdict must be right.
 func TestClockOff(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
 	offs := []time.Duration{3 * time.Second, -3 * time.Second}
 	for _, off := range offs {
-		each(t, func(t *testing.T, seed uint64) {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
 			w := New(t, Options{Seed: seed, Offset: map[int]time.Duration{1: off}})
 			w.StartAll()
 			w.Ready()
-			w.judge(w.Play())
+			w.expectVerdicts(w.Play())
 			w.End()
 		})
 		if testing.Short() {
@@ -165,16 +166,16 @@ func TestClockOff(t *testing.T) {
 	}
 }
 
-// A nation of the roster that is first started when the others have had minutes of ledger must get all of it.
+// A nation whose node first starts when the ledger is already minutes old must fetch the whole ledger.
 func TestLateJoiner(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.Start(0, 1, 2)
 		w.Ready()
 		stop := w.Chatter(300 * time.Millisecond)
-		w.judge(w.Play(3))
+		w.expectVerdicts(w.Play(3))
 		stop()
 		w.Start(3)
 		began := time.Now()
@@ -186,11 +187,11 @@ func TestLateJoiner(t *testing.T) {
 	})
 }
 
-// A nation that is behind what the others still keep of the order must catch up through a certificate and the ledger of
-// its peers; so must one that has never been there.
+// A nation that lags behind the others' compacted Raft logs must catch up from a certificate and its peers' ledgers. So
+// must a nation that has never run.
 func TestFarBehind(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, KeepEntries: 20})
 		w.Start(0, 1, 2)
 		w.Ready()
@@ -212,10 +213,11 @@ func TestFarBehind(t *testing.T) {
 	})
 }
 
-// How long submit to FINAL takes in virtual time, 20 ms away from everybody, when nothing else happens.
+// Measures the virtual time from submission to FINAL on an idle network with 20 ms of one-way delay. Would catch a step
+// that waits for a timer.
 func TestLatency(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		for _, n := range []int{4, 7} {
 			w := New(t, Options{Seed: seed, Nations: n})
 			w.StartAll()
@@ -231,7 +233,7 @@ func TestLatency(t *testing.T) {
 				t.Logf("n = %d, %s one way, submit to FINAL at %s: p50 %s, max %s", n, w.opts.OneWay,
 					map[bool]string{true: "the leader", false: "a follower"}[i == leader], ds[len(ds)/2], ds[len(ds)-1])
 				if ds[len(ds)/2] > 25*w.opts.OneWay {
-					t.Errorf("that is more than 25 delays: something waits for a timer")
+					t.Errorf("the median exceeds 25 one-way delays: some step waits for a timer")
 				}
 			}
 			w.End()

@@ -23,11 +23,11 @@ import (
 	"truceline/treaty"
 )
 
-// fork is a generator for another goroutine.
+// fork returns a new random generator, seeded from the World's, for use by another goroutine.
 func (w *World) fork() *rand.Rand { return rand.New(rand.NewPCG(w.rng.Uint64(), 3)) }
 
-// Settle waits until every running honest nation has the same cosigned ledger, nothing above it, every acknowledged
-// record in it, and no record of an honest nation beside it.
+// Settle waits until all running honest nations have the same cosigned ledger, which contains every acknowledged
+// record. No tentative entry and no honest nation's record may still be waiting.
 func (w *World) Settle(limit time.Duration) {
 	w.t.Helper()
 	w.Wait("settled: every running nation has everything", limit, w.settled)
@@ -46,12 +46,12 @@ func (w *World) settled() bool {
 		if first {
 			size, first = v.CosignedSize, false
 		}
-		if v.CosignedSize != size || v.TentativeSize != size || !holds(s, w.acked) {
+		if v.CosignedSize != size || v.TentativeSize != size || !allFinal(s, w.acked) {
 			return false
 		}
 		for _, m := range net.Members {
 			by := slices.IndexFunc(w.seats, func(s *seat) bool { return s.nation == m.Nation })
-			if m.Waiting != 0 && w.seats[by].tamper == nil { // what a liar sends with holes may wait for ever
+			if m.Waiting != 0 && w.seats[by].tamper == nil { // a liar's records may wait for ever behind a gap
 				return false
 			}
 		}
@@ -59,8 +59,8 @@ func (w *World) settled() bool {
 	return true
 }
 
-// holds reports whether a node shows all these as FINAL.
-func holds(s *seat, ids []treaty.Hash) bool {
+// allFinal reports whether all the given records are FINAL at a seat's node.
+func allFinal(s *seat, ids []treaty.Hash) bool {
 	for _, id := range ids {
 		if !s.node.IsFinal(id) {
 			return false
@@ -69,7 +69,7 @@ func holds(s *seat, ids []treaty.Hash) bool {
 	return true
 }
 
-// Verdicts are what a nation's public API lists, oldest first.
+// Verdicts returns the verdicts that the API of seat i lists, oldest first.
 func (w *World) Verdicts(i int) []view.Verdict {
 	w.t.Helper()
 	var list view.VerdictList
@@ -87,22 +87,23 @@ func (w *World) Verdicts(i int) []view.Verdict {
 	return out
 }
 
-// standing are the verdicts of a nation that nothing supersedes.
+// standing returns the verdicts that currently stand at seat i.
 func (w *World) standing(i int) (js []feed.Judged) {
 	for _, v := range w.Verdicts(i) {
-		if v.SupersededBy.IsZero() && v.Standing.IsZero() { // as testnet.Standing
+		if v.SupersededBy.IsZero() && v.Standing.IsZero() { // the same rule as in testnet.Standing
 			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, 0))
 		}
 	}
 	return js
 }
 
-// get asks the observers' API of a nation's ledger. That is its public API, unless the accord has a public log.
+// get sends a GET request to the observers' API of a seat's ledger. That is its public API, unless the accord has a
+// public log.
 func (w *World) get(i int, path string) (int, []byte) {
 	return ask(w.seats[i].node.LedgerObserver(), path)
 }
 
-// ask sends a GET request, and waits as long as the server's rate limit demands.
+// ask sends a GET request, and retries every second while the server responds with HTTP 429.
 func ask(h http.Handler, path string) (int, []byte) {
 	for {
 		rec := httptest.NewRecorder()
@@ -114,7 +115,8 @@ func ask(h http.Handler, path string) (int, []byte) {
 	}
 }
 
-// End heals everything, starts who is down, waits until all have caught up, stops all, and checks what is on the disks.
+// End heals all faults, starts the nodes that are down, and waits until all have caught up. It then stops them, and
+// runs testnet.Check on the honest nations' disks.
 func (w *World) End() {
 	w.t.Helper()
 	w.playing.Wait()
@@ -150,7 +152,7 @@ func (w *World) End() {
 	w.Close()
 	for i, s := range w.seats {
 		if s.tamper != nil {
-			continue // nobody honest rests on what it keeps
+			continue // no guarantee covers a hostile nation's disk
 		}
 		ch, closeStore, err := w.chain(s, evidence[i])
 		if err != nil {
@@ -163,7 +165,7 @@ func (w *World) End() {
 	for _, v := range testnet.Check(in) {
 		w.t.Errorf("VIOLATION: %s", v)
 	}
-	w.reach = in.Reach
+	w.finalSize = in.Reach
 	w.convicted = w.convictions(in.Chains[0])
 	for k, kinds := range w.convicted {
 		if w.seats[slices.Index(w.Net.Nations(), k)].tamper == nil {
@@ -177,12 +179,12 @@ func (w *World) End() {
 	}
 }
 
-// convictions are the kinds of misbehaviour that a ledger holds of each nation.
+// convictions returns the kinds of misbehaviour of which a ledger convicts each nation.
 func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.MisbehaviourKind {
 	out := map[treaty.Nation][]treaty.MisbehaviourKind{}
 	for e, err := range ch.Entries() {
 		if err != nil || treaty.IsDerived(e) {
-			continue // Check has said so
+			continue // Check has already reported any read error
 		}
 		r, err := treaty.ParseRecord(e)
 		if err != nil || r.Misbehaviour == nil {
@@ -190,7 +192,7 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 		}
 		_, unproven := w.Net.CheckMisbehaviour(r.Misbehaviour)
 		if unproven != nil && w.seats[w.Net.Index(r.Nation)].tamper != nil {
-			continue // a hostile nation may accuse anybody
+			continue // a hostile nation's unproven accusation is not a conviction
 		}
 		if m := r.Misbehaviour; !slices.Contains(out[m.Accused], m.Kind) {
 			out[m.Accused] = append(out[m.Accused], m.Kind)
@@ -199,7 +201,7 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 	return out
 }
 
-// Close stops everything. It checks only the votes that were signed.
+// Close stops all nodes. Unlike End, it only reports the violations of the vote audit.
 func (w *World) Close() {
 	w.closed = true
 	if w.unload != nil {
@@ -214,7 +216,7 @@ func (w *World) Close() {
 	}
 }
 
-// machine is the tally as the ledger drives it.
+// machine adapts the tally to ledger.Machine.
 type machine struct{ *tally.State }
 
 func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
@@ -224,10 +226,10 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-// store opens what a nation that is down kept.
+// store opens the database and ledger of a stopped node.
 func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
 	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: s.disk.mem, Logger: silent{}})
+		&pebble.Options{FS: s.disk.mem, Logger: silentLogger{}})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -251,7 +253,7 @@ func (w *World) ledgerConfig(db *pebble.DB) ledger.Config {
 	}
 }
 
-// chain reads what a nation kept.
+// chain returns a stopped node's stored ledger for testnet.Check, and a function that closes the store.
 func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.Chain, _ func(), err error) {
 	db, l, err := w.store(s)
 	if err != nil {
@@ -276,13 +278,13 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 				}
 			}
 		},
-		Notes: func() iter.Seq2[[]byte, error] { return found(size, l.CosignedAt) },
+		Notes: func() iter.Seq2[[]byte, error] { return storedItems(size, l.CosignedAt) },
 		Certificates: func() iter.Seq2[*treaty.Certificate, error] {
 			last := l.Certified()
 			if last == nil {
-				return found(0, l.CertificateAt)
+				return storedItems(0, l.CertificateAt)
 			}
-			return found(last.Height, l.CertificateAt)
+			return storedItems(last.Height, l.CertificateAt)
 		},
 		Prove: func(_ uint64, id treaty.Hash) ([]byte, []byte, error) {
 			files, ok := evidence[id]
@@ -298,8 +300,8 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 	}, func() { _ = db.Close() }, nil
 }
 
-// found is everything that is stored under the numbers 1 to last.
-func found[T any](last uint64, at func(uint64) (T, error)) iter.Seq2[T, error] {
+// storedItems yields at(k) for k from 1 to last, and skips the numbers for which nothing is stored.
+func storedItems[T any](last uint64, at func(uint64) (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for k := uint64(1); k <= last; k++ {
 			v, err := at(k)
@@ -313,8 +315,8 @@ func found[T any](last uint64, at func(uint64) (T, error)) iter.Seq2[T, error] {
 	}
 }
 
-type silent struct{}
+type silentLogger struct{}
 
-func (silent) Infof(string, ...any)           {}
-func (silent) Errorf(string, ...any)          {}
-func (silent) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
+func (silentLogger) Infof(string, ...any)           {}
+func (silentLogger) Errorf(string, ...any)          {}
+func (silentLogger) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }

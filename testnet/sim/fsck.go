@@ -6,8 +6,8 @@ import (
 	"truceline/node"
 )
 
-// fsckAll checks the disk of every node after End, as its operator would. It must find nothing at an honest
-// nation, whatever faults came before. A hostile one may have signed records past its own node.
+// fsckAll runs fsck on every node's disk after End. It must find nothing at an honest nation, whatever faults occurred.
+// Findings at a hostile nation are tolerated, because its adversary may have signed records without its node.
 func (w *World) fsckAll() {
 	w.t.Helper()
 	for _, s := range w.seats {

@@ -21,7 +21,7 @@ import (
 	"truceline/node"
 )
 
-// fsck checks a nation's disk, which must be down.
+// fsck runs node.Fsck on fs as the disk of seat i. The node must be down.
 func (w *World) fsck(i int, fs vfs.FS, repair bool) *node.FsckReport {
 	w.t.Helper()
 	r, err := node.Fsck(node.FsckConfig{
@@ -34,7 +34,7 @@ func (w *World) fsck(i int, fs vfs.FS, repair bool) *node.FsckReport {
 	return r
 }
 
-// rows are a report's findings, a line each.
+// rows formats each finding of a report as one line.
 func rows(r *node.FsckReport) (lines []string) {
 	for _, f := range r.Findings {
 		lines = append(lines, fmt.Sprintf("%s | %s | %s | %s", f.Store, f.Key, f.Wrong, f.Repair))
@@ -42,11 +42,11 @@ func rows(r *node.FsckReport) (lines []string) {
 	return lines
 }
 
-// edit opens a store and changes it.
+// edit opens the store on mem, and commits the batch that change fills.
 func edit(t testing.TB, mem *vfs.MemFS, change func(db *pebble.DB, b *pebble.Batch)) {
 	t.Helper()
 	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: mem, FormatMajorVersion: pebble.FormatNewest, Logger: silent{}})
+		&pebble.Options{FS: mem, FormatMajorVersion: pebble.FormatNewest, Logger: silentLogger{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func edit(t testing.TB, mem *vfs.MemFS, change func(db *pebble.DB, b *pebble.Bat
 	}
 }
 
-// nth is the key and value of the n-th key that begins so; from the end where n is negative.
+// nth returns the n-th key with the prefix begin, and its value. A negative n counts from the end.
 func nth(t testing.TB, db *pebble.DB, begin string, n int) (k, v []byte) {
 	t.Helper()
 	end := []byte(begin)
@@ -86,7 +86,7 @@ func nth(t testing.TB, db *pebble.DB, begin string, n int) (k, v []byte) {
 	return bytes.Clone(it.Key()), bytes.Clone(it.Value())
 }
 
-// flip changes one bit in the middle of a value.
+// flip returns a damage that flips one bit in the value of the n-th key with the prefix begin.
 func flip(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
 		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
@@ -97,7 +97,7 @@ func flip(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	}
 }
 
-// gone removes one key.
+// gone returns a damage that deletes the n-th key with the prefix begin.
 func gone(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
 		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
@@ -107,7 +107,7 @@ func gone(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	}
 }
 
-// put sets one value.
+// put returns a damage that overwrites the value of the n-th key with the prefix begin.
 func put(begin string, n int, v string) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
 		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
@@ -117,7 +117,8 @@ func put(begin string, n int, v string) func(testing.TB, *vfs.MemFS) {
 	}
 }
 
-// scratch flips a bit of the largest file with such an ending, where that part of it ends.
+// scratch returns a damage that flips one bit, at offset size/part, of the largest file in folder with the given
+// ending.
 func scratch(folder, ending string, part int64) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
 		names, err := mem.List(folder)
@@ -160,7 +161,7 @@ func scratch(folder, ending string, part int64) func(testing.TB, *vfs.MemFS) {
 	}
 }
 
-// lose removes the store's files with such a name.
+// lose returns a damage that removes the store's files whose names have the prefix begin.
 func lose(begin string) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
 		names, err := mem.List("/data/store")
@@ -179,16 +180,16 @@ func lose(begin string) func(testing.TB, *vfs.MemFS) {
 	}
 }
 
-// damages are the kinds of damage to a node's folder: one byte, one record, one file. want is in the findings, each
-// line in one of them; backup: the repair must take a new store, so that the node starts in backup mode.
+// damages lists the kinds of damage to a node's folder, each to one byte, key or file. Every string in want must appear
+// in the findings. backup is true if the repair must create a new store, so that the node starts in backup mode.
 var damages = []struct {
 	name   string
 	do     func(testing.TB, *vfs.MemFS)
 	want   []string
 	backup bool
 }{
-	// Damage in a log's last blocks looks like what a power cut leaves; TestRestoredFromBackup is about what a node
-	// makes of it.
+	// Damage in the log's last blocks is indistinguishable from a power cut, and TestRestoredFromBackup covers that. So
+	// this case damages an early block.
 	{"the write-ahead log", func(t testing.TB, mem *vfs.MemFS) {
 		edit(t, mem, func(db *pebble.DB, _ *pebble.Batch) {
 			for range 200 {
@@ -239,13 +240,13 @@ var damages = []struct {
 	{"the manifest's marker", lose("marker.manifest"), []string{"store | everything | it cannot be opened"}, true},
 }
 
-// Every kind of damage to a running network's node must be named, and nothing else; a check must change nothing; after
-// the repair nothing is left, the node starts, fetches what is missing, signs nothing twice and ends with the others'
-// ledger.
+// Fsck must report each kind of damage and nothing else, and a check without repair must not change the disk. After the
+// repair no finding may remain. The node must then start, fetch the missing data, sign nothing twice, and end with the
+// same ledger as the others.
 func TestFsck(t *testing.T) {
 	fullset.Only(t, "damage of every kind, one after the other")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -281,7 +282,7 @@ func TestFsck(t *testing.T) {
 			}
 			w.Start(3)
 			if d.backup {
-				w.again(3, 2*time.Minute)
+				w.awaitReopen(3, 2*time.Minute)
 			}
 			w.SubmitFinal(3, "repaired: "+d.name, 2*time.Minute)
 		}
@@ -290,11 +291,11 @@ func TestFsck(t *testing.T) {
 	})
 }
 
-// Power cuts alone, at any moment of a node's life, must leave nothing that a check finds.
+// Power cuts alone, at any moment, must cause no finding of fsck.
 func TestFsckAfterPowerCuts(t *testing.T) {
 	fullset.Only(t, "a power cut at every write")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -314,17 +315,18 @@ func TestFsckAfterPowerCuts(t *testing.T) {
 	})
 }
 
-// The power fails at every step of a repair. Run again, the repair must end where an undisturbed one does, and what
-// binds the nation must never be gone without backup mode: in between the node refuses to start, or is in it.
+// The power fails at every step of a repair. A second repair must reach the same result as an uninterrupted one. The
+// nation's stored votes must never be missing without backup mode: between the two repairs the node must refuse to
+// start, or be in backup mode.
 func TestFsckPowerCuts(t *testing.T) {
 	fullset.Only(t, "a power cut at every write")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
 		w.Stop(3)
-		// so that there is a table
+		// Flush, so that the store has a table file to damage.
 		edit(t, w.seats[3].disk.mem, func(db *pebble.DB, _ *pebble.Batch) { _ = db.Flush() })
 		base := w.seats[3].disk.mem.CrashClone(vfs.CrashCloneCfg{})
 		for _, name := range []string{
@@ -336,20 +338,20 @@ func TestFsckPowerCuts(t *testing.T) {
 				}
 				stride := 1
 				if name == "a table" {
-					stride = 24 // Pebble looks for the bit that would repair a block: 6 ms each time
+					stride = 24 // this case is slow: Pebble takes 6 ms each time to search for the flipped bit
 				}
 				hurt := base.CrashClone(vfs.CrashCloneCfg{})
 				d.do(t, hurt)
 				hurt = hurt.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: w.rng})
 				whole := hurt.CrashClone(vfs.CrashCloneCfg{})
 				want := w.fsck(3, whole, true)
-				own := w.own(3, whole)
+				own := w.ownData(3, whole)
 				cuts := 0
 				for k := 0; ; k += 1 + w.rng.IntN(stride) {
 					c := &cutAt{mem: hurt.CrashClone(vfs.CrashCloneCfg{}), left: k, rng: w.rng}
 					w.fsck(3, errorfs.Wrap(c.mem, errorfs.InjectorFunc(c.before)), true)
 					if c.after == nil {
-						break // fewer steps than that
+						break // the repair has fewer than k steps
 					}
 					cuts++
 					if r := w.fsck(3, c.after, true); want.Backup && !r.Backup {
@@ -359,8 +361,8 @@ func TestFsckPowerCuts(t *testing.T) {
 						t.Fatalf("%s, cut at step %d: backup %v, left after the second repair:\n%s", name, k, r.Backup,
 							strings.Join(rows(r), "\n"))
 					}
-					if left := w.own(3, c.after); !slices.Equal(left, own) {
-						t.Fatalf("%s, cut at step %d: of this nation's own is left\n%q, without the cut\n%q", name, k,
+					if left := w.ownData(3, c.after); !slices.Equal(left, own) {
+						t.Fatalf("%s, cut at step %d: the nation's own data is\n%q, without the cut\n%q", name, k,
 							left, own)
 					}
 				}
@@ -374,7 +376,7 @@ func TestFsckPowerCuts(t *testing.T) {
 	})
 }
 
-// cutAt takes the power away before the k-th change of a disk.
+// cutAt simulates a power cut after left more write operations on a disk.
 type cutAt struct {
 	mem   *vfs.MemFS
 	rng   *rand.Rand

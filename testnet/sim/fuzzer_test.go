@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A nation signs odd records of every type while a gun fires. Catches a record that stops finality, hides the breach,
-// or leaves a route without a decodable answer.
+// A nation signs odd records of every type while a gun fires. Would catch a record that stops finality, hides the
+// breach, or leaves a route without a decodable response.
 func TestFuzzer(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -21,7 +21,7 @@ func TestFuzzer(t *testing.T) {
 				if !consults || rules != treaty.DefaultRules {
 					fullset.Only(t, "the same under older rules, or without consultations")
 				}
-				each(t, func(t *testing.T, seed uint64) {
+				forEachSeed(t, func(t *testing.T, seed uint64) {
 					w := New(t, Options{
 						Seed: seed + 1000*uint64(rules),
 						Accord: func(a *treaty.Accord) {
@@ -34,12 +34,12 @@ func TestFuzzer(t *testing.T) {
 								a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(treatytest.Names[:4]...)}}
 							}
 						},
-						Hostile: cast(4, seed, func(w *World, i int) node.Tamper { return w.play(i, "fuzzer") }),
+						Hostile: cast(4, seed, func(w *World, i int) node.Tamper { return w.newTamper(i, "fuzzer") }),
 					})
 					w.StartAll()
 					w.Ready()
-					w.judge(w.Play())
-					w.bystanders("after the odd records")
+					w.expectVerdicts(w.Play())
+					w.expectHonestFinal("after the odd records")
 					w.checkRoutes(w.honest()[0])
 					w.End()
 				})

@@ -21,8 +21,8 @@ var (
 	growthTime    = flag.Duration("measure", time.Minute, "TestGrowth: virtual time to measure")
 )
 
-// playStatuses plays a night without fire, in which each sensor reports its status once in every period and the
-// reports are spread evenly over the period. It returns what each nation's sensors post.
+// playStatuses plays a scenario without fire, in which each sensor reports its status once per period, at its own
+// random phase. It returns the reports of each nation's sensors.
 func (w *World) playStatuses(duration, period time.Duration, clutter float64) map[treaty.Nation][]feed.Timed {
 	s := *w.Scenario
 	s.Start, s.Duration, s.Sensors.StatusEvery = time.Now(), max(duration, time.Minute), period
@@ -76,11 +76,12 @@ func untilNextMinute() time.Duration {
 	return time.Until(time.Now().Truncate(time.Minute).Add(time.Minute))
 }
 
-// Would catch statuses that make every nation seal every window, also after a detection; a status that a power cut
-// loses or doubles while it waits for its seal; and a detection that is searched without the other nations' statuses.
+// Would catch status reports that make every nation seal every window, even after a detection. Also catches a status
+// that a power cut loses or duplicates before it is sealed, and a detection that is searched without the other nations'
+// statuses.
 func TestStatusesDoNotForceSeals(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -122,7 +123,7 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 					postedByPick++
 				}
 			}
-			// One for each minute, one at the beginning, and three until the detection is revealed.
+			// Allow one seal for each minute, one at the start, and three until the detection is revealed.
 			if seals > 6 {
 				t.Errorf("%s made %d seals in two minutes", s.nation, seals)
 			}
@@ -134,15 +135,15 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 	})
 }
 
-// TestGrowth is the measurement of docs/operators/capacity.md: the ledger and the traffic of a short time without fire,
-// with the sensors of scenario "busiest", extrapolated to a year. Virtual time is available to tests only, not to
-// benchmarks.
+// TestGrowth measures the figures of docs/operators/capacity.md: ledger growth and traffic during a short time without
+// fire, with the sensors of the scenario "busiest", extrapolated to a year. It is a test because benchmarks cannot use
+// virtual time.
 func TestGrowth(t *testing.T) {
 	if *growthNations == 0 {
 		t.Skip("a measurement: give -growth 35")
 	}
 	measured, year := *growthTime, 365*24*time.Hour
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{
 			Seed: seed, Nations: *growthNations, Scenario: "busiest", MemTable: 4 << 20,
 			Accord: func(a *treaty.Accord) { a.Policy.WindowNs = int64(*growthWindow) },
@@ -157,7 +158,8 @@ func TestGrowth(t *testing.T) {
 		sent := make([]int, len(w.seats))
 		w.wire.set(func() {
 			w.wire.tap = func(from int, p *simnet.Packet) {
-				const headers = 28                                                         // IPv4 and UDP
+				// bytes of the IPv4 and UDP headers
+				const headers = 28
 				sent[from] += headers + reflect.ValueOf(p).Elem().FieldByName("buf").Len() // simnet exports no length
 			}
 		})

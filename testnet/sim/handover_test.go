@@ -11,13 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Half of the old network is gone for good, and its governments have handed over. Catches an exercise that becomes a
-// breach because the old ledger's time stands still, and a breach that is held back for it, also at nations that have
-// lost the old ledger; and a notice that counts although it came after the checkpoint that the governments name.
+// Half of the old network is permanently lost, and the governments have signed a handover to the successor. Would catch
+// an exercise that becomes a breach because the old ledger's time stands still, and a real breach that is delayed for
+// that reason, also at nations without the old ledger. Also catches a notice that counts although it follows the
+// handover's checkpoint.
 func TestHandover(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		c := undecided(t, seed, nil)
 		c.old.Settle(time.Minute)
 		last := &node.HandedOver{Handover: treaty.Handover{Accord: c.new.Net.Digest}, From: c.at}
@@ -35,7 +36,7 @@ func TestHandover(t *testing.T) {
 		c.old.Settle(time.Minute)
 		c.old.Stop(0, 1, 2, 3)
 		for _, s := range c.old.seats[:2] {
-			s.change = func(cfg *node.Config) { cfg.HandedOver = last }
+			s.nextConfig = func(cfg *node.Config) { cfg.HandedOver = last }
 		}
 		c.old.Start(0, 1)
 

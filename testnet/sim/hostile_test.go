@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// cast gives f seats of n, whichever, an adversary each.
+// cast returns Options.Hostile for f randomly chosen seats of n.
 func cast(n int, seed uint64, play func(*World, int) node.Tamper) map[int]func(*World, int) node.Tamper {
 	out := map[int]func(*World, int) node.Tamper{}
 	for _, i := range rand.New(rand.NewPCG(seed, 31)).Perm(n)[:(n-1)/3] {
@@ -25,14 +25,14 @@ func cast(n int, seed uint64, play func(*World, int) node.Tamper) map[int]func(*
 	return out
 }
 
-// against runs a test with f adversaries of 4 and of 7 nations.
-func against(t *testing.T, o Options, play func(*World, int) node.Tamper, run func(*World)) {
+// attack runs a test with f adversaries among 4 nations and, in the full test set, among 7.
+func attack(t *testing.T, o Options, play func(*World, int) node.Tamper, run func(*World)) {
 	for _, n := range []int{4, 7} {
 		if n > 4 && !large() {
 			continue
 		}
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			each(t, func(t *testing.T, seed uint64) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				o := o
 				o.Nations, o.Seed, o.Hostile = n, seed, cast(n, seed, play)
 				w := New(t, o)
@@ -44,7 +44,7 @@ func against(t *testing.T, o Options, play func(*World, int) node.Tamper, run fu
 	}
 }
 
-// hostile are the adversaries of a world as what they are.
+// hostile returns the World's adversaries that have type A.
 func hostile[A any](w *World) (as []A) {
 	for _, s := range w.seats {
 		if a, ok := s.tamper.(A); ok {
@@ -54,18 +54,18 @@ func hostile[A any](w *World) (as []A) {
 	return as
 }
 
-// Nations that send different votes to different nations must not stop finality or split it, and the ledger must
-// convict each of them by its own signatures, and nobody else.
+// Nations that send different votes to different nations must neither stop nor fork finality. The ledger must convict
+// each of them by its own signatures, and no other nation.
 func TestVoteEquivocators(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.NewEquivocator(w.self(i))
 	}, func(w *World) {
 		stop := w.Chatter(300 * time.Millisecond)
 		time.Sleep(20 * time.Second)
 		stop()
-		w.bystanders("while they equivocate")
+		w.expectHonestFinal("while they equivocate")
 		for _, e := range hostile[*adversary.Equivocator](w) {
 			if e.Said() == 0 {
 				w.t.Error("an equivocator has told no lie: this tests nothing")
@@ -90,23 +90,23 @@ func TestVoteEquivocators(t *testing.T) {
 	})
 }
 
-// Nations that hear all and say nothing must hold nobody up, also when one of them leads the order.
+// Nations that receive everything and send nothing must not stall the others, even as Raft leader.
 func TestSilent(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper { return adversary.NewSilent(w.self(i)) }, func(w *World) {
-		w.judge(w.Play())
-		w.bystanders("in spite of the silence")
+	attack(t, Options{}, func(w *World, i int) node.Tamper { return adversary.NewSilent(w.self(i)) }, func(w *World) {
+		w.expectVerdicts(w.Play())
+		w.expectHonestFinal("in spite of the silence")
 		w.End()
 	})
 }
 
-// Nations that lose their power again and again, and their votes with it, and then vote again, differently, must not
-// split the others or stop them.
+// Nations that repeatedly lose power and their stored votes, and then vote differently, must neither fork nor stall the
+// others.
 func TestAmnesiacs(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.NewAmnesiac(w.self(i))
 	}, func(w *World) {
 		stop := w.Chatter(150 * time.Millisecond)
@@ -115,14 +115,14 @@ func TestAmnesiacs(t *testing.T) {
 				if s.tamper != nil {
 					time.Sleep(time.Duration(w.rng.Int64N(int64(2 * time.Second))))
 					w.PowerCut(i)
-					w.forget(i)
+					w.eraseVotes(i)
 					w.Start(i)
 				}
 			}
 			time.Sleep(3 * time.Second)
 		}
 		stop()
-		w.bystanders("while they forget")
+		w.expectHonestFinal("while they forget")
 		for _, a := range hostile[*adversary.Amnesiac](w) {
 			if a.Again() == 0 {
 				w.t.Error("an amnesiac has not voted again: this tests nothing")
@@ -132,31 +132,31 @@ func TestAmnesiacs(t *testing.T) {
 	})
 }
 
-// Nations that seal and show their batches to nobody, or to one other only, must neither stop the verdict nor move it.
+// Nations that seal batches but reveal them to at most one other nation must neither prevent nor change the verdict.
 func TestWithholders(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
 	for _, friend := range []bool{false, true} {
-		against(t, Options{}, func(w *World, i int) node.Tamper {
+		attack(t, Options{}, func(w *World, i int) node.Tamper {
 			var k treaty.Nation
 			if friend {
 				k = w.Net.Nations()[(i+1)%w.opts.Nations]
 			}
 			return adversary.NewWithholder(w.self(i), k)
 		}, func(w *World) {
-			w.judge(w.Play())
+			w.expectVerdicts(w.Play())
 			w.End()
 		})
 	}
 }
 
-// Nations without ears that seal the digests others sealed must not stop the verdict, and must not be counted among its
-// independent witnesses.
+// Nations without sensors that copy the digests of others' seals must not prevent the verdict, and must not count among
+// its independent witnesses.
 func TestCopycats(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper { return adversary.NewCopycat(w.self(i)) }, func(w *World) {
-		for _, v := range w.deaf() {
+	attack(t, Options{}, func(w *World, i int) node.Tamper { return adversary.NewCopycat(w.self(i)) }, func(w *World) {
+		for _, v := range w.playToHonest() {
 			for i, s := range w.seats {
 				if s.tamper != nil && slices.Contains(v.Verdict.Independent, s.nation) {
 					w.t.Errorf("seat %d, %s, who heard nothing, is an independent witness of verdict %s", i, s.nation,
@@ -168,15 +168,15 @@ func TestCopycats(t *testing.T) {
 	})
 }
 
-// Nations without ears that report the detections which others reveal as their own sensors' may be counted as witnesses
-// of what others heard (docs/governments/trust.md#who-can-lie-about-one-event); the verdict must stand without them.
+// Nations without sensors that report others' revealed detections as their own may count as witnesses
+// (docs/governments/trust.md#who-can-lie-about-one-event). The verdict must hold without them.
 func TestPlagiarists(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.NewPlagiarist(w.self(i))
 	}, func(w *World) {
-		for _, v := range w.deaf() {
+		for _, v := range w.playToHonest() {
 			own := 0
 			for _, i := range w.honest() {
 				if slices.Contains(v.Verdict.Independent, w.seats[i].nation) {
@@ -191,8 +191,8 @@ func TestPlagiarists(t *testing.T) {
 	})
 }
 
-// deaf plays the night to the honest nations alone, holds the verdicts against it, and returns the breaches among them.
-func (w *World) deaf() (breaches []view.Verdict) {
+// playToHonest plays the scenario to the honest nations only, checks their verdicts, and returns the breaches.
+func (w *World) playToHonest() (breaches []view.Verdict) {
 	w.t.Helper()
 	var liars []int
 	for i, s := range w.seats {
@@ -200,7 +200,7 @@ func (w *World) deaf() (breaches []view.Verdict) {
 			liars = append(liars, i)
 		}
 	}
-	w.judge(w.Play(liars...))
+	w.expectVerdicts(w.Play(liars...))
 	for _, c := range hostile[interface{ Copied() int64 }](w) {
 		if c.Copied() == 0 {
 			w.t.Error("nothing was copied: this tests nothing")
@@ -214,83 +214,83 @@ func (w *World) deaf() (breaches []view.Verdict) {
 	return breaches
 }
 
-// Nations that fill everything that has room, with records, seals of windows far ahead and noise, must not keep others'
-// records or a verdict out.
+// Nations that flood the network with records, seals of future windows and random frames must not block other nations'
+// records or a verdict.
 func TestFlooders(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.NewFlooder(w.self(i), 90*time.Second)
 	}, func(w *World) {
-		w.bystanders("in the flood")
-		w.judge(w.Play())
+		w.expectHonestFinal("in the flood")
+		w.expectVerdicts(w.Play())
 		w.End()
 	})
 }
 
-// Frames that were good once, and words signed under another accord with the same keys, must change nothing.
+// Replayed frames, and records signed with the same keys under another accord, must have no effect.
 func TestReplayers(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		r, err := adversary.NewReplayer(w.self(i))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return r
 	}, func(w *World) {
-		w.judge(w.Play())
-		w.bystanders("in spite of the echoes")
+		w.expectVerdicts(w.Play())
+		w.expectHonestFinal("in spite of the echoes")
 		w.End()
 	})
 }
 
-// Nations whose clocks are hours off, either way, sign such times and seal such windows; ledger time, and with it the
-// verdict, must stay with the others.
+// Some nations' clocks are hours fast or slow, and they sign and seal with those times. Ledger time and the verdict
+// must follow the honest nations' clocks.
 func TestClockLiars(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
 	for _, off := range []time.Duration{5 * time.Hour, -5 * time.Hour} {
-		against(t, Options{}, func(w *World, i int) node.Tamper {
+		attack(t, Options{}, func(w *World, i int) node.Tamper {
 			if w.opts.Offset == nil {
 				w.opts.Offset = map[int]time.Duration{}
 			}
 			w.opts.Offset[i] = off
-			return adversary.All(nil) // hostile by its clock alone
+			return adversary.All(nil) // the wrong clock is its only attack
 		}, func(w *World) {
-			w.judge(w.Play())
+			w.expectVerdicts(w.Play())
 			w.End()
 		})
 	}
 }
 
-// The sensors of hostile nations tell one consistent lie: a shot that never was, or the true shot as one of the other
-// side. No finding of a breach may rest on it.
+// The sensors of hostile nations report one consistent lie: an invented shot, or the true shot moved to the other side.
+// No breach may rest on that lie.
 func TestFalseOrigin(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
 	behaved := func(*World, int) node.Tamper { return adversary.All(nil) }
 	nothing := func(s *feed.Scenario) { s.Events = nil }
 	otherSide := func(s *feed.Scenario) { *s = *s.OtherSide() }
-	against(t, Options{}, behaved, func(w *World) {
-		w.judge(w.playAs(nothing, func(*feed.Scenario) {}))
+	attack(t, Options{}, behaved, func(w *World) {
+		w.expectVerdicts(w.playAs(nothing, func(*feed.Scenario) {}))
 		w.End()
 	})
-	against(t, Options{}, behaved, func(w *World) {
-		w.judge(w.playAs(nil, otherSide))
+	attack(t, Options{}, behaved, func(w *World) {
+		w.expectVerdicts(w.playAs(nil, otherSide))
 		w.End()
 	})
 }
 
-// Frames of every class that are noise, cut short or changed by a bit must not stop, crash or confuse anybody.
+// Random, truncated or bit-flipped frames of every class must not stall, crash or mislead any node.
 func TestPoison(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.NewPoisoner(w.self(i))
 	}, func(w *World) {
-		w.judge(w.Play())
-		w.bystanders("in spite of the poison")
+		w.expectVerdicts(w.Play())
+		w.expectHonestFinal("in spite of the poison")
 		for _, p := range hostile[*adversary.Poisoner](w) {
 			for _, c := range peer.Classes {
 				if p.Sent(c) == 0 {
@@ -302,17 +302,17 @@ func TestPoison(t *testing.T) {
 	})
 }
 
-// A node that is hostile in several ways at once is no worse.
+// A node that combines several hostile behaviours must not prevent or change the verdict.
 func TestComposed(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper {
+	attack(t, Options{}, func(w *World, i int) node.Tamper {
 		return adversary.All{
 			adversary.NewEquivocator(w.self(i)), adversary.NewWithholder(w.self(i), ""),
 			adversary.NewPoisoner(w.self(i)),
 		}
 	}, func(w *World) {
-		w.judge(w.Play())
+		w.expectVerdicts(w.Play())
 		w.End()
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// self is a hostile seat's own identity.
+// self returns the identity and keys for an adversary at seat i.
 func (w *World) self(i int) adversary.Self {
 	k := w.Net.Nations()[i]
 	self := adversary.Self{Net: w.Net, Nation: k, Key: w.keys[k].Treaty, Seed: w.opts.Seed + uint64(i)}
@@ -23,8 +23,8 @@ func (w *World) self(i int) adversary.Self {
 	return self
 }
 
-// play makes a hostile seat of what ParseCast reads.
-func (w *World) play(i int, cast string) node.Tamper {
+// newTamper returns the adversary for seat i. cast has the syntax of adversary.ParseCast.
+func (w *World) newTamper(i int, cast string) node.Tamper {
 	c, err := adversary.ParseCast(cast, w.Net)
 	if err != nil {
 		w.t.Fatal(err)
@@ -36,7 +36,7 @@ func (w *World) play(i int, cast string) node.Tamper {
 	return a
 }
 
-// honest are the seats without an adversary.
+// honest returns the indexes of the seats without an adversary.
 func (w *World) honest() (is []int) {
 	for i, s := range w.seats {
 		if s.tamper == nil {
@@ -59,21 +59,20 @@ func (w *World) incident(i int, incident treaty.Hash) (view view.Incident) {
 	return view
 }
 
-// bystanders submits at each honest nation and wants it FINAL.
-func (w *World) bystanders(text string) {
+// expectHonestFinal submits a remark at each honest nation, and fails the test unless each is FINAL within a minute.
+func (w *World) expectHonestFinal(text string) {
 	w.t.Helper()
 	for _, i := range w.honest() {
 		w.SubmitFinal(i, text, time.Minute)
 	}
 }
 
-// forget takes the synced votes off the disk of a nation that is down. The key is the one of
-// node/finalize/finalizer.go.
-func (w *World) forget(i int) {
+// eraseVotes deletes the stored votes from the disk of a stopped node. The key is KeyVoted of package finalize.
+func (w *World) eraseVotes(i int) {
 	w.t.Helper()
 	key := []byte("v/state")
 	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: w.seats[i].disk.mem, Logger: silent{}})
+		&pebble.Options{FS: w.seats[i].disk.mem, Logger: silentLogger{}})
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -16,30 +16,31 @@ import (
 	"truceline/treaty"
 )
 
-// Who proposes an incident must not decide for the others when it is answered, what its case is about, or whether it
-// may be reopened.
+// This file tests that an incident's proposer cannot control when the other nations attest it, which event it covers,
+// or whether it can be reopened.
 
-func whole(w *World, _ *claimant) { w.judge(w.Play()) }
+func playAndCheck(w *World, _ *claimant) { w.expectVerdicts(w.Play()) }
 
-// A liar proposes a shot's first arrival, dated back, and amends that with the same arrival among others. Would catch
-// nations that answer before they can have found the shot, and take the amendment for the last word on it.
+// A liar proposes a backdated incident that cites only a shot's first arrival, and then amends it with that arrival and
+// unrelated detections. Would catch nations that attest before they can have found the shot, and treat the amendment as
+// the final result for it.
 func TestSmotheredShot(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		first := c.wait(ctx, 1, heard(c.shot))[:1]
 		id := c.propose(ctx, treaty.Hash{}, first...)
-		for range 3 { // it has no effect before there is a verdict
+		for range 3 { // an amendment has no effect before the first verdict, so repeat it
 			sleep.For(ctx, 1500*time.Millisecond)
 			c.propose(ctx, id, append(first, c.wait(ctx, 12, status)[:12]...)...)
 		}
-	}, whole)
+	}, playAndCheck)
 }
 
-// The same, and then half of the shot's arrivals with as much else as may be cited. Would catch honest nodes that end
-// because of what they want to propose themselves.
+// As in TestSmotheredShot, but the amendment cites half of the shot's arrivals, padded to the maximum number of
+// citations. Would catch honest nodes that fail because their own proposal would exceed that maximum.
 func TestCrammedIncident(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		first := c.wait(ctx, 1, heard(c.shot))[:1]
 		id := c.propose(ctx, treaty.Hash{}, first...)
 		sleep.For(ctx, 50*time.Second)
@@ -52,26 +53,26 @@ func TestCrammedIncident(t *testing.T) {
 			cites = append(cites, treaty.Ref{Seal: c.seals[c.hollow], Index: i})
 		}
 		c.propose(ctx, id, cites...)
-	}, whole)
+	}, playAndCheck)
 }
 
-// A liar amends an old incident about nothing with the first arrivals of a shot. Would catch nations that all call the
-// breach there, where it is not counted.
+// A liar amends an old incident without an event, and adds the first arrivals of a shot. Would catch nations that all
+// attest the breach on that incident, where the tally does not count it.
 func TestHijackedShot(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		nothing := c.wait(ctx, 1, status)[:1]
 		id := c.propose(ctx, treaty.Hash{}, nothing...)
 		c.propose(ctx, id, append(nothing, c.wait(ctx, 3, heard(c.shot))...)...)
-	}, whole)
+	}, playAndCheck)
 }
 
-// A liar has an incident about a report that fits everything, and amends it with one shot and then with another, of the
-// other side. Would catch the first breach superseded by the second.
+// A liar proposes an incident on a report that matches any shot. It amends the incident with one shot, and then with a
+// shot of the other side. Would catch the second breach superseding the first.
 func TestBreachIsNotUndone(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	const later = 90 * time.Second
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		c.report(ctx)
 		mine := c.wait(ctx, 1, func(e attribution.Evidence) bool { return e.Detection.Human != nil })
 		id := c.propose(ctx, treaty.Hash{}, mine...)
@@ -79,7 +80,7 @@ func TestBreachIsNotUndone(t *testing.T) {
 			id = c.propose(ctx, id, append(slices.Clone(mine), c.wait(ctx, 2, heard(at))...)...)
 		}
 	}, func(w *World, _ *claimant) {
-		w.judge(w.playAs(func(s *feed.Scenario) {
+		w.expectVerdicts(w.playAs(func(s *feed.Scenario) {
 			s.Duration = 5 * time.Minute
 			s.Events = append(slices.Clone(s.Events),
 				feed.EventSpec{
@@ -90,9 +91,10 @@ func TestBreachIsNotUndone(t *testing.T) {
 	})
 }
 
-// kept has the liar's own sensors report a shot to it alone.
-func kept(w *World, c *claimant) {
-	w.deafen = func(i int, items []feed.Timed) []feed.Timed {
+// divertShot diverts the liar's own detections of the shot from its node to c.late, so that the script can post them
+// later.
+func divertShot(w *World, c *claimant) {
+	w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
 		if i != 3 {
 			return items
 		}
@@ -110,11 +112,11 @@ func kept(w *World, c *claimant) {
 	}
 }
 
-// few leaves the others so many sensors each, and none to those who are deaf: else the shot is decided before the
-// liar's last window.
-func few(w *World, most int, deaf ...int) {
-	mine := w.deafen
-	w.deafen = func(i int, items []feed.Timed) []feed.Timed {
+// limitSensors limits each honest nation to most sensors, and the seats in deaf to none. With all sensors the shot
+// would be decided before the liar's last window.
+func limitSensors(w *World, most int, deaf ...int) {
+	mine := w.filterReports
+	w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
 		sensors := map[treaty.SensorID]bool{}
 		return slices.DeleteFunc(slices.Clone(mine(i, items)), func(x feed.Timed) bool {
 			s := x.Detection.Sensor
@@ -124,15 +126,15 @@ func few(w *World, most int, deaf ...int) {
 	}
 }
 
-// hold seals what the liar's sensors have heard of a shot in the last window that the others wait for, and shows it to
-// nobody.
+// hold seals the liar's detections of the shot in the last window that the others wait for, and withholds the batch. It
+// returns references to those detections.
 func (c *claimant) hold(ctx context.Context) []treaty.Ref {
 	const window = 2 * time.Second
 	sleep.For(ctx, c.shot.Add(18*time.Second).Sub(c.Now()))
 	sleep.For(ctx, treaty.WindowOf(c.event(c.shot).LatestArrival,
 		window).End(window).Add(-1500*time.Millisecond).Sub(c.Now()))
 	c.mu.Lock()
-	c.holds = true
+	c.withholding = true
 	c.mu.Unlock()
 	if err := c.Post(ctx, c.late.Bytes()); err != nil {
 		c.w.t.Error(err)
@@ -140,23 +142,23 @@ func (c *claimant) hold(ctx context.Context) []treaty.Ref {
 	return c.wait(ctx, 2, func(e attribution.Evidence) bool { return e.Nation == c.me && within(e.Detection, c.shot) })
 }
 
-// A liar seals its arrivals of a shot in the last window that the others wait for, proposes them alone, and shows the
-// batch to one nation just before the others give it up. Would catch a breach that half of the nations have called here
-// and half there, for good.
+// A liar seals its arrivals of a shot in the last window that the others wait for, and proposes an incident with only
+// those. It reveals the batch to one nation just before the others stop waiting for it. Would catch a breach whose
+// attestations stay split between two incidents for ever.
 func TestSplitVotes(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		c.mu.Lock()
-		c.sole = true
+		c.scriptOnly = true
 		c.mu.Unlock()
 		arrivals := c.hold(ctx)
 		c.propose(ctx, treaty.Hash{}, arrivals...)
 		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
 		c.Send(c.w.Net.Nations()[0], peer.Evidence, c.held)
 	}, func(w *World, c *claimant) {
-		kept(w, c)
-		few(w, 9) // enough to call the breach without the liar, or the votes cannot split
-		whole(w, c)
+		divertShot(w, c)
+		limitSensors(w, 9) // enough sensors to attest the breach without the liar, or the votes could not split
+		playAndCheck(w, c)
 		split := 0
 		for _, v := range w.Verdicts(0) {
 			if v.Verdict.Outcome == treaty.Inconclusive && len(v.Verdict.Dissents) > 0 {
@@ -164,19 +166,19 @@ func TestSplitVotes(t *testing.T) {
 			}
 		}
 		if split == 0 {
-			t.Error("nobody has called the breach on the liar's incident: this tests nothing")
+			t.Error("no nation has attested the breach on the liar's incident: this tests nothing")
 		}
 	})
 }
 
-// A nation shows what it has heard of a shot to one other in time and to the rest some seconds later, and then says
-// nothing any more: one has called the breach, two cannot, and the incident is open until its deadline. Would catch a
-// shot that is out of sight by then, and stays so.
+// A nation reveals its detections of a shot to one nation in time, and to the rest some seconds later, and never
+// attests. One nation attests the breach and two cannot, so the incident stays open until its deadline. Would catch a
+// shot that has left the search's period by then, and is never judged again.
 func TestUndecidedUntilTheDeadline(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		c.mu.Lock()
-		c.mum = true
+		c.noAttestations = true
 		c.mu.Unlock()
 		c.hold(ctx)
 		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
@@ -186,11 +188,11 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 			c.Send(k, peer.Evidence, c.held)
 		}
 		c.mu.Lock()
-		c.holds, c.held = false, nil
+		c.withholding, c.held = false, nil
 		c.mu.Unlock()
 	}, func(w *World, c *claimant) {
-		kept(w, c)
-		few(w, 14, 1)
+		divertShot(w, c)
+		limitSensors(w, 14, 1)
 		night := w.Play()
 		w.playing.Wait()
 		time.Sleep(5 * time.Minute)
@@ -199,14 +201,14 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 		}) {
 			t.Error("no incident was open until its deadline: this tests nothing")
 		}
-		w.judge(night)
+		w.expectVerdicts(night)
 	})
 }
 
-// A liar amends a breach with its own arrivals, again and again. Would catch a verdict that is replaced each time by
-// one that says the same.
+// A liar repeatedly amends a breach with the same shot's arrivals. Would catch a verdict that is replaced each time by
+// an equal one.
 func TestBreachIsSaidOnce(t *testing.T) {
-	claimed(t, func(ctx context.Context, c *claimant) {
+	runClaimant(t, func(ctx context.Context, c *claimant) {
 		sleep.For(ctx, c.shot.Add(45*time.Second).Sub(c.Now()))
 		for range 5 {
 			sleep.For(ctx, 4*time.Second)
@@ -217,7 +219,7 @@ func TestBreachIsSaidOnce(t *testing.T) {
 			}
 		}
 	}, func(w *World, c *claimant) {
-		whole(w, c)
+		playAndCheck(w, c)
 		outcomes := map[treaty.Finding]int{}
 		for _, v := range w.Verdicts(0) {
 			outcomes[v.Verdict.Outcome]++

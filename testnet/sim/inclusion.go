@@ -9,64 +9,65 @@ import (
 	"truceline/treaty"
 )
 
-// How long can f lying leaders, one after the other, keep a record from being FINAL? At most
+// A sequence of f hostile leaders can keep a record from becoming FINAL for at most
 //
 //	D = 1 s + f·(T + C) + F
 //
-//	T  how long a leader may leave a record out
-//	C  a view change: a moment in which finality may certify what the leader before has ordered, and some delays
-//	F  from ordered to FINAL under an honest leader; longer once after a disturbance, as rounds have grown
+//	T  the time for which a leader may omit a record
+//	C  a view change: a pause in which finality may certify the old leader's entries, plus network delays
+//	F  the time from ordered to FINAL under an honest leader; longer once after a fault, because rounds have grown
 //
-// With the default times that is 13 s for each liar, and F. These are the default times.
+// With the default times below, that is 13 s for each hostile leader, plus F.
 const (
-	complain = 10 * time.Second
-	handOver = time.Second
-	round    = 2 * time.Second
+	complainAfter = 10 * time.Second
+	handOver      = time.Second
+	round         = 2 * time.Second
 )
 
-// viewChange is from the moment in which the first honest nation wants another leader until that one orders.
+// viewChange returns the time from an honest nation's first request for a new leader until that leader orders records.
 func viewChange(oneWay time.Duration) time.Duration { return timing.Heartbeat + 10*oneWay }
 
-// censored is the longest time from submitting a record to its being FINAL: f liars lead first, then an honest nation.
-func censored(f int, oneWay time.Duration) time.Duration {
-	return handOver + time.Duration(f)*(complain+viewChange(oneWay)) + 25*oneWay
+// censorshipBound returns the longest time from submitting a record until it is FINAL, if f censors lead before an
+// honest nation does.
+func censorshipBound(f int, oneWay time.Duration) time.Duration {
+	return handOver + time.Duration(f)*(complainAfter+viewChange(oneWay)) + 25*oneWay
 }
 
-// dead is the longest time until f leaders in a row that nobody is connected to any more are passed over.
-func dead(f int, oneWay time.Duration) time.Duration {
+// deadLeadersBound returns the longest time that it takes to skip f consecutive leaders that are disconnected.
+func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
 	return time.Duration(f) * (timing.Heartbeat/2 + viewChange(oneWay))
 }
 
-// starved is the same while f leaders order the record and keep finality from its quorum: each is given three times as
-// long.
-func starved(f int, oneWay time.Duration) time.Duration {
-	return censored(f, oneWay) + time.Duration(f)*2*complain + wasted(f+4)
+// starvationBound is like censorshipBound, for f leaders that order the record but keep finality from reaching a
+// quorum. Each such leader is tolerated three times as long as a censor.
+func starvationBound(f int, oneWay time.Duration) time.Duration {
+	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+4)
 }
 
-// wasted is how long f proposers in a row that propose nothing hold finality up ("When it moves on" in package
-// finality).
-func wasted(f int) (d time.Duration) {
+// idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The round
+// timeout doubles after each, up to 16 times its base.
+func idleRoundsDelay(f int) (d time.Duration) {
 	for r := range f {
 		d += round << min(r, 4)
 	}
 	return d
 }
 
-// includedWithin is how long an honest nation's record may take from being acknowledged, or from healing on: the worst
-// that f leaders can do, behind f+1 rounds of finality of the longest kind, which a network that stood still has got
-// to.
+// includedWithin returns the longest time that an honest nation's record may take to become FINAL, counted from its
+// acknowledgement or from the healing of the last fault. It allows for f censors, and for f+1 finality rounds of
+// maximum length, which rounds reach during a standstill.
 func (w *World) includedWithin() time.Duration {
 	f := w.Net.F
-	return censored(f, w.opts.OneWay) + time.Duration(f+1)*16*round
+	return censorshipBound(f, w.opts.OneWay) + time.Duration(f+1)*16*round
 }
 
-// acknowledged is a record that some node has acknowledged, and when.
+// acknowledged is a record that a node has acknowledged, with the time of the acknowledgement.
 type acknowledged struct {
 	id treaty.Hash
 	at time.Time
 }
 
-// waited is how long it has waited at a time: since it was acknowledged, or since the world was healed.
+// waited returns the time since the acknowledgement, or since the faults were healed if that was later.
 func (a acknowledged) waited(healed, now time.Time) time.Duration {
 	if a.at.Before(healed) {
 		return now.Sub(healed)
@@ -74,9 +75,9 @@ func (a acknowledged) waited(healed, now time.Time) time.Duration {
 	return now.Sub(a.at)
 }
 
-// watchInclusion looks from now on, when the last disturbance has ended, how long acknowledged records wait to be FINAL
-// at every honest nation. The returned function, called when no more are made, waits for the last and returns the
-// longest wait; an error where one takes longer than includedWithin.
+// watchInclusion measures how long acknowledged records take to become FINAL at every honest nation. Call it when the
+// last fault has healed, and call finish after the last record is submitted. finish waits for all records, and returns
+// the longest wait. It returns an error if a record takes longer than includedWithin.
 func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 	const pace = 200 * time.Millisecond
 	healed, within := time.Now(), w.includedWithin()
@@ -86,7 +87,7 @@ func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 		w.mu.Lock()
 		for _, id := range w.acked {
 			if !done[id] {
-				pending = append(pending, acknowledged{id, w.since[id]})
+				pending = append(pending, acknowledged{id, w.ackedAt[id]})
 			}
 		}
 		w.mu.Unlock()
@@ -103,7 +104,7 @@ func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 	go func() {
 		defer close(last)
 		for left := 1; left > 0 && late == nil && sleep.For(w.t.Context(), pace); {
-			over := false // nobody makes any more
+			over := false // whether finish was called, so that no more records come
 			select {
 			case <-ended:
 				over = true

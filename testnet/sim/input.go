@@ -16,31 +16,32 @@ import (
 	"truceline/treaty"
 )
 
-// up is the node of a seat that has power, nil otherwise. Any goroutine may ask.
+// up returns the seat's node, or nil if the node is down or has lost power. Any goroutine may call it.
 func (s *seat) up() *node.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.dark || s.node == nil {
+	if s.powerLost || s.node == nil {
 		return nil
 	}
 	return s.node
 }
 
-// acknowledge remembers a record that a node with power has acknowledged.
+// acknowledge records that node n has acknowledged a record, unless n has lost power. It reports whether it did so.
 func (w *World) acknowledge(s *seat, n *node.Node, id treaty.Hash) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.dark || s.node != n {
-		return false // nobody has heard of it
+	if s.powerLost || s.node != n {
+		return false // the acknowledgement never left the machine
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.acked = append(w.acked, id)
-	w.since[id] = time.Now()
+	w.ackedAt[id] = time.Now()
 	return true
 }
 
-// Submit makes a remark at a nation that is up; it must become FINAL in the end. It returns its id.
+// Submit submits a remark at seat i, and returns its id. End checks that it has become FINAL. If the node is down,
+// Submit returns the zero hash.
 func (w *World) Submit(i int, text string) treaty.Hash {
 	w.t.Helper()
 	s := w.seats[i]
@@ -63,7 +64,8 @@ func (w *World) Submit(i int, text string) treaty.Hash {
 	return r.ID
 }
 
-// SubmitFinal makes a remark and waits until the nation calls it FINAL; it returns how long that took.
+// SubmitFinal submits a remark at seat i, waits until it is FINAL there, and returns the time taken. It fails the test
+// after limit.
 func (w *World) SubmitFinal(i int, text string, limit time.Duration) time.Duration {
 	w.t.Helper()
 	s := w.seats[i]
@@ -103,8 +105,8 @@ func (w *World) Chatter(d time.Duration) (stop func()) {
 	return func() { cancel(); done.Wait() }
 }
 
-// Junk posts lines that are not detections to every nation that is up, every d: they go to the raw log, synced, and from
-// there to the dead letters, and stop nothing.
+// Junk posts an invalid detection to every running node every d, until stop is called. Each is synced to the raw log
+// and becomes a dead letter, which must not disturb the node.
 func (w *World) Junk(d time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var done sync.WaitGroup
@@ -118,15 +120,15 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 	return func() { cancel(); done.Wait() }
 }
 
-// Play begins the night of the scenario in a second from now. Each nation's sensors post to its node's operator
-// listener, and again every second until the node has them on its disk; nations that are mute have none.
+// Play starts the scenario one second from now. Each nation's sensors post to its node's operator listener, and retry
+// every second until the node has stored their reports. The seats in mute have no sensors.
 func (w *World) Play(mute ...int) *feed.Night {
 	w.t.Helper()
 	return w.playAs(nil, nil, mute...)
 }
 
-// playAs is Play of a changed scenario, where the sensors of hostile nations report another night on the same land: all
-// of one lie, all in good time. Nil changes nothing.
+// playAs is like Play, with a modified scenario. truth modifies the real events. If lie is not nil, the sensors of all
+// hostile nations report the scenario as lie modifies it, consistently and on time. Either may be nil.
 func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Night {
 	w.t.Helper()
 	start := time.Now().Add(time.Second)
@@ -153,15 +155,15 @@ func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Night
 				items = nil
 			}
 		}
-		if w.deafen != nil {
-			items = w.deafen(seat.i, items)
+		if w.filterReports != nil {
+			items = w.filterReports(seat.i, items)
 		}
 		w.playing.Go(func() { w.sensors(seat, items) })
 	}
 	return night
 }
 
-// now is what the nations' clocks show.
+// now returns the time on the nations' sensor clock.
 func (w *World) now() treaty.Time {
 	if w.opts.Clock != nil {
 		return w.opts.Clock.Now()
@@ -169,7 +171,7 @@ func (w *World) now() treaty.Time {
 	return treaty.TimeOf(time.Now())
 }
 
-// until is how long it takes until they show t.
+// until returns the virtual time that remains until the sensor clock shows t.
 func (w *World) until(t treaty.Time) time.Duration {
 	if w.opts.Clock != nil {
 		return w.opts.Clock.Until(t)
@@ -177,12 +179,12 @@ func (w *World) until(t treaty.Time) time.Duration {
 	return t.Sub(treaty.TimeOf(time.Now()))
 }
 
-// sensors plays one nation's reports.
+// sensors posts one nation's reports to its node, each at its time.
 func (w *World) sensors(s *seat, items []feed.Timed) {
 	w.report(s.nation, items, func(lines []byte) bool { return w.post(s, lines) })
 }
 
-// report hands a nation's reports over as their time comes, and again every second until post says that they are kept.
+// report passes a nation's reports to post at their times. It retries every second until post returns true.
 func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines []byte) bool) {
 	for len(items) > 0 {
 		time.Sleep(w.until(items[0].At))
@@ -201,7 +203,7 @@ func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines
 		items = items[n:]
 		for tries := 0; !post(body.Bytes()); tries++ {
 			if tries == 600 {
-				w.t.Errorf("sensors of %s: their node has not taken them in for ten minutes", nation)
+				w.t.Errorf("sensors of %s: the node has refused their reports for ten minutes", nation)
 				return
 			}
 			time.Sleep(time.Second)
@@ -209,7 +211,7 @@ func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines
 	}
 }
 
-// post hands lines over and says whether they are kept.
+// post sends detections in NDJSON to a seat's node, and reports whether the node has stored them durably.
 func (w *World) post(s *seat, lines []byte) bool {
 	n := s.up()
 	if n == nil {
@@ -221,10 +223,10 @@ func (w *World) post(s *seat, lines []byte) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return code == http.StatusOK && !s.dark && s.node == n
+	return code == http.StatusOK && !s.powerLost && s.node == n
 }
 
-// operate posts something to the operator's listener of a seat's node, from the machine on which that runs.
+// operate sends a POST request to the operator's listener of a seat's node, as if from localhost.
 func (w *World) operate(s *seat, n *node.Node, path, media string, body []byte) (code int, answer []byte) {
 	h, err := n.Operator()
 	if err != nil {

@@ -45,7 +45,7 @@ func (w *World) mustPost(i int, path string, body, into any) {
 	}
 }
 
-// readOperator decodes a response of a nation's operator API, and reports whether there was one.
+// readOperator decodes the response to a GET request on a nation's operator API, and reports whether that succeeded.
 func (w *World) readOperator(i int, path string, into any) bool {
 	operator, err := w.seats[i].up().Operator()
 	if err != nil {
@@ -79,7 +79,7 @@ func (q *inquiry) await(i int, what string, holds func(*api.Case) bool) (k *api.
 	return k
 }
 
-// add files an exhibit whose content is its name, and returns its id.
+// add files an exhibit whose file contains its own name, and returns the exhibit's id.
 func (q *inquiry) add(i int, name string) treaty.Hash {
 	q.await(i, "the request", func(*api.Case) bool { return true })
 	a := api.Add{Name: name, Kind: treaty.ExhibitWreckage, Producer: "a patrol"}
@@ -89,7 +89,8 @@ func (q *inquiry) add(i int, name string) treaty.Hash {
 	return receipt.Exhibit
 }
 
-// determine has a nation fetch the files and sign, unless the inquiry has ended. It returns once the vote is FINAL.
+// determine has a nation fetch the exhibits and sign d, unless the inquiry has ended. It returns once the vote is
+// FINAL.
 func (q *inquiry) determine(i int, d api.Determine) {
 	k := q.await(i, "the opening and the exhibits", func(k *api.Case) bool {
 		cited := slices.DeleteFunc(k.Exhibits, func(x api.Exhibit) bool { return !slices.Contains(d.Exhibits, x.ID) })
@@ -103,7 +104,7 @@ func (q *inquiry) determine(i int, d api.Determine) {
 	raw, _ := json.Marshal(d)
 	_, answer := q.operate(q.seats[i], q.seats[i].up(), q.path("/determinations"), "application/json", raw)
 	var receipt api.Receipt
-	_ = json.Unmarshal(answer, &receipt) // after a refusal the inquiry must have ended
+	_ = json.Unmarshal(answer, &receipt) // if the node refused, await checks that the inquiry has ended
 	q.await(i, "its vote after "+string(answer), func(k *api.Case) bool {
 		return !k.Pending() ||
 			slices.ContainsFunc(k.Determinations, func(o api.Determination) bool { return o.Record == receipt.Record })
@@ -124,8 +125,8 @@ func (w *World) unseenAct() (api.Open, api.Determine) {
 	}
 }
 
-// checkInquiry has the honest nations hold an inquiry, through a power cut. The hostile nations must not block it,
-// change its result, supply its second source, or open an inquiry of their own.
+// checkInquiry has the honest nations hold an inquiry, during which one of them loses power. The hostile nations must
+// not be able to block it, change its result, supply its second source, or open an inquiry of their own.
 func (w *World) checkInquiry(rng *rand.Rand) {
 	honest := w.honest()
 	request, d := w.unseenAct()
@@ -135,7 +136,7 @@ func (w *World) checkInquiry(rng *rand.Rand) {
 		q.determine(i, d)
 	}
 	k := q.await(honest[0], "the end of the hearing", func(k *api.Case) bool { return w.now() > k.HearingEnds })
-	w.bystanders("after the hearing")
+	w.expectHonestFinal("after the hearing")
 	if w.readOperator(honest[0], q.path(""), k) && k.State != treaty.InquiryOpen {
 		w.t.Fatalf("VIOLATION: one honest nation's file has ended an inquiry: %s", k.Inquiry.Summary)
 	}
@@ -144,7 +145,7 @@ func (w *World) checkInquiry(rng *rand.Rand) {
 	unlucky := honest[rng.IntN(len(honest))]
 	w.PowerCut(unlucky)
 	w.Start(unlucky)
-	w.bystanders("after the power cut")
+	w.expectHonestFinal("after the power cut")
 	for _, i := range honest {
 		q.determine(i, d)
 	}

@@ -25,7 +25,7 @@ import (
 func TestFramers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		framer := func(w *World, i int) node.Tamper { return w.play(i, adversary.Framer) }
+		framer := func(w *World, i int) node.Tamper { return w.newTamper(i, adversary.Framer) }
 		w := New(t, Options{Accord: allowInquiries, Hostile: map[int]func(*World, int) node.Tamper{3: framer}})
 		w.StartAll()
 		w.Ready()
@@ -83,7 +83,8 @@ func TestInquiryClosesIncident(t *testing.T) {
 	})
 }
 
-// An inquiry overturns a missile's passage. Would catch a strike that still accuses the party of that passage.
+// An inquiry overturns the verdict on a missile's passage. Would catch a strike that still accuses a party on the basis
+// of that passage.
 func TestStrikeFallsWithOverturnedPassage(t *testing.T) {
 	fullset.Only(t, "the same as the withdrawal in TestRaid, by an inquiry")
 	t.Parallel()
@@ -147,13 +148,14 @@ func TestInquiryOutlastsAccord(t *testing.T) {
 		for i := range old.Net.Q {
 			d.support(old, i, next.fix.Founding())
 		}
-		d.pass(at.Add(130 * time.Second))
+		d.sleepUntil(at.Add(130 * time.Second))
 
 		const newcomer = 3
 		q.await(0, "the transfer", func(k *api.Case) bool { return k.State == treaty.InquiryTransferred })
 		q.World = next.World
 		q.await(newcomer, "both votes", func(k *api.Case) bool { return len(k.Determinations) == 2 })
-		if !slices.ContainsFunc(next.told(newcomer), func(c alert.Condition) bool { return c.Kind == alert.Inquiry }) {
+		if !slices.ContainsFunc(next.conditions(newcomer),
+			func(c alert.Condition) bool { return c.Kind == alert.Inquiry }) {
 			t.Error("the new member's officer has no alarm")
 		}
 		q.determine(newcomer, breach)
@@ -203,7 +205,7 @@ func TestInquiryAfterHandover(t *testing.T) {
 			c.parts[1].handover = link
 			c.start()
 		}
-		d.pass(at.Add(10 * old.Net.Accord.Policy.Heartbeat())) // until the old network counts as lost
+		d.sleepUntil(at.Add(10 * old.Net.Accord.Policy.Heartbeat())) // until the old network counts as lost
 
 		q.World = next.World
 		q.await(2, "the earlier vote", func(k *api.Case) bool { return len(k.Determinations) == 1 })
@@ -244,7 +246,8 @@ func handoverLink(old, next *accord) *treaty.Link {
 	return link
 }
 
-// inquireIntoWithdrawn leaves an inquiry open whose subject was since withdrawn. It returns the withdrawal.
+// inquireIntoWithdrawn opens an inquiry into a verdict, and then has that verdict withdrawn. It returns the
+// withdrawal's id.
 func inquireIntoWithdrawn(w *World) treaty.Hash {
 	request, _ := w.unseenAct()
 	first := w.openInquiry(request, 0, 1)

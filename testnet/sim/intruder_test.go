@@ -11,13 +11,13 @@ import (
 	"truceline/treaty"
 )
 
-// A vehicle drives over the line and hides. Eight minutes later, when no search sees its plots any more and all nodes have
-// restarted, a weapon fires from there. Catches nodes that forget the intruder and accuse the party that holds the
-// ground.
+// A vehicle drives over the line and hides. Eight minutes later a weapon fires from there. By then its radar plots have
+// left the search's period, and all nodes have restarted. Would catch nodes that forget the intruder, and accuse the
+// party that holds the ground.
 func TestIntruderIsRemembered(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4})
 		w.StartAll()
 		w.Ready()
@@ -29,7 +29,7 @@ func TestIntruderIsRemembered(t *testing.T) {
 		if shot.Party == "B" {
 			inward = -1
 		}
-		const steps, stride = 60, 75 // metres in two seconds
+		const steps, stride = 60, 75 // the vehicle moves stride metres every two seconds
 		begin := treaty.TimeOf(time.Now())
 		for _, seat := range w.seats[:2] {
 			var plots []feed.Timed

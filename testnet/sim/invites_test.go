@@ -15,7 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// operator sends a request to a nation's operator listener, and reads the answer into v, if there is one.
+// operator sends a form or a JSON body to a nation's operator listener. If v is not nil, it decodes the response into
+// v.
 func (w *World) operator(i int, method, path string, form url.Values, body, v any) {
 	w.t.Helper()
 	h, err := w.seats[i].node.Operator()
@@ -44,10 +45,10 @@ func (w *World) operator(i int, method, path string, form url.Values, body, v an
 	}
 }
 
-// degrees is a coordinate as people type it.
+// degrees formats a coordinate in decimal degrees, as a user types it.
 func degrees(e7 int64) string { return strconv.FormatFloat(float64(e7)/1e7, 'f', 7, 64) }
 
-// sealOfOne is a nation's seal over a single detection. The nation must be stopped.
+// sealOfOne returns the id of a nation's last seal with exactly one detection. The node must be stopped.
 func (w *World) sealOfOne(i int) (id treaty.Hash) {
 	w.t.Helper()
 	db, l, err := w.store(w.seats[i])
@@ -74,11 +75,11 @@ func (w *World) sealOfOne(i int) (id treaty.Hash) {
 	return id
 }
 
-// An observer reports by a link of his own, and an incident cites it; then his phone is lost. Would catch a verdict
-// that rests on what came from there, and that the operator is not told of.
+// An observer reports through a personal link, and an incident cites the report. Then the observer's phone is lost, and
+// the link is revoked. Would catch an operator who is not told of the verdicts that rest on that link's reports.
 func TestUninvited(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -119,7 +120,8 @@ func TestUninvited(t *testing.T) {
 	})
 }
 
-// storeMentions reports whether a value in a stopped nation's store holds a lower-case text, in any case.
+// storeMentions reports whether any value in a stopped node's store contains text, ignoring case. text must be
+// lower-case.
 func (w *World) storeMentions(i int, text string) (found bool) {
 	db, _, err := w.store(w.seats[i])
 	if err != nil {

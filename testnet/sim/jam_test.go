@@ -12,23 +12,22 @@ import (
 	"truceline/treaty"
 )
 
-// Somebody jams f nations around a shot and its incident's deadline, and the finding needs their sensors. What the
-// others conclude must be no more than INCONCLUSIVE; when the jam ends, the evidence that comes late must reopen the
-// incident, and a BREACH by the right party must stand at every nation. A deadline may put evidence off and never shuts
-// it out.
+// An attacker jams f nations around a shot and its incident's deadline, and the finding needs their sensors. The others
+// may conclude at most INCONCLUSIVE. When the jam ends, the late evidence must reopen the incident, and a BREACH by the
+// right party must stand at every nation. A deadline may delay evidence, but never excludes it.
 func TestJammedAtTheDeadline(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
 	for _, c := range []struct {
 		name  string
-		after time.Duration // the first verdict
+		after time.Duration // how long the jam lasts after the first verdict
 	}{
 		{"until the others have judged", 0},
 		{"past the deadline", 2 * time.Minute},
 		{"until the running look is long past it", 8 * time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			each(t, func(t *testing.T, seed uint64) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				// A finding must hold without any two nations. So the other five need enough sensors to place the gun
 				// together, and too few to do so without two of their own.
 				const n, jammed, sensorsEach = 7, 2, 3
@@ -36,7 +35,7 @@ func TestJammedAtTheDeadline(t *testing.T) {
 				w.StartAll()
 				w.Ready()
 				w.Cut([]int{n - 2, n - 1})
-				w.deafen = func(i int, items []feed.Timed) []feed.Timed {
+				w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
 					if i >= n-jammed {
 						return items
 					}
@@ -57,7 +56,7 @@ func TestJammedAtTheDeadline(t *testing.T) {
 				}
 				w.Heal()
 				time.Sleep(30 * time.Second)
-				w.judge(night)
+				w.expectVerdicts(night)
 				amended := slices.ContainsFunc(w.Verdicts(0), func(v view.Verdict) bool {
 					return v.Verdict.Outcome == treaty.Breach && !v.Verdict.Amends.IsZero()
 				})
@@ -70,19 +69,19 @@ func TestJammedAtTheDeadline(t *testing.T) {
 	}
 }
 
-// A gun fires during an outage of all links, and the power fails everywhere when the old seals have just become final.
-// Would catch evidence that nobody has been shown, and nobody asks for any more.
+// A gun fires during an outage of all links, and the power fails everywhere just as the old seals become FINAL. Would
+// catch evidence that was never revealed, and that no node requests after the restart.
 func TestOutageThenPowerCut(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4})
 		w.StartAll()
 		w.Ready()
 		w.Cut([]int{0}, []int{1}, []int{2}, []int{3})
 		night := w.Play()
 		time.Sleep(10 * time.Minute)
-		// The first nation that has them says when: a slow one may have them only after the others have judged.
+		// Follow the fastest nation: a slow one may have the seals only after the others have judged.
 		final := func() uint64 {
 			size := uint64(0)
 			for _, s := range w.seats {
@@ -105,23 +104,23 @@ func TestOutageThenPowerCut(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		time.Sleep(time.Minute)
-		w.judge(night)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }
 
-// Only jammed nations hear a shot. Catches one that is looked at by nobody because it comes late: f nations prove
-// nothing, but observers must read that there was something, and why it is no more than that.
+// Only jammed nations hear a shot. Their late evidence proves nothing, but observers must see an INCONCLUSIVE verdict
+// with that reason. Would catch an event that no node examines because its evidence is late.
 func TestHeardByTheJammedAlone(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		const n, jammed = 7, 2
 		w := New(t, Options{Seed: seed, Nations: n})
 		w.StartAll()
 		w.Ready()
 		w.Cut([]int{n - 2, n - 1})
-		w.deafen = func(i int, items []feed.Timed) []feed.Timed {
+		w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
 			if i >= n-jammed {
 				return items
 			}
@@ -144,18 +143,18 @@ func TestHeardByTheJammedAlone(t *testing.T) {
 	})
 }
 
-// The few sensors of each nation that report a shot at once take it for a lorry, so nobody is asked; many more were cut
-// off, and report two minutes later in two waves, of which the first is too small. Would catch a finding that stands
-// for good although every nation knows better by now.
+// The few sensors that report a shot at once classify it as a vehicle. Many more sensors were cut off, and report two
+// minutes later in two waves, of which the first is too small for a finding. Would catch a verdict that is never
+// amended although every nation has better evidence.
 func TestFindingIsAmended(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
-		w.deafen = func(_ int, items []feed.Timed) []feed.Timed {
-			const prompt, firstWave = 5, 3 // sensors
+		w.filterReports = func(_ int, items []feed.Timed) []feed.Timed {
+			const prompt, firstWave = 5, 3 // numbers of sensors per nation
 			items, rank := slices.Clone(items), map[treaty.SensorID]int{}
 			for i := range items {
 				x := &items[i]
@@ -184,7 +183,7 @@ func TestFindingIsAmended(t *testing.T) {
 			t.Errorf("the first verdict is %s: this tests nothing", v.Outcome)
 		}
 		time.Sleep(time.Minute)
-		w.judge(night)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }

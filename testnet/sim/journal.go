@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// note writes a line into the journal, between those of the nodes.
+// note adds a line to the journal, among the nodes' log lines.
 func (w *World) note(format string, args ...any) {
 	fmt.Fprintf(w.log, "%s ------- %s\n", time.Now().Format("04:05.000"), fmt.Sprintf(format, args...))
 }
 
-// dump prints what the nodes logged and how they stand.
+// dump logs the journal and each node's status.
 func (w *World) dump() {
 	w.t.Helper()
 	w.t.Logf("the nodes' logs:\n%s", w.log.String())
@@ -33,13 +33,13 @@ func (w *World) dump() {
 	}
 }
 
-// journal keeps the end of what the nodes log.
+// journal keeps the most recent part of the nodes' logs.
 type journal struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 }
 
-// maxJournal bounds what is kept.
+// maxJournal is the size in bytes above which the journal drops its older half.
 const maxJournal = 256 << 10
 
 func (j *journal) Write(p []byte) (int, error) {

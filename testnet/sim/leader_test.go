@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// led makes the nation of a seat lead, by cutting off whoever else does.
-func (w *World) led(by int) {
+// forceLeader makes seat by the Raft leader, by cutting off each other leader in turn.
+func (w *World) forceLeader(by int) {
 	w.t.Helper()
 	for range 60 {
 		l := w.Leader()
@@ -30,13 +30,13 @@ func (w *World) led(by int) {
 	w.t.Fatalf("seat %d never leads", by)
 }
 
-// f leaders that leave one nation out, or that order nothing but their own, one after the other: the record must be
-// FINAL within the stated time, and no honest leader may be left.
+// The first f leaders omit one nation's records, or order only their own. The victim's record must become FINAL within
+// censorshipBound, and no honest leader may be deposed.
 func TestCensors(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{4, 7} {
 		for _, zombie := range []bool{false, true} {
-			each(t, func(t *testing.T, seed uint64) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				victim := n - 1
 				liars := map[int]*adversary.Censor{}
 				o := Options{Seed: seed, Nations: n, Hostile: map[int]func(*World, int) node.Tamper{}}
@@ -54,20 +54,20 @@ func TestCensors(t *testing.T) {
 				w := New(t, o)
 				w.StartAll()
 				w.Ready()
-				w.led(0)
+				w.forceLeader(0)
 				w.Settle(time.Minute)
 				for _, d := range liars {
 					d.Behave(false)
 				}
-				limit := censored(len(liars), w.opts.OneWay)
+				limit := censorshipBound(len(liars), w.opts.OneWay)
 				took := w.SubmitFinal(victim, "left out", limit)
 				before := w.seats[victim].node.Status().Lead.Deposed
 				t.Logf("n = %d, zombie %v: FINAL after %s, stated %s; %s led before, %d leads", n, zombie, took, limit,
 					before, w.Leader())
 				if at := slices.Index(w.Net.Nations(), before); at < 0 || at >= len(liars) {
-					t.Errorf("%q was left, which is honest or nobody", before)
+					t.Errorf("the deposed leader %q is not one of the censors", before)
 				}
-				if took < complain {
+				if took < complainAfter {
 					t.Errorf("the record was not left out: this tests nothing")
 				}
 				for _, d := range liars {
@@ -79,24 +79,25 @@ func TestCensors(t *testing.T) {
 	}
 }
 
-// The leader and those who would follow it die at once: each must be missed soon, and cost no more than that.
+// The leader and its next successors, f nations in all, lose power at once. Each must be skipped within the stated
+// bound.
 func TestDeadLeaders(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{4, 7} {
-		each(t, func(t *testing.T, seed uint64) {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
 			w := New(t, Options{Seed: seed, Nations: n})
 			w.StartAll()
 			w.Ready()
-			w.led(0)
+			w.forceLeader(0)
 			w.Settle(time.Minute)
 			f := treaty.Faulty(n)
 			for i := range f {
 				w.PowerCut(i)
 			}
 			took, limit := w.SubmitFinal(n-1, "under the next", time.Minute),
-				dead(f, w.opts.OneWay)+wasted(f)+25*w.opts.OneWay
+				deadLeadersBound(f, w.opts.OneWay)+idleRoundsDelay(f)+25*w.opts.OneWay
 			if t.Logf("n = %d: FINAL after %s, stated %s", n, took, limit); took > limit {
-				t.Error("that is too long")
+				t.Error("finality resumed later than the stated bound")
 			}
 			w.StartAll()
 			w.End()
@@ -104,11 +105,11 @@ func TestDeadLeaders(t *testing.T) {
 	}
 }
 
-// A campaign must notice a record that is left out for longer than it may be. Here nobody wants another leader for it,
-// and nobody objects.
+// The campaign's checker must notice a record that is omitted for longer than the bound. The test disables the nodes'
+// own defences, so that the censor stays in office.
 func TestLateRecordsAreNoticed(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		var liar *adversary.Censor
 		w := New(t, Options{
 			Seed: seed,
@@ -118,14 +119,14 @@ func TestLateRecordsAreNoticed(t *testing.T) {
 			}},
 		})
 		for _, s := range w.seats {
-			s.change = func(c *node.Config) {
+			s.nextConfig = func(c *node.Config) {
 				c.Complain, c.Progress, c.Tenure, c.Inclusion = 24*time.Hour, 24*time.Hour, 24*time.Hour, 24*time.Hour
 			}
 		}
 		liar.Behave(true)
 		w.StartAll()
 		w.Ready()
-		w.led(0)
+		w.forceLeader(0)
 		w.Settle(time.Minute)
 		finish := w.watchInclusion()
 		w.Submit(2, "as usual")
@@ -138,7 +139,7 @@ func TestLateRecordsAreNoticed(t *testing.T) {
 		w.Submit(3, "left out")
 		longest, err := finish()
 		if err == nil || longest < w.includedWithin() {
-			t.Errorf("a record is left out for %s and nobody notices", longest)
+			t.Errorf("a record is left out for %s and watchInclusion reports no error", longest)
 		}
 		t.Log(err)
 		liar.Behave(true)
@@ -146,11 +147,12 @@ func TestLateRecordsAreNoticed(t *testing.T) {
 	})
 }
 
-// An honest leader leads for its tenure, then the next, and no view ends for another reason.
+// An honest leader must lead for its whole tenure, and then be followed by the next nation in the roster. No view may
+// end for another reason.
 func TestTenure(t *testing.T) {
 	fullset.Only(t, "minutes of virtual time")
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -177,12 +179,12 @@ func TestTenure(t *testing.T) {
 	})
 }
 
-// f nations that want another leader all the time: records go on becoming FINAL, and the leader stays.
+// While f nations constantly demand a new leader, records must keep becoming FINAL, and the honest leader must stay.
 func TestAccusers(t *testing.T) {
 	fullset.Only(t, "minutes of virtual time")
 	t.Parallel()
 	for _, n := range []int{4, 7} {
-		each(t, func(t *testing.T, seed uint64) {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
 			o := Options{Seed: seed, Nations: n, Hostile: map[int]func(*World, int) node.Tamper{}}
 			for i := range treaty.Faulty(n) {
 				o.Hostile[i] = func(w *World, i int) node.Tamper { return adversary.NewAccuser(w.self(i)) }
@@ -190,7 +192,7 @@ func TestAccusers(t *testing.T) {
 			w := New(t, o)
 			w.StartAll()
 			w.Ready()
-			// who accuses goes when it leads
+			// An accuser also demands its own replacement, so it does not lead for long.
 			w.Wait("an honest leader", time.Minute, func() bool { return w.Leader() >= treaty.Faulty(n) })
 			term := w.seats[n-1].node.Status().Term
 			for range 10 {
@@ -199,10 +201,10 @@ func TestAccusers(t *testing.T) {
 			}
 			st := w.seats[n-1].node.Status()
 			if st.Term != term {
-				t.Errorf("term %d became %d, %q was left", term, st.Term, st.Lead.Deposed)
+				t.Errorf("term %d became %d, %q was deposed", term, st.Term, st.Lead.Deposed)
 			}
 			if len(st.Lead.Complaining) == 0 {
-				t.Error("nobody wants another leader: this tests nothing")
+				t.Error("no nation demands a new leader: this tests nothing")
 			}
 			w.End()
 		})

@@ -9,16 +9,16 @@ import (
 	"truceline/treaty"
 )
 
-// A night of crossings, flights and tanks, and of others who move as they may. Catches a node that judges by sight
-// otherwise than the rest, so that nothing gets a quorum; a tank that is a new breach each time it is seen again; and
-// anybody blamed for nothing.
+// A scenario with crossings, flights and tanks, and with permitted movements. Would catch nodes that judge sightings
+// differently, so that no finding gets a quorum; a tank that becomes a new breach each time it is seen; and a false
+// accusation.
 func TestWhoMoves(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("the night is eight minutes long")
 	}
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4, Scenario: "movement"})
 		w.StartAll()
 		w.Ready()

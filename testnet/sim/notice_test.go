@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// file puts a notice of B's act, for some minutes around now, into the ledger in the name of some nations.
-func (w *World) file(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
+// fileNotice has the given seats file a notice for party B that covers the ten minutes after from.
+func (w *World) fileNotice(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
 	w.t.Helper()
 	for _, i := range is {
 		r, err := w.seats[i].node.FileNotice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)))
@@ -22,16 +22,16 @@ func (w *World) file(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
 	}
 }
 
-// A gun fires under an accord that allows announced training and leaves return fire to people. Catches one liar who
-// announces the breach away, a notice that counts although it came too late, one that counts at some nations only, and
-// a breach that is judged before its notices are due. n = 4: two nations must file.
+// A gun fires under an accord that allows announced exercises, and leaves claims of return fire to the governments. Of
+// four nations, two must file a notice. Would catch a single liar whose notice excuses a breach, a late notice that
+// counts, a notice that counts only at some nations, and a breach that is judged before its notices are due.
 func TestNotices(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
 	for _, c := range []struct {
 		name          string
 		kind          treaty.ExceptionKind
-		before, after []int // who files before the shot, and after it
+		before, after []int // the seats that file before the shot, and after it
 		want          treaty.Finding
 	}{
 		{"training that two nations announce", treaty.ExceptExercise, []int{0, 2}, nil, treaty.NoBreach},
@@ -39,7 +39,7 @@ func TestNotices(t *testing.T) {
 		{"return fire that two nations are told of", treaty.ExceptReturnFire, nil, []int{0, 1}, treaty.Inconclusive},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			each(t, func(t *testing.T, seed uint64) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				w := New(t, Options{Seed: seed, Accord: func(a *treaty.Accord) {
 					for i := range a.Clauses {
 						if a.Clauses[i].ID.Parent() == "" {
@@ -53,13 +53,13 @@ func TestNotices(t *testing.T) {
 				w.StartAll()
 				w.Ready()
 				from := treaty.TimeOf(time.Now())
-				w.file(c.kind, from, c.before...)
+				w.fileNotice(c.kind, from, c.before...)
 				night := w.Play()
 				shot := night.Truth[0].Time
 				time.Sleep(shot.Sub(treaty.TimeOf(time.Now())) + 5*time.Second)
-				w.file(c.kind, from, c.after...)
+				w.fileNotice(c.kind, from, c.after...)
 				if c.want == treaty.Breach {
-					w.judge(night)
+					w.expectVerdicts(night)
 				} else {
 					time.Sleep(4 * time.Minute)
 					w.Settle(3 * time.Minute)

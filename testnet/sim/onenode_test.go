@@ -37,7 +37,8 @@ var (
 	nodeProfile = flag.String("nodeprofile", "", "file for BenchmarkOneNode's processor profile; FILE.heap gets its heap")
 )
 
-// busiestSectors is the fire, the microphones and the noise of the scenario busiest on the line of sectors.
+// busiestSectors combines the fire, microphones and noise of the scenario "busiest" with the line of the scenario
+// "sectors".
 const busiestSectors = `
 name: busiest-sectors
 like: sectors
@@ -54,11 +55,11 @@ fire:
 const standInLabel = "standin"
 
 // BenchmarkOneNode measures one whole node of 35 on a war's busiest day. The node has its default settings and a real
-// disk, shares no work, and leads the order and finality throughout. The other nations are stand-ins, 20 ms away.
+// disk, shares no work, and leads Raft and finality throughout. The other nations are stand-ins, 20 ms away.
 //
-// Time is virtual, and computing takes none of it. So the node searches as often as on the fastest machine,
-// and the figures do not depend on the machine's load. Its processor time is that of the process without the
-// profile's samples of the stand-ins; its memory is the peak of the whole process from the node's start on.
+// Time is virtual, and computing takes none of it. So the node searches as often as on the fastest machine, and the
+// figures do not depend on the machine's load. The node's processor time is that of the process, minus the stand-ins'
+// share of the profile. Its memory is the peak of the whole process after the node's start.
 func BenchmarkOneNode(b *testing.B) {
 	b.Setenv("GOGC", "")
 	defer heapgoal.Start()() // as truceline node run does
@@ -89,7 +90,8 @@ func BenchmarkOneNode(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// addDrones adds four air radars and a drone receiver a kilometre, and so many drones a day. Each flies for two minutes.
+// addDrones adds four air radars and one drone receiver per kilometre, and perDay drones a day. Each flies for two
+// minutes.
 func addDrones(s *feed.Scenario, perDay int) {
 	const km, flight = 1200, 2 * time.Minute
 	if perDay == 0 {
@@ -127,9 +129,9 @@ func playOneNode(t *testing.T) {
 		w = New(t, Options{Fixture: fix, Config: func(_ int, c *node.Config) {
 			c.Dir, c.FS, c.Shared, c.CacheBytes, c.MemTableBytes, c.Timing = dir, vfs.Default, nil, 0, 0, raftnet.Timing{}
 			c.Tenure, c.TenureEntries = 48*time.Hour, 1<<40 // a stand-in cannot lead
-			c.Stagger = time.Nanosecond                     // nor propose an incident
+			c.Stagger = time.Nanosecond                     // a stand-in cannot propose an incident
 		}})
-		night = must(s.PlayThinned(w.Net.Nations(), w.seats[0].nation)) // a stand-in has no intake
+		night = must(s.PlayThinned(w.Net.Nations(), w.seats[0].nation)) // a stand-in has no intake to thin its reports
 		for i := 1; i < nations; i++ {
 			standIns = append(standIns, w.startStandIn(ctx, i, night.Feed[w.seats[i].nation]))
 		}
@@ -185,7 +187,7 @@ func (w *World) postInTime(s *seat, lines []encoded) {
 	}
 }
 
-// forgetPeak resets the process's peak memory, which is otherwise that of making the day up.
+// forgetPeak resets the process's peak memory, which would otherwise be the peak of simulating the scenario.
 func forgetPeak(t *testing.T) {
 	debug.FreeOSMemory()
 	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {

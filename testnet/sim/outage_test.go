@@ -10,13 +10,13 @@ import (
 	"truceline/testnet/feed"
 )
 
-// A nation on a 1 Mbit/s link is cut off for four minutes, and goes on signing records. A gun fires one minute
-// after the link returns, and the finding needs that nation's evidence. Catches a node that fills its link with copies
-// of its backlog, so that its seals of the shot come late.
+// A nation on a 1 Mbit/s link is cut off for four minutes, and keeps signing records. A gun fires one minute after the
+// link returns, and the finding needs that nation's evidence. Would catch a node that fills its link with copies of its
+// backlog, so that its seals of the shot are late.
 func TestShotAfterOutageOfSlowLink(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		const slow, outage = 1, 4 * time.Minute
 		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 7, Bandwidth: map[int]int{slow: 1_000_000}})
 		w.StartAll()
@@ -35,16 +35,16 @@ func TestShotAfterOutageOfSlowLink(t *testing.T) {
 		healed := time.Now()
 		w.Settle(10 * time.Minute)
 		t.Logf("the backlog is FINAL %s after the link returned", time.Since(healed))
-		w.judge(night)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }
 
-// The quorum needs a nation on a 1 Mbit/s link, and 600 kB of records wait to be ordered. Catches a leader that sends
-// them in one frame, which cannot arrive before its deadline and is sent again for ever.
+// The quorum needs a nation on a 1 Mbit/s link, and 600 kB of records wait to be ordered. Would catch a leader that
+// sends them in one frame, which cannot arrive before its deadline and is resent for ever.
 func TestBacklogCrossesSlowLink(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		const slow, dead = 2, 3
 		w := New(t, Options{Seed: seed, Nations: 4, Bandwidth: map[int]int{slow: 1_000_000}})
 		w.StartAll()

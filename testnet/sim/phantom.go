@@ -8,8 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// checkPhantoms plays a night to a healed network if a nation claims microphones that do not exist. Every breach must
-// get a verdict; other hostile behaviours may still leave it INCONCLUSIVE.
+// checkPhantoms plays the scenario to a healed network, if the cast includes a phantom: a nation that claims
+// microphones that do not exist. Every breach must get a verdict, though other hostile behaviours may leave it
+// INCONCLUSIVE.
 func (w *World) checkPhantoms(cast map[int]string) {
 	w.t.Helper()
 	phantoms := false

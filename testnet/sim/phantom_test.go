@@ -12,7 +12,7 @@ import (
 func TestPhantoms(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	against(t, Options{}, func(w *World, i int) node.Tamper { return w.play(i, "phantom") }, func(w *World) {
+	attack(t, Options{}, func(w *World, i int) node.Tamper { return w.newTamper(i, "phantom") }, func(w *World) {
 		w.checkPhantoms(map[int]string{0: "phantom"})
 		if vs := w.Verdicts(w.honest()[0]); len(vs) != 1 || vs[0].Verdict.Outcome != treaty.Breach {
 			w.t.Errorf("%d verdicts, want one BREACH", len(vs))

@@ -42,7 +42,7 @@ func noteSize(t *testing.T, log *treaty.Network, h http.Handler) uint64 {
 // that stays without the note after it was down.
 func TestPostQuantumNotes(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		hour := time.Now().Add(time.Hour)
 		time.Sleep(57*time.Minute + 30*time.Second)
 		w := New(t, Options{Seed: seed, SteadyPower: true, Accord: func(a *treaty.Accord) {
@@ -62,15 +62,15 @@ func TestPostQuantumNotes(t *testing.T) {
 				})
 			}
 		}
-		// The first nation's cosignature would be the first in every note.
-		w.seats[0].change = func(cfg *node.Config) { cfg.Keys.PostQuantum = corruptingKey{cfg.Keys.PostQuantum} }
+		// Corrupt the first nation's cosignatures, because they would come first in every note.
+		w.seats[0].nextConfig = func(cfg *node.Config) { cfg.Keys.PostQuantum = corruptingKey{cfg.Keys.PostQuantum} }
 		w.StartAll()
 		w.Ready()
 		awaitNotes([2]uint64{})
 		first := sizes(1)
 
 		w.Stop(0, 3)
-		w.seats[0].change = func(cfg *node.Config) { cfg.Keys.PostQuantum = nil } // it withholds its cosignature
+		w.seats[0].nextConfig = func(cfg *node.Config) { cfg.Keys.PostQuantum = nil } // it withholds its cosignature
 		w.Start(0)
 		time.Sleep(time.Until(hour.Add(20 * time.Second)))
 		w.SubmitFinal(1, "the hour has begun", 10*time.Second)

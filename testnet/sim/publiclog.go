@@ -18,11 +18,11 @@ func publishFindings(a *treaty.Accord) {
 	a.Policy.Rules, a.Policy.Publish = max(a.Policy.Rules, 2), treaty.PublishFindings
 }
 
-// publishedWithin is how long a final entry may take to reach every honest nation's public listener: the next minute,
-// and a repeated cosignature for a node that was away.
+// publishedWithin is the time that a FINAL entry may take to reach every honest nation's public listener. It covers the
+// next publication, once a minute, and a repeated cosignature for a node that was down.
 const publishedWithin = 3 * time.Minute
 
-// getPublic asks a nation's public listener.
+// getPublic sends a GET request to a nation's public listener.
 func (w *World) getPublic(i int, path string) (int, []byte) {
 	return ask(w.seats[i].node.Observer(), path)
 }
@@ -54,7 +54,7 @@ func (w *World) awaitPublication() {
 	}
 }
 
-// awaitPublic returns the first answer of a public route that is not "not found".
+// awaitPublic polls a public route while it responds with HTTP 404, and returns the response body.
 func (w *World) awaitPublic(i int, path string) []byte {
 	w.t.Helper()
 	for deadline := time.Now().Add(publishedWithin); ; time.Sleep(time.Second) {

@@ -12,7 +12,7 @@ import (
 // heartbeat, because the nations with nothing to reveal stop sealing.
 func TestQuietLineRevealsPromptly(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()

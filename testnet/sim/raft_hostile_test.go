@@ -13,30 +13,30 @@ import (
 	"truceline/treaty"
 )
 
-// The attacks on Raft (testnet/adversary/ATTACKS.md) by nodes that run the real code with one behaviour changed below
-// node.Tamper: behind Raft's own framing, on the real wire.
+// This file tests the attacks on Raft in testnet/adversary/ATTACKS.md. The attackers run the real node with a
+// node.Tamper, which changes Raft's frames on the wire.
 
-// mannered is an adversary that can be made to behave, and counts.
-type mannered interface {
+// switchable is an adversary whose attack can be switched off and on, and which counts its hostile acts.
+type switchable interface {
 	node.Tamper
 	Behave(bool)
 	Lies() int64
 }
 
-// meddle runs f adversaries of 4 and of 7 nations that behave until one of them leads the order; run begins when they
-// do not any more. Afterwards records of all honest nations must be FINAL in the time that f censors can take, a night
-// must be judged right, and nobody honest may be convicted.
-func meddle(t *testing.T, play func(adversary.Self) (mannered, error), run func(*World)) {
+// attackRaft runs a test with f adversaries among 4 and 7 nations. They are honest until the first of them is Raft
+// leader; then they attack, and run is called. Afterwards each honest nation's record must become FINAL within
+// censorshipBound, a scenario must be judged correctly, and no honest nation may be convicted.
+func attackRaft(t *testing.T, play func(adversary.Self) (switchable, error), run func(*World)) {
 	for _, n := range []int{4, 7} {
 		if n > 4 && !large() {
 			continue
 		}
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			each(t, func(t *testing.T, seed uint64) {
-				w := New(t, wellMannered(n, seed, play))
+			forEachSeed(t, func(t *testing.T, seed uint64) {
+				w := New(t, switchableOptions(n, seed, play))
 				w.StartAll()
 				w.Ready()
-				w.led(0)
+				w.forceLeader(0)
 				w.Settle(time.Minute)
 				w.behave(false)
 				if run != nil {
@@ -45,18 +45,18 @@ func meddle(t *testing.T, play func(adversary.Self) (mannered, error), run func(
 				slowest := time.Duration(0)
 				for _, i := range w.honest() {
 					slowest = max(slowest, w.SubmitFinal(i, "in spite of them",
-						censored(treaty.Faulty(n), w.opts.OneWay)))
+						censorshipBound(treaty.Faulty(n), w.opts.OneWay)))
 				}
 				t.Logf("FINAL after at most %s, stated %s; %d leads", slowest,
-					censored(treaty.Faulty(n), w.opts.OneWay), w.Leader())
-				w.judge(w.Play())
+					censorshipBound(treaty.Faulty(n), w.opts.OneWay), w.Leader())
+				w.expectVerdicts(w.Play())
 				w.behave(true)
 				lies := int64(0)
-				for _, a := range hostile[mannered](w) {
+				for _, a := range hostile[switchable](w) {
 					lies += a.Lies()
 				}
 				if lies == 0 {
-					t.Error("nobody lied: this tests nothing")
+					t.Error("no adversary has attacked: this tests nothing")
 				}
 				w.End()
 			})
@@ -64,8 +64,8 @@ func meddle(t *testing.T, play func(adversary.Self) (mannered, error), run func(
 	}
 }
 
-// wellMannered are n nations of which f are adversaries that behave at first.
-func wellMannered(n int, seed uint64, play func(adversary.Self) (mannered, error)) Options {
+// switchableOptions returns the options for n nations whose first f seats are adversaries, initially switched off.
+func switchableOptions(n int, seed uint64, play func(adversary.Self) (switchable, error)) Options {
 	o := Options{Nations: n, Seed: seed, Hostile: map[int]func(*World, int) node.Tamper{}}
 	for i := range treaty.Faulty(n) {
 		o.Hostile[i] = func(w *World, i int) node.Tamper {
@@ -80,51 +80,51 @@ func wellMannered(n int, seed uint64, play func(adversary.Self) (mannered, error
 	return o
 }
 
-// behave switches every adversary off or on.
+// behave makes every switchable adversary honest if well is true, and hostile otherwise.
 func (w *World) behave(well bool) {
-	for _, a := range hostile[mannered](w) {
+	for _, a := range hostile[switchable](w) {
 		a.Behave(well)
 	}
 }
 
-// leaderless cuts an honest leader off until the others miss it, and lets it come back. The hostile may lead next, one
-// after the other, and a record must be FINAL as soon as that allows.
-func (w *World) leaderless() {
+// loseLeader isolates the honest leader until the others detect its absence, and reconnects it. The hostile nations may
+// lead next, one after the other. A record must still become FINAL within the bound for that case.
+func (w *World) loseLeader() {
 	w.t.Helper()
 	l := w.Leader()
 	if l < 0 || w.seats[l].tamper != nil {
-		w.t.Fatalf("%d leads, who is not honest: there is nothing to lose", l)
+		w.t.Fatalf("the leader is seat %d, want an honest leader", l)
 	}
-	w.missed(l)
+	w.isolateLeader(l)
 	took := w.SubmitFinal(l, "under another leader",
-		viewChange(w.opts.OneWay)+censored(len(w.opts.Hostile), w.opts.OneWay))
+		viewChange(w.opts.OneWay)+censorshipBound(len(w.opts.Hostile), w.opts.OneWay))
 	w.t.Logf("a record is FINAL %s after the network is whole", took)
 }
 
-// ledHonestly makes the last nation lead, which is honest. The others behave meanwhile: who else leads is cut off until
-// they miss it, and with f liars beside that too many would be away.
-func (w *World) ledHonestly() {
+// forceHonestLeader makes the last nation, which is honest, the leader. The adversaries are switched off meanwhile,
+// because an isolated leader plus f attackers would exceed the fault bound.
+func (w *World) forceHonestLeader() {
 	w.t.Helper()
 	w.behave(true)
-	w.led(w.opts.Nations - 1)
+	w.forceLeader(w.opts.Nations - 1)
 	w.behave(false)
 }
 
-// missed cuts a leader off until the others miss it.
-func (w *World) missed(l int) {
+// isolateLeader cuts leader l off for long enough that the others detect its absence, and then heals the network.
+func (w *World) isolateLeader(l int) {
 	w.Cut([]int{l}, slices.DeleteFunc(all(len(w.seats)), func(i int) bool { return i == l }))
 	time.Sleep(3 * time.Second)
 	w.Heal()
 }
 
-// Leaders that show half of the nations another order must be followed by others, and the order must go on.
+// Leaders that show half of the nations a different log must be replaced, and ordering must continue.
 func TestForkers(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewForker(s) }, func(w *World) {
+	attackRaft(t, func(s adversary.Self) (switchable, error) { return adversary.NewForker(s) }, func(w *World) {
 		stop := w.Chatter(200 * time.Millisecond)
-		slowest, within := time.Duration(0), censored(len(w.opts.Hostile), w.opts.OneWay)
-		for k := range 12 { // the order forks once there is something in it
+		slowest, within := time.Duration(0), censorshipBound(len(w.opts.Hostile), w.opts.OneWay)
+		for k := range 12 { // the logs diverge only once they hold records
 			time.Sleep(300 * time.Millisecond)
 			slowest = max(slowest, w.SubmitFinal(w.honest()[k%len(w.honest())], "while the order forks", within))
 		}
@@ -134,7 +134,7 @@ func TestForkers(t *testing.T) {
 	})
 }
 
-// teasingForker forks the order, and has one nation lock itself on one side of the fork.
+// teasingForker forks the Raft log, and makes one nation lock on a checkpoint of one branch.
 type teasingForker struct {
 	*adversary.Forker
 	teaser *adversary.Teaser
@@ -144,13 +144,13 @@ func (f teasingForker) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte 
 	return f.teaser.Out(to, c, msg)
 }
 
-// What an honest nation is locked on must not be lost when the order is repaired after a fork: nothing else may become
-// final, so nothing would ever again.
+// The entries of an honest nation's locked checkpoint must survive the repair of a fork. The lock forbids any other
+// checkpoint, so losing those entries would stop finality for ever.
 func TestForkUnderALock(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
 	for seed := range uint64(2) {
-		meddle(t, func(s adversary.Self) (mannered, error) {
+		attackRaft(t, func(s adversary.Self) (switchable, error) {
 			s.Seed = seed
 			f, err := adversary.NewForker(s)
 			return teasingForker{f, adversary.NewTeaser(s)}, err
@@ -162,29 +162,31 @@ func TestForkUnderALock(t *testing.T) {
 	}
 }
 
-// Leaders that send heartbeats and no entries must be gone soon.
+// Leaders that send heartbeats but no entries must be replaced soon.
 func TestIdlers(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewIdler(s), nil }, nil)
+	attackRaft(t, func(s adversary.Self) (switchable, error) { return adversary.NewIdler(s), nil }, nil)
 }
 
-// Leaders that lie about what is ordered must neither split the others nor stop them.
+// Leaders that lie about the commit index must neither fork nor stall the others.
 func TestCommitLiars(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewCommitLiar(s), nil }, func(w *World) {
+	attackRaft(t, func(s adversary.Self) (switchable, error) {
+		return adversary.NewCommitLiar(s), nil
+	}, func(w *World) {
 		stop := w.Chatter(200 * time.Millisecond)
 		time.Sleep(5 * time.Second)
 		stop()
 	})
 }
 
-// Leaders that order what is not an entry must crash nobody, now or at a later start.
+// Leaders that send malformed entries must not crash any node, either at once or at its next start.
 func TestOrderPoison(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewPoison(s) }, func(w *World) {
+	attackRaft(t, func(s adversary.Self) (switchable, error) { return adversary.NewPoison(s) }, func(w *World) {
 		stop := w.Chatter(200 * time.Millisecond)
 		time.Sleep(8 * time.Second)
 		stop()
@@ -200,11 +202,11 @@ func TestOrderPoison(t *testing.T) {
 	})
 }
 
-// Leaders that send snapshots that are none, one after the other, must change nothing at anybody.
+// Leaders that send invalid snapshots must not change the state of any node.
 func TestSnapshotBombs(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) {
+	attackRaft(t, func(s adversary.Self) (switchable, error) {
 		return adversary.NewSnapshotBomber(s, false), nil
 	}, func(w *World) {
 		stop := w.Chatter(200 * time.Millisecond)
@@ -218,55 +220,60 @@ func TestSnapshotBombs(t *testing.T) {
 	})
 }
 
-// Leaders that send snapshots byte by byte must hold nobody up.
+// Leaders that send snapshots byte by byte must not stall any node.
 func TestSlowSnapshots(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) {
+	attackRaft(t, func(s adversary.Self) (switchable, error) {
 		return adversary.NewSnapshotBomber(s, true), nil
 	}, func(w *World) {
 		time.Sleep(20 * time.Second)
 	})
 }
 
-// Members that claim later terms, and to lead in them, must neither depose a leader nor prevent one.
+// Members that claim later terms, and claim to lead them, must neither depose a leader nor prevent a new one.
 func TestTermBombs(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewTermBomber(s), nil }, func(w *World) {
-		w.ledHonestly()
+	attackRaft(t, func(s adversary.Self) (switchable, error) {
+		return adversary.NewTermBomber(s), nil
+	}, func(w *World) {
+		w.forceHonestLeader()
 		for _, i := range append(w.honest(), w.honest()...) {
-			// Who took no entries lets its turns to propose pass.
-			w.SubmitFinal(i, "under a leader", 10*timing.Heartbeat+wasted(len(w.opts.Hostile))+25*w.opts.OneWay)
+			// Allow for idle rounds: an attacker that lacks the entries skips its turns as proposer.
+			w.SubmitFinal(i, "under a leader",
+				10*timing.Heartbeat+idleRoundsDelay(len(w.opts.Hostile))+25*w.opts.OneWay)
 			time.Sleep(4 * time.Second)
 		}
-		w.ledHonestly()
-		w.leaderless()
+		w.forceHonestLeader()
+		w.loseLeader()
 	})
 }
 
-// Members that acknowledge what they did not take, and say what they like of their logs, must hold nobody up.
+// Members that acknowledge entries without storing them, and lie about their logs, must not stall the others.
 func TestFalseAckers(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewFalseAcker(s), nil }, func(w *World) {
-		w.ledHonestly()
+	attackRaft(t, func(s adversary.Self) (switchable, error) {
+		return adversary.NewFalseAcker(s), nil
+	}, func(w *World) {
+		w.forceHonestLeader()
 		defer w.Chatter(200 * time.Millisecond)()
 		time.Sleep(5 * time.Second)
-		w.leaderless()
+		w.loseLeader()
 	})
 }
 
-// Members that give orders without leading must not be obeyed.
+// Nodes must reject the append requests of members that are not the leader.
 func TestUsurpers(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
-	meddle(t, func(s adversary.Self) (mannered, error) { return adversary.NewUsurper(s), nil }, func(w *World) {
-		w.ledHonestly()
+	attackRaft(t, func(s adversary.Self) (switchable, error) { return adversary.NewUsurper(s), nil }, func(w *World) {
+		w.forceHonestLeader()
 		defer w.Chatter(200 * time.Millisecond)()
 		for range 3 {
 			if l := w.Leader(); l >= 0 && w.seats[l].tamper == nil {
-				w.missed(l)
+				w.isolateLeader(l)
 			}
 			time.Sleep(3 * time.Second)
 		}

@@ -14,14 +14,14 @@ import (
 	"truceline/treaty"
 )
 
-// A's drone and A's missile strike, and B fires a rifle and a mortar, while the radars of one nation report the other
-// side. All nodes restart before the mortar's landing has been waited for. Then three nations withdraw the missile's
-// passage. Catches a strike that does not wait for its passage or outlives it, a mortar that is judged before its
-// landing is heard, and exports without the flight or the basis.
+// A drone and a missile of party A strike, and B fires a rifle and a mortar. One nation's radars report the flights as
+// coming from the other side. All nodes restart while they wait for the mortar round's impact. Then three nations
+// withdraw the missile's passage. Would catch a strike that is judged before its passage or survives its withdrawal, a
+// mortar that is judged before its impact is heard, and exports without the flight or the basis.
 func TestRaid(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Scenario: "raid"})
 		w.StartAll()
 		w.Ready()

@@ -28,7 +28,7 @@ func (w *World) backup(i int) *vfs.MemFS {
 	return copied
 }
 
-// restore takes the power of a nation away and gives it another disk; it stays down.
+// restore cuts the power of seat i, and replaces its disk with a copy of the given one. The node stays down.
 func (w *World) restore(i int, disk *vfs.MemFS) {
 	w.t.Helper()
 	w.PowerCut(i)
@@ -36,8 +36,8 @@ func (w *World) restore(i int, disk *vfs.MemFS) {
 	w.seats[i].disk = w.disk(w.seats[i], disk.CrashClone(vfs.CrashCloneCfg{}))
 }
 
-// again waits until a node ends because it must be opened again, and opens it.
-func (w *World) again(i int, limit time.Duration) {
+// awaitReopen waits until a node stops with node.ErrAgain, as it does to enter or leave backup mode, and restarts it.
+func (w *World) awaitReopen(i int, limit time.Duration) {
 	w.t.Helper()
 	s := w.seats[i]
 	select {
@@ -58,12 +58,12 @@ func (w *World) again(i int, limit time.Duration) {
 
 func (w *World) problem(i int) string { return w.seats[i].node.Network().Node.Problem }
 
-// A nation that is put back on an old disk while the others went on must see it, sign nothing until it is past whatever
-// it may have signed, and then take part again. Were it to go on from that disk, it would use record numbers twice, and
+// A nation is restored from an old disk while the others have continued. It must detect that, sign nothing until it has
+// passed everything that it may have signed, and then rejoin. Would catch a node that reuses record numbers, for which
 // End would find it convicted.
 func TestRestoredFromBackup(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -79,11 +79,11 @@ func TestRestoredFromBackup(t *testing.T) {
 			time.Sleep(time.Duration(w.rng.Int64N(int64(8 * time.Second))))
 			w.restore(3, old)
 			w.Start(3)
-			w.again(3, time.Minute) // it has seen that its disk is old
+			w.awaitReopen(3, time.Minute) // the node detects its old disk, and enters backup mode
 			if p := w.problem(3); !strings.Contains(p, "backup mode") {
 				t.Errorf("its status says %q", p)
 			}
-			w.again(3, 2*time.Minute) // it is past what it may have signed
+			w.awaitReopen(3, 2*time.Minute) // the node has passed all that it may have signed
 			w.SubmitFinal(3, "I may sign again", time.Minute)
 		}
 		stop()
@@ -91,53 +91,54 @@ func TestRestoredFromBackup(t *testing.T) {
 	})
 }
 
-// An operator's word is enough where the node can see nothing, and the mode outlives a power cut.
+// The flag --from-backup must start backup mode even if the node sees no sign of an old disk. The mode must survive a
+// power cut.
 func TestFromBackupFlag(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
 		stop := w.Chatter(300 * time.Millisecond)
 		w.PowerCut(2)
-		w.seats[2].change = func(c *node.Config) { c.FromBackup = true }
+		w.seats[2].nextConfig = func(c *node.Config) { c.FromBackup = true }
 		w.Start(2)
 		w.PowerCut(2)
 		w.Start(2)
 		if p := w.problem(2); !strings.Contains(p, "backup mode") {
 			t.Errorf("its status says %q", p)
 		}
-		w.again(2, 2*time.Minute)
+		w.awaitReopen(2, 2*time.Minute)
 		w.SubmitFinal(2, "I may sign again", time.Minute)
 		stop()
 		w.End()
 	})
 }
 
-// A nation in backup mode waits for certificates, and there are none where nobody says anything: the others must speak
-// up for it, or it is away until their next seals of silence, a minute each.
+// A nation in backup mode waits for new certificates, but an idle network creates none. The others must submit records
+// for it, or it would wait a minute for each of their heartbeat seals.
 func TestRestoredInSilence(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
 		w.Settle(time.Minute)
 		w.PowerCut(2)
-		w.seats[2].change = func(c *node.Config) { c.FromBackup = true }
+		w.seats[2].nextConfig = func(c *node.Config) { c.FromBackup = true }
 		w.Start(2)
 		began := time.Now()
-		w.again(2, 20*time.Second)
+		w.awaitReopen(2, 20*time.Second)
 		t.Logf("it signs again after %s", time.Since(began))
 		w.SubmitFinal(2, "I may sign again", time.Minute)
 		w.End()
 	})
 }
 
-// A network of which all nations lost their power at once must go on by itself from the disks as they are.
+// After all nations lose power at once, the network must resume from their disks without an operator.
 func TestColdStart(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -153,17 +154,17 @@ func TestColdStart(t *testing.T) {
 	})
 }
 
-// When every nation was restored at once, nobody can show anybody how far the network was: it stands still, and says
-// so, until the operators agree and vouch for it.
+// If all nations are restored at once, no node can learn how far the network had advanced. The network must stand still
+// and report why, until the operators agree to resume voting.
 func TestAllRestored(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
 		for i := range w.seats {
 			w.Stop(i)
-			w.seats[i].change = func(c *node.Config) { c.FromBackup = true }
+			w.seats[i].nextConfig = func(c *node.Config) { c.FromBackup = true }
 		}
 		w.StartAll()
 		size := w.seats[0].node.Network().Node.FinalSize
@@ -173,7 +174,7 @@ func TestAllRestored(t *testing.T) {
 				t.Errorf("%s has %d entries (%d before) and says %q", s.nation, v.FinalSize, size, v.Problem)
 			}
 			w.Stop(i)
-			s.change = func(c *node.Config) { c.VoteAnyway = true }
+			s.nextConfig = func(c *node.Config) { c.VoteAnyway = true }
 		}
 		w.StartAll()
 		w.SubmitFinal(1, "the operators have agreed", time.Minute)
@@ -181,7 +182,7 @@ func TestAllRestored(t *testing.T) {
 	})
 }
 
-// twin starts a second node of a nation, from a disk of its own, and says when it ends.
+// twin starts a second node for seat i on the given disk. done receives the node's result when it stops.
 func (w *World) twin(i int, disk *vfs.MemFS, tamper node.Tamper) (n *node.Node, done chan error, stop func()) {
 	w.t.Helper()
 	s := w.seats[i]
@@ -212,11 +213,11 @@ func (w *World) twin(i int, disk *vfs.MemFS, tamper node.Tamper) (n *node.Node, 
 	return n, done, cancel
 }
 
-// A nation that runs two copies of its disk at once, and does not stop when it is told, votes twice and uses record
-// numbers twice. It convicts itself; nothing that is FINAL changes, and nobody honest is convicted.
+// A nation runs two copies of its disk at once, and ignores the warning about a second instance. It therefore votes
+// twice and reuses record numbers. The ledger must convict that nation and no other, and no FINAL entry may change.
 func TestDiskCloners(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		unheeding := func(w *World, i int) node.Tamper { return adversary.NewUnheeding(w.self(i)) }
 		w := New(t, Options{Seed: seed, Hostile: map[int]func(*World, int) node.Tamper{3: unheeding}})
 		w.StartAll()
@@ -226,7 +227,7 @@ func TestDiskCloners(t *testing.T) {
 		n, done, cancel := w.twin(3, w.backup(3), unheeding(w, 3))
 		for k := range 10 {
 			time.Sleep(time.Duration(w.rng.Int64N(int64(8 * time.Second))))
-			for _, of := range []*node.Node{n, w.seats[3].node} { // refused by who has seen the other's
+			for _, of := range []*node.Node{n, w.seats[3].node} { // a node that has seen the other's record refuses
 				_, _ = of.Submit(t.Context(), &treaty.Remark{Text: fmt.Sprint(k, rand.Text())})
 			}
 			w.SubmitFinal(k%3, fmt.Sprintf("the others go on %d", k), time.Minute)
@@ -243,11 +244,11 @@ func TestDiskCloners(t *testing.T) {
 	})
 }
 
-// A copy of a running nation's disk, started on another machine, must sign nothing and stop with a word that says why;
-// the others see it, and the network goes on.
+// A copy of a running nation's disk is started on another machine. The copy must sign nothing, and stop with an error
+// that states the reason. The network must continue.
 func TestCopiedDisk(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()

@@ -75,23 +75,23 @@ func (r *Run) rehearse(t *testing.T) {
 	defer stop()
 
 	h.begin()
-	h.pass(r.plot.QuietUntil)
+	h.sleepUntil(r.plot.QuietUntil)
 	h.checker.ExpectCalm(ctx)
-	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0]) // loads the maps and templates, which stay in memory
+	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0]) // warm-up: loads maps and templates for good
 	first := h.usageSince(idle)
 	h.startPeople()
 	h.playEpisodes()
-	h.pass(r.plot.End)
+	h.sleepUntil(r.plot.End)
 	stop()
 	h.working.Wait()
 
 	h.say("the people stop, and the audit begins")
 	h.inForce.Settle(5 * time.Minute)
 	if h.inForce.Net.IsPublicLog() {
-		h.pass(h.now().Add(treaty.PublishEvery + 10*time.Second))
+		h.sleepUntil(h.now().Add(treaty.PublishEvery + 10*time.Second))
 	}
 	h.people.Conclude(t.Context())
-	h.pass(h.now().Add(10 * time.Second)) // for the last answers
+	h.sleepUntil(h.now().Add(10 * time.Second)) // time for the last answers to become FINAL
 	h.checker.Audit(t.Context())
 	last := h.usageSince(idle)
 	h.say("a machine holds %s; at first it held %s", last, first)
@@ -101,10 +101,10 @@ func (r *Run) rehearse(t *testing.T) {
 		t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
 	}
 
-	r.did.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
+	r.figures.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
 	h.inForce.unload = h.stopComputers
 	h.inspect(h.inForce)
-	r.did.Virtual, r.did.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
+	r.figures.Virtual, r.figures.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
 	for _, p := range h.checker.Outcomes() {
 		if p.Broken() {
 			t.Errorf("VIOLATION: %s: %+v", p.Promise, p.Violations)
@@ -186,15 +186,16 @@ func (h *rehearsal) startPeople() {
 // open starts the network of an accord.
 func (h *rehearsal) open(a *plot.Accord) *accord {
 	o := Options{Fixture: a.Fixture, Hostile: map[int]func(*World, int) node.Tamper{}, Bandwidth: map[int]int{}}
-	o.MemTable = 256 << 10 // with less, compactions dominate; with more, the syncs of a disk that can lose power
+	// With a smaller memtable, compactions dominate the run time. With a larger one, the crashable disk's syncs do.
+	o.MemTable = 256 << 10
 	for i, k := range a.Nations {
 		if h.plot.IsHostile(k) {
-			o.Hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, h.plot.CastUnder(a, k)) }
+			o.Hostile[i] = func(w *World, i int) node.Tamper { return w.newTamper(i, h.plot.CastUnder(a, k)) }
 		}
 		o.Bandwidth[i] = h.plot.ThinLinks[k]
 	}
 	if h.plot.Prunes() {
-		o.KeepEntries = 10 // or the Raft log alone would restore an empty disk
+		o.KeepEntries = 10 // otherwise the Raft log alone could restore an empty disk
 	}
 	o.LargeNetwork = true
 	o.Config = func(_ int, cfg *node.Config) { h.configure(cfg) }
@@ -210,7 +211,7 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	if len(h.plot.Reports[k]) == 0 {
 		cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
 	}
-	disk := cfg.FS.(recycling).d
+	disk := cfg.FS.(recyclingFS).d
 	cfg.OpenListener = func(_, address string) (net.Listener,
 		error,
 	) {
@@ -224,12 +225,12 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	}
 }
 
-// playEpisodes causes the plot's faults and changes of accord, in the order of time.
+// playEpisodes injects the plot's faults and performs its changes of accord, in chronological order.
 func (h *rehearsal) playEpisodes() {
 	faults := h.plot.Faults
 	faultsBefore := func(t treaty.Time) {
 		for ; len(faults) > 0 && faults[0].From < t; faults = faults[1:] {
-			h.suffer(faults[0])
+			h.injectFault(faults[0])
 		}
 	}
 	for _, a := range h.plot.Accords[1:] {
@@ -243,7 +244,7 @@ func (h *rehearsal) playEpisodes() {
 
 // draft has the members join a successor's network, and support it.
 func (h *rehearsal) draft(a *plot.Accord) *accord {
-	h.pass(a.Drafted)
+	h.sleepUntil(a.Drafted)
 	h.say("accord %d is drafted for %s, with rules %d, the line at %+g km, and %v",
 		a.Net.Accord.Epoch, plot.Clock(a.From), a.Rules, a.NorthKm, a.Nations)
 	began := h.now()
@@ -260,9 +261,9 @@ func (h *rehearsal) draft(a *plot.Accord) *accord {
 	return next
 }
 
-// changeOver ends the accord that was replaced, or else the network of the draft. Either restarts all processes.
+// changeOver ends the replaced accord or, if the draft has failed, the draft's network. Both restart all processes.
 func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
-	h.pass(a.Judged)
+	h.sleepUntil(a.Judged)
 	old := h.inForce
 	if a.Fails {
 		h.mustStay(old, next)
@@ -270,7 +271,7 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 		h.say("the draft has failed, and its network is removed")
 	} else {
 		h.mustHaveChangedOver(old, next)
-		h.did.Verdicts += len(old.Verdicts(old.honest()[0]))
+		h.figures.Verdicts += len(old.Verdicts(old.honest()[0]))
 		old.unload = h.stopComputers
 		h.inspect(old)
 		for _, k := range a.Before.Nations {

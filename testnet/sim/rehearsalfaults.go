@@ -9,17 +9,17 @@ import (
 	"truceline/treaty"
 )
 
-// suffer causes a fault at its time, has the checker look for its alarm, and repairs it.
-func (h *rehearsal) suffer(f plot.Fault) {
-	h.pass(f.From)
+// injectFault starts a fault at its time, has the checker look for the matching alarm, and repairs the fault.
+func (h *rehearsal) injectFault(f plot.Fault) {
+	h.sleepUntil(f.From)
 	f.From = h.now()
 	h.say("fault: %s", f)
 	repair := h.cause(f)
 	if repair == nil {
 		return
 	}
-	h.did.Faults++
-	h.pass(f.Until)
+	h.figures.Faults++
+	h.sleepUntil(f.Until)
 	if f.Kind == plot.LostArchive && h.hasArchiveFile(f.Nations[0]) {
 		h.say("%s has fetched the lost archive file", f.Nations[0])
 	} else {
@@ -60,7 +60,7 @@ func (h *rehearsal) cause(f plot.Fault) (repair func()) {
 	case plot.Restart:
 		for _, k := range f.Nations {
 			h.computers[k].restart()
-			h.pass(h.now().Add(plot.RestartEvery))
+			h.sleepUntil(h.now().Add(plot.RestartEvery))
 		}
 	case plot.Replacement:
 		h.computers[first].replace()
@@ -71,7 +71,7 @@ func (h *rehearsal) cause(f plot.Fault) (repair func()) {
 	return w.Heal
 }
 
-// start switches computers on. Readers reload the site of one honest nation among them.
+// start switches the nations' computers on. If a randomly drawn one of them is honest, a reader reloads its site.
 func (h *rehearsal) start(nations ...treaty.Nation) {
 	for _, k := range nations {
 		h.computers[k].start()

@@ -16,7 +16,8 @@ import (
 	"truceline/testnet/sim/internal/access"
 )
 
-// appoint gives a machine its officers. The people act as its duty officer.
+// appoint creates a machine's duty officer and analyst, and stores their tokens. The simulated people act as the duty
+// officer.
 func appoint(site *access.Site) (*node.Access, error) {
 	store, err := node.OpenAccess(site.Dir)
 	if err != nil {
@@ -37,7 +38,8 @@ func appoint(site *access.Site) (*node.Access, error) {
 	return store, nil
 }
 
-// checkOfficers revokes a machine's duty officer, and checks that both officers are then refused under their names.
+// checkOfficers revokes a machine's duty officer. It then checks that the node refuses commands of that officer and of
+// the read-only analyst, and that the audit log names both.
 func (h *rehearsal) checkOfficers(ctx context.Context, site *access.Site) error {
 	run := func(dir string, result any, args ...string) error {
 		return h.tools.Run(ctx, result, append(args, "--operator", site.Operator, "--dir", dir)...)

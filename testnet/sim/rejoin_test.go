@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// A nation is stopped and started again at once, in a network that has some thousand entries and goes on. Would catch a
-// node that shows its judge more than the queue takes, while nothing reads it until the node may sign, and the node may
-// not sign until that is done.
+// A node restarts at once in a busy network with thousands of entries. Would catch a deadlock at the start: the replay
+// of the ledger fills the judge's queue, the judge reads the queue only once the node may sign, and the node may sign
+// only after the replay.
 func TestQuickRestart(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("4,500 records")
 	}
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -34,12 +34,12 @@ func TestQuickRestart(t *testing.T) {
 	})
 }
 
-// A leader is cut off with entries in its log that nobody else has, the others go on without it, and it comes back.
-// Then another nation stops. Would catch a leader that can never again append to its log, because what is in the way
-// lies below what is certified: n-f are there, and nothing becomes FINAL.
+// A leader is cut off with unreplicated entries in its log, the others continue, and it returns. Then another nation
+// stops. Would catch a former leader that can never append to its log again, because its conflicting entries lie below
+// the last certificate. Then n-f nations would run, but nothing would become FINAL.
 func TestReturnedLeaderVotes(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()

@@ -9,16 +9,16 @@ import (
 	"truceline/treaty"
 )
 
-// A gun fires while the nodes of all nations are opened again one after the other, each in its process, as when another
-// accord takes over. Catches a node that is silent for so long that the others go on without what it has sealed: the
-// shot is then inconclusive at first.
+// A gun fires while the nations' nodes are reopened one after the other within their processes, as during a change of
+// accord. Would catch a node that is away for so long that the others judge without its sealed detections, so that the
+// shot is INCONCLUSIVE at first.
 func TestTurnsHideNoShot(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		start := func(i int) {
-			w.seats[i].change = func(cfg *node.Config) { cfg.Instance = node.Instance{1, byte(i)} }
+			w.seats[i].nextConfig = func(cfg *node.Config) { cfg.Instance = node.Instance{1, byte(i)} }
 			w.Start(i)
 		}
 		for i := range w.seats {

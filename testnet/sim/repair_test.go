@@ -15,13 +15,13 @@ import (
 	"truceline/treaty"
 )
 
-// A repair begins a new store for a node while the others have compacted their log of the order. Would catch a node
-// that cannot start on an empty ledger with its own votes and numbers, and one whose sensors' batches, which only it
-// has, are gone.
+// A repair gives a node a new store after the others have compacted their Raft logs. Would catch a node that cannot
+// start with an empty ledger beside its own votes and record numbers, and a repair that loses the batches that only
+// this node holds.
 func TestLedgerRemovedBehindCompactedOrder(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, KeepEntries: 5})
 		w.StartAll()
 		w.Ready()
@@ -39,26 +39,27 @@ func TestLedgerRemovedBehindCompactedOrder(t *testing.T) {
 		w.Stop(3)
 		mem := w.seats[3].disk.mem
 		flip("le", 3)(t, mem)
-		before := w.own(3, mem)
+		before := w.ownData(3, mem)
 		if r := w.fsck(3, mem, true); !r.Repaired || !r.Backup {
 			t.Errorf("not repaired: %q", rows(r))
 		}
-		if after := w.own(3, mem); !slices.Equal(before, after) || len(before) < 10 || !strings.HasPrefix(before[0], `"cb`) {
+		if after := w.ownData(3, mem); !slices.Equal(before, after) || len(before) < 10 ||
+			!strings.HasPrefix(before[0], `"cb`) {
 			t.Errorf("only this nation had %d keys, of which are kept %d", len(before), len(after))
 		}
 		w.Start(3)
-		w.again(3, 2*time.Minute)
+		w.awaitReopen(3, 2*time.Minute)
 		w.SubmitFinal(3, "here again", 5*time.Minute)
 		w.End()
 	})
 }
 
-// One nation is away and another's ledger is damaged, so that without it nothing becomes final. Backup mode would wait
-// for the one that is away; the operator ends it. Would catch a repaired node that then signs what its kept votes
-// contradict, or cannot catch up.
+// One nation is down and another's ledger is corrupt, so nothing becomes FINAL. Backup mode would wait for the absent
+// nation, so the operator overrides it. Would catch a repaired node that then contradicts its stored votes, or cannot
+// catch up.
 func TestRepairWhileOneIsAway(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
@@ -70,7 +71,7 @@ func TestRepairWhileOneIsAway(t *testing.T) {
 		if r := w.fsck(3, w.seats[3].disk.mem, true); !r.Mended() || !r.Backup {
 			t.Errorf("not repaired: %q", rows(r))
 		}
-		w.seats[3].change = func(c *node.Config) { c.VoteAnyway = true }
+		w.seats[3].nextConfig = func(c *node.Config) { c.VoteAnyway = true }
 		w.Start(3)
 		w.SubmitFinal(3, "here again", 2*time.Minute)
 		w.Start(2)
@@ -78,9 +79,9 @@ func TestRepairWhileOneIsAway(t *testing.T) {
 	})
 }
 
-// own is what only this nation has, on a disk of its stopped node: its votes, record numbers, attestations, sensors'
-// batches and what incidents cite of them.
-func (w *World) own(i int, mem *vfs.MemFS) (rows []string) {
+// ownData returns the keys and values on a stopped node's disk that no other nation has: its votes, record numbers,
+// attestations, own batches and cited evidence.
+func (w *World) ownData(i int, mem *vfs.MemFS) (rows []string) {
 	w.t.Helper()
 	edit(w.t, mem, func(db *pebble.DB, _ *pebble.Batch) {
 		it, err := db.NewIter(nil)
@@ -102,12 +103,12 @@ func (w *World) own(i int, mem *vfs.MemFS) (rows []string) {
 	return rows
 }
 
-// A nation's clock is a day ahead for two minutes, and then right again. Would catch one whose sensors are mute for a
-// day, because it has sealed tomorrow already.
+// A nation's clock is a day ahead for two minutes, and is then corrected. Would catch a node that seals nothing for a
+// day, because it has already sealed tomorrow's windows.
 func TestClockThatWasAhead(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Offset: map[int]time.Duration{}})
 		w.StartAll()
 		w.Ready()
@@ -118,13 +119,13 @@ func TestClockThatWasAhead(t *testing.T) {
 			w.Start(3)
 			time.Sleep(2 * time.Minute)
 		}
-		w.judge(w.Play())
+		w.expectVerdicts(w.Play())
 		heard := false
 		for _, v := range w.Verdicts(0) {
 			heard = heard || v.Verdict.Outcome == treaty.Breach && len(v.Verdict.Independent) == 4
 		}
 		if !heard {
-			t.Error("what that nation has heard counts for nothing")
+			t.Error("no breach counts all four nations as independent witnesses")
 		}
 		w.End()
 	})

@@ -20,8 +20,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// playAndReplay plays a scenario to a network. It returns the night, its score by the ledger of the first node, and its
-// score by the search that truceline evaluate measures.
+// playAndReplay plays a scenario to a network. It returns the simulated night and two scores: one of the first node's
+// ledger, and one of the offline search that truceline evaluate measures.
 func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, replay *feed.Table) {
 	s.Start = time.Now().Add(time.Second)
 	night = must(s.Play(w.Net.Nations()))
@@ -39,7 +39,7 @@ func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, repla
 	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
 }
 
-// printProgress reports each virtual minute of a long night.
+// printProgress prints a line for each virtual minute of a long scenario.
 func printProgress(length time.Duration) {
 	for played := time.Minute; played <= length; played += time.Minute {
 		time.Sleep(time.Minute)
@@ -48,7 +48,8 @@ func printProgress(length time.Duration) {
 	}
 }
 
-// differences lists the acts whose verdicts differ between two scores of one night, and counts those that have one.
+// differences returns a line for each act whose verdicts differ between the two scores, and the number of acts with a
+// verdict in the ledger.
 func differences(ledger, replay *feed.Table) (lines []string, judged int) {
 	words := func(t *feed.Table) map[string]string {
 		all := map[string]string{}
@@ -68,12 +69,13 @@ func differences(ledger, replay *feed.Table) (lines []string, judged int) {
 	return lines, len(signed)
 }
 
-// A night with a far gun, a mortar, a drone strike, air defence and noisy recorders. Would catch published figures that
-// describe another search than the nodes run, and a why that gives other reasons than its nation has signed.
+// A scenario with a distant gun, a mortar, a drone strike, air defence and noisy recorders. Would catch published
+// figures that describe a different search from the one that nodes run, and a Node.Why whose reasons differ from the
+// signed ones.
 func TestReplayAgreesWithTheNetwork(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		s := must(feed.Parse([]byte(`
 name: mixed
 like: raid
@@ -128,8 +130,8 @@ func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *Wo
 
 var referenceSeed = flag.Uint64("reference", 0, "the reference night that TestReferenceNight plays to 35 nodes; 0: none")
 
-// One whole reference night through 35 nodes, which takes half an hour and 15 GB. The nodes search at other moments
-// than the replay, so a few faint events may differ.
+// Plays one whole reference night through 35 nodes, which takes half an hour and 15 GB. The nodes search at other
+// moments than the offline replay, so a few faint events may differ.
 func TestReferenceNight(t *testing.T) {
 	if *referenceSeed == 0 {
 		t.Skip("plays 35 nodes for half an hour: -reference SEED runs it")

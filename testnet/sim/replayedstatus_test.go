@@ -16,12 +16,12 @@ import (
 	"truceline/treaty"
 )
 
-// replayer forks the order once, as adversary.Forker does, and from then on repeats what honest nations said of the
-// order that all have thrown away, with its own word beside it.
+// replayer forks the Raft log once, as adversary.Forker does. Then it keeps replaying the honest nations' status
+// messages about the discarded branch, together with copies that it signs itself.
 type replayer struct {
 	*adversary.Forker
 	self  adversary.Self
-	phase atomic.Int32 // 1: it orders for one nation only; 2: for all, so its first order is thrown away
+	phase atomic.Int32 // 1: replicates to one nation only; 2: to all, which discards the first branch
 
 	mu   sync.Mutex
 	kept []*finality.Opened
@@ -48,7 +48,7 @@ func (r *replayer) In(from treaty.Nation, c peer.Class, msg []byte) bool {
 	return true
 }
 
-// Out says nothing in finality.
+// Out withholds the replayer's votes and proposals once the attack has begun, and its records during phase 1.
 func (r *replayer) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Records && r.phase.Load() == 1 {
 		return nil
@@ -61,7 +61,7 @@ func (r *replayer) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Ask: Forker shows nation 2 one order and the others another; these get nothing at first.
+// Ask forks the log as Forker does. During phase 1 only nation 2 receives entries, and the others only heartbeats.
 func (r *replayer) Ask(to string, frame []byte) [][]byte {
 	out := r.Forker.Ask(to, frame)
 	if r.phase.Load() != 1 || treaty.Nation(to) == r.self.Net.Nations()[2] {
@@ -113,18 +113,18 @@ func (r *replayer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	}
 }
 
-// A liar repeats what an honest nation once said of an order that all have thrown away. Would catch nations that
-// believe it is there still, and throw away what they hold, again and again.
+// A liar replays an honest nation's old status about a branch of the Raft log that all have discarded. Would catch
+// nations that believe the branch still exists, and repeatedly discard their current log.
 func TestReplayedStatuses(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, wellMannered(4, seed+2, func(s adversary.Self) (mannered, error) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, switchableOptions(4, seed+2, func(s adversary.Self) (switchable, error) {
 			f, err := adversary.NewForker(s)
 			return &replayer{Forker: f, self: s}, err
 		}))
 		w.StartAll()
 		w.Ready()
-		w.led(0)
+		w.forceLeader(0)
 		w.Settle(time.Minute)
 		a := hostile[*replayer](w)[0]
 		a.phase.Store(1)

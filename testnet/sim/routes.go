@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// decoder reports why an answer cannot be read.
+// A decoder returns an error if a response body is malformed.
 type decoder func(answer []byte) error
 
 // asJSON decodes into the type that the program's own commands use.
@@ -79,7 +79,7 @@ func (w *World) checkRoutes(i int) {
 		}
 	}
 	check := func(path string, decode decoder, code int, answer []byte) {
-		// An entry without effect, and a day without records, have no page.
+		// The node has no page for an entry without effect, or for a day without records.
 		optional := strings.Count(path, "/") > 2 && !strings.HasPrefix(path, "/v1/verdicts/") ||
 			strings.HasPrefix(path, "/review/")
 		if code == http.StatusNotFound && optional {
@@ -93,7 +93,7 @@ func (w *World) checkRoutes(i int) {
 	for path, decode := range public {
 		code, answer := w.get(i, path)
 		check(path, decode, code, answer)
-		// A public log lacks what is not published yet.
+		// A public log returns 404 for entries that are not published yet.
 		if code, answer = w.getPublic(i, path); w.Net.IsPublicLog() && code != http.StatusNotFound {
 			check(path, decode, code, answer)
 		}

@@ -18,19 +18,19 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Run is one run of the campaign. Everything that it does follows from its seed and the sizes to draw from.
+// Run is one run of the campaign. Its seed and the list of network sizes determine all its random choices.
 type Run struct {
 	Seed    uint64
 	Nations int
 
-	cast      map[int]string        // hostile seats and what they are, as adversary.ParseCast reads it
-	clock     map[int]time.Duration // by how much a sensor clock is wrong
-	bandwidth map[int]int           // of seats with a slow link, in bits a second
+	cast      map[int]string        // behaviours of the hostile seats, for adversary.ParseCast
+	clock     map[int]time.Duration // offset of each wrong sensor clock, by seat
+	bandwidth map[int]int           // bits per second, for the seats with a slow link
 	witnesses []int                 // the only seats with sensors, in a run that checks suppression; otherwise nil
 	night     bool
-	lie       bool // the sensors of the hostile tell of the shot as one of the other side
+	lie       bool // the hostile nations' sensors attribute the shot to the other side
 	rng       *rand.Rand
-	did       Figures
+	figures   Figures
 
 	// Truceline and Verifier are the two programs. A rehearsal needs them, and this package cannot import them.
 	Truceline, Verifier Program
@@ -39,11 +39,11 @@ type Run struct {
 	promises []Promise
 	story    io.Writer // nil means the test's output
 
-	peaceful   bool    // in a test of a succession: no nation is hostile
-	firstRules *uint32 // in such a test: the first accord's rules, or nil to draw them
+	peaceful   bool    // for tests of a succession: no nation is hostile
+	firstRules *uint32 // for tests of a succession: the first accord's rules; nil draws them
 }
 
-// Figures are what a run was made of: one that did nothing has shown nothing.
+// Figures counts the activity in a run, as evidence that the run was not vacuous.
 type Figures struct {
 	Faults       int    `json:"faults"`
 	Entries      uint64 `json:"entries"`
@@ -51,14 +51,15 @@ type Figures struct {
 	Verdicts     int    `json:"verdicts"`
 	Withdrawn    int    `json:"withdrawn"`
 	Convicted    int    `json:"convicted"`
-	// Witnessed counts the breaches that had to be found, since their few witnesses were connected.
+	// Witnessed counts the breaches that the network was required to find, because their few witnesses were connected.
 	Witnessed int           `json:"witnessed"`
 	Virtual   time.Duration `json:"virtualNs"`
-	// Included is the longest that an acknowledged record took to be FINAL everywhere, or that it took from healing on.
+	// Included is the longest time that a record took to become FINAL everywhere, counted from its acknowledgement or
+	// from the healing of the last fault.
 	Included time.Duration `json:"includedNs"`
 }
 
-// Add adds another run's; of Included it keeps the longer.
+// Add adds the figures of another run to f. For Included it keeps the maximum.
 func (f *Figures) Add(o Figures) {
 	f.Faults += o.Faults
 	f.Entries += o.Entries
@@ -71,9 +72,9 @@ func (f *Figures) Add(o Figures) {
 	f.Included = max(f.Included, o.Included)
 }
 
-// NewRun draws a run: its size, up to f adversaries with one or two behaviours each, one time in three a night, and
-// one time in two a slow link. Instead of a night, each run with an odd seed has a gun that only three or four nations
-// hear. It takes a size at which those are a minority, if there is one.
+// NewRun draws a run: its size, up to f adversaries with one or two behaviours each, and in half of the runs a slow
+// link. Two in three runs with an even seed play the scenario. A run with an odd seed instead fires a gun that only
+// three or four nations hear, and prefers a size at which those are a minority.
 func NewRun(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 41))
 	fewWitnesses := seed%2 == 1
@@ -86,7 +87,7 @@ func NewRun(seed uint64, sizes []int) *Run {
 		rng: rng,
 	}
 	r.night = rng.IntN(3) > 0 && !fewWitnesses
-	hostile := 0 // in one run of five
+	hostile := 0 // one run in five has no hostile nation
 	if rng.IntN(5) > 0 {
 		hostile = 1 + rng.IntN(treaty.Faulty(r.Nations))
 	}
@@ -118,7 +119,7 @@ func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 }
 
 // drawCast draws one or two behaviours, as adversary.ParseCast reads them.
 func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
-	// A cloner needs a second node: TestDiskCloners has it. A framer needs an inquiry.
+	// A cloner needs a second node, so TestDiskCloners covers it instead. A framer needs an inquiry.
 	behaviours := slices.DeleteFunc(adversary.Behaviours(), func(b adversary.Behaviour) bool {
 		return b.Name == adversary.Cloner || b.Name == adversary.Framer || b.Idle()
 	})
@@ -136,8 +137,8 @@ func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
 	return strings.Join(parts, "+")
 }
 
-// String is the run in a line: its seed, its size, and by seat who is hostile in what way, or has a wrong clock or
-// a slow link.
+// String describes the run in one line: its seed, its size, and the seats with an adversary, a wrong clock or a slow
+// link.
 func (r *Run) String() string {
 	parts := []string{fmt.Sprintf("seed %d n=%d", r.Seed, r.Nations)}
 	for _, i := range slices.Sorted(maps.Keys(r.cast)) {
@@ -170,8 +171,8 @@ func (r *Run) String() string {
 	return strings.Join(parts, " ")
 }
 
-// Play does it, in a bubble: faults one after the other while records come in, and then healing, after which everything
-// must hold.
+// Play executes the run, and must be called inside a synctest bubble. It injects a series of faults while records are
+// submitted, heals them, and then checks all invariants.
 func (r *Run) Play(t *testing.T) {
 	if r.plot != nil {
 		r.rehearse(t)
@@ -196,7 +197,7 @@ func (r *Run) Play(t *testing.T) {
 		if r.holdsInquiry() {
 			text += "+" + adversary.Framer
 		}
-		o.Hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
+		o.Hostile[i] = func(w *World, i int) node.Tamper { return w.newTamper(i, text) }
 	}
 	began := time.Now()
 	w := New(t, o)
@@ -214,16 +215,16 @@ func (r *Run) Play(t *testing.T) {
 	for range 4 + r.rng.IntN(5) {
 		time.Sleep(time.Duration(r.rng.Int64N(int64(6 * time.Second))))
 		r.fault(w)
-		r.did.Faults++
+		r.figures.Faults++
 	}
 	w.Heal()
 	w.StartAll()
 	included := w.watchInclusion()
-	w.bystanders("after healing")
-	time.Sleep(10 * time.Second) // of records under whoever leads now
+	w.expectHonestFinal("after healing")
+	time.Sleep(10 * time.Second) // keep submitting records under the current leader
 	stop()
 	var late error
-	if r.did.Included, late = included(); late != nil {
+	if r.figures.Included, late = included(); late != nil {
 		w.dump()
 		t.Error(late)
 	}
@@ -238,7 +239,7 @@ func (r *Run) Play(t *testing.T) {
 		}
 		w.playing.Wait()
 		time.Sleep(max(0, night.Ends.Sub(treaty.TimeOf(time.Now()))) + 30*time.Second)
-	default: // the sensors of two nights would contradict each other
+	default: // checkPhantoms plays a scenario, which would contradict one already played
 		w.checkPhantoms(r.cast)
 	}
 	if night != nil {
@@ -249,9 +250,9 @@ func (r *Run) Play(t *testing.T) {
 		}
 	}
 	w.checkTalkers(r.cast)
-	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
+	r.figures.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)
-	r.did.Withdrawn = w.checkWithdrawals(w.honest()[0])
+	r.figures.Withdrawn = w.checkWithdrawals(w.honest()[0])
 	if night != nil {
 		w.checkDuplicates(w.honest()[0], night.Truth)
 	}
@@ -261,11 +262,11 @@ func (r *Run) Play(t *testing.T) {
 	w.checkRoutes(w.honest()[0])
 	w.End()
 	w.fsckAll()
-	r.did.Entries, r.did.Acknowledged, r.did.Convicted = w.reach, len(w.acked), len(w.convicted)
-	r.did.Virtual = time.Since(began)
+	r.figures.Entries, r.figures.Acknowledged, r.figures.Convicted = w.finalSize, len(w.acked), len(w.convicted)
+	r.figures.Virtual = time.Since(began)
 }
 
-// fault is one thing that the world does to the network.
+// fault injects or repairs one random fault.
 func (r *Run) fault(w *World) {
 	i := r.rng.IntN(r.Nations)
 	switch r.rng.IntN(6) {
@@ -282,7 +283,7 @@ func (r *Run) fault(w *World) {
 		}
 		w.PowerCut(i)
 		if strings.Contains(r.cast[i], "amnesiac") {
-			w.forget(i)
+			w.eraseVotes(i)
 		}
 	case 4:
 		w.StartAll()

@@ -20,18 +20,19 @@ import (
 	"truceline/treaty"
 )
 
-// A party to the ceasefire reads all that is public during thirty gunshots, and searches a grid for the places whose
-// sound travel times fit. It would catch any route, entry or time of publication that tells when a nation hears a shot.
+// A party to the ceasefire reads all public data during thirty gunshots, and searches a grid for sensor positions that
+// fit the sound's travel times. Would catch any route, entry or publication time that reveals when a nation hears a
+// shot.
 func TestPublicRecordHidesSensors(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	for publish, expect := range map[treaty.Publish]func(errorM float64) bool{
-		treaty.PublishEverything: func(m float64) bool { return m < 300 }, // or the search would prove nothing
+		treaty.PublishEverything: func(m float64) bool { return m < 300 }, // control: the attack must work here
 		treaty.PublishFindings:   func(m float64) bool { return m > 1000 },
 	} {
 		t.Run(publish.String(), func(t *testing.T) {
 			t.Parallel()
-			each(t, func(t *testing.T, seed uint64) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				errors := spyOnGuns(t, seed, publish)
 				t.Logf("median error of the guesses, in metres, by source: %v", errors)
 				if best := slices.Min(slices.Collect(maps.Values(errors))); !expect(best) {
@@ -42,7 +43,8 @@ func TestPublicRecordHidesSensors(t *testing.T) {
 	}
 }
 
-// spyOnGuns returns, for each public source of times, how far the guesses from it are from the named nation's sensors.
+// spyOnGuns returns, for each public source of timing, the median distance in metres from the spy's guesses to the
+// nearest sensor of the nation in question.
 func spyOnGuns(t *testing.T, seed uint64, publish treaty.Publish) map[string]float64 {
 	w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Accord: func(a *treaty.Accord) {
 		a.Policy.Rules, a.Policy.Publish = 2, publish
@@ -82,11 +84,11 @@ func spyOnGuns(t *testing.T, seed uint64, publish treaty.Publish) map[string]flo
 	return errors
 }
 
-// spy has only the public listeners.
+// spy is an attacker that can read only the public listeners.
 type spy struct {
 	w     *World
 	shots []*treaty.Verdict
-	// signals are the times at which something public showed activity of a nation, by source. They ascend.
+	// signals holds, by source and nation, the ascending times at which public data showed activity of that nation.
 	signals map[string]map[treaty.Nation][]treaty.Time
 }
 
@@ -103,12 +105,12 @@ func (s *spy) poll(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second) {
 		for i, seat := range s.w.seats {
 			paths := []string{"/checkpoint", "/v1/network", "/v1/verdicts?limit=1", "/healthz"}
-			if s.w.Net.IsPublicLog() { // otherwise the seals tell more, and gathering a node's metrics is slow
+			if s.w.Net.IsPublicLog() { // without a public log the seals reveal more, and metrics are slow
 				paths = append(paths, "/metrics")
 			}
 			for _, path := range paths {
 				_, answer := s.w.getPublic(i, path)
-				answer = withoutLines(answer, "truceline_observe_") // the spy's own requests
+				answer = withoutLines(answer, "truceline_observe_") // omit metrics of the spy's own requests
 				key := fmt.Sprint(i, path)
 				if !bytes.Equal(last[key], answer) {
 					last[key] = answer
@@ -167,7 +169,7 @@ func (s *spy) read(entry []byte) {
 	}
 }
 
-// point is metres east and north of the line's first vertex.
+// point is a position in metres east and north of the line's first vertex.
 type point struct{ x, y float64 }
 
 func (p point) to(q point) float64 { return math.Sqrt((p.x-q.x)*(p.x-q.x) + (p.y-q.y)*(p.y-q.y)) }

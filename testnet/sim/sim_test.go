@@ -21,19 +21,19 @@ var (
 // realTiming is Options.Timing for tests that run for minutes and are not about a change of leader.
 var realTiming = raftnet.DefaultTiming()
 
-// large says that adversaries play among 7 nations too, not only among 4; it takes as long again.
+// large reports whether attacks also run among 7 nations, and not only among 4. That doubles their run time.
 func large() bool { return fullset.On() && !testing.Short() }
 
-// each runs a bubble for every seed. (A bubble allows no t.Run.)
-func each(t *testing.T, run func(t *testing.T, seed uint64)) {
+// forEachSeed calls run in a new synctest bubble for each seed. run must not call t.Run, which a bubble forbids.
+func forEachSeed(t *testing.T, run func(t *testing.T, seed uint64)) {
 	for k := range uint64(*seeds) {
 		synctest.Test(t, func(t *testing.T) { run(t, *first+k) })
 	}
 }
 
-// judge waits until a night is over and everything is decided, and holds the honest nations' verdicts against what
-// happened.
-func (w *World) judge(night *feed.Night) {
+// expectVerdicts waits until a scenario has ended and the network has settled. It fails the test if an honest nation
+// has a wrong verdict, or lacks the right one on a detectable breach.
+func (w *World) expectVerdicts(night *feed.Night) {
 	w.t.Helper()
 	w.playing.Wait()
 	time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 60*time.Second)
@@ -55,33 +55,33 @@ func (w *World) judge(night *feed.Night) {
 	}
 }
 
-// One shot that all hear must become FINAL as a BREACH by the right party at every nation.
+// A shot that all nations hear must become a FINAL BREACH by the right party at every nation.
 func TestBreach(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming})
 		w.StartAll()
 		w.Ready()
-		w.judge(w.Play())
+		w.expectVerdicts(w.Play())
 		w.End()
 	})
 }
 
-// The verdict must come without a nation whose sensors and node are silent, and the nation must have it afterwards.
+// The verdict must be reached while one nation's node and sensors are down, and that nation must obtain it later.
 func TestOneSilent(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
 		w.Stop(2)
-		w.judge(w.Play(2))
+		w.expectVerdicts(w.Play(2))
 		w.End()
 	})
 }
 
-// With f nations down, whichever they are, records must become FINAL, for every n where a wrong quorum shows; with f+1
-// down nothing may.
+// With any f nations down, records must become FINAL. With too few nations for a quorum, none may. The sizes include
+// those at which a wrong quorum formula would show.
 func TestFaultyNationsDown(t *testing.T) {
 	t.Parallel()
 	ns := []int{4, 6}
@@ -89,7 +89,7 @@ func TestFaultyNationsDown(t *testing.T) {
 		ns = []int{4, 5, 6, 7}
 	}
 	for _, n := range ns {
-		each(t, func(t *testing.T, seed uint64) {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
 			w := New(t, Options{Seed: seed, Nations: n})
 			w.StartAll()
 			w.Ready()

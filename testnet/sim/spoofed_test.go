@@ -12,8 +12,8 @@ import (
 	"truceline/sensorio/inventory"
 )
 
-// Would catch a sensor's position that a power cut erases or a test sets, a jump that the duty officer is not told of,
-// and a sensor that the operator cannot move.
+// Would catch a sensor's stored position that a power cut erases or a test message sets, a jump in position that raises
+// no alarm, and a sensor that the operator cannot move.
 func TestSpoofedPosition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		moved, err := inventory.Parse(
@@ -34,7 +34,7 @@ func TestSpoofedPosition(t *testing.T) {
 			{"EXERCISE", "48.02", moved, false},
 		} {
 			s := w.seats[0]
-			s.change = func(cfg *node.Config) { cfg.Inventory = c.inventory }
+			s.nextConfig = func(cfg *node.Config) { cfg.Inventory = c.inventory }
 			w.Start(0)
 			w.post(s, fmt.Appendf(nil, `{"sensor":"acoustic:1","modality":"acoustic","mode":%q,"time":%q,"time_sigma_s":1,`+
 				`"time_source":"GNSS","lat":%s,"lon":37,"pose_sigma_m":2,"class":"OTHER","confidence":1,"trust":"channel",`+

@@ -24,9 +24,9 @@ import (
 	"truceline/treaty"
 )
 
-// standIn gives the node of seat 0 the traffic of an honest nation, at a small part of a node's cost. It speaks the
-// real protocols over QUIC, follows that node in Raft, and seals and reveals its own sensors' detections. It checks and
-// judges nothing: it signs the votes that the node proposes, and repeats the node's attestations.
+// standIn gives the node of seat 0 the traffic of an honest nation, at a fraction of a node's cost. It uses the real
+// protocols over QUIC, follows that node in Raft, and seals and reveals its own sensors' detections. It verifies and
+// judges nothing: it votes for the node's proposals, and copies the node's attestations.
 type standIn struct {
 	w      *World
 	nation treaty.Nation
@@ -58,7 +58,7 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 		Handler: s.receive, Registerer: prometheus.NewRegistry(), Log: log,
 	}))
 	s.mesh.Handle(peer.MethodMemory, func(context.Context, treaty.Nation, []byte) ([]byte, error) {
-		return treaty.Encode(struct{}{}), nil // it remembers nothing of the node
+		return treaty.Encode(struct{}{}), nil // an empty memory of the node's signatures
 	})
 	var members []raftnet.Member
 	for _, m := range w.Net.Members() {
@@ -84,8 +84,8 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 	}
 }
 
-// encoded is a report that waits for its time. As bytes it adds little to the process's memory, and nothing to the
-// garbage collector's work.
+// encoded is a serialized report with the time at which to post it. As bytes it adds little to the process's memory,
+// and nothing to the garbage collector's work.
 type encoded struct {
 	at    treaty.Time
 	bytes []byte
@@ -189,7 +189,8 @@ func (s *standIn) seal(items []encoded) {
 	}
 }
 
-// Nations do not speak at the same instant. Each record that arrives alone costs the leader an entry of its own.
+// Nations send their records at random moments within these spreads. That matters, because each record that arrives
+// alone costs the leader a Raft entry.
 const (
 	sealSpread   = 100 * time.Millisecond
 	attestSpread = time.Second

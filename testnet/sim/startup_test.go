@@ -87,7 +87,7 @@ func (h *history) breach() {
 	}
 }
 
-// finalize certifies and cosigns all that is ordered.
+// finalize certifies and cosigns all ordered entries.
 func (h *history) finalize() {
 	h.height++
 	net, c := h.fix.Net, h.ledger.Frontier()
@@ -117,7 +117,7 @@ func (h *history) finalize() {
 	}
 }
 
-// startupCost is a node's work in its first 10 s, and the memory that it frees when it then stops.
+// startupCost is a node's work in the first 10 s after its start.
 type startupCost struct {
 	allocations uint64
 	processor   time.Duration
@@ -152,7 +152,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 		h := &history{t: t, fix: fix, seq: map[treaty.Nation]uint64{}, prev: map[treaty.Nation]treaty.Hash{}}
 		var err error
 		h.db, err = pebble.Open("/data/store",
-			&pebble.Options{FS: w.seats[0].disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silent{}})
+			&pebble.Options{FS: w.seats[0].disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silentLogger{}})
 		h.check(err)
 		cfg := w.ledgerConfig(h.db)
 		cfg.MarkEvery = 1 // else the cost would depend on where between two snapshots of the tally the ledger ends
@@ -186,7 +186,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 		w.Stop(0)
 		db, _, err := w.store(w.seats[0])
 		h.check(err)
-		// Else Pebble may choose the measured seconds to compact what the history has just written.
+		// Compact now, or Pebble might compact the new history during the measurement.
 		h.check(errors.Join(db.Compact(t.Context(), []byte{0}, []byte{0xff}, false), db.Close()))
 
 		before, begin := memoryStats(), processorTime()

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// succession runs the networks of accords that follow one another, on one computer for each nation.
+// succession runs the networks of successive accords, with one computer for each nation.
 type succession struct {
 	*Run
 	t         *testing.T
@@ -68,8 +68,8 @@ func (d *succession) connect(o Options) *accord {
 	return a
 }
 
-// awaitComputers returns once every computer with power runs the nodes of all its accords. Computers reopen their nodes
-// on their own, but not before the caller next sleeps, so the caller may use the nodes until then.
+// awaitComputers waits until every powered computer runs the nodes of all its accords. Computers reopen their nodes on
+// their own, but only while the caller sleeps, so the caller may use the nodes until its next sleep.
 func (d *succession) awaitComputers() {
 	deadline := time.Now().Add(time.Minute)
 	for {
@@ -90,13 +90,13 @@ func (d *succession) awaitComputers() {
 	}
 }
 
-// pass sleeps until the given time, and then until no computer is reopening its nodes.
-func (d *succession) pass(until treaty.Time) {
+// sleepUntil sleeps until the given time, and then until no computer is reopening its nodes.
+func (d *succession) sleepUntil(until treaty.Time) {
 	time.Sleep(until.Sub(d.now()))
 	d.awaitComputers()
 }
 
-// mustStay catches a nation that goes over to an accord that was not decided on.
+// mustStay fails the test if a nation has changed over to an accord that never came into force.
 func (d *succession) mustStay(old, next *accord) {
 	for _, k := range old.Net.Nations() {
 		if d.computers[k].activeWorld() != old.World {
@@ -105,7 +105,8 @@ func (d *succession) mustStay(old, next *accord) {
 	}
 }
 
-// mustHaveChangedOver catches an honest member of both accords whose sensors still report to the old one.
+// mustHaveChangedOver fails the test if an honest member of both accords still sends its sensors' reports to the old
+// one.
 func (d *succession) mustHaveChangedOver(old, next *accord) {
 	for _, i := range next.honest() {
 		k := next.seats[i].nation
@@ -116,7 +117,7 @@ func (d *succession) mustHaveChangedOver(old, next *accord) {
 	}
 }
 
-// leave has all nations leave a network.
+// leave stops an accord's network, and removes it from all computers.
 func (d *succession) leave(a *accord) {
 	if !a.closed {
 		a.Close()
@@ -128,6 +129,6 @@ func (d *succession) leave(a *accord) {
 func (d *succession) inspect(a *accord) {
 	a.End()
 	a.fsckAll()
-	d.did.Entries += a.reach
-	d.did.Convicted += len(a.convicted)
+	d.figures.Entries += a.finalSize
+	d.figures.Convicted += len(a.convicted)
 }

@@ -18,9 +18,10 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Duty officers withdraw a breach of the accord before. Under rules 0 its network still runs, and cannot withdraw it;
-// under rules 1 it could, so they must wait until it has stopped. Would catch a withdrawal that the successor does not
-// count, and readers of the old ledger for whom the breach still stands.
+// Duty officers withdraw a breach of the previous accord. Under rules 0 the old network cannot withdraw verdicts, so
+// the successor does it at once. Under rules 1 it can, so the successor must wait until the old network has stopped.
+// Would catch a withdrawal that the successor does not count, and an old ledger that still shows the breach as
+// standing.
 func TestSuccessorWithdraws(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -29,7 +30,7 @@ func TestSuccessorWithdraws(t *testing.T) {
 			if rules == 0 {
 				fullset.InCI(t)
 			}
-			each(t, func(t *testing.T, seed uint64) { successorWithdraws(t, seed, rules) })
+			forEachSeed(t, func(t *testing.T, seed uint64) { successorWithdraws(t, seed, rules) })
 		})
 	}
 }
@@ -44,7 +45,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		d.support(old, i, next.fix.Founding())
 	}
 	d.fireOnce(old)
-	d.pass(at.Add(110 * time.Second))
+	d.sleepUntil(at.Add(110 * time.Second))
 	verdicts := old.Verdicts(0)
 	if len(verdicts) != 1 || verdicts[0].Verdict.Outcome != treaty.Breach {
 		t.Fatalf("the first accord's verdicts: %+v", verdicts)
@@ -63,7 +64,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		reader = old.seats[0].up().Observer()
 	} else {
 		withdraw(0, http.StatusBadRequest, "still runs")
-		for _, c := range d.computers { // no nation keeps the ledger, and the day's pages would wait for it
+		for _, c := range d.computers { // no nation keeps the old ledger, so pages must not wait for it
 			c.skipsEarlier.Store(true)
 		}
 		d.end(old)
@@ -79,7 +80,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 	for i := range next.Net.Q {
 		withdraw(i, http.StatusOK, "record")
 	}
-	d.pass(d.now().Add(10 * time.Second))
+	d.sleepUntil(d.now().Add(10 * time.Second))
 	refusal := "is withdrawn"
 	if rules == 0 {
 		refusal = "is superseded" // the old node still runs, and answers first
@@ -138,7 +139,7 @@ func archiveOf(old, next *accord) (_ http.Handler, stop func()) {
 	}
 }
 
-// onlySuccessor is as much of node.Siblings as an archive uses.
+// onlySuccessor implements the one method of node.Siblings that an archive uses.
 type onlySuccessor struct {
 	node.Siblings
 	next *accord

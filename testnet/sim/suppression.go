@@ -17,7 +17,7 @@ import (
 const leastWitnesses = 3
 
 // drawWitnesses chooses the few honest nations that watch the line. In half of the runs it first moves the hostile
-// nations to the seats that lead first, and makes each a hostile leader too.
+// nations to the seats that lead first, and gives each a behaviour that delays finality as leader.
 func (r *Run) drawWitnesses(rng *rand.Rand) {
 	if hostile := len(r.cast); rng.IntN(2) == 0 {
 		clear(r.cast)
@@ -59,7 +59,7 @@ func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Nigh
 	}, nil, mute...)
 }
 
-// cutAll fails every link.
+// cutAll cuts every link, so that each nation is isolated.
 func (w *World) cutAll() {
 	var alone [][]int
 	for i := range w.seats {
@@ -68,8 +68,8 @@ func (w *World) cutAll() {
 	w.Cut(alone...)
 }
 
-// checkSuppression fires a gun that only the run's witnesses hear, among faults. In two runs of three all links fail
-// for up to five minutes. The breach must be found if the witnesses were connected whenever finality advanced.
+// checkSuppression fires a gun that only the run's witnesses hear, and injects faults. In two runs of three, all links
+// fail for up to five minutes. The breach must be found if the witnesses were connected whenever finality advanced.
 func (r *Run) checkSuppression(w *World) *feed.Night {
 	upTo := func(d time.Duration) time.Duration { return time.Duration(r.rng.Int64N(int64(d))) }
 	connected := w.watchWitnesses(r.witnesses)
@@ -78,12 +78,12 @@ func (r *Run) checkSuppression(w *World) *feed.Night {
 	outage := r.rng.IntN(3) > 0
 	if outage {
 		w.cutAll()
-		r.did.Faults++
+		r.figures.Faults++
 	}
 	for range r.rng.IntN(3) {
 		time.Sleep(upTo(10 * time.Second))
 		r.fault(w)
-		r.did.Faults++
+		r.figures.Faults++
 	}
 	if outage {
 		time.Sleep(upTo(5 * time.Minute))
@@ -100,7 +100,7 @@ func (r *Run) checkSuppression(w *World) *feed.Night {
 	if !connected(true) {
 		return night
 	}
-	r.did.Witnessed++
+	r.figures.Witnessed++
 	if at := slices.IndexFunc(w.honest(), missing); at >= 0 {
 		i := w.honest()[at]
 		w.dump()
@@ -110,8 +110,8 @@ func (r *Run) checkSuppression(w *World) *feed.Night {
 	return night
 }
 
-// watchWitnesses starts to watch finality and the links. The returned function reports whether every witness has been
-// connected whenever finality advanced. It must be called with stop set in the end.
+// watchWitnesses starts monitoring finality and the links. The returned function reports whether every witness has been
+// connected whenever finality advanced. Its last call must set stop.
 func (w *World) watchWitnesses(witnesses []int) (connected func(stop bool) bool) {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	violated, done := make(chan struct{}), make(chan struct{})
@@ -155,7 +155,7 @@ func (w *World) reachesQuorum(i int) bool {
 			continue
 		}
 		w.wire.set(func() {
-			if x := w.wire; x.group[i] == x.group[j] && !x.deaf[[2]int{i, j}] && !x.deaf[[2]int{j, i}] {
+			if x := w.wire; x.group[i] == x.group[j] && !x.blocked[[2]int{i, j}] && !x.blocked[[2]int{j, i}] {
 				reached++
 			}
 		})

@@ -22,14 +22,14 @@ import (
 
 var sceneRules = flag.Uint("rules", treaty.NewestRules, "the rules of the tests with few witnesses")
 
-// fewWitnesses is a network whose last seats are the only witnesses, and whose first seats lead first.
+// fewWitnesses describes a test in which only the last seats have sensors, and the first seats lead first.
 type fewWitnesses struct {
-	nations, witnesses int  // 0 is 7 and 3
-	rules              uint // 0 is the flag's value
+	nations, witnesses int  // the defaults are 7 and 3
+	rules              uint // the default is the flag -rules
 	hostile            []func(w *World, self adversary.Self) node.Tamper
 	config             func(int, *node.Config)
 	guns               []time.Duration
-	// disturb runs while the guns fire, and returns when the network is whole again.
+	// disturb, if not nil, injects faults while the guns fire, and returns when they have healed.
 	disturb func(w *World)
 	// within is the longest time from a shot, or from the end of disturb, to the FINAL breach.
 	within time.Duration
@@ -37,12 +37,12 @@ type fewWitnesses struct {
 	check func(w *World, alarms map[string][]string)
 }
 
-// promptly is the time from a shot to its verdict without a fault, with a margin. perLeader is the time that a hostile
-// leader may add.
+// promptly is the time from a shot to its verdict without a fault, with a margin. perLeader is the delay that each
+// hostile leader may add.
 const promptly, perLeader = 45 * time.Second, 34 * time.Second
 
 func playing(cast string) func(*World, adversary.Self) node.Tamper {
-	return func(w *World, self adversary.Self) node.Tamper { return w.play(w.Net.Index(self.Nation), cast) }
+	return func(w *World, self adversary.Self) node.Tamper { return w.newTamper(w.Net.Index(self.Nation), cast) }
 }
 
 // allLinksFail returns a disturbance that fails all links for a time.
@@ -59,7 +59,7 @@ func (s fewWitnesses) play(t *testing.T) {
 	if s.nations == 0 {
 		s.nations, s.witnesses = 7, 3
 	}
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		witnesses, reader := all(s.nations)[s.nations-s.witnesses:], s.nations-1
 		o := Options{
 			Seed: seed, Nations: s.nations, Timing: realTiming, SteadyPower: true, MemTable: 4 << 20, Config: s.config,
@@ -152,7 +152,7 @@ func (s starver) Out(to treaty.Nation, _ peer.Class, msg []byte) [][]byte {
 	return s.Ask(string(to), msg)
 }
 
-// The leader tells f witnesses nothing, and they are too few to replace it. Would catch witnesses that learn of
+// The leader sends nothing to f witnesses, and they are too few to replace it. Would catch witnesses that learn of
 // finality too rarely to seal and reveal in time.
 func TestLeaderStarvesWitnesses(t *testing.T) {
 	fullset.InCI(t)
@@ -182,8 +182,8 @@ func TestCosignatureKeeper(t *testing.T) {
 	}.play(t)
 }
 
-// Two leaders in a row order the witnesses' backlog of an outage after the others', or before it. Would catch seals
-// that are late because ledger time has jumped, or are rejected because it has not.
+// After an outage, two successive leaders order the witnesses' backlog after that of the others, or before it. Would
+// catch seals that count as late because ledger time has jumped ahead, or that are rejected because it has not.
 func TestReorderingLeader(t *testing.T) {
 	t.Parallel()
 	for name, witnessesLast := range map[string]bool{"witnesses last": true, "witnesses first": false} {
@@ -206,8 +206,8 @@ func TestReorderingLeader(t *testing.T) {
 	}
 }
 
-// A slow leader fills the tentative layer until it is crowded, so that no nation objects to missing records, and leaves
-// the witnesses' records out. Would catch a leader that a crowded ledger excuses.
+// A slow leader lets so many tentative entries pile up that no nation objects to missing records, and then omits the
+// witnesses' records. Would catch a censor that stays in office because the ledger is crowded.
 func TestCrowdingCensor(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -234,8 +234,8 @@ func TestCrowdingCensor(t *testing.T) {
 	}.play(t)
 }
 
-// All nodes stand still for seven minutes, and then receive what their sensors heard meanwhile. Would catch detections
-// that are sealed in the present window, where they are too old to be independent.
+// All nodes are stopped for seven minutes, and then receive their sensors' backlog. Would catch detections that are
+// sealed in the current window, where they are too old to count as independent.
 func TestAllNodesStandStill(t *testing.T) {
 	t.Parallel()
 	fewWitnesses{
@@ -269,14 +269,14 @@ func TestOutageWithFewWitnesses(t *testing.T) {
 	})
 }
 
-// One of the three witnesses is stopped, or cut off, for five minutes while the others go on. Would catch its evidence
-// counting as independent although it could have copied theirs, and a node that cannot explain the verdict.
+// One of the three witnesses is stopped or cut off for five minutes while the others continue. Would catch its evidence
+// counting as independent although it could have been copied, and a node that cannot explain the verdict.
 func TestWitnessLateAlone(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const late = 6
 	for _, stopped := range []bool{false, true} {
-		each(t, func(t *testing.T, seed uint64) {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
 			witnesses := []int{4, 5, late}
 			w := New(t, Options{
 				Seed: seed, Nations: 7, Timing: realTiming, Accord: func(a *treaty.Accord) { watchedBy(a, witnesses) },
@@ -306,7 +306,7 @@ func TestWitnessLateAlone(t *testing.T) {
 	}
 }
 
-// why asks a seat's node what it knows of an event.
+// why returns a node's explanation of an event, from /v1/why.
 func (w *World) why(i int, e *feed.Event) (why node.Why) {
 	h, err := w.seats[i].node.Operator()
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// checkTalkers lets f+1 honest nations report the harm of an event, if a talker is in the cast. After its flood the
-// harm must still be confirmed, and the talker reported.
+// checkTalkers has f+1 honest nations report the harm of an event, if the cast includes a talker. After the talker's
+// flood of denials the harm must still be confirmed, and the status must report the flood.
 func (w *World) checkTalkers(cast map[int]string) {
 	w.t.Helper()
 	var talkers []int
@@ -26,7 +26,7 @@ func (w *World) checkTalkers(cast map[int]string) {
 	}
 	honest := w.honest()
 	reader, verdicts := w.seats[honest[0]].node, w.Verdicts(honest[0])
-	about := treaty.Hash{1} // without a verdict only the report of the flood is checked
+	about := treaty.Hash{1} // without a verdict, only check that the flood is reported
 	if len(verdicts) > 0 {
 		about = verdicts[0].ID
 	}
@@ -40,7 +40,7 @@ func (w *World) checkTalkers(cast map[int]string) {
 	}
 	for _, i := range talkers {
 		if cast[i] != "talker" || w.opts.Offset[i] != 0 {
-			continue // its other behaviour, or its clock, may keep its records out of the ledger
+			continue // a second behaviour or a wrong clock may keep its records out of the ledger
 		}
 		k := w.seats[i].nation
 		w.Wait("the flood of "+string(k)+" is reported", 10*time.Minute, func() bool {
@@ -53,7 +53,7 @@ func (w *World) checkTalkers(cast map[int]string) {
 		return
 	}
 	w.Settle(5 * time.Minute)
-	time.Sleep(time.Second) // for the index
+	time.Sleep(time.Second) // let the observers' index catch up
 	h := w.Verdicts(honest[0])[0].Harm
 	if h == nil || h.Confirmed.Killed == nil || *h.Confirmed.Killed != 3 {
 		w.t.Errorf("VIOLATION: a talker has erased the harm that %d nations confirmed: %+v", w.Net.F+1, h)

@@ -14,7 +14,7 @@ import (
 func TestTalker(t *testing.T) {
 	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
-		talker := func(w *World, i int) node.Tamper { return w.play(i, "talker") }
+		talker := func(w *World, i int) node.Tamper { return w.newTamper(i, "talker") }
 		w := New(t, Options{Timing: realTiming, Hostile: map[int]func(*World, int) node.Tamper{3: talker}})
 		w.StartAll()
 		w.Ready()

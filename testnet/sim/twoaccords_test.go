@@ -13,15 +13,16 @@ import (
 	"truceline/treaty"
 )
 
-// change is two networks of the same nations, of which one accord follows the other at a time.
+// change holds two networks of the same nations. The new accord replaces the old one at the time at.
 type change struct {
 	t        *testing.T
 	old, new *World
 	at       treaty.Time
 }
 
-// newChange starts both networks and has the successor decided. It takes over in three minutes. An exercise of B is
-// announced under the old accord. terms changes the new one; nil: nothing. Some nations' new nodes know of no old one.
+// newChange starts both networks, and has a quorum support the successor, which takes over in three minutes. An
+// exercise of party B is announced under the old accord. terms, if not nil, modifies the new accord. The seats in alone
+// have no access to the old ledger.
 func newChange(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...int) *change {
 	c := undecided(t, seed, terms, alone...)
 	for i, s := range c.old.seats[:c.old.Net.Q] {
@@ -34,10 +35,10 @@ func newChange(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...i
 	return c
 }
 
-// undecided is newChange while nobody supports the successor.
+// undecided is like newChange, but no nation supports the successor.
 func undecided(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...int) *change {
 	c := &change{t: t, at: treaty.TimeOf(time.Now().Add(3 * time.Minute))}
-	c.old = New(t, Options{Seed: seed, Timing: realTiming, Accord: announced})
+	c.old = New(t, Options{Seed: seed, Timing: realTiming, Accord: exceptExercises})
 	c.new = New(t, Options{Seed: seed, Timing: realTiming, Accord: func(a *treaty.Accord) {
 		members := a.Members
 		*a = *c.old.Net.Accord.Successor(c.at)
@@ -52,17 +53,18 @@ func undecided(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...i
 	c.new.StartAll()
 	c.old.Ready()
 	c.new.Ready()
-	c.old.file(treaty.ExceptExercise, treaty.TimeOf(time.Now()), 0, 2)
+	c.old.fileNotice(treaty.ExceptExercise, treaty.TimeOf(time.Now()), 0, 2)
 	return c
 }
 
-// join lets the nodes of one network, but for some, know those of the other beside them.
+// join gives each node of w access to its nation's node in the other network at its next start, except the seats in
+// alone.
 func join(w, beside *World, alone ...int) {
 	for i, s := range w.seats {
 		if slices.Contains(alone, i) {
 			continue
 		}
-		s.change = func(cfg *node.Config) {
+		s.nextConfig = func(cfg *node.Config) {
 			cfg.Beside = func(_ treaty.Hash, at treaty.Time) *node.Beside {
 				if n := beside.seats[i].up(); n != nil {
 					return n.TellBeside(at)
@@ -73,16 +75,16 @@ func join(w, beside *World, alone ...int) {
 	}
 }
 
-// gun is one that fires so long after the change.
+// gun is a shot by one side. after is its time relative to the change of accord.
 type gun struct {
 	side  string
 	after time.Duration
 }
 
-// fire has guns fire, and waits until both networks have judged it.
+// fire plays the guns, and waits until both networks have judged them.
 func (c *change) fire(guns ...gun) { c.fireFor([]*World{c.old, c.new}, guns...) }
 
-// fireFor is fire where only some networks run.
+// fireFor is like fire, but plays only to the given networks.
 func (c *change) fireFor(running []*World, guns ...gun) {
 	c.t.Helper()
 	play := func(s *feed.Scenario) {
@@ -108,7 +110,7 @@ func (c *change) fireFor(running []*World, guns ...gun) {
 	}
 }
 
-// outcomes are those of the verdicts in a network's ledger, by when the acts were.
+// outcomes returns the outcomes of a network's verdicts, ordered by the time of their acts.
 func (c *change) outcomes(w *World) (out []treaty.Finding) {
 	c.t.Helper()
 	vs := w.Verdicts(0)
@@ -120,14 +122,13 @@ func (c *change) outcomes(w *World) (out []treaty.Finding) {
 	return out
 }
 
-// An exercise that is announced under one accord goes on under the next. Catches guns of it that become breaches
-// because the new ledger has no notice of them, right before the change, at it and after it; and a gun of the other
-// party that is excused with them. One nation has no old ledger, as a new member: it must learn of the exercise from
-// the others.
+// An exercise announced under one accord continues under the next. One nation lacks the old ledger, like a new member,
+// and must learn of the exercise from the others. Would catch the exercise's shots becoming breaches before, at or
+// after the change because the new ledger lacks the notice, and a shot of the other party being excused with them.
 func TestExerciseOutlastsAccord(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		const alone = 3
 		c := newChange(t, seed, nil, alone)
 		c.fire(gun{"A", -9 * time.Second}, gun{"B", -5 * time.Second}, gun{"B", 0}, gun{"B", 40 * time.Second},
@@ -141,7 +142,7 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 		}
 		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
 		if _, err := c.old.seats[0].node.FileNotice(t.Context(), late); err == nil {
-			t.Error("the old ledger takes a notice that nobody weighs")
+			t.Error("the old ledger accepts a notice that can no longer have an effect")
 		}
 		for _, v := range c.new.Verdicts(alone) {
 			f, err := c.new.seats[alone].node.CaseFile(v.Verdict.Incident)
@@ -160,12 +161,12 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 	})
 }
 
-// Most nations have no old ledger yet. Catches one of them that accuses somebody whom it may excuse, and a breach that
-// nobody comes back to once they have it.
+// Most nations lack the old ledger at first. Would catch a nation that accuses a party whom a notice in that ledger may
+// excuse, and a breach that is not judged again once the ledger is available.
 func TestNobodyAccusedWithoutOldLedger(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		c := newChange(t, seed, nil, 1, 2, 3)
 		c.fire(gun{"B", 20 * time.Second}, gun{"A", 50 * time.Second})
 		if got := c.outcomes(c.new); !slices.Equal(got, []treaty.Finding{treaty.Inconclusive, treaty.Inconclusive}) {
@@ -188,12 +189,12 @@ func TestNobodyAccusedWithoutOldLedger(t *testing.T) {
 	})
 }
 
-// Only the old accord forbids to fire. Catches a gun that is accused although it fired while the accord that allows it
-// took over, and one that is let off although it fired earlier.
+// Only the old accord forbids firing. Would catch a shot that is judged a breach although it was fired during the
+// change of accord, and a shot that is excused although it was fired earlier.
 func TestBreachUnderBothAccords(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		c := newChange(t, seed, func(a *treaty.Accord) {
 			a.Clauses = slices.Clone(a.Clauses)
 			for i := range a.Clauses {

@@ -14,9 +14,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// One process must be able to hold a nation's members of two networks, each with a disk of its own, and what is said in
-// one must never be in the other. Catches state that members of one process share, and messages that do not name their
-// accord.
+// One process must be able to run a nation's members of two networks, each with its own disk. A record of one network
+// must never appear in the other. Would catch state that members in one process share, and messages that do not name
+// their accord.
 func TestTwoNetworks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -63,7 +63,7 @@ func TestTwoNetworks(t *testing.T) {
 					t.Errorf("network %d: %v", k, err)
 				}
 				if _, _, ok := m.Ledger().Find(said[1-k]); ok {
-					t.Errorf("network %d has what was said in the other", k)
+					t.Errorf("network %d contains a record of the other network", k)
 				}
 			}
 		}

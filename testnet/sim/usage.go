@@ -8,13 +8,13 @@ import (
 	"truceline/testnet/sim/internal/promise"
 )
 
-// heapSampleBytes is the sampling interval of the heap profile. It gives an error of about 0.3 MB a machine.
+// heapSampleBytes is the sampling interval of the heap profile. The sampling error is about 0.3 MB per machine.
 const heapSampleBytes = 128 << 10
 
-// simulated are the packages whose memory stands for disks and cables.
+// simulated lists the packages whose memory represents disks and links, and so does not count as a node's heap.
 var simulated = []string{"github.com/cockroachdb/pebble/v2/vfs.", "github.com/marcopolo/simnet."}
 
-// usage returns the goroutines and the live heap of the process, without the simulated disks and cables.
+// usage returns the goroutines and the live heap of the process, without the simulated disks and links.
 func usage() promise.Usage {
 	for range 3 { // pools survive one collection, and the profile lags by one
 		runtime.GC()
@@ -29,7 +29,7 @@ func usage() promise.Usage {
 	for _, r := range records[:n] {
 		if !isSimulated(r.Stack()) {
 			size := float64(r.InUseBytes()) / float64(r.InUseObjects())
-			live += float64(r.InUseBytes()) / -math.Expm1(-size/heapSampleBytes) // divided by the chance of a sample
+			live += float64(r.InUseBytes()) / -math.Expm1(-size/heapSampleBytes) // divide by the sampling probability
 		}
 	}
 	return promise.Usage{Goroutines: runtime.NumGoroutine(), HeapBytes: int64(live)}
@@ -49,7 +49,7 @@ func isSimulated(stack []uintptr) bool {
 	return false
 }
 
-// usageSince returns the growth since the process was idle, for each member of the accord in force.
+// usageSince returns the growth in usage since the idle measurement, per member of the accord in force.
 func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
 	now, n := usage(), h.inForce.Net.N
 	return promise.Usage{

@@ -15,13 +15,13 @@ import (
 	"truceline/treaty"
 )
 
-// finals notes how far the ledger of a nation was FINAL, and when.
+// finals records the times at which a nation's FINAL ledger reached each size.
 type finals struct {
 	at    []treaty.Time
 	sizes []uint64
 }
 
-// watchFinals notes it until the returned function is called.
+// watchFinals samples the size of seat i's FINAL ledger until stop is called.
 func (w *World) watchFinals(i int) (stop func() *finals) {
 	f, end, done := &finals{}, make(chan struct{}), make(chan struct{})
 	go func() {
@@ -43,7 +43,7 @@ func (w *World) watchFinals(i int) (stop func() *finals) {
 	return func() *finals { close(end); <-done; return f }
 }
 
-// of is when a leaf was FINAL.
+// of returns the time at which the entry at index became FINAL, or 0 if it did not.
 func (f *finals) of(index uint64) treaty.Time {
 	i, _ := slices.BinarySearch(f.sizes, index+1)
 	if i == len(f.at) {
@@ -52,14 +52,14 @@ func (f *finals) of(index uint64) treaty.Time {
 	return f.at[i]
 }
 
-// stages are the moments on the way from a sound to its finding, each as the time since the last sensor in reach could
-// hear it.
+// stages holds the times at which an event was proposed, last attested and FINAL. Each counts from the moment when its
+// sound reached the last sensor in range.
 type stages struct {
 	id                      string
 	proposed, called, final time.Duration
 }
 
-// stagesOf reads them from the ledger of a nation that is closed.
+// stagesOf reads the stages of each finding from the ledger of a stopped node.
 func (w *World) stagesOf(i int, night *feed.Night, f *finals) (out []stages) {
 	w.t.Helper()
 	ch, done, err := w.chain(w.seats[i], nil)
@@ -104,7 +104,7 @@ func (w *World) stagesOf(i int, night *feed.Night, f *finals) (out []stages) {
 	return out
 }
 
-// quantile is that of each stage by itself.
+// quantile returns the p-quantile of each stage separately.
 func quantile(all []stages, p float64) (q stages) {
 	at := func(of func(*stages) *time.Duration) {
 		var ds []time.Duration
@@ -120,13 +120,13 @@ func quantile(all []stages, p float64) (q stages) {
 	return q
 }
 
-// stageFields are the stages in their order.
+// stageFields holds an accessor for each stage, in chronological order.
 var stageFields = []func(*stages) *time.Duration{
 	func(s *stages) *time.Duration { return &s.proposed }, func(s *stages) *time.Duration { return &s.called },
 	func(s *stages) *time.Duration { return &s.final },
 }
 
-// tableOf is the stages for a person.
+// tableOf formats the stages and their quantiles as a table.
 func tableOf(all []stages) string {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
@@ -143,12 +143,12 @@ func tableOf(all []stages) string {
 	}
 	line("50 %", quantile(all, 0.5))
 	line("99 %", quantile(all, 0.99))
-	_ = t.Flush() // a Builder takes everything
+	_ = t.Flush() // writing to a strings.Builder cannot fail
 	return b.String()
 }
 
-// One shot at a time on a line where nothing else is heard, so that nobody has a reason to speak and ledger time stands
-// still between them. Would catch a verdict that waits for the next heartbeat, or for sensors that can change nothing.
+// Single shots are fired on an otherwise silent line, so no records are submitted and ledger time stands still between
+// them. Would catch a verdict that waits for the next heartbeat, or for sensors that cannot change it.
 func TestVerdictWithinSeconds(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	synctest.Test(t, func(t *testing.T) {
@@ -191,8 +191,8 @@ func TestVerdictWithinSeconds(t *testing.T) {
 	})
 }
 
-// Two claps of thunder and a shot. Would catch incidents about thunder, which come to nothing, and a shot that is taken
-// for thunder too.
+// Two claps of thunder and a shot. Would catch needless incidents about the thunder, and a shot that is mistaken for
+// thunder.
 func TestNobodyIsAskedAboutThunder(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	synctest.Test(t, func(t *testing.T) {
@@ -207,7 +207,7 @@ func TestNobodyIsAskedAboutThunder(t *testing.T) {
 				{ID: "a1", Kind: feed.KindMortar, Side: "A", At: 190 * time.Second, AlongKm: 16.8, OffM: 1200},
 			}
 		}, nil)
-		w.judge(night)
+		w.expectVerdicts(night)
 		if vs := w.Verdicts(0); len(vs) > 4 {
 			t.Errorf("%d verdicts on one shot and two claps of thunder:\n%s", len(vs),
 				feed.Score(night.Truth, w.standing(0)))

@@ -12,10 +12,12 @@ import (
 )
 
 // voteAudit checks every vote, wish and cosignature of the honest nodes against the rules R1 to R5 of
-// docs/developers/finality.md. It observes the nations' keys, so its record outlasts every restart and every disk.
+// docs/developers/finality.md. It wraps the nations' signing keys, so its record survives every restart and every loss
+// of a disk.
 //
-// It does not see which messages a node has received. Where a rule demands a quorum, it demands that one exists: the
-// honest statements must have been signed before, and an unwatched nation counts as having signed anything.
+// The audit cannot see which messages a node has received. Where a rule requires a quorum, the audit checks that one
+// could exist: the honest nations must already have signed their statements, and an unwatched nation is assumed to sign
+// anything.
 type voteAudit struct {
 	net *treaty.Network
 
@@ -39,9 +41,9 @@ func newVoteAudit(net *treaty.Network) *voteAudit {
 	}
 }
 
-// watch makes the keys of an honest node report to the audit. Signatures are ignored while dark returns true, because
-// nothing leaves a node that has lost its power.
-func (a *voteAudit) watch(cfg *node.Config, dark func() bool) {
+// watch wraps an honest node's keys so that they report to the audit. Signatures are ignored while lostPower returns
+// true, because no message leaves a node without power.
+func (a *voteAudit) watch(cfg *node.Config, lostPower func() bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	k := cfg.Nation
@@ -52,7 +54,7 @@ func (a *voteAudit) watch(cfg *node.Config, dark func() bool) {
 	}
 	report := func(check func(treaty.Nation, []byte) error) func([]byte) {
 		return func(message []byte) {
-			if dark() {
+			if lostPower() {
 				return
 			}
 			a.mu.Lock()
@@ -106,7 +108,7 @@ type sigStructure struct {
 	Protected, External, Payload []byte
 }
 
-// checkStatement checks a message of a treaty key, if it is a vote or a wish.
+// checkStatement checks a message signed with a treaty key, if the message is a vote or a wish.
 func (a *voteAudit) checkStatement(k treaty.Nation, message []byte) error {
 	var s sigStructure
 	var header treaty.Header
@@ -149,8 +151,8 @@ func (a *voteAudit) height(height uint64) *heightVotes {
 	return a.heights[height]
 }
 
-// checkCosignature checks R5 on a message of a cosign key, if it is a checkpoint of the ledger. The public log has no
-// certificates of its own.
+// checkCosignature checks rule R5 on a message signed with a cosign key, if the message is a checkpoint of the ledger.
+// It ignores the public log, which has no certificates of its own.
 func (a *voteAudit) checkCosignature(_ treaty.Nation, message []byte) error {
 	origin, _, _ := strings.Cut(a.net.Ledger().CheckpointText(treaty.Checkpoint{}), "\n")
 	lines := strings.SplitN(string(message), "\n", 3) // the format, the time, and the checkpoint

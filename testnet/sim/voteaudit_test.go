@@ -98,11 +98,12 @@ func (l *errorLog) Errorf(format string, args ...any) {
 	l.errors = append(l.errors, fmt.Sprintf(format, args...))
 }
 
-// All nations go back to old disk images without --from-backup, so no peer remembers the later votes and they vote
-// again. Would catch an audit that does not see real nodes, forgets their votes with their disks, or fails no test.
+// All nations are restored from old disk images without --from-backup, so no peer remembers the later votes and they
+// vote again. Would catch an audit that does not observe real nodes, forgets their votes with their disks, or fails no
+// test.
 func TestVoteAuditOutlastsDisks(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		log := &errorLog{TB: t}
 		w := New(log, Options{Seed: seed})
 		w.StartAll()

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// heightVotes holds the distinct votes and wishes of the honest nations at one height, and checks new ones against R1
-// to R4. It shares no code with package finality.
+// heightVotes holds the distinct votes and wishes of the honest nations at one height, and checks new ones against the
+// rules R1 to R4 of docs/developers/finality.md. It shares no code with package finality.
 type heightVotes struct {
 	votes  []signedVote
 	wishes []signedWish
@@ -37,7 +37,7 @@ var (
 	errNoWishesAllow = errors.New("R4: no quorum of wishes allows the checkpoint")
 )
 
-// addVote records a vote, and returns the rule that it breaks. Any vote may be repeated.
+// addVote records a vote, and returns an error if the vote breaks a rule. Repeating an identical vote is allowed.
 func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatched int) error {
 	v := signedVote{k, vote.Step, vote.Round, vote.Checkpoint}
 	if slices.Contains(h.votes, v) {
@@ -66,7 +66,7 @@ func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatch
 	return nil
 }
 
-// addWish records a wish, and returns the rule that it breaks.
+// addWish records a wish, and returns an error if the wish breaks a rule.
 func (h *heightVotes) addWish(k treaty.Nation, wish treaty.Wish) error {
 	w := signedWish{k, wish.Round, noLock}
 	if wish.Prepared != nil {
@@ -84,7 +84,7 @@ func (h *heightVotes) addWish(k treaty.Nation, wish treaty.Wish) error {
 	return nil
 }
 
-// count returns how many honest nations have cast a vote.
+// count returns the number of honest nations that have cast the given vote.
 func (h *heightVotes) count(step treaty.Step, round uint64, c treaty.Checkpoint) (n int) {
 	for _, v := range h.votes {
 		if v.step == step && v.round == round && v.checkpoint == c {

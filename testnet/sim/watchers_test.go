@@ -9,11 +9,12 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Four nations watch the line. The three others claim microphones there, and report a gun of the other side.
-// Would catch a network in which the outsiders invent a breach, or raise e until the true one is undecided.
+// Four nations watch the line. The three others claim microphones there, and report a gun of the other side. Would
+// catch a network in which these outsiders can invent a breach, or raise the local fault bound e until the true breach
+// is undecided.
 func TestOutsiders(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
+	forEachSeed(t, func(t *testing.T, seed uint64) {
 		watchers := treatytest.Names[:4]
 		w := New(t, Options{Nations: 7, Seed: seed, Accord: func(a *treaty.Accord) {
 			a.Policy.Rules = 2

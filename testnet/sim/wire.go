@@ -13,28 +13,28 @@ import (
 	"github.com/marcopolo/simnet"
 )
 
-// lost is a delay that no run outlasts: the packet does not arrive.
-const lost = 1000 * time.Hour
+// lostDelay is a delay longer than any run, which simulates the loss of a packet.
+const lostDelay = 1000 * time.Hour
 
-// wire is the network between the nations: packets with a delay, cables that can be cut.
+// wire is the simulated network between the nations. It delays packets, and its links can be cut.
 type wire struct {
 	sim    *simnet.Simnet
 	oneWay time.Duration
 
-	mu    sync.Mutex
-	seat  map[string]int // by IP
-	group []int          // packets pass between nations of one group only
-	dark  []bool         // without power: nothing goes in or out
-	slow  []time.Duration
-	deaf  map[[2]int]bool // packets from the first to the second are lost, those the other way are not
+	mu        sync.Mutex
+	seat      map[string]int // seat index by IP address
+	group     []int          // partition of each seat; packets pass only within a partition
+	unpowered []bool         // seats without power, which neither send nor receive
+	slow      []time.Duration
+	blocked   map[[2]int]bool // one-way cuts: packets from the first seat to the second are lost
 
-	tap func(from int, p *simnet.Packet) // sees every packet, under mu; may be nil
+	tap func(from int, p *simnet.Packet) // if not nil, called under mu for every packet
 }
 
 func newWire(n int, oneWay time.Duration) *wire {
 	w := &wire{
-		oneWay: oneWay, seat: map[string]int{}, group: make([]int, n), dark: make([]bool, n),
-		slow: make([]time.Duration, n), deaf: map[[2]int]bool{},
+		oneWay: oneWay, seat: map[string]int{}, group: make([]int, n), unpowered: make([]bool, n),
+		slow: make([]time.Duration, n), blocked: map[[2]int]bool{},
 	}
 	for i := range n {
 		w.seat[simnet.IntToPublicIPv4(i).String()] = i
@@ -51,8 +51,8 @@ func (w *wire) delay(p *simnet.Packet) time.Duration {
 	if w.tap != nil {
 		w.tap(a, p)
 	}
-	if w.dark[a] || w.dark[b] || w.group[a] != w.group[b] || w.deaf[[2]int{a, b}] {
-		return lost
+	if w.unpowered[a] || w.unpowered[b] || w.group[a] != w.group[b] || w.blocked[[2]int{a, b}] {
+		return lostDelay
 	}
 	return w.oneWay + w.slow[a] + w.slow[b]
 }
@@ -69,10 +69,10 @@ func address(i int) string {
 	return "/ip4/" + simnet.IntToPublicIPv4(i).String() + "/udp/9000/quic-v1"
 }
 
-// plug makes a libp2p host use the wire, over a link of 100 Mbit/s.
+// plug returns the options that connect a libp2p host to the wire, over a link of 100 Mbit/s.
 func (w *wire) plug() []libp2p.Option { return w.plugLimited(0) }
 
-// plugLimited is like plug, over a link of so many bits a second each way, which all of the host's peers share.
+// plugLimited is like plug, with the given capacity in each direction. All of the host's peers share that capacity.
 func (w *wire) plugLimited(bitsPerSecond int) []libp2p.Option {
 	link := simnet.LinkSettings{BitsPerSecond: cmp.Or(bitsPerSecond, 100*simlibp2p.OneMbps)}
 	return []libp2p.Option{simlibp2p.QUICSimnet(w.sim, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link})}

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// withdrawAtRandom has the honest nations withdraw the first breach that becomes FINAL before a time, at a random
-// moment between its verdict and that time. In half of the runs one of them then loses power and restarts.
+// withdrawAtRandom has the honest nations withdraw the first breach that becomes FINAL before the given time, at a
+// random moment between its verdict and that time. In half of the runs one of them then loses power and restarts.
 func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 	honest := w.honest()
 	for ; w.now() < before; time.Sleep(2 * time.Second) {
@@ -22,7 +22,8 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 		if at < 0 {
 			continue
 		}
-		time.Sleep(time.Duration(rng.Float64() * rng.Float64() * float64(w.until(before)))) // mostly soon
+		// biased towards short delays
+		time.Sleep(time.Duration(rng.Float64() * rng.Float64() * float64(w.until(before))))
 		for _, k := range rng.Perm(len(honest)) {
 			w.withdraw(honest[k], &verdicts[at])
 			time.Sleep(time.Duration(rng.Int64N(int64(2 * time.Second))))
@@ -36,7 +37,7 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 	}
 }
 
-// withdraw has a running nation sign that it no longer stands by a verdict.
+// withdraw has a running nation sign the withdrawal of its support for a verdict.
 func (w *World) withdraw(i int, v *view.Verdict) {
 	s := w.seats[i]
 	w.note("%s withdraws verdict %s", s.nation, v.ID.Short())

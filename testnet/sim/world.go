@@ -23,7 +23,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// all is the seats from 0 to n-1.
+// all returns the seat indexes 0 to n-1.
 func all(n int) (is []int) {
 	for i := range n {
 		is = append(is, i)
@@ -31,54 +31,55 @@ func all(n int) (is []int) {
 	return is
 }
 
-// Options are what a World is made of. The zero value is four nations, 20 ms apart, on the land of scenario "breach".
+// Options configures a World. The zero value is four nations, 20 ms apart, under the accord of the scenario "breach".
 type Options struct {
 	Nations int
-	// Seed is what the run's own choices follow; it is printed.
+	// Seed seeds the World's random choices. New logs it.
 	Seed uint64
-	// OneWay is how long a packet takes; 0 is 20 ms.
+	// OneWay is the one-way delay of a packet. The default is 20 ms.
 	OneWay time.Duration
-	// Bandwidth is the capacity of a seat's link in bits a second, each way; 0 is 100 Mbit/s.
+	// Bandwidth maps a seat to its link's capacity in bits per second, in each direction. The default is 100 Mbit/s.
 	Bandwidth map[int]int
-	// Scenario is the land and the night; "" is "breach".
+	// Scenario names the built-in scenario that supplies the accord and the events. The default is "breach".
 	Scenario string
-	// Accord changes the accord of the scenario's land; nil changes nothing.
+	// Accord, if not nil, modifies the scenario's accord.
 	Accord func(*treaty.Accord)
-	// Offset is by how much a nation's sensor clock is wrong.
+	// Offset maps a seat to the error of its sensor clock.
 	Offset map[int]time.Duration
-	// Hostile makes the adversary of a seat that has one, once; it lives through its node's restarts. What must hold in
-	// the end must hold at the other seats.
+	// Hostile maps each hostile seat to the constructor of its adversary. The adversary is created once, and survives
+	// the node's restarts. The final checks apply only to the other seats.
 	Hostile map[int]func(*World, int) node.Tamper
-	// Clock is everybody's sensor clock; nil is the bubble's time. Offset does not go with it.
+	// Clock is the sensor clock of all nodes. The default is virtual time. If Clock is set, Offset is ignored.
 	Clock *sensorio.Clock
-	// KeepEntries is node.Config.KeepEntries.
+	// KeepEntries sets node.Config.KeepEntries.
 	KeepEntries uint64
 	// Archive gives every node an archive, to which seals move as early as the accord's horizon allows.
 	Archive bool
-	// MemTable is Pebble's write buffer, small so that flushes and compactions happen; 0 is 64 KiB.
+	// MemTable is the size of Pebble's write buffer. The default, 64 KiB, is small so that flushes and compactions
+	// happen.
 	MemTable int64
-	// Timing is Raft's; the zero value replaces a leader within two seconds, so that short faults change the view. Long
-	// runs take raftnet.DefaultTiming, which sends a third of the heartbeats.
+	// Timing holds Raft's timeouts. The default replaces a leader within two seconds, so that short faults change the
+	// view. Long runs use raftnet.DefaultTiming, which sends a third as many heartbeats.
 	Timing raftnet.Timing
 	// SteadyPower gives the nodes disks that cannot lose power, and therefore do not copy a file at every sync.
 	SteadyPower bool
-	// LargeNetwork is node.SharedWork.LargeNetwork.
+	// LargeNetwork sets node.SharedWork.LargeNetwork.
 	LargeNetwork bool
-	// Fixture is the network, with everybody's keys; nil: one of so many Nations is founded.
+	// Fixture supplies the accord and all keys. If it is nil, New founds a network of Nations members.
 	Fixture *treatytest.Fixture
-	// Config changes what a seat's node runs with, at each start; nil changes nothing.
+	// Config, if not nil, modifies the configuration of seat i's node at each start.
 	Config func(i int, cfg *node.Config)
 }
 
-// World is a network and what is done to it. Its methods are for the bubble's main goroutine, except where they say
-// otherwise.
+// World is a simulated network with the means to inject faults. Only the bubble's main goroutine may call its methods,
+// unless a method states otherwise.
 type World struct {
 	t    testing.TB
 	opts Options
 	rng  *rand.Rand
 	wire *wire
 
-	shared node.SharedWork // all nodes see the same evidence, and each event is looked for once
+	shared node.SharedWork // all nodes see the same evidence, so each search runs only once
 
 	Net      *treaty.Network
 	Scenario *feed.Scenario
@@ -86,42 +87,44 @@ type World struct {
 	seats    []*seat
 	log      *journal
 	votes    *voteAudit
-	playing  sync.WaitGroup                               // sensors
-	deafen   func(i int, items []feed.Timed) []feed.Timed // what of its reports a nation's sensors make; nil: all
+	// playing counts the goroutines that post sensor reports.
+	playing sync.WaitGroup
+	// filterReports, if not nil, drops or alters the reports of seat i's sensors.
+	filterReports func(i int, items []feed.Timed) []feed.Timed
 
 	// unload is set if computers run the nodes, as in a succession. Close then calls it to stop them.
 	unload func()
 
 	closed    bool
-	reach     uint64                                      // the size of the ledger at the end
-	convicted map[treaty.Nation][]treaty.MisbehaviourKind // by the ledger, once End has read it
+	finalSize uint64                                      // the ledger's size, set by End
+	convicted map[treaty.Nation][]treaty.MisbehaviourKind // the ledger's convictions, set by End
 
-	mu    sync.Mutex
-	acked []treaty.Hash             // what some node has acknowledged while it had power
-	since map[treaty.Hash]time.Time // when
+	mu      sync.Mutex
+	acked   []treaty.Hash             // records that a node acknowledged while it had power
+	ackedAt map[treaty.Hash]time.Time // the time of each acknowledgement
 }
 
-// seat is one nation's place: its disk, and its node while that runs.
+// seat holds one nation's disk, and its node while the node runs.
 type seat struct {
 	i      int
 	nation treaty.Nation
 
-	mu   sync.Mutex // guards what follows; held for a moment only
-	disk *disk
-	node *node.Node // nil while it is down
-	dark bool       // the power went; what the node still does never happened
+	mu        sync.Mutex // guards the next three fields; held only briefly
+	disk      *disk
+	node      *node.Node // nil while the node is down
+	powerLost bool       // the power has failed, so the node's further actions have no effect
 
 	stop context.CancelFunc
 	done chan error
 
 	tamper node.Tamper // nil for an honest nation
 
-	newDisk bool // a computer may reopen the node to enter and leave backup mode
+	newDisk bool // the disk was replaced, so the node may reopen to enter and leave backup mode
 
-	change func(*node.Config) // what the next start does otherwise; nil for nothing
+	nextConfig func(*node.Config) // if not nil, modifies the configuration of the next start only
 }
 
-// New makes a network whose nodes are all down. Close it with End or Close inside the bubble.
+// New returns a World whose nodes are all down. Call End or Close before the bubble ends.
 func New(t testing.TB, o Options) *World {
 	if o.Fixture != nil {
 		o.Nations = o.Fixture.Net.N
@@ -140,7 +143,7 @@ func New(t testing.TB, o Options) *World {
 	}
 	w := &World{
 		t: t, opts: o, rng: rand.New(rand.NewPCG(o.Seed, 1)), wire: newWire(o.Nations+1, o.OneWay),
-		keys: treatytest.New(o.Nations).Keys, log: &journal{}, since: map[treaty.Hash]time.Time{},
+		keys: treatytest.New(o.Nations).Keys, log: &journal{}, ackedAt: map[treaty.Hash]time.Time{},
 	}
 	w.shared.LargeNetwork = o.LargeNetwork
 	t.Logf("seed %d", o.Seed)
@@ -162,7 +165,7 @@ func New(t testing.TB, o Options) *World {
 	for i, make := range o.Hostile {
 		w.seats[i].tamper = make(w, i)
 	}
-	t.Cleanup(func() { // a test that gave up must not leave nodes in its bubble
+	t.Cleanup(func() { // a failed test must not leave nodes running in its bubble
 		if !w.closed {
 			w.Close()
 		}
@@ -170,7 +173,7 @@ func New(t testing.TB, o Options) *World {
 	return w
 }
 
-// found makes the accord of the scenario's land for the roster of treatytest.
+// found creates the scenario's accord for the nations of package treatytest.
 func (w *World) found() {
 	s, err := feed.Builtin(w.opts.Scenario)
 	if err != nil {
@@ -192,9 +195,9 @@ func (w *World) found() {
 func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 	rng := rand.New(rand.NewPCG(w.rng.Uint64(), 2))
 	return newDisk(mem, rng, func() {
-		w.wire.set(func() { w.wire.dark[s.i] = true })
+		w.wire.set(func() { w.wire.unpowered[s.i] = true })
 		s.mu.Lock()
-		s.dark = true
+		s.powerLost = true
 		s.mu.Unlock()
 	})
 }
@@ -202,18 +205,18 @@ func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 // archiveDir is the root of a seat's archive. It exists on an empty disk too.
 const archiveDir = "/"
 
-// timing is Raft's in the simulator: a leader that is gone is missed after one to two seconds.
+// timing holds the simulator's Raft timeouts. A failed leader is detected after one to two seconds.
 var timing = raftnet.Timing{
 	Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond,
 	Commit: raftnet.DefaultTiming().Commit,
 }
 
-// powerOn gives a seat its power back.
+// powerOn restores a seat's power.
 func (w *World) powerOn(s *seat) {
 	s.mu.Lock()
-	s.dark = false
+	s.powerLost = false
 	s.mu.Unlock()
-	w.wire.set(func() { w.wire.dark[s.i] = false })
+	w.wire.set(func() { w.wire.unpowered[s.i] = false })
 }
 
 // config returns the configuration for the next start of a seat's node.
@@ -245,15 +248,15 @@ func (w *World) config(s *seat) (node.Config, error) {
 	if w.opts.Config != nil {
 		w.opts.Config(s.i, &cfg)
 	}
-	if s.change != nil {
-		s.change(&cfg)
-		s.change = nil
+	if s.nextConfig != nil {
+		s.nextConfig(&cfg)
+		s.nextConfig = nil
 	}
-	w.votes.watch(&cfg, s.isDark)
+	w.votes.watch(&cfg, s.lostPower)
 	return cfg, nil
 }
 
-// Start starts nations that are down.
+// Start starts the nodes of the given seats, which must be down.
 func (w *World) Start(is ...int) {
 	w.t.Helper()
 	for _, i := range is {
@@ -289,7 +292,7 @@ func (w *World) StartAll() {
 	}
 }
 
-// Stop stops nations in good order.
+// Stop shuts the nodes of the given seats down cleanly.
 func (w *World) Stop(is ...int) {
 	w.t.Helper()
 	for _, i := range is {
@@ -299,7 +302,7 @@ func (w *World) Stop(is ...int) {
 			continue
 		}
 		s.stop()
-		if err := <-s.done; err != nil && !s.isDark() {
+		if err := <-s.done; err != nil && !s.lostPower() {
 			w.t.Errorf("%s: %v", s.nation, err)
 		}
 		s.mu.Lock()
@@ -315,14 +318,15 @@ func (s *seat) current() *node.Node {
 	return s.node
 }
 
-func (s *seat) isDark() bool {
+func (s *seat) lostPower() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.dark
+	return s.powerLost
 }
 
-// PowerCut takes the power of a nation away: nothing it does from now on leaves it, and Start finds a disk that has
-// everything that was synced, and some of what was not. If the power has failed already, by Arm, that moment holds.
+// PowerCut cuts the power of seat i. No further message leaves its node, and the next Start finds a disk with all
+// synced data and a random part of the rest. If an armed cut has already happened, the disk keeps its state from that
+// moment.
 func (w *World) PowerCut(i int) {
 	w.t.Helper()
 	s := w.seats[i]
@@ -332,13 +336,14 @@ func (w *World) PowerCut(i int) {
 	s.disk = w.disk(s, s.disk.after)
 }
 
-// Arm lets the power of a nation fail at the k-th operation of a kind from now; see disk.
+// Arm schedules a power cut at seat i, just before its k-th disk operation of a kind from now. See kindOf for the
+// kinds.
 func (w *World) Arm(i int, kind string, k int) { w.seats[i].disk.arm(kind, k) }
 
 // Failed reports whether the power of a nation has failed since it was armed.
-func (w *World) Failed(i int) bool { return w.seats[i].isDark() }
+func (w *World) Failed(i int) bool { return w.seats[i].lostPower() }
 
-// Cut leaves packets only between nations of one group; who is in no group is alone with the others in none.
+// Cut partitions the network, so that packets pass only within a group. The seats in no group form one further group.
 func (w *World) Cut(groups ...[]int) {
 	w.note("cut %v", groups)
 	w.wire.set(func() {
@@ -351,22 +356,22 @@ func (w *World) Cut(groups ...[]int) {
 	})
 }
 
-// Heal repairs all cables.
+// Heal removes all partitions, one-way cuts and added delays.
 func (w *World) Heal() {
 	w.note("heal")
-	w.wire.set(func() { clear(w.wire.group); clear(w.wire.slow); clear(w.wire.deaf) })
+	w.wire.set(func() { clear(w.wire.group); clear(w.wire.slow); clear(w.wire.blocked) })
 }
 
-// CutOneWay loses packets of one nation to another, and leaves those the other way.
+// CutOneWay drops the packets from one seat to another, but not those in the opposite direction.
 func (w *World) CutOneWay(from, to int) {
 	w.note("cut from %d to %d", from, to)
-	w.wire.set(func() { w.wire.deaf[[2]int{from, to}] = true })
+	w.wire.set(func() { w.wire.blocked[[2]int{from, to}] = true })
 }
 
-// Slow makes every packet of a nation take so much longer, each way.
+// Slow adds a delay to every packet that seat i sends or receives.
 func (w *World) Slow(i int, by time.Duration) { w.wire.set(func() { w.wire.slow[i] = by }) }
 
-// Leader is the seat that leads the order, -1 if nobody is known to.
+// Leader returns the first seat whose node considers itself the Raft leader, or -1 if there is none.
 func (w *World) Leader() int {
 	for _, s := range w.seats {
 		if s.node == nil {
@@ -379,18 +384,18 @@ func (w *World) Leader() int {
 	return -1
 }
 
-// Wait lets time pass until what holds, and fails the test if that takes longer than limit.
+// Wait advances virtual time until holds returns true. After limit it fails the test with the description what.
 func (w *World) Wait(what string, limit time.Duration, holds func() bool) {
 	w.t.Helper()
 	for end := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(end) {
 			w.dump()
-			w.t.Fatalf("after %s: not %s", limit, what)
+			w.t.Fatalf("timed out after %s, waiting for: %s", limit, what)
 		}
 	}
 }
 
-// Ready waits until every running honest nation's first record is FINAL everywhere that runs.
+// Ready submits a record at every running honest nation, and waits until all of them hold those records as FINAL.
 func (w *World) Ready() {
 	w.t.Helper()
 	for i, s := range w.seats {

@@ -28,18 +28,18 @@ import (
 	"truceline/treaty"
 )
 
-// Options are what a network may be told. The zero value is four nations on the land of the built-in scenarios, in real
-// time.
+// Options configures a network. The zero value is four nations under the default scenario's accord, in real time.
 type Options struct {
 	Nations int
-	// Scenario is a built-in scenario's name or a scenario as YAML: its land is what the accord is about.
+	// Scenario is the name of a built-in scenario, or a scenario in YAML. It supplies the accord's parties, line, zones
+	// and clauses.
 	Scenario string
-	// Speed is how many times as fast as real time the sensor clock runs; 0: 1.
+	// Speed is the rate of the sensor clock relative to real time. The default is 1.
 	Speed float64
 }
 
-// Net is a network that runs. Its Clients speak to the nodes: their fields Observe and Operator are where these listen,
-// HOST:PORT. Detections have the times of its Clock.
+// Net is a running network. Its Clients reach the nodes; their fields Observe and Operator hold the HOST:PORT of each
+// node's listeners. Detections must carry times of its Clock.
 type Net struct {
 	*testnet.Session
 	t testing.TB
@@ -47,7 +47,7 @@ type Net struct {
 	ctx context.Context
 }
 
-// Start founds a network and returns when it decides. The test fails where that cannot be.
+// Start founds a network, and returns once finality advances. It fails the test on any error.
 func Start(t testing.TB, o Options) *Net {
 	t.Helper()
 	land := scenario(t, o.Scenario)
@@ -92,7 +92,7 @@ func Start(t testing.TB, o Options) *Net {
 	return n
 }
 
-// shownLog is how much of the nodes' log a failed test shows.
+// shownLog is the number of bytes from the end of the nodes' log that a failed test prints.
 const shownLog = 32 << 10
 
 func tail(path string) []byte {
@@ -106,7 +106,7 @@ func tail(path string) []byte {
 	return b
 }
 
-// scenario reads a built-in scenario, or one that is given as text.
+// scenario parses s, which is the name of a built-in scenario or a scenario in YAML.
 func scenario(t testing.TB, s string) *feed.Scenario {
 	t.Helper()
 	if s == "" {
@@ -126,8 +126,8 @@ func scenario(t testing.TB, s string) *feed.Scenario {
 	return parsed
 }
 
-// Play plays a scenario's detections into the nodes, and returns when they have all of them. What comes of it is for
-// Wait.
+// Play posts a scenario's detections to the nodes, and returns when they have stored them all. Use Wait for the
+// resulting verdicts.
 func (n *Net) Play(name string) {
 	n.t.Helper()
 	s := scenario(n.t, name)
@@ -141,8 +141,9 @@ func (n *Net) Play(name string) {
 	}
 }
 
-// Wait returns the first FINAL verdict that takes says yes to, of those that nothing has superseded; v.Settled says
-// that nothing open could. The test fails when there is none within a real time; what says then what it waited for.
+// Wait returns the first FINAL verdict that is not superseded and for which takes returns true. v.Settled reports
+// whether no open incident could still supersede it. If none appears within the given real time, Wait fails the test
+// with a message that includes the description what.
 func (n *Net) Wait(what string, within time.Duration, takes func(v *observe.VerdictView) bool) *observe.VerdictView {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.ctx, within)
@@ -165,7 +166,7 @@ func (n *Net) Wait(what string, within time.Duration, takes func(v *observe.Verd
 	}
 }
 
-// list is verdicts in words.
+// list formats verdicts for a failure message, one on each line.
 func list(all []observe.VerdictView) string {
 	if len(all) == 0 {
 		return " nothing"
@@ -177,7 +178,7 @@ func list(all []observe.VerdictView) string {
 	return b.String()
 }
 
-// cause is why the network ended, where that is why something failed.
+// cause returns the reason why the network stopped, or err if it is still running.
 func (n *Net) cause(err error) error {
 	if c := context.Cause(n.ctx); c != nil {
 		return c

@@ -30,7 +30,7 @@ events:
 
 func settled(v *observe.VerdictView) bool { return v.Settled }
 
-// A gun in somebody's own scenario must become a breach that stays one. This catches a part that is not wired to the
+// A gun in a user's own scenario must become a settled breach. Would catch a component that is not connected to the
 // next.
 func TestGun(t *testing.T) {
 	t.Parallel()
@@ -41,8 +41,8 @@ func TestGun(t *testing.T) {
 	}
 }
 
-// Half of the nations send what they heard when the others have said that they cannot tell. This catches a first
-// verdict that is called settled although what replaces it is on its way.
+// Half of the nations send their detections only after the others have attested INCONCLUSIVE. Would catch a first
+// verdict that is marked as settled while its replacement is under way.
 func TestSettled(t *testing.T) {
 	fullset.Only(t, "runs a network in real time")
 	net := trucetest.Start(t, trucetest.Options{Speed: 10})
@@ -68,8 +68,8 @@ func TestSettled(t *testing.T) {
 	}
 }
 
-// The example of docs/integrators/testing.md speaks only HTTP, in real time. This catches a line, or an answer, that is
-// no longer as it has them, and a node that does not know why there is a verdict.
+// Runs the example of docs/integrators/testing.md, which uses only HTTP, in real time. Would catch a request or
+// response format that no longer matches the example, and a node that cannot explain the verdict.
 func TestExample(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -112,7 +112,7 @@ func TestExample(t *testing.T) {
 	}
 }
 
-// failing stands for a test that fails: it keeps what would be shown, and what would be done at its end.
+// failing is a testing.TB that records its output and cleanups instead of failing the real test.
 type failing struct {
 	testing.TB
 	said  strings.Builder
@@ -129,14 +129,14 @@ func (f *failing) Fatalf(s string, args ...any) {
 	panic(f)
 }
 
-// Whoever waits in vain must be told for what, and what the nodes did. This catches a failure that says nothing.
+// Would catch a Wait that times out without reporting what it awaited, the verdicts so far, and the nodes' log.
 func TestWaitsInVain(t *testing.T) {
 	t.Parallel()
 	f := &failing{TB: t}
 	func() {
 		defer func() {
 			if recover() != f {
-				t.Error("it goes on")
+				t.Error("Wait returned instead of failing the test")
 			}
 		}()
 		trucetest.Start(f, trucetest.Options{}).Wait("rain", time.Second, func(*observe.VerdictView) bool {

@@ -1,4 +1,4 @@
-// Package access gives the people of a rehearsal what real users have: the two programs, and HTTP connections to the
+// Package access gives the people of a rehearsal the tools of real users: the two programs, and HTTP connections to the
 // nodes' listeners. The connections are in memory, so that they work in virtual time.
 package access
 
@@ -19,7 +19,7 @@ import (
 // Program runs one command in this process, and returns its exit code. Several may run at once.
 type Program func(ctx context.Context, args []string, stdout, stderr io.Writer) int
 
-// Site is a nation's machine, as its users know it.
+// Site holds the addresses and credentials with which users reach a nation's machine.
 type Site struct {
 	Nation treaty.Nation
 	// Public and Operator are the addresses of the listeners.
@@ -34,15 +34,15 @@ const DutyOfficer = "duty"
 // DirOf returns the folder with an officer's own token.
 func (s *Site) DirOf(officer string) string { return filepath.Join(s.Dir, officer) }
 
-// Tools are the programs and the network. Commands use http.DefaultTransport, which the caller must set to the
-// network's transport.
+// Tools holds the two programs and the in-memory network. Commands use http.DefaultTransport, which the caller must set
+// to the network's transport.
 type Tools struct {
 	Truceline, Verifier Program
 	Net                 *Network
 	Sites               map[treaty.Nation]*Site
 }
 
-// Failure is a command's exit code other than 0, with its messages.
+// Failure is the error of a command that exited with a nonzero code.
 type Failure struct {
 	Command  string
 	Code     int
@@ -59,8 +59,8 @@ func (t *Tools) Run(ctx context.Context, result any, args ...string) error {
 	return t.run(ctx, t.Truceline, result, args)
 }
 
-// RunAt is like Run, for a command that acts through a nation's operator listener, unless it names another.
-// The duty officer runs it, except that the accord's commands need the administrator.
+// RunAt is like Run, for a command that acts through nation k's operator listener, unless args name another listener.
+// It uses the duty officer's token, or the administrator's for the commands of truceline accord.
 func (t *Tools) RunAt(ctx context.Context, k treaty.Nation, result any, args ...string) error {
 	if !slices.Contains(args, "--operator") {
 		args = append(args, "--operator", t.Sites[k].Operator)
@@ -86,7 +86,7 @@ func (t *Tools) run(ctx context.Context, p Program, result any, args []string) e
 	}
 	if code != 0 {
 		messages := stderr.String()
-		if _, reason, ok := strings.Cut(messages, "truceline: "); ok { // notes come before it
+		if _, reason, ok := strings.Cut(messages, "truceline: "); ok { // skip the notes that precede the error
 			messages = reason
 		} else {
 			messages += stdout.String()

@@ -113,7 +113,7 @@ type serverConn struct {
 
 func (c *serverConn) RemoteAddr() net.Addr { return c.client }
 
-// Write fails after a power cut: the node runs on for a moment, and must not acknowledge what its disk has lost.
+// Write fails after a power cut. The node keeps running briefly, and must not acknowledge data that its disk has lost.
 func (c *serverConn) Write(b []byte) (int, error) {
 	if !c.hasPower() {
 		return 0, errors.Join(errors.New("the machine has no power"), c.Close())

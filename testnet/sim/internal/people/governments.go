@@ -32,7 +32,7 @@ func (p person) consultations(k treaty.Nation, a *plot.Accord) ([]consultation, 
 	return list.Consultations, err
 }
 
-// watchConsultations lets the governments answer each new consultation.
+// watchConsultations polls for new consultations, and has every government answer each.
 func (p person) watchConsultations() {
 	known := map[treaty.Hash]bool{}
 	for p.pause(20*time.Second, 40*time.Second) {
@@ -48,7 +48,7 @@ func (p person) watchConsultations() {
 	}
 }
 
-// consult takes a consultation to a government, and files its answer. Some governments stay silent.
+// consult exports a consultation for nation k's government, and files its answer. Some governments never answer.
 func (p person) consult(k treaty.Nation, a *plot.Accord, c consultation) {
 	stance := "affirm"
 	if p.Plot.IsHostile(k) || p.chance(0.1) {
@@ -93,14 +93,16 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }
 
-// asFromALaterVersion gives a page a format that this version does not know, which must not stop an answer.
+// asFromALaterVersion marks a page with a format number that this version does not know. That must not prevent an
+// answer.
 func asFromALaterVersion(file string) {
 	if page, err := os.ReadFile(file); err == nil {
 		_ = os.WriteFile(file, bytes.Replace(page, []byte(`format" content="`), []byte(`format" content="9`), 1), 0o644)
 	}
 }
 
-// tolerate accepts that an export failed because a node was down or behind, but not because its proofs were wrong.
+// tolerate ignores an export that failed because a node was down or behind. It reports a violation if the export failed
+// because a proof did not verify.
 func (p person) tolerate(what string, err error) {
 	if f, ok := errors.AsType[*access.Failure](err); ok && strings.Contains(strings.ToLower(f.Messages), "not verif") {
 		p.Checker.Proved(what, err)

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// inquiry is an inquiry, and what an honest officer will conclude from its exhibits.
+// inquiry holds an inquiry's id, and the true act and clause that an honest officer will conclude from its exhibits.
 type inquiry struct {
 	id     string
 	act    *plot.Act
@@ -38,7 +38,7 @@ type overlap struct {
 	Inquiry *treaty.Inquiry
 }
 
-// concerns reports whether an overlap is about an act, which an honest officer can tell.
+// concerns reports whether the overlap is about the given act. An honest officer is assumed to recognize that.
 func (x overlap) concerns(act *plot.Act) bool {
 	if act.Kind != plot.DeepStrike {
 		return false
@@ -49,7 +49,7 @@ func (x overlap) concerns(act *plot.Act) bool {
 	return x.Inquiry.Request.From.Sub(act.At.Add(-time.Minute)).Abs() < 2*time.Second
 }
 
-// yields reports whether another inquiry into the same act takes precedence, which the officers give to the lower id.
+// yields reports whether another inquiry into the same act takes precedence. Officers prefer the one with the lower id.
 func (f caseFile) yields(q inquiry) bool {
 	return slices.ContainsFunc(f.Overlaps, func(x overlap) bool {
 		return x.concerns(q.act) && x.Inquiry != nil && x.ID.String() < q.id
@@ -78,7 +78,7 @@ func (p person) inquire(act *plot.Act, clause treaty.ClauseID, subject ...string
 	}
 }
 
-// hold requests an inquiry, and lets every nation's officer work on it.
+// hold requests an inquiry, and has every nation's officer work on it.
 func (p person) hold(q inquiry, request []string) {
 	nations := p.honestNations()
 	requested, ok := p.insist(nations[0], append([]string{"inquiry", "open"}, request...)...)
@@ -123,7 +123,7 @@ func (p person) addExhibit(k treaty.Nation, q inquiry) {
 	}
 }
 
-// look waits, and then reads an inquiry. It reports false once the inquiry has ended, or the person has stopped.
+// look pauses, and then reads an inquiry. It returns false once the inquiry has ended or the person has stopped.
 func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f caseFile, pending bool) {
 	for p.pause(least, most) {
 		if f = (caseFile{}); p.Tools.RunAt(p.ctx, k, &f, "inquiry", "show", q.id) == nil &&
@@ -134,8 +134,8 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 	return f, false
 }
 
-// examine is an honest officer's work. Some officers vote before the exhibits are in, some return only much later,
-// and some adopt a colleague's determination. All determine again if their vote lapses.
+// examine plays an honest officer in an inquiry. Some officers vote before the exhibits are filed, some return much
+// later, and some adopt a colleague's determination. All vote again if their vote lapses.
 func (p person) examine(k treaty.Nation, q inquiry) {
 	hasty, done := p.chance(0.5), false
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
@@ -171,8 +171,8 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 	}
 }
 
-// sabotage is a hostile officer's work: a forged exhibit, the wrong party, any vote that hides the breach, and
-// at last the retraction of the exhibit.
+// sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, accuses the wrong party, joins
+// any vote that hides the breach, and finally retracts the exhibit.
 func (p person) sabotage(k treaty.Nation, q inquiry) {
 	for try := range 4 {
 		f, pending := p.look(k, q, 20*time.Second, 3*time.Minute)
@@ -186,7 +186,7 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 			p.addExhibit(k, q)
 			p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
 		case doubt >= 0 && p.adopt(k, q, f, f.Determinations[doubt]):
-		case len(f.Lapsed) > 0: // the node adopts no lapsed vote
+		case len(f.Lapsed) > 0: // the node refuses to adopt a lapsed vote, so cast a new one
 			p.determine(k, q, f, "inconclusive, to join lapsed votes", "--finding", "inconclusive", "--text",
 				"Who knows?")
 		}

@@ -21,7 +21,7 @@ type verdict struct {
 	*treaty.Verdict `json:"verdict"`
 }
 
-// watchVerdicts reads the newest breaches, and lets officers react to the first of each act.
+// watchVerdicts polls the latest breaches, and has officers react to the first breach of each act.
 func (p person) watchVerdicts() {
 	handled := map[*plot.Act]bool{}
 	for p.pause(10*time.Second, 30*time.Second) {
@@ -53,7 +53,8 @@ func (p person) react(act *plot.Act, v verdict) {
 	}
 }
 
-// reportHarm reports an act's dead under some verdict of its event: nobody can know which round killed them.
+// reportHarm reports an act's dead under a random verdict of its event, because officers cannot know which round killed
+// them.
 func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
 	if p.chance(0.2) || !p.pause(20*time.Second, 3*time.Minute) {
 		return
@@ -74,7 +75,8 @@ func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
 	}
 }
 
-// withdraw may withdraw a nation's support for a verdict. Sometimes too few nations do.
+// withdraw usually withdraws nation k's support for a verdict. Sometimes it does not, so that a withdrawal can lack its
+// quorum.
 func (p person) withdraw(k treaty.Nation, v verdict) {
 	if p.chance(0.15) || !p.pause(20*time.Second, 2*time.Minute) {
 		return
@@ -86,7 +88,8 @@ func (p person) withdraw(k treaty.Nation, v verdict) {
 	}
 }
 
-// inLedgerOf returns the flag that sends a statement on a verdict to the previous accord, while that accord runs.
+// inLedgerOf returns the flags that direct a statement to the previous accord, if verdict v belongs to that accord and
+// it is still running.
 func (p person) inLedgerOf(k treaty.Nation, v verdict) []string {
 	const closing = 20 * time.Second // the rehearsal ends an accord without the usual notice of 31 days
 	if a := p.accord(); v.Time < a.From && now() < a.Judged.Add(-closing) {
@@ -95,7 +98,7 @@ func (p person) inLedgerOf(k treaty.Nation, v verdict) []string {
 	return nil
 }
 
-// obstruct is a hostile officer's reaction to a breach. None of these commands may have an effect.
+// obstruct plays a hostile officer's reaction to a breach. None of its commands may have an effect.
 func (p person) obstruct(k treaty.Nation, v verdict) {
 	if !p.pause(time.Second, 20*time.Second) {
 		return
@@ -110,7 +113,8 @@ func (p person) obstruct(k treaty.Nation, v verdict) {
 	}
 }
 
-// review decides the assessments that wait at the reviewing nation: by event, or one by one if it is hostile.
+// review decides the assessments that await review at the reviewing nation. An honest officer approves them by event; a
+// hostile one declines or changes each.
 func (p person) review() {
 	k := p.Plot.Reviewer
 	for k != "" && p.pause(10*time.Second, 40*time.Second) {
@@ -132,7 +136,7 @@ func (p person) review() {
 	}
 }
 
-// followActs lets officers learn of the acts that no sensor tells them of.
+// followActs has officers react to the acts that they learn of without sensors: exercises and deep strikes.
 func (p person) followActs() {
 	for _, act := range p.Plot.Acts {
 		p.spawn(func(p person) {

@@ -1,8 +1,9 @@
 // Package people plays the officers, governments and readers of a rehearsal. They use only commands and HTTP routes.
 //
-// Each person follows a few habits with seeded delays, and knows the plot only as somebody on the ground would. No
+// Each person follows a few habits with seeded delays, and knows only as much of the plot as a local witness would. No
 // person waits for a fault, or for another person's mistake. An officer of a hostile nation uses the same commands
-// against the others. A command may fail at any time, since nodes fail; the checker is told what was acknowledged.
+// against the others. A command may fail at any time, because nodes fail, so the people report each acknowledged record
+// to the checker.
 package people
 
 import (
@@ -22,7 +23,7 @@ import (
 	"truceline/treaty"
 )
 
-// Config holds what the people know and use.
+// Config holds the plot, and the tools that the people use.
 type Config struct {
 	Plot    *plot.Plot
 	Tools   *access.Tools
@@ -38,7 +39,7 @@ type People struct {
 	Config
 	working sync.WaitGroup
 	files   atomic.Int64 // numbers the files in Dir
-	// signing admits one answer of a government at a time, as its signing machine does.
+	// signing serializes each government's answers, as its one signing machine does.
 	signing map[treaty.Nation]chan struct{}
 }
 
@@ -77,7 +78,7 @@ func (p *People) newPath(name string) string {
 	return filepath.Join(p.Dir, fmt.Sprintf("%d-%s", p.files.Add(1), name))
 }
 
-// Run lets the people work until ctx ends, and returns when all have stopped.
+// Run runs the people until ctx ends, and returns when all have stopped.
 func (p *People) Run(ctx context.Context) {
 	first := p.person(ctx, 0)
 	first.spawn(person.watchVerdicts)
@@ -88,7 +89,7 @@ func (p *People) Run(ctx context.Context) {
 	p.working.Wait()
 }
 
-// person is one goroutine with its own dice.
+// person is one goroutine with its own random generator.
 type person struct {
 	*People
 	*rand.Rand
@@ -99,13 +100,13 @@ func (p *People) person(ctx context.Context, stream uint64) person {
 	return person{p, rand.New(rand.NewPCG(p.Plot.Seed, stream)), ctx}
 }
 
-// spawn lets another person do a task.
+// spawn runs a task as a new person.
 func (p person) spawn(task func(person)) {
 	other := p.person(p.ctx, p.Uint64())
 	p.working.Go(func() { task(other) })
 }
 
-// everyNation lets one person of each member do a task.
+// everyNation runs a task as a new person for each member of the accord in force.
 func (p person) everyNation(task func(person, treaty.Nation)) {
 	for _, k := range p.accord().Nations {
 		p.spawn(func(p person) { task(p, k) })
@@ -140,7 +141,7 @@ func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
 	return r, err
 }
 
-// attempts is how often a person tries a command that fails.
+// attempts is the maximum number of times that a person runs a failing command.
 const attempts = 4
 
 // insist is like sign, but tries again after a failure. The story notes a command that never succeeds.

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// browse reads some honest node's site from time to time, and checks a verdict offline.
+// browse periodically reads a random honest node's site, and verifies one of its verdicts offline.
 func (p person) browse() {
 	for p.pause(10*time.Second, 50*time.Second) {
 		k := p.honestNations()[0]
@@ -22,7 +22,7 @@ func (p person) browse() {
 	}
 }
 
-// Reload reads the site of a node that is starting, at growing intervals, as readers do whose page has just failed.
+// Reload reads the site of a starting node at growing intervals, like a reader whose page has just failed to load.
 func (p *People) Reload(ctx context.Context, k treaty.Nation) {
 	reader := p.person(ctx, uint64(now()))
 	for wait := 500 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait *= 3 {
@@ -52,7 +52,7 @@ func (p person) verify(what string, args ...string) bool {
 	return p.Checker.Proved(what+" does not verify", p.Tools.Verify(p.uninterrupted(), args...))
 }
 
-// uninterrupted returns a context for work offline, which takes no virtual time.
+// uninterrupted returns a context that is never cancelled, for offline commands, which take no virtual time.
 func (p person) uninterrupted() context.Context { return context.WithoutCancel(p.ctx) }
 
 // Conclude exports and verifies the results of every accord, and answers each open consultation once more. The faults

@@ -17,17 +17,18 @@ type Accord struct {
 	*treatytest.Fixture
 	Nations []treaty.Nation
 	Rules   uint32
-	// Before is the accord that this one is to follow at From. It is nil for the first.
+	// Before is the predecessor, which this accord is to replace at From. It is nil for the first accord.
 	Before *Accord
-	// The members join the successor's network at Drafted. At Judged all acts of the change have had their time.
+	// The members join this accord's network at Drafted, and it comes into force at From. By Judged, all acts around
+	// the change must have been judged.
 	Drafted, From, Judged treaty.Time
-	// Fails is true if one nation too few supports the draft.
+	// Fails is true if the draft falls one supporter short of a quorum.
 	Fails bool
-	// NorthKm is the distance of the line from the first accord's.
+	// NorthKm is the northward shift of the line from that of the first accord.
 	NorthKm float64
 }
 
-// terms are common to all accords of a plot.
+// terms holds the terms that all accords of a plot share.
 type terms struct {
 	Publish treaty.Publish
 	Horizon time.Duration
@@ -37,13 +38,14 @@ type terms struct {
 
 const (
 	stretchKm = 25
-	// minWatchers is the smallest number that an accord allows for e = 1.
+	// minWatchers is the smallest number of watchers that an accord allows for a stretch with e = 1.
 	minWatchers = 4
 	// shortHorizon lets nodes prune their ledgers, and start from snapshots, within one plot.
 	shortHorizon = 5 * time.Minute
-	// noticeAhead is how long before an exercise its notice must count.
+	// noticeAhead is the minimum time between a notice taking effect and its exercise.
 	noticeAhead = 10 * time.Second
-	// A change takes draftFor from the draft until it is in force, and judgeFor until its acts are judged.
+	// A successor comes into force draftFor after its draft. The acts around the change are judged within judgeFor
+	// after that.
 	draftFor, judgeFor = 100 * time.Second, 180 * time.Second
 	// handOverEvery is the interval at which the nations hand their sensors over to a successor.
 	handOverEvery = 10 * time.Second
@@ -65,7 +67,7 @@ func (d *drawer) drawNetwork() {
 	}
 	d.drawLand()
 	d.drawHostile()
-	// The quorum must not depend on an honest officer's pace, or promptness would measure the officer.
+	// Choose a reviewer only if the quorum does not depend on it, or promptness would measure its officer's pace.
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {
 		d.Reviewer = k
 	}
@@ -105,7 +107,7 @@ func (p *Plot) watches(k treaty.Nation, s feed.Sector) bool {
 	return slices.Contains(s.Owners, slices.Index(p.Nations, k))
 }
 
-// drawHostile draws up to f hostile nations, and at most e in a stretch. Sometimes they are the first to lead.
+// drawHostile draws up to f hostile nations, with at most e in each stretch. In some plots they are the first leaders.
 func (d *drawer) drawHostile() {
 	d.Hostile = map[treaty.Nation]string{}
 	wanted := 1 + d.IntN(treaty.Faulty(len(d.Nations)))
@@ -174,7 +176,7 @@ func (d *drawer) drawChange() {
 	}
 }
 
-// found writes an accord's text, and gives its members keys.
+// found creates an accord's text and its members' keys.
 func (p *Plot) found(a *Accord) (err error) {
 	if a.Before == nil {
 		a.Fixture = treatytest.NewWith(len(a.Nations), func(text *treaty.Accord) {

@@ -20,6 +20,7 @@ const (
 	Barrage     ActKind = "a barrage"
 	Exercise    ActKind = "an exercise" // rounds that the party has announced to the guarantors
 	DroneStrike ActKind = "a drone strike"
+	// fired at an Overflight
 	Overflight  ActKind = "a drone over the line"
 	Interceptor ActKind = "an interceptor" // against an Overflight
 	DeepStrike  ActKind = "a deep strike"  // beyond the reach of all sensors
@@ -41,7 +42,7 @@ type Act struct {
 	Place treaty.Position
 }
 
-// ExerciseAnnounced is how long before an exercise the guarantors learn of it.
+// ExerciseAnnounced is the time by which the announcement of an exercise precedes it.
 const ExerciseAnnounced = 50 * time.Second
 
 func (a *Act) String() string {
@@ -64,7 +65,7 @@ func (p *Plot) ActOfEvent(e *feed.Event) *Act {
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
-// ActOf returns the act that a verdict is about, as somebody on the ground would know it, or nil.
+// ActOf returns the true act nearest in time to a verdict at its place, or nil if there is none.
 func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 	const nearM, nearTime = 1000, 30 * time.Second
 	var nearest *feed.Event
@@ -130,7 +131,7 @@ func (d *drawer) drawRound(at treaty.Time) {
 	a := d.addAct(Round, at)
 	gun := d.fire(a)
 	next := d.Accords[len(d.Accords)-1]
-	// Within seconds of the change both accords judge an act, and name nobody on such ground.
+	// Within seconds of the change both accords judge an act, and neither names a party on ground that changes hands.
 	if next.Before == nil || next.NorthKm == next.Before.NorthKm || at.Sub(next.From).Abs() < 15*time.Second ||
 		d.chance(0.4) {
 		return
@@ -173,7 +174,7 @@ func (d *drawer) strike(a *Act) {
 	})
 }
 
-// intercept lets a drone cross the line, and the other party shoot it down with a missile.
+// intercept adds a drone that crosses the line, and a missile with which the other party shoots it down.
 func (d *drawer) intercept(a *Act) {
 	const flight, missileFlight, depthM, heightM = 100 * time.Second, 16 * time.Second, 2000, 900
 	along, at, defender := d.alongKm(), a.At.Sub(d.Start), Other(a.Party)
@@ -199,7 +200,7 @@ func (d *drawer) intercept(a *Act) {
 	})
 }
 
-// drawBackground may draw a blast of which no party may be accused.
+// drawBackground may add a harmless blast, for which no party may be accused.
 func (d *drawer) drawBackground(at treaty.Time) {
 	if d.chance(0.4) {
 		return

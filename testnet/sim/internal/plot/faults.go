@@ -12,20 +12,20 @@ import (
 // FaultKind is a kind of fault.
 type FaultKind string
 
-// The kinds of fault. The comments say what happens to Fault.Nations.
+// The kinds of fault. Each comment describes the effect on Fault.Nations.
 const (
-	Outage      FaultKind = "outage"       // all their links fail
-	Partition   FaultKind = "partition"    // they reach only each other
-	OneWayCut   FaultKind = "one-way-cut"  // packets from the first to the second are lost
-	SlowLink    FaultKind = "slow-link"    // their packets take Fault.By longer
-	PowerCut    FaultKind = "power-cut"    // their machines stop, and lose data that was not synced
-	WrongClock  FaultKind = "wrong-clock"  // they restart with a clock that is wrong by Fault.By
-	Restart     FaultKind = "restart"      // they restart in turn, as for an upgrade
-	Replacement FaultKind = "replacement"  // they get an empty machine, set up for the accord in force
-	LostArchive FaultKind = "lost-archive" // a file of their archive is lost, and the node must fetch it or raise an alarm
+	Outage      FaultKind = "outage"       // all links of the nations fail
+	Partition   FaultKind = "partition"    // the nations reach only each other
+	OneWayCut   FaultKind = "one-way-cut"  // packets from the first nation to the second are lost
+	SlowLink    FaultKind = "slow-link"    // the nations' packets take Fault.By longer
+	PowerCut    FaultKind = "power-cut"    // the machines stop, and lose unsynced data
+	WrongClock  FaultKind = "wrong-clock"  // the nodes restart with clocks that are wrong by Fault.By
+	Restart     FaultKind = "restart"      // the nodes restart in turn, as for an upgrade
+	Replacement FaultKind = "replacement"  // the nation gets an empty machine for the accord in force
+	LostArchive FaultKind = "lost-archive" // an archive file is lost: the node must refetch it or alarm
 )
 
-// Fault is a fault from its beginning to its repair.
+// Fault is one fault, which begins at From and is repaired at Until.
 type Fault struct {
 	Kind        FaultKind
 	Nations     []treaty.Nation
@@ -41,7 +41,7 @@ func (f Fault) String() string {
 	return fmt.Sprintf("%s at %s", name, strings.Trim(fmt.Sprint(f.Nations), "[]"))
 }
 
-// RestartEvery is the interval between two nations of a Restart.
+// RestartEvery is the interval between the restarts of two nations in a Restart fault.
 const RestartEvery = 6 * time.Second
 
 const longestOutage = 20 * time.Minute
@@ -53,12 +53,13 @@ func upgrade(from treaty.Time, nations []treaty.Nation) Fault {
 func (d *drawer) drawFault(from treaty.Time) Fault {
 	members, honest := shuffled(d.dice, d.inForce.Nations), shuffled(d.dice, d.Honest(d.inForce))
 	kinds := []FaultKind{Outage, Outage, Partition, OneWayCut, SlowLink, PowerCut, PowerCut, WrongClock, Restart}
-	// A node in backup mode needs answers from a quorum of the others.
+	// A replaced node starts in backup mode, and can leave it only with replies from a quorum of the others.
 	if d.canLoseOne(d.inForce) {
 		kinds = append(kinds, Replacement, Replacement, Replacement)
 	}
 	if d.Prunes() && from.Sub(max(d.Start, d.inForce.From)) > d.Horizon+2*time.Minute {
-		kinds = append(kinds, slices.Repeat([]FaultKind{LostArchive}, 6)...) // few episodes are late enough
+		// weighted, as few episodes are late enough
+		kinds = append(kinds, slices.Repeat([]FaultKind{LostArchive}, 6)...)
 	}
 	f := Fault{Kind: pick(d.dice, kinds...), Nations: honest[:1], From: from}
 	f.Until = from.Add(d.between(30*time.Second, 140*time.Second))

@@ -2,7 +2,8 @@
 // and the faults. It is pure, and knows nothing of how the network judges.
 //
 // A plot begins and ends with a quiet period. In between, episodes follow one another. Each has a few acts, and either
-// at most one fault or a change of accord. Acts and faults are drawn independently, so no scene suits a mechanism.
+// at most one fault or a change of accord. Acts and faults are drawn independently, so that no episode is tailored to a
+// mechanism of the node.
 package plot
 
 import (
@@ -45,7 +46,7 @@ type Plot struct {
 	terms
 }
 
-// Options are the choices that a seed does not make.
+// Options holds the parameters of a plot that do not depend on the seed.
 type Options struct {
 	Nations int
 	// Drafts is the number of successors that are drafted.
@@ -59,7 +60,7 @@ type Options struct {
 }
 
 const (
-	// manyNations is the size beyond which a plot is shorter, because the cost grows with its square.
+	// Plots with more than manyNations nations are shorter, because the cost grows with the square of their number.
 	manyNations   = 20
 	episodeFor    = 150 * time.Second
 	firstQuiet    = time.Minute
@@ -77,13 +78,13 @@ type drawer struct {
 	opts      Options
 	inForce   *Accord
 	now       treaty.Time // the beginning of the next episode
-	lastRound treaty.Time // a barrage can outlast its episode
+	lastRound treaty.Time // time of the last round fired; a barrage can outlast its episode
 }
 
 // Draw returns the plot of a seed.
 func Draw(seed uint64, o Options) *Plot {
 	d := &drawer{Plot: &Plot{Seed: seed}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
-	// Quarter-hours and hourly counts then fall anywhere in the plot.
+	// Start at a random time, so that quarter-hours and hourly counts can fall anywhere in the plot.
 	d.Start = epoch.Add(d.between(0, time.Hour).Truncate(time.Second))
 	d.QuietUntil = d.Start.Add(firstQuiet)
 	d.now = d.QuietUntil
@@ -116,7 +117,7 @@ func (d *drawer) drawEpisode() {
 	}
 	f := d.drawFault(begin.Add(d.between(0, 40*time.Second)))
 	d.Faults, d.now = append(d.Faults, f), max(d.now, f.Until.Add(faultsBetween))
-	for at := begin.Add(episodeFor); at < f.Until; at = at.Add(2 * episodeFor) { // the war does not wait for repairs
+	for at := begin.Add(episodeFor); at < f.Until; at = at.Add(2 * episodeFor) { // acts continue during a long fault
 		d.drawAct(at)
 	}
 }
@@ -180,7 +181,7 @@ func (p *Plot) Stage() error {
 	p.Truth, p.Reports = night.Truth, night.Feed
 	for i := range p.Truth {
 		if e := &p.Truth[i]; e.Party != "" {
-			e.Party = p.ActOfEvent(e).Party // the scenario knows only the first line
+			e.Party = p.ActOfEvent(e).Party // the scenario assigns parties by the first accord's line only
 		}
 	}
 	if len(p.Liars) == 0 {
@@ -201,7 +202,8 @@ func Clock(t treaty.Time) string { return t.Std().Format(time.TimeOnly) }
 
 type dice struct{ *rand.Rand }
 
-// fork returns a generator for a choice of varying length, so that a new option there leaves the rest of a plot alone.
+// fork returns a separate generator for a choice that takes a varying number of draws. A new option in that choice then
+// leaves the rest of the plot unchanged.
 func (d dice) fork() *rand.Rand { return rand.New(rand.NewPCG(d.Uint64(), 44)) }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }

@@ -25,8 +25,8 @@ func TestPlotsCanBeStaged(t *testing.T) {
 	}
 }
 
-// Would catch a plot outside the limits of trust.md, under which no promise holds; faults that overlap, which the
-// rehearsal plays one after the other; and a kind of act or fault that is never drawn.
+// Would catch a plot outside the limits of docs/governments/trust.md, for which no promise holds. Also catches
+// overlapping faults, which the rehearsal cannot play, and a kind of act or fault that is never drawn.
 func TestPlotsStayWithinTheLimits(t *testing.T) {
 	acts, faults := map[ActKind]bool{}, map[FaultKind]bool{}
 	for seed := range uint64(300) {

@@ -19,7 +19,7 @@ import (
 type reading struct {
 	nation treaty.Nation
 	at     treaty.Time
-	// accord is the one whose node has the listeners. The site claims to be complete up to the ledger time asOf.
+	// accord is the accord whose node served the site. The site claims to be complete up to the ledger time asOf.
 	accord treaty.Hash
 	asOf   treaty.Time
 	figures
@@ -28,7 +28,7 @@ type reading struct {
 	shown map[treaty.Hash]bool
 }
 
-// Read reads a nation's public site, and compares its pages with each other. The node may be down, or refuse.
+// Read reads a nation's public site, and checks that its pages agree. A node that is down or unavailable is tolerated.
 func (c *Checker) Read(ctx context.Context, k treaty.Nation) {
 	r, err := c.read(ctx, k)
 	status, answered := errors.AsType[*access.StatusError](err)
@@ -87,7 +87,7 @@ func (l eventList) shown() map[treaty.Hash]bool {
 	for _, e := range l.Events {
 		for _, v := range e.Verdicts {
 			ids[v.ID] = v.Outcome == treaty.Breach
-			for _, other := range v.Replaces { // both accords judge an act at their change
+			for _, other := range v.Replaces { // around a change of accord, both accords judge the same act
 				ids[other] = false
 			}
 		}
@@ -125,10 +125,11 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 	}
 }
 
-// publishedWithin is how far the ledgers behind one site may be apart: each is published once a minute.
+// publishedWithin is the maximum lag between the ledgers behind one site. Each is published once a minute.
 const publishedWithin = 90 * time.Second
 
-// expectComplete demands that a site showed every standing breach from before the time that it stated.
+// expectComplete checks that a reading included every standing breach from before the time up to which the site claimed
+// to be complete.
 func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.Hash]bool) {
 	own := slices.IndexFunc(all, func(l *ledger) bool { return l.accord.Net.Digest == r.accord })
 	for _, l := range all[:own+1] {
@@ -145,7 +146,8 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 	}
 }
 
-// expectTrueHarm demands that a site confirmed no more dead than there were, and reported no more than anybody claimed.
+// expectTrueHarm checks that a site confirmed no more dead than there were, and reported no more than the highest
+// claims.
 func (c *Checker) expectTrueHarm(r reading) {
 	dead, claimed := 0, 0
 	for _, act := range c.plot.Acts {

@@ -29,7 +29,7 @@ type ledger struct {
 	verdicts []verdict // in the ledger's order
 }
 
-// ledgers are those of all accords that came into force, oldest first.
+// ledgers holds the ledgers of all accords that came into force, oldest first.
 type ledgers []*ledger
 
 // superseded returns the ids of the verdicts that do not stand.
@@ -136,10 +136,10 @@ func readEntries(get func(path string) ([]byte, error)) (entries [][]byte, _ err
 	return entries, err
 }
 
-// unsentFor is how long before the loss of its disk a node may have acknowledged a record that it never sent.
+// unsentFor is the period before the loss of a disk in which the node may have acknowledged records that it never sent.
 const unsentFor = 5 * time.Second
 
-// checkReceipts looks for every acknowledged record in the ledgers.
+// checkReceipts checks that every record that an honest node acknowledged is in a ledger.
 func (c *Checker) checkReceipts(ctx context.Context, all ledgers) {
 	present := map[treaty.Hash]bool{}
 	for _, l := range all {
@@ -160,7 +160,8 @@ func (c *Checker) checkReceipts(ctx context.Context, all ledgers) {
 	}
 }
 
-// Proved records the result of exporting or verifying a proof, or of answering a consultation.
+// Proved records the result of exporting or verifying a proof, or of answering a consultation. It reports whether err
+// is nil.
 func (c *Checker) Proved(what string, err error) bool {
 	return c.expect(Proof, err == nil, now(), "%s: %v", what, err)
 }

@@ -6,8 +6,9 @@ import (
 	"truceline/treaty"
 )
 
-// checkConsent counts, for each verdict that replaces another, the nations that knew the replaced one. An attestation
-// names the verdict that it amends, and a hostile nation knows everything.
+// checkConsent checks that each verdict that replaces another has a quorum of signers who knew the replaced verdict. An
+// attestation proves that knowledge by naming the verdict that it amends. A hostile nation is assumed to know every
+// verdict.
 func (c *Checker) checkConsent(all ledgers) {
 	byID := map[treaty.Hash]treaty.Verdict{}
 	for _, l := range all {
@@ -31,8 +32,9 @@ func (c *Checker) checkConsent(all ledgers) {
 	}
 }
 
-// staleVotesAllowed reports whether rules 3 leave honest nodes no way to keep stale votes out of an inquiry's verdict.
-// A placeholder must count for something, and votes stay when one undecided count of the sensors follows another.
+// staleVotesAllowed reports whether, under rules 3, honest nodes cannot keep stale votes out of an inquiry's verdict.
+// That is so if v names the same party as the verdict that it replaces, or if that verdict is an INCONCLUSIVE from the
+// sensors: votes remain valid when one such verdict follows another.
 func staleVotesAllowed(v *treaty.Verdict, replaced treaty.Verdict) bool {
 	undecided := replaced.Outcome == treaty.Inconclusive && replaced.Basis != treaty.BasisInquiry && !replaced.Withdrawn
 	return v.Party == replaced.Party || undecided

@@ -68,8 +68,9 @@ func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 	}
 }
 
-// checkTriggerTimes demands that a breach by inquiry counts at the time of its act or, under rules 3, of its verdict,
-// and that a confirmation keeps the earlier time. It returns the verdicts that confirm an earlier accord's breach.
+// checkTriggerTimes checks the time at which each breach by inquiry counts towards a trigger: the time of its act or,
+// under rules 3, of its verdict. A verdict that confirms a breach must keep the earlier time. It returns the verdicts
+// that confirm a breach of an earlier accord.
 func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]bool) {
 	confirming = map[treaty.Hash]bool{}
 	byID := map[treaty.Hash]verdict{}
@@ -98,7 +99,7 @@ func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]boo
 	return confirming
 }
 
-// expectCountedOnce demands at most one standing breach for each deep strike, however many inquiries it has.
+// expectCountedOnce checks that each deep strike has at most one standing breach, however many inquiries concern it.
 func (c *Checker) expectCountedOnce(all ledgers) {
 	superseded := all.superseded()
 	for _, act := range c.plot.Acts {
@@ -124,8 +125,8 @@ func (l *ledger) below(index uint64) []verdict {
 	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return v.Index >= index })
 }
 
-// expectOpened demands a consultation as soon as a party's breaches in one ledger meet a trigger, before any further
-// verdict. A breach that confirms an earlier accord's has counted there.
+// expectOpened checks that a consultation opens as soon as a party's breaches in one ledger meet a trigger, before any
+// further verdict. It ignores a breach that confirms one of an earlier accord, because that breach has already counted.
 func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation, confirming map[treaty.Hash]bool) {
 	for i, v := range l.verdicts {
 		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool { return confirming[v.ID] })
@@ -147,8 +148,8 @@ func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultatio
 // requestWithin is how long the nodes may take to request a consultation that one ledger cannot open by itself.
 const requestWithin = 90 * time.Second
 
-// expectCarriedOver demands a consultation under a successor if one was unfinished under its predecessor, or if the
-// breaches under both meet a trigger together.
+// expectCarriedOver checks that a successor opens a consultation if one was unfinished under its predecessor, or if the
+// breaches under both accords together meet a trigger.
 func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []verdict, heldBefore, held []consultation) {
 	about := func(k consultation) bool { return k.Party == party }
 	opened, epoch := slices.ContainsFunc(held, about), l.accord.Net.Accord.Epoch
@@ -159,7 +160,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 		}
 		return
 	}
-	// Nodes count across a change while the predecessor runs. In reality that is longer than any trigger's period.
+	// Nodes count breaches across a change only while the predecessor runs, so ignore later ones. In reality the
+	// predecessor runs for longer than any trigger's period.
 	settled := slices.DeleteFunc(slices.Concat(previous, l.verdicts), func(v verdict) bool {
 		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
 	})
@@ -170,10 +172,10 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 	}
 }
 
-// expectGrounded demands that breaches met each trigger that a consultation cites. Honest officers request no
+// expectGrounded checks that the breaches met each trigger that a consultation cites. Honest officers request no
 // consultation, so one without a trigger must rest on the previous accord.
 func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
-	// The nodes' requests may have been on their way when a breach was withdrawn.
+	// Ignore recent withdrawals: the nodes' requests may already have been under way.
 	both := slices.DeleteFunc(slices.Concat(previous, l.below(k.Index)), func(v verdict) bool {
 		return v.Outcome != treaty.Breach && v.LedgerTime > k.OpenedAt.Add(-requestWithin)
 	})
@@ -190,8 +192,8 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 		k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
 }
 
-// triggersMet returns the accord's triggers that a party's standing breaches among some verdicts meet. A plot is
-// shorter than any trigger's period, and checkTriggerTimes has verified CountsAt.
+// triggersMet returns the ids of the triggers that a party's standing breaches among verdicts meet. It ignores the
+// triggers' periods, which exceed the length of any plot. checkTriggerTimes has verified CountsAt.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	superseded := map[treaty.Hash]bool{}
 	for _, v := range verdicts {

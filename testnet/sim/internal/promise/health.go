@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// lasting is how long a fault must last before it must raise an alarm.
+// lasting is the minimum duration of a fault for which an alarm is required.
 const lasting = time.Minute
 
 // alarm is a condition of truceline node status.
@@ -22,17 +22,18 @@ func (a alarm) String() string { return a.Kind + ": " + a.What }
 
 func (a alarm) names(k treaty.Nation) bool { return strings.Contains(a.About+" "+a.What, string(k)) }
 
-// alarms returns the faults that a nation's operator is shown.
+// alarms returns the conditions of class "fault" in a nation's status.
 func (c *Checker) alarms(ctx context.Context, k treaty.Nation) ([]alarm, error) {
 	var status struct{ Conditions []alarm }
-	// The command's exit code is 1 whenever a person is needed.
+	// The command exits with 1 whenever there is an alarm, so an error counts only if there is no output.
 	if err := c.tools.RunAt(ctx, k, &status, "node", "status"); err != nil && status.Conditions == nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(status.Conditions, func(a alarm) bool { return a.Class != "fault" }), nil
 }
 
-// ExpectAlarm checks that a fault, which is about to be repaired, is named at a node that can know of it.
+// ExpectAlarm checks that an honest node that can observe the fault raises the matching alarm. Call it just before the
+// fault is repaired.
 func (c *Checker) ExpectAlarm(ctx context.Context, f plot.Fault) {
 	affected := func(k treaty.Nation) bool { return slices.Contains(f.Nations, k) }
 	ofKind := func(kind string) func(alarm) bool { return func(a alarm) bool { return a.Kind == kind } }
@@ -48,7 +49,7 @@ func (c *Checker) ExpectAlarm(ctx context.Context, f plot.Fault) {
 		members := c.plot.InForce(f.From).Nations
 		witnesses, right = slices.DeleteFunc(slices.Clone(members), affected), namesAll(f.Nations)
 		if next := c.plot.InForce(now()).Nations; !slices.Equal(next, members) {
-			return // the listener may belong to either accord
+			return // during a change of accord, the status may come from either accord
 		}
 	case plot.OneWayCut:
 		witnesses, right = f.Nations[1:], namesAll(f.Nations[:1])
@@ -57,7 +58,7 @@ func (c *Checker) ExpectAlarm(ctx context.Context, f plot.Fault) {
 	case plot.LostArchive:
 		right = ofKind("archive")
 	default:
-		return // the others are over within seconds, or do no harm
+		return // the other faults end within seconds, or are harmless
 	}
 	i := slices.IndexFunc(witnesses, func(k treaty.Nation) bool { return !c.plot.IsHostile(k) })
 	if i < 0 || now().Sub(f.From) < lasting {
@@ -91,8 +92,8 @@ func (u Usage) String() string {
 	return fmt.Sprintf("%d goroutines and %.1f MB", u.Goroutines, float64(u.HeapBytes)/1e6)
 }
 
-// The margins of the promise of bounds. Caches are empty at first, evidence stays in memory for the accord's horizon,
-// and each ended accord keeps a store open.
+// The growth that the promise Bounds allows. Caches start empty, evidence stays in memory for the accord's horizon, and
+// each ended accord keeps a store open.
 const (
 	goroutineMargin     = 0.1
 	goroutinesPerAccord = 20

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// history is the part of the truth that the plot cannot know beforehand. Checker.mu guards it until Audit.
+// history records the facts of a rehearsal that the plot cannot know in advance. Checker.mu guards it until Audit.
 type history struct {
 	faults     []plot.Fault
 	receipts   []receipt
@@ -41,7 +41,7 @@ type harmReport struct {
 type Notice struct {
 	Party       treaty.Party
 	From, Until treaty.Time
-	// Covers is the time from which the officers saw it count, or 0.
+	// Covers is the time from which the notice is in effect, as the officers saw it, or 0 if they did not.
 	Covers treaty.Time
 }
 
@@ -79,7 +79,7 @@ func (c *Checker) ReportingHarm(k treaty.Nation, act *plot.Act, killed int) {
 // Announced records a notice.
 func (c *Checker) Announced(n Notice) { record(c, &c.notices, n) }
 
-// faultsDuring returns the faults that overlap a period, of the given kinds or else of all.
+// faultsDuring returns the faults that overlap a period. If kinds are given, it returns only faults of those kinds.
 func (c *Checker) faultsDuring(from, until treaty.Time, kinds ...plot.FaultKind) (found []plot.Fault) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

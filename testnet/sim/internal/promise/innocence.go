@@ -9,11 +9,11 @@ import (
 	"truceline/treaty"
 )
 
-// timeError is how far a measured time may be from the true one.
+// timeError is the maximum difference between a measured time and the true time.
 const timeError = 3 * time.Second
 
-// checkInnocence matches each breach with a true act, unless the nodes have amended it. One that officers had to
-// withdraw has stood, and may have opened a consultation.
+// checkInnocence checks that each breach from the sensors matches a true act, unless the nodes have amended it. A
+// breach that officers withdrew is still checked, because it stood for a time and may have opened a consultation.
 func (c *Checker) checkInnocence(all ledgers) {
 	for _, l := range all {
 		amended := map[treaty.Hash]bool{}

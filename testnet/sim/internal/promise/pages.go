@@ -13,13 +13,13 @@ import (
 	"truceline/treaty"
 )
 
-// figures are a day's counts, for the parties A and B. A page that does not state the dead has -1.
+// figures holds a day's counts for the parties A and B. Dead is -1 if the page does not state it.
 type figures struct {
 	Breaches, Acts [2]int
 	Dead           int
 }
 
-// agrees reports whether f has the counts of all, as far as it states them.
+// agrees reports whether f equals all in every count that f states.
 func (f figures) agrees(all figures) bool {
 	return f.Breaches == all.Breaches && f.Acts == all.Acts && (f.Dead == -1 || f.Dead == all.Dead)
 }
@@ -60,7 +60,8 @@ type eventList struct {
 	Totals totals
 }
 
-// figures counts the listed events. It derives their size from the verdicts: a round may have a breach at each end.
+// figures counts the listed events. An event's number of acts is its highest number of breaches with one role, because
+// a round may have one breach for its launch and one for its impact.
 func (l eventList) figures() (f figures) {
 	for _, e := range l.Events {
 		if e.Status != "withdrawn" {

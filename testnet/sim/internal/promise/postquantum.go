@@ -17,7 +17,8 @@ import (
 // noteDelay is the time within which an entry that is due gets its post-quantum note.
 const noteDelay = 30 * time.Second
 
-// checkPostQuantum demands of every honest node the post-quantum proofs of both logs of every accord.
+// checkPostQuantum checks that every honest node serves post-quantum proofs for the ledger and the public log of every
+// accord.
 func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 	for i, l := range all {
 		var stopped treaty.Time
@@ -35,7 +36,7 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 			}
 			for log, get := range logs {
 				err := provePostQuantum(log, get, stopped)
-				if err != nil && sleep.For(ctx, noteDelay) { // an hour may just have begun
+				if err != nil && sleep.For(ctx, noteDelay) { // the note of a new hour may still be pending
 					err = provePostQuantum(log, get, stopped)
 				}
 				c.expect(Proof, err == nil, now(), "%s lacks a post-quantum proof in %s: %v", k, log.Origin(), err)
@@ -45,7 +46,8 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 }
 
 // provePostQuantum verifies, with torchwood alone, the proofs of a log's last hourly count and of all verdicts before
-// it. If the log's network has stopped, it also demands those of its last verdicts and of its link.
+// it. If the log's network has stopped, it also verifies the proofs of its last verdicts and of the link to its
+// successor.
 func provePostQuantum(log *treaty.Network, get func(path string) ([]byte, error), stopped treaty.Time) error {
 	keys, err := postquantum.NewLog(log)
 	if err != nil {

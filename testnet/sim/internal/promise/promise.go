@@ -1,7 +1,7 @@
 // Package promise checks the promises of docs/governments/trust.md over one rehearsal.
 //
-// The checker knows the plot, what the people did, and what users can read through commands and HTTP. It counts for
-// itself: it imports neither the tally nor package events, so that it cannot share their mistakes.
+// The checker knows the plot, the people's actions, and the data that users can read through commands and HTTP. It
+// counts independently: it imports neither the tally nor package events, so that it cannot share their mistakes.
 package promise
 
 import (
@@ -41,9 +41,9 @@ var names = []Name{
 // Outcome is the result for one promise.
 type Outcome struct {
 	Promise Name `json:"promise"`
-	// Checks is the number of times that the promise was put to the test.
+	// Checks is the number of times that the promise was checked.
 	Checks int `json:"checks"`
-	// CloseCalls counts the rounds in dense fire that the search found and the network did not.
+	// CloseCalls counts the rounds in dense fire that the checker's own search found and the network missed.
 	CloseCalls int         `json:"close_calls,omitempty"`
 	Violations []Violation `json:"violations,omitempty"`
 }

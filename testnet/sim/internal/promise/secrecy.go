@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// Confidential is part of the name and of the producer of every exhibit.
+// Confidential is a marker in the name and the producer of every exhibit. It must never appear in a public log's
+// routes.
 const Confidential = "restricted-source"
 
 // secretsOf returns the strings that reveal a sensor, a seal or an exhibit's description.
@@ -37,7 +38,8 @@ func (c *Checker) getPublic(ctx context.Context, k treaty.Nation, path string) (
 	return body, err
 }
 
-// crawledVerdicts is the number of each ledger's verdicts whose routes are read, apart from those of inquiries.
+// crawledVerdicts is the number of verdicts per ledger whose routes crawl reads, in addition to all verdicts of
+// inquiries.
 const crawledVerdicts = 10
 
 // crawl reads the public routes of every accord from one node.

@@ -21,13 +21,13 @@ const (
 	sealWait = 40 * time.Second
 )
 
-// naming is the first verdict that names the right party for an event.
+// naming locates the first verdict that names the right party for an event.
 type naming struct {
 	accord *plot.Accord
 	index  uint64
 }
 
-// named returns the true events that have such a verdict, by id.
+// named returns the naming of each true event that has one, by event id.
 func (c *Checker) named(all ledgers) map[string]naming {
 	named := map[string]naming{}
 	for _, l := range slices.Backward(all) {
@@ -41,7 +41,7 @@ func (c *Checker) named(all ledgers) map[string]naming {
 	return named
 }
 
-// checkBreaches demands a verdict, and a prompt one, on each breach that the search finds without a network.
+// checkBreaches checks that the network has promptly named each breach that the search finds when it runs alone.
 func (c *Checker) checkBreaches(all ledgers) {
 	named := c.named(all)
 	due := c.due(all, named)
@@ -66,7 +66,8 @@ func (c *Checker) checkBreaches(all ledgers) {
 	}
 }
 
-// due returns the true breaches that the promise covers. At a change, the searches of both accords must find one.
+// due returns the true breaches that the network must find. Around a change of accord, a breach is due only if the
+// searches under both accords find it.
 func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) {
 	findable := map[string]bool{}
 	for i, l := range all {
@@ -91,9 +92,9 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 	return due
 }
 
-// In dense fire the sounds of several blasts overlap, and whether the search separates a round depends on the moment at
-// which it looks. The nodes look at other moments than the checker. So one in five of an act's rounds in dense fire may
-// be missed, unless the network has called its evidence late.
+// In dense fire the sounds of several blasts overlap, and whether the search separates a round depends on when it runs.
+// The nodes search at other moments than the checker. So one in five of an act's rounds in dense fire may be missed,
+// unless the network has marked the round's evidence as late.
 const (
 	denseWithin    = 10 * time.Second
 	denseWithinM   = 15_000
@@ -136,7 +137,8 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
 
 // leaderMayReorder reports whether a hostile leader may have had a backlog to reorder. Before rules 4 that can suppress
-// a breach, as trust.md says. The backlog comes from a loss of the quorum, or from another hostile leader.
+// a breach, as docs/governments/trust.md states. A backlog arises from a loss of the quorum, or from another hostile
+// leader.
 func (c *Checker) leaderMayReorder(e *feed.Event) bool {
 	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
 	lostQuorum := slices.ContainsFunc(c.networkFaults(e, verdictWithin), func(f plot.Fault) bool {
@@ -152,10 +154,11 @@ func (c *Checker) healsWithinHorizon(e *feed.Event) bool {
 	})
 }
 
-// search runs the nodes' search alone on the evidence of a period, and returns the ids of the breaches found.
+// search runs the nodes' search, without a network, on the evidence of a period. It returns the ids of the breaches
+// found.
 //
-// A breach must show in the evidence that honest nations delivered on time. It must also survive all other evidence,
-// because the nodes cannot tell a liar's from an honest nation's.
+// A breach must appear in the evidence that honest nations delivered on time. It must also appear when all other
+// evidence is added, because the nodes cannot distinguish a liar's evidence from an honest nation's.
 func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[string]naming) map[string]bool {
 	var reliable, all []attribution.Evidence
 	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
@@ -193,8 +196,8 @@ func (c *Checker) breachesIn(a *plot.Accord, evidence []attribution.Evidence) ma
 	return found
 }
 
-// lateAlone reports whether a fault may have kept a nation's evidence from a network that went on without it. Such
-// evidence is not independent. In an outage of all links nobody is late alone.
+// lateAlone reports whether a fault may have delayed one nation's evidence while the rest of the network continued.
+// Such evidence does not count as independent. An outage of all links delays all nations alike, so it does not count.
 func (c *Checker) lateAlone(a *plot.Accord, k treaty.Nation, at treaty.Time) bool {
 	faults := c.faultsDuring(at.Add(-sealWait), at.Add(sealWait),
 		plot.Partition, plot.OneWayCut, plot.PowerCut, plot.WrongClock, plot.Replacement)
