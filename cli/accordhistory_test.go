@@ -15,8 +15,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an observer who is told that a verdict of a later accord holds without a proven way there, or who is not
-// told which file is missing.
+// Would catch a successor's verdict that verifies without a chain of links to it, and an error that does not name the
+// missing link.
 func TestVerdictOfSuccessor(t *testing.T) {
 	first := treatytest.NewWith(4, treatytest.Consulting)
 	second := treatytest.Next(first, 5, nil)
@@ -59,7 +59,7 @@ func TestVerdictOfSuccessor(t *testing.T) {
 	}
 }
 
-// Would catch governments that cannot hand over from a network that certifies nothing any more, each on its own
+// Would catch a handover that fails when the old network has lost its quorum and each government signs on its own
 // machine.
 func TestHandover(t *testing.T) {
 	first := treatytest.NewWith(4, treatytest.Consulting)
@@ -106,7 +106,7 @@ func TestHandover(t *testing.T) {
 	run(0, "UNCONFIRMED", "accord", "history", "founding.cbor", "next.link")
 	run(2, "needs --from", "accord", "history", "founding.cbor", "--next", "successor.cbor")
 
-	// The link, and not the founding document, tells a node that the old network has ended.
+	// Only the link, not the founding document, tells a node that the old network has ended.
 	for dir, f := range map[string]*treatytest.Fixture{"old": first, "new": second} {
 		if err := os.Mkdir(dir, 0o700); err != nil {
 			t.Fatal(err)

@@ -23,7 +23,7 @@ import (
 	"truceline/internal/licences"
 )
 
-// commands is the program's list of commands: adding one is one line.
+// commands returns the program's top-level commands.
 func commands() []*ucli.Command {
 	return []*ucli.Command{
 		testnet.DemoCommand(),
@@ -54,7 +54,7 @@ func commands() []*ucli.Command {
 	}
 }
 
-// App is the program. Its readers and writers may be replaced before it runs.
+// App returns the truceline program. Its readers and writers may be replaced before it runs.
 func App() *ucli.App {
 	return term.NewApp(examples.Add(&ucli.App{
 		Name:  "truceline",

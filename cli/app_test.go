@@ -11,7 +11,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Would catch flags that are lost, or arguments taken for their values, when they stand after the arguments.
+// Would catch flags after positional arguments that are lost, or that take an argument as their value.
 func TestFlagsFirst(t *testing.T) {
 	for in, want := range map[string]string{
 		"verdict show ID --from URL --json":    "verdict show --from URL --json ID",
@@ -31,7 +31,7 @@ func TestFlagsFirst(t *testing.T) {
 	}
 }
 
-// It would catch help that a terminal of 80 columns breaks in the middle of words.
+// Would catch help lines that are wider than an 80-column terminal.
 func TestHelpFits80Columns(t *testing.T) {
 	var check func(path []string, commands []*ucli.Command)
 	check = func(path []string, commands []*ucli.Command) {

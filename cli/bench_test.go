@@ -9,7 +9,7 @@ import (
 	"truceline/cli/term"
 )
 
-// A benchmark must refuse what it cannot measure before it starts anything, naming all that is wrong at once.
+// Would catch a benchmark that starts despite invalid flags, or reports only the first of them.
 func TestBenchRefuses(t *testing.T) {
 	var out, errs bytes.Buffer
 	code := Run(context.Background(),
@@ -28,8 +28,8 @@ func TestBenchRefuses(t *testing.T) {
 	}
 }
 
-// Would catch a soak that says nothing was lost without having run, a table that is not its figures, and limits that
-// are not told.
+// Would catch a soak test that reports no loss without having run, a table that differs from its figures, and errors
+// that omit the limits.
 func TestSensorSoak(t *testing.T) {
 	var out, errs bytes.Buffer
 	args := []string{

@@ -23,7 +23,7 @@ func (c *court) exportCase(party treaty.Party) string {
 	return folder
 }
 
-// signAnswer runs the government's command on a folder, and returns its output.
+// signAnswer runs consultation answer on an exported folder, and returns its output.
 func (c *court) signAnswer(want int, folder string) string {
 	dir := c.TempDir()
 	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
@@ -34,14 +34,14 @@ func (c *court) signAnswer(want int, folder string) string {
 
 var markup = regexp.MustCompile(`(?s)<style>.*</style>|<[^>]*>`)
 
-// textOf returns the words of a page in a folder.
+// textOf returns the text of an HTML page in a folder.
 func textOf(folder, page string) string {
 	text := markup.ReplaceAllString(string(must(os.ReadFile(filepath.Join(folder, page)))), " ")
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// unevenNight has B fire five rounds that kill three people, and A two single rounds. Each pair of nations reports the
-// dead under another round.
+// unevenNight builds a ledger in which B fires five rounds that kill three people, and A fires two single rounds. Each
+// pair of nations attributes the dead to a different round.
 func unevenNight(t *testing.T, rules uint32) *court {
 	c := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
@@ -95,9 +95,9 @@ func TestBriefing(t *testing.T) {
 		"Sanctions <return>.", "breaches by A: 2 (2 measured", "5 rounds", "confirmed: 3 killed", "about A is OPEN")
 }
 
-// Versions 1.0.0 and 1.1.0 sign only if case.html is their own rendering: format 2 without period/ under rules 2,
-// format 4 under rules 3, and in both the breaches in the order of their files. Would catch a folder that they refuse,
-// and one whose case.html misleads.
+// Versions 1.0.0 and 1.1.0 sign only if case.html equals their own rendering: format 2 without period/ under rules 2,
+// and format 4 under rules 3, both with the breaches sorted by file name. Would catch a folder that they reject, and a
+// misleading case.html.
 func TestFolderForOlderSigningMachines(t *testing.T) {
 	for rules, format := range map[uint32]string{2: "", 3: `format" content="4"`} {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
@@ -125,7 +125,8 @@ func TestFolderForOlderSigningMachines(t *testing.T) {
 	}
 }
 
-// Would catch a government that is told only "determined by inquiry", and an export that can drop a dissent.
+// Would catch a briefing that shows only "determined by inquiry" without the reasons, and an export that can omit a
+// dissent.
 func TestBriefingGivesAnInquirysReasons(t *testing.T) {
 	for _, terms := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
 		c := newCourt(t, withInquiries(terms))

@@ -32,8 +32,8 @@ func (c *court) answer(k treaty.Nation, a treaty.Answer) {
 	c.say("DNK", &treaty.Delivery{Answer: must(treaty.SignAnswer(c.Net, k, c.Keys[k].Government, &a))})
 }
 
-// lastVerdict makes the ledger FINAL and returns its newest verdict. A record follows, so that the ledger can be opened
-// again.
+// lastVerdict makes the ledger FINAL and returns its newest verdict. It then appends a record, so that open can be
+// called again.
 func (c *court) lastVerdict() (treaty.Hash, *treaty.Verdict) {
 	c.open()
 	c.say("AUT", &treaty.Remark{About: treaty.HashOf(nil), Text: "Noted."})
@@ -61,7 +61,7 @@ func edit(t *testing.T, file string, change func([]byte) []byte) {
 	}
 }
 
-// remove deletes the files and folders that match patterns, of which each must match.
+// remove deletes the files and folders that match the patterns. Each pattern must match something.
 func remove(t *testing.T, dir string, patterns ...string) {
 	t.Helper()
 	for _, p := range patterns {
@@ -77,8 +77,8 @@ func remove(t *testing.T, dir string, patterns ...string) {
 	}
 }
 
-// Would catch a case page that calls a withdrawn breach certain, or counts governments that have changed their answer;
-// and a doctored folder that verifies, or that a government can answer.
+// Would catch a case page that shows a withdrawn breach as standing, or counts answers that were replaced; and a
+// tampered folder that verifies, or that a government can answer.
 func TestCaseFolderShowsThePresentState(t *testing.T) {
 	t.Run("ledger", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.ConsultingNewest) })
 	t.Run("public log", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.Findings) })
@@ -257,8 +257,8 @@ func TestCaseFolderKeepsAWithdrawal(t *testing.T) {
 		"1 standing, 1 withdrawn")
 }
 
-// Would catch a consultation that loses its breaches when the accord changes, and breaches of another accord that are
-// passed off as its own.
+// Would catch a consultation that loses its breaches when the accord changes, and an unrelated accord's breaches that
+// are accepted in their place.
 func TestCaseFolderAcrossAccords(t *testing.T) {
 	old := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	old.judge(treaty.Breach, "A", treaty.Hash{})

@@ -38,8 +38,8 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// TestScripts runs the real program, as a person would: testdata/script. It would catch a command that overwrites,
-// accepts what it must refuse, answers with the wrong exit code, or leaves the ceremony without a way on.
+// TestScripts runs the scripts in testdata/script against the real program. It would catch a command that overwrites a
+// file, accepts invalid input, exits with the wrong code, or makes the founding ceremony impossible to finish.
 func TestScripts(t *testing.T) {
 	p := treatytest.NewProven(4)
 	server := httptest.NewServer(observerOf(p))
@@ -58,7 +58,7 @@ func TestScripts(t *testing.T) {
 				return err
 			}
 			e.Setenv("EXAMPLES", examples)
-			e.Defer(func() { // what a testnet's script left running when it failed
+			e.Defer(func() { // stop any testnet that a failed script left running
 				if p, err := testnet.Open(filepath.Join(e.WorkDir, "net")); err == nil {
 					_ = p.Down(context.Background())
 				}
@@ -88,7 +88,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// code N COMMAND ARGS... runs a command that must end with exit code N.
+// code implements the script command "code N COMMAND ARGS...", which runs a command that must exit with code N.
 func code(ts *testscript.TestScript, _ bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
@@ -105,7 +105,7 @@ func code(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// perm MODE FILE checks a file's permissions.
+// perm implements the script command "perm MODE FILE", which checks a file's permissions.
 func perm(ts *testscript.TestScript, _ bool, args []string) {
 	info, err := os.Stat(ts.MkAbs(args[1]))
 	ts.Check(err)
@@ -114,7 +114,8 @@ func perm(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// private DIR checks that other accounts can read nothing in a folder, whatever the modes of the folders above.
+// private implements the script command "private DIR". It checks that other accounts can read nothing in DIR,
+// regardless of the modes of its parents.
 func private(ts *testscript.TestScript, _ bool, args []string) {
 	files := 0
 	ts.Check(filepath.WalkDir(ts.MkAbs(args[0]), func(path string, d fs.DirEntry, err error) error {
@@ -135,10 +136,10 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// ceremony NATION... holds the whole ceremony, each step by the program itself: keys/NATION, accord.yaml,
-// founding.cbor. With government before the nations, their governments have keys too, in gov/NATION. After older the
-// older program holds it. With every-shot first, the accord does not except air defence, so the sound of a shot is a
-// breach at once; otherwise its verdict waits 130 s for a landing.
+// ceremony implements the script command "ceremony NATION...". It runs the founding ceremony with the real commands,
+// and leaves keys/NATION, accord.yaml and founding.cbor. Options before the nations: "government" also makes government
+// keys, in gov/NATION; "older" uses the older program; "every-shot" does not except air defence, so that the sound of a
+// shot is a breach at once, without the wait of 130 s for a landing.
 func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run := func(args ...string) { ts.Check(ts.Exec(cmp.Or(ts.Getenv("OLDER"), "truceline"), args...)) }
 	var cards, sigs []string
@@ -173,7 +174,7 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run("accord", "show", "--json", "accord.yaml")
 	var print struct{ Fingerprint, Spoken string }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &print))
-	// As it is printed, and as people write down what they hear.
+	// Give the fingerprint in different forms: as printed, and as people write it down from dictation.
 	forms := []string{
 		print.Fingerprint, print.Spoken, strings.ReplaceAll(print.Spoken, " ", ", "),
 		strings.ToUpper(strings.ReplaceAll(print.Fingerprint, " ", "-")),
@@ -185,7 +186,8 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run("accord", "verify", "founding.cbor")
 }
 
-// ready FILE waits until another process has written it, or answers there.
+// ready implements the script command "ready FILE". It waits until the file exists or, if it is a socket, accepts
+// connections. "! ready FILE" waits for the opposite.
 func ready(ts *testscript.TestScript, neg bool, args []string) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -209,7 +211,7 @@ func ready(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// without WORD FILE takes the lines that hold WORD out of a file.
+// without implements the script command "without WORD FILE", which deletes the lines that contain WORD.
 func without(ts *testscript.TestScript, _ bool, args []string) {
 	var out strings.Builder
 	n := 0
@@ -226,15 +228,16 @@ func without(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(out.String()), 0o600))
 }
 
-// append FROM TO puts a file's content at the end of another.
+// appendFile implements the script command "append FROM TO", which appends the file FROM to the file TO.
 func appendFile(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(ts.ReadFile(args[1])+ts.ReadFile(args[0])), 0o600))
 }
 
-// beginning ID VARIABLE sets it to the first 12 characters, as most output shows an id.
+// begin implements the script command "beginning ID VARIABLE". It sets the variable to the id's first 12 characters,
+// which most output shows.
 func begin(ts *testscript.TestScript, _ bool, args []string) { ts.Setenv(args[1], args[0][:12]) }
 
-// flip FILE OFFSET changes one byte.
+// flip implements the script command "flip FILE OFFSET", which changes one byte.
 func flip(ts *testscript.TestScript, _ bool, args []string) {
 	b := []byte(ts.ReadFile(args[0]))
 	at, err := strconv.Atoi(args[1])
@@ -243,7 +246,8 @@ func flip(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), b, 0o600))
 }
 
-// capture FILE PORT LINES writes a network capture in which each line was sent to that port: pcap, with raw IP.
+// capture implements the script command "capture FILE PORT LINES". It writes a raw-IP pcap file with each line as a
+// datagram to PORT.
 func capture(ts *testscript.TestScript, _ bool, args []string) {
 	port, err := strconv.ParseUint(args[1], 10, 16)
 	ts.Check(err)
@@ -261,7 +265,7 @@ func capture(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), out.Bytes(), 0o600))
 }
 
-// datagrams ADDRESS LINES sends each line by UDP.
+// datagrams implements the script command "datagrams ADDRESS LINES", which sends each line by UDP.
 func datagrams(ts *testscript.TestScript, _ bool, args []string) {
 	c, err := net.Dial("udp", args[0])
 	ts.Check(err)
@@ -272,7 +276,7 @@ func datagrams(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// term DIR sends SIGTERM to the node that runs in a folder.
+// terminate implements the script command "term DIR", which sends SIGTERM to the node that runs in DIR.
 func terminate(ts *testscript.TestScript, _ bool, args []string) {
 	var at struct{ PID int }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile(filepath.Join(args[0], "running.json"))), &at))

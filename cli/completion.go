@@ -14,7 +14,7 @@ import (
 //go:embed completion
 var completions embed.FS
 
-// shells are those whose scripts are in the folder completion.
+// shells lists the shells that have a script in the completion folder.
 var shells = []string{"bash", "fish", "zsh"}
 
 func completionCommand() *ucli.Command {
@@ -36,8 +36,8 @@ func completionCommand() *ucli.Command {
 	}
 }
 
-// completeCommand is what the scripts ask: after the words of a command line, of which the last is being typed, what
-// can it be?
+// completeCommand returns the hidden command that the completion scripts call. Its arguments are the words of a command
+// line, and it prints the possible completions of the last.
 func completeCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "complete", Hidden: true, ArgsUsage: "WORD...", Action: func(c *ucli.Context) error {
@@ -51,8 +51,8 @@ func completeCommand() *ucli.Command {
 	}
 }
 
-// candidates are the commands or, after a dash, the flags that a line's last word begins: each with a tab and what it
-// is for. There are none where a file or another value belongs.
+// candidates returns the commands, or after a dash the flags, that begin with the last word. Each is followed by a tab
+// and its usage text. It returns nothing where a file name or a flag's value is expected.
 func candidates(cs []*ucli.Command, words []string) (out []string) {
 	if len(words) == 0 {
 		return nil

@@ -30,7 +30,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// counting is the tally as the ledger runs it.
+// counting adapts the tally's state to the interface that the ledger expects.
 type counting struct{ *tally.State }
 
 func (m counting) Apply(r *treaty.Record) (bool, [][]byte) {
@@ -39,14 +39,14 @@ func (m counting) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 func (m counting) Clone() ledger.Machine { return counting{m.State.Clone()} }
 
-// silent is pebble's log.
+// silent is a Pebble logger that discards its output.
 type silent struct{}
 
 func (silent) Infof(string, ...any)           {}
 func (silent) Errorf(string, ...any)          {}
 func (silent) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
 
-// court is a real ledger of four nations, and the real public API over it.
+// court is a test network: a real ledger of four nations, served by the real public API.
 type court struct {
 	*testing.T
 	*treatytest.Fixture
@@ -58,8 +58,8 @@ type court struct {
 	order  uint64
 	height uint64
 
-	config observe.Config  // open uses its Later
-	server *observe.Server // of the last call of open
+	config observe.Config  // open uses only its field Later
+	server *observe.Server // the server from the last call of open
 }
 
 func newCourt(t *testing.T, f *treatytest.Fixture) *court {
@@ -95,7 +95,8 @@ func (c *court) say(k treaty.Nation, body treaty.Body) treaty.Hash {
 	return r.ID
 }
 
-// judge lets all nations seal, and find the same of an incident on what they sealed, and on what an earlier one cites.
+// judge has all nations seal evidence and attest the same finding on a new incident. The incident cites that evidence,
+// and the evidence in before.
 func (c *court) judge(
 	finding treaty.Finding, party treaty.Party, amends treaty.Hash, before ...treaty.Ref,
 ) (incident treaty.Hash, refs []treaty.Ref) {
@@ -137,13 +138,13 @@ func (c *court) judge(
 	return incident, refs
 }
 
-// standing is the consultation about a party.
+// standing returns the id of the current consultation about a party.
 func (c *court) standing(party treaty.Party) (opened treaty.Hash, ok bool) {
 	c.ledger.With(func(live ledger.Machine, _ uint64) { opened, ok = live.(counting).Consultation(party) })
 	return opened, ok
 }
 
-// later lets time pass, of which every nation says something.
+// later advances ledger time by d, with a record from every nation.
 func (c *court) later(d time.Duration) {
 	for step := 10 * time.Minute; d > 0; d -= step {
 		c.at = c.at.Add(min(step, d))
@@ -153,7 +154,8 @@ func (c *court) later(d time.Duration) {
 	}
 }
 
-// idle is a context that ends what waits and lets it finish its work first.
+// idle is a context whose Done channel is closed while Err stays nil. A worker that runs under it finishes its pending
+// work, and stops when it would otherwise wait.
 type idle struct{ context.Context }
 
 func (idle) Done() <-chan struct{} {
@@ -162,7 +164,7 @@ func (idle) Done() <-chan struct{} {
 	return c
 }
 
-// open makes everything FINAL, and serves it.
+// open makes all entries FINAL, and serves the public API.
 func (c *court) open() (url string) {
 	c.Helper()
 	if c.Net.IsPublicLog() {
@@ -229,8 +231,8 @@ func (c *court) open() (url string) {
 	return s.URL
 }
 
-// exits runs one command in this process, which must end with an exit code.
-// Tests that call it cannot be parallel, because urfave/cli writes to its global help flag.
+// exits runs one command in this process, and checks its exit code. Tests that call it cannot be parallel, because
+// urfave/cli writes to its global help flag.
 func exits(t *testing.T, want int, args ...string) (out string) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -240,8 +242,8 @@ func exits(t *testing.T, want int, args ...string) (out string) {
 	return stdout.String() + stderr.String()
 }
 
-// Would catch an answer whose number does not rise, or that the ledger does not take; an export that misses a breach,
-// has one too many, or one that was superseded; and a check that does not see it.
+// Would catch an answer whose number does not increase, or that the ledger rejects; an export with a missing, extra or
+// superseded breach; and a verification that overlooks this.
 func TestConsultation(t *testing.T) {
 	c := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
@@ -342,7 +344,7 @@ func TestConsultation(t *testing.T) {
 	exits(t, 1, "consultation", "verify", folder, "--fingerprint", treaty.HashOf(nil).Fingerprint())
 	exits(t, 2, "consultation", "export", id, "--out", folder, "--from", url)
 
-	// Who reads the case's page answers to that case, and a page that says something else is not passed over.
+	// An answer to a folder must concern the case on its page, and an altered page must be rejected.
 	read, err := os.ReadFile(folder + "/case.html")
 	if err != nil || !strings.Contains(string(read), "We close the border.") {
 		t.Errorf("%v: %s", err, read)
@@ -356,7 +358,7 @@ func TestConsultation(t *testing.T) {
 	}
 	write("export/case.html", read)
 
-	// Every pair holds for who knows C2SP's formats and nothing of ours.
+	// Every entry and proof must verify with a generic C2SP library.
 	policy, err := torchwood.ParsePolicy(c.Net.Policy())
 	if err != nil {
 		t.Fatal(err)
@@ -411,7 +413,7 @@ func TestConsultation(t *testing.T) {
 	}
 	exits(t, 1, "consultation", "verify", folder)
 
-	// Once it is closed only later acts count, also within the same quarter-hour.
+	// After the consultation closes, only later acts count towards a trigger, even within the same quarter-hour.
 	c.judge(treaty.Breach, "A", treaty.Hash{})
 	c.later(time.Minute)
 	for _, k := range c.Net.Nations()[:3] {
@@ -437,8 +439,8 @@ func TestConsultation(t *testing.T) {
 	exits(t, 0, "consultation", "export", id, "--out", in("closed"), "--from", url)
 }
 
-// Would catch an answer that is lost because its government gave another, and an export from which somebody took one:
-// its record, or also the entry that tells of it.
+// Would catch an answer that is dropped because its government answered again, and an export that verifies after an
+// answer's record, or also its ledger entry, was removed.
 func TestNoAnswerIsMissing(t *testing.T) {
 	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	c.judge(treaty.Breach, "A", treaty.Hash{})

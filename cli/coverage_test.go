@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an export that saves what does not verify, a claim that fewer than a quorum make, a check that needs a
-// network, and a day that is claimed to have been quiet.
+// Would catch an export that saves unverified data, coverage that fewer than a quorum claim, a verification that needs
+// the network, and output that calls a day quiet.
 func TestCoverageExportAndVerify(t *testing.T) {
 	p := treatytest.NewProven(4)
 	answer := func(said map[treaty.Nation]uint8) treaty.CoverageRecords {

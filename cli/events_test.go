@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a minister's page that shows only the accused party, a folder that verifies without the other party's
-// breaches, and a list that disagrees with it or is too wide.
+// Would catch a briefing that shows only the accused party, a folder that verifies without the other party's breaches,
+// and an event list that disagrees with the briefing or is too wide.
 func TestBothPartiesEvents(t *testing.T) {
 	for _, terms := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
 		c, folder := newCourt(t, withInquiries(terms)), t.TempDir()

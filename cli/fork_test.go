@@ -13,8 +13,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch prove-fork that cannot decide for two sizes though a node shows the proof, and one that believes a node:
-// a proof of another ledger, of other sizes, cut short or endless decides nothing, and names nobody.
+// Would catch a prove-fork that cannot decide between checkpoints of two sizes although a node serves the proof, or
+// that trusts the node. A proof that is for another ledger or other sizes, truncated or endless must accuse no nation.
 func TestProveForkOfTwoSizes(t *testing.T) {
 	f := treatytest.New(4)
 	ns := f.Net.Nations()
@@ -63,7 +63,7 @@ func TestProveForkOfTwoSizes(t *testing.T) {
 		}
 		return save(t, "checkpoint", b)
 	}
-	// A node of side 1, that may lie.
+	// A node on side 1 of the fork, whose responses pass through lie.
 	lie := func(b []byte) []byte { return b }
 	side := 1
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

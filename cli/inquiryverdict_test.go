@@ -103,7 +103,7 @@ func TestCaseFolderAfterLaterInquiry(t *testing.T) {
 	old.config.Later = only(next.server.Index)
 	earlier := httputil.NewSingleHostReverseProxy(must(url.Parse(old.open())))
 	machine.Handle("/", next.server.Handler())
-	machine.Handle("/v1/verdicts/"+breach.String(), earlier) // a node looks for an id in all its accords
+	machine.Handle("/v1/verdicts/"+breach.String(), earlier) // a real node searches all its accords
 	machine.Handle(below+"/", http.StripPrefix(below, earlier))
 	both := httptest.NewServer(machine)
 	defer both.Close()

@@ -10,7 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// cards NATION KEYS SOCKET puts a nation's keys into an agent under names such as those of smart cards.
+// cards implements the script command "cards NATION KEYS SOCKET". It loads a nation's keys into an agent, with comments
+// like those of smart cards.
 func cards(ts *testscript.TestScript, _ bool, args []string) {
 	for _, r := range []treaty.KeyRole{treaty.RoleTreaty, treaty.RoleCosign, treaty.RoleNode} {
 		b, err := os.ReadFile(ts.MkAbs(filepath.Join(args[1], r.String()+".key")))

@@ -21,7 +21,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// liar is a node's API with some of its answers changed.
+// liar serves a node's API with some responses replaced, and returns its URL.
 func liar(t *testing.T, p *treatytest.Proven, answers map[string]any) string {
 	t.Helper()
 	honest := observerOf(p)
@@ -40,15 +40,15 @@ func liar(t *testing.T, p *treatytest.Proven, answers map[string]any) string {
 	return srv.URL
 }
 
-// accusing is the verdict of p as a node shows it that names the other party.
+// accusing returns the view of p's verdict, falsified to name the other party.
 func accusing(p *treatytest.Proven) view.Verdict {
 	v := *p.Verdict
 	v.Party, v.Exercise, v.Summary = "B", false, "Mortar fire by party B."
 	return view.Verdict{ID: p.ID, Index: p.Index, Status: "FINAL", Likelihood: "almost certain", Verdict: &v}
 }
 
-// Would catch text from a node that reaches the terminal as it came: in a hint, and in JSON, where only the lower
-// control characters must be escaped and a terminal obeys others too.
+// Would catch a node's control characters that reach the terminal, in a hint or in JSON, which by itself escapes only
+// those below U+0020.
 func TestNodeMovesNoCursor(t *testing.T) {
 	p := treatytest.NewProven(4)
 	rude := "/v1/misbehaviour?\x1b[2J\n\u009b2J\u202eVERIFIED\U000e0041\x7f"
@@ -70,8 +70,7 @@ func TestNodeMovesNoCursor(t *testing.T) {
 	}
 }
 
-// Would catch a node that shows a genuine verdict's id above another accusation: the id in hand, somebody would believe
-// it.
+// Would catch output that shows a lying node's accusation under a genuine verdict's id.
 func TestShownIsWhatTheIDNames(t *testing.T) {
 	p := treatytest.NewProven(4)
 	at := liar(t, p, map[string]any{"/v1/verdicts/" + p.ID.String(): accusing(p)})
@@ -88,7 +87,7 @@ func TestShownIsWhatTheIDNames(t *testing.T) {
 	}
 }
 
-// Would catch an export that says "verified" and not of what: the list had named the other party.
+// Would catch an export that prints "verified" without the finding, when the node's list had named the other party.
 func TestExportSaysWhatItVerified(t *testing.T) {
 	p := treatytest.NewProven(4)
 	later := treaty.HashOf([]byte("later"))
@@ -109,8 +108,8 @@ func TestExportSaysWhatItVerified(t *testing.T) {
 	}
 }
 
-// Would catch a verdict that is shown as the last word: a proof says what was final when its checkpoint was signed, and
-// by whose keys only the reader can know.
+// Would catch output that omits a proof's limits: it holds only as of its checkpoint's time, and only if the reader
+// trusts the keys.
 func TestVerifySaysAsOfWhen(t *testing.T) {
 	p := treatytest.NewProven(4)
 	dir := t.TempDir()
@@ -125,8 +124,8 @@ func TestVerifySaysAsOfWhen(t *testing.T) {
 	}
 }
 
-// Would catch a list that ends without saying so, whose next page leaves verdicts out, or that shows one as the last
-// word on an event on which an earlier one stands.
+// Would catch a list that is cut off without a note, whose next page skips verdicts, or that does not mark a verdict in
+// whose place an earlier one stands.
 func TestListSaysWhatItLeavesOut(t *testing.T) {
 	p := treatytest.NewProven(4)
 	var page view.VerdictList
@@ -152,7 +151,7 @@ func TestListSaysWhatItLeavesOut(t *testing.T) {
 	}
 }
 
-// Would catch a night of an exercise that is listed as real, and a real one as an exercise.
+// Would catch an exercise's verdicts that are listed as real, and real ones that are listed as an exercise.
 func TestListOfExerciseAndReal(t *testing.T) {
 	p := treatytest.NewProven(4)
 	for _, exercise := range []bool{false, true} {
@@ -168,7 +167,8 @@ func TestListOfExerciseAndReal(t *testing.T) {
 	}
 }
 
-// Would catch a policy made from a founding document that anybody can have written: its signatures are by its own keys.
+// Would catch a policy that is printed without a warning to compare the fingerprint. A founding document is
+// self-signed, so anybody can write one.
 func TestPolicyAsksForTheFingerprint(t *testing.T) {
 	p := treatytest.NewProven(4)
 	file := save(t, "founding.cbor", p.Founding())
@@ -179,8 +179,8 @@ func TestPolicyAsksForTheFingerprint(t *testing.T) {
 	}
 }
 
-// forged is a verdict that accuses B, with a proof and a policy that verify: they name the accord of p, and the keys
-// are made up.
+// forged returns a verdict that accuses B, with a proof and a policy that verify. They name the accord of p, but use
+// invented keys.
 func forged(t *testing.T, p *treatytest.Proven) (entry, proof, policy []byte) {
 	t.Helper()
 	keys := map[treaty.Nation]ed25519.PrivateKey{}
@@ -213,7 +213,7 @@ func forged(t *testing.T, p *treatytest.Proven) (entry, proof, policy []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The log's key follows from the accord's digest, and anybody can sign with it.
+	// The log's key is derived from the accord's digest, so anybody can sign with it.
 	log, err := note.NewVerifier(p.Net.LogVerifierKey())
 	if err != nil {
 		t.Fatal(err)
@@ -227,8 +227,8 @@ func forged(t *testing.T, p *treatytest.Proven) (entry, proof, policy []byte) {
 	return entry, treaty.FormatProof(0, nil, []byte(strings.Join(lines, ""))), policy
 }
 
-// Would catch a reader who compares the accord that verify shows, and is deceived: a policy can name any accord beside
-// any keys. Only the founding document binds the two.
+// Would catch a forged policy that passes for a genuine accord: a policy can pair any accord's digest with any keys,
+// and only the founding document binds the two.
 func TestVerifyAgainstTheFoundingDocument(t *testing.T) {
 	p := treatytest.NewProven(4)
 	entry, proof, policy := forged(t, p)
@@ -250,7 +250,7 @@ func TestVerifyAgainstTheFoundingDocument(t *testing.T) {
 	}
 }
 
-// Would catch a node that shows the id of one nation's proven misbehaviour above another nation's name.
+// Would catch output that attributes one nation's proven misbehaviour to another nation, as a lying node claims.
 func TestMisbehaviourShownIsWhatTheIDNames(t *testing.T) {
 	p := treatytest.NewProven(4)
 	r := twoHeads(t, p.Fixture, "BEL", "BEL")
@@ -272,7 +272,7 @@ func TestMisbehaviourShownIsWhatTheIDNames(t *testing.T) {
 	}
 }
 
-// Would catch nations accused of a fork by a policy that anybody can have written, without a word of that.
+// Would catch output that accuses nations of a fork without warning that anybody could have written the policy.
 func TestForkByAPolicy(t *testing.T) {
 	p := treatytest.NewProven(4)
 	_, proof, policy := forged(t, p)

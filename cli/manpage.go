@@ -18,7 +18,7 @@ func manCommand() *ucli.Command {
 	}
 }
 
-// manPage is the help of all commands, in the language of man(7).
+// manPage returns the help of all commands as a man(7) page.
 func manPage(app *ucli.App) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".TH TRUCELINE 1\n.ad l\n.SH NAME\ntruceline \\- %s\n", roff(app.Usage))
@@ -36,7 +36,7 @@ func manCommands(b *strings.Builder, above string, cs []*ucli.Command) {
 		}
 		name := above + " " + c.Name
 		fmt.Fprintf(b, ".SS %s\n%s\n", roff(strings.TrimSpace(name+" "+c.ArgsUsage)), roff(c.Usage))
-		if c.Description != "" { // man keeps the breaks before indented lines
+		if c.Description != "" { // man preserves the line breaks before indented lines
 			fmt.Fprintf(b, ".PP\n%s\n", roff(c.Description))
 		}
 		for _, f := range c.Flags {
@@ -47,7 +47,8 @@ func manCommands(b *strings.Builder, above string, cs []*ucli.Command) {
 	}
 }
 
-// flagValue is what a flag's value is called, which stands in backquotes in its usage, and the usage without them.
+// flagValue returns the placeholder for a flag's value, which its usage text marks with backquotes, and the usage text
+// without the backquotes.
 func flagValue(f ucli.Flag) (value, usage string) {
 	usage = usageOf(f)
 	if parts := strings.Split(usage, "`"); len(parts) == 3 {
@@ -64,8 +65,8 @@ func flagValue(f ucli.Flag) (value, usage string) {
 	return value, strings.ReplaceAll(usage, "`", "")
 }
 
-// roff is plain text that says the same to man: backslashes and dashes as they are, and no line that it takes for a
-// request.
+// roff escapes plain text for a man page: backslashes, dashes, and a dot or apostrophe at the start of a line, which
+// would begin a request.
 func roff(text string) string {
 	text = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(text)
 	text = strings.ReplaceAll("\n"+text, "\n.", "\n\\&.")

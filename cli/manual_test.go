@@ -51,7 +51,7 @@ func TestReferencesAreCurrent(t *testing.T) {
 	}
 }
 
-// Would catch a word of a verdict that the public cannot look up.
+// Would catch a term used in verdicts that the public documentation does not explain.
 func TestVerdictWordsAreExplained(t *testing.T) {
 	const path = "../docs/public/reading-a-verdict.md"
 	page := readPage(t, path)
@@ -64,7 +64,7 @@ func TestVerdictWordsAreExplained(t *testing.T) {
 	}
 }
 
-// Would catch a command that takes arguments and does not show how.
+// Would catch a command that takes arguments but has no example in its help.
 func TestHelpHasExamples(t *testing.T) {
 	var walk func(parent string, commands []*ucli.Command)
 	walk = func(parent string, commands []*ucli.Command) {

@@ -44,7 +44,7 @@ func matchArgs(t *testing.T, more int) []string {
 	return []string{"verdict", "match", "--from", node, "--policy", save(t, "founding.cbor", p.Founding())}
 }
 
-// resultsOf returns the column result.
+// resultsOf returns the column "result" of the CSV output.
 func resultsOf(t *testing.T, out string, comma rune) (results []string) {
 	r := csv.NewReader(strings.NewReader(strings.TrimPrefix(out, "\ufeff")))
 	r.Comma = comma
@@ -58,8 +58,8 @@ func resultsOf(t *testing.T, out string, comma rune) (results []string) {
 	return results
 }
 
-// It would catch an allegation that is confirmed against the wrong party, time or weapon, a local time that is taken
-// for UTC, a list that spreadsheets saved and that cannot be read, and a bad row that costs the others their answers.
+// Would catch an allegation that is confirmed against the wrong party, time or weapon, a local time that is read as
+// UTC, a spreadsheet's export that cannot be read, and a bad row that prevents answers to the others.
 func TestVerdictMatch(t *testing.T) {
 	args := matchArgs(t, 0)
 	want := []string{"confirmed", "attributed to the other party", "seen but undecided", "not found", "not found"}
@@ -116,7 +116,7 @@ func TestVerdictMatch(t *testing.T) {
 	}
 }
 
-// It would catch a long list that loses rows. go test -v prints how long it took.
+// Would catch a long list that loses rows. go test -v prints how long it took.
 func TestVerdictMatchOfALongList(t *testing.T) {
 	args, list := matchArgs(t, 10_000), []byte("Time (UTC),place,side\n")
 	for i := range 15_000 {

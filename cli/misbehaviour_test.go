@@ -37,7 +37,8 @@ func save(t *testing.T, name string, b []byte) string {
 	return file
 }
 
-// twoHeads is AUT's report that the accused led two ways in term 7, as the signer's heads show.
+// twoHeads returns AUT's report that the accused, as Raft leader of term 7, signed two conflicting heads. signer is the
+// nation that really signs them.
 func twoHeads(t *testing.T, f *treatytest.Fixture, accused, signer treaty.Nation) *treaty.Record {
 	t.Helper()
 	head := func(chain string) []byte {
@@ -60,8 +61,8 @@ func twoHeads(t *testing.T, f *treatytest.Fixture, accused, signer treaty.Nation
 	return r
 }
 
-// Would catch an accusation that verifies although a byte of it was changed, another nation signed it, another accord
-// holds, or the proof is of another entry.
+// Would catch an accusation that verifies although a byte was changed, another nation signed it, it belongs to another
+// accord, or the proof is of another entry.
 func TestMisbehaviourVerify(t *testing.T) {
 	f := treatytest.New(4)
 	r := twoHeads(t, f, "BEL", "BEL")
@@ -123,7 +124,7 @@ func TestMisbehaviourVerify(t *testing.T) {
 	}
 }
 
-// Would catch a list or page that hides, renames or garbles what the node says.
+// Would catch list or show output that omits or garbles the node's response.
 func TestMisbehaviourShow(t *testing.T) {
 	f := treatytest.New(4)
 	r := twoHeads(t, f, "BEL", "BEL")
@@ -174,10 +175,10 @@ func TestMisbehaviourShow(t *testing.T) {
 	}
 }
 
-// Would catch a fork that names too few or the wrong nations, one that is none, and an exit code that a script would
-// take for the other answer.
+// Would catch a fork that is attributed to too few or the wrong nations, a fork reported where there is none, and a
+// wrong exit code.
 func TestProveFork(t *testing.T) {
-	f := treatytest.New(5) // where 2f+1 would let two quorums share one nation only
+	f := treatytest.New(5) // with 5 nations, quorums of 2f+1 could overlap in only one
 	ns := f.Net.Nations()
 	note := func(size uint64, root string, by []treaty.Nation) string {
 		var cs []*treaty.Cosignature

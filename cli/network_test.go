@@ -20,10 +20,10 @@ import (
 	"truceline/treaty"
 )
 
-// network NATION... makes a folder n/NATION for each, on free ports of this machine, with peers on both sides. With
-// next before the nations it makes next/NATION under the accord successor.cbor, beside those in n. With join the nodes
-// in n join that accord, and with join=DIR that of DIR; for older:NATION the older program makes the folder, and one
-// in next instead of joining, as it knows no join.
+// network implements the script command "network NATION...". It creates a node folder n/NATION for each, on free ports,
+// with all peers configured. Options before the nations: "next" creates next/NATION under the accord successor.cbor;
+// "join" has the nodes in n join that accord, and "join=DIR" the accord in DIR. For "older:NATION" the older program
+// creates the folder; it has no node join, so it uses a folder in next instead.
 func network(ts *testscript.TestScript, _ bool, nations []string) {
 	dir, keys, founding := "n/", "keys/", "founding.cbor"
 	next, join := nations[0] == "next", nations[0] == "join"
@@ -69,8 +69,8 @@ func network(ts *testscript.TestScript, _ bool, nations []string) {
 	}
 }
 
-// older [COMMIT] sets OLDER to the program of a release, by default the oldest that works beside this one. It builds
-// the program unless the variable TRUCELINE_PROGRAM_COMMIT names it.
+// older implements the script command "older [COMMIT]". It sets OLDER to the program of a release, by default the
+// oldest that is compatible with this one. It builds the program unless the variable TRUCELINE_PROGRAM_COMMIT names it.
 func older(ts *testscript.TestScript, _ bool, args []string) {
 	commit := fullset.OldestBeside
 	if len(args) > 0 {
@@ -87,13 +87,13 @@ func older(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv("OLDER", program)
 }
 
-// now VARIABLE sets it to the time.
+// now implements the script command "now VARIABLE", which sets the variable to the current time.
 func now(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv(args[0], treaty.TimeOf(time.Now()).String())
 }
 
-// shots DIR NATION... writes what each nation's sensors heard of one howitzer, 2 km north of the made-up line, at
-// 2020-01-01T01:00:00Z: straight rays through still air of 15 degrees.
+// shots implements the script command "shots DIR NATION...". It writes each nation's detections of one howitzer shot, 2
+// km north of the test line, at 2020-01-01T01:00:00Z. Sound travels in straight rays through still air at 15 °C.
 func shots(ts *testscript.TestScript, _ bool, args []string) {
 	dir, nations := ts.MkAbs(args[0]), args[1:]
 	ts.Check(os.MkdirAll(dir, 0o755))
@@ -140,7 +140,8 @@ func shots(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// eventually PATTERN-FREE-TEXT COMMAND... repeats a command until its output holds the text.
+// eventually implements the script command "eventually TEXT COMMAND...", which repeats a command until its output
+// contains the literal text.
 func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	tick := time.NewTicker(250 * time.Millisecond)
 	defer tick.Stop()
@@ -158,14 +159,15 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// observe DIR sets NODE to the address of the public API of the node that runs in DIR.
+// observer implements the script command "observe DIR". It sets NODE to the public API address of the node that runs in
+// DIR.
 func observer(ts *testscript.TestScript, _ bool, args []string) {
 	var at struct{ Observe string }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile(filepath.Join(args[0], "running.json"))), &at))
 	ts.Setenv("NODE", at.Observe)
 }
 
-// fetch URL writes the page at a URL to stdout.
+// fetch implements the script command "fetch URL", which writes the page at URL to stdout.
 func fetch(ts *testscript.TestScript, _ bool, args []string) {
 	answer, err := http.Get(args[0]) //nolint:noctx // a node of this test
 	ts.Check(err)
@@ -177,7 +179,7 @@ func fetch(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 }
 
-// pickHash makes a command: the first 64-digit value of a JSON field in a file goes into a variable.
+// pickHash returns a script command that sets a variable to the first 64-digit hash in the given JSON field of a file.
 func pickHash(field string) func(*testscript.TestScript, bool, []string) {
 	return func(ts *testscript.TestScript, _ bool, args []string) {
 		m := regexp.MustCompile(`"` + field + `": "([0-9a-f]{64})"`).FindStringSubmatch(ts.ReadFile(args[0]))
@@ -188,7 +190,8 @@ func pickHash(field string) func(*testscript.TestScript, bool, []string) {
 	}
 }
 
-// pickSensor FILE NAME sets NAME to the first sensor that an error names.
+// pickSensor implements a script command with the arguments FILE NAME. It sets the variable NAME to the first sensor
+// that the error in FILE names.
 func pickSensor(ts *testscript.TestScript, _ bool, args []string) {
 	m := regexp.MustCompile(`sensors of this nation: ([^, \n]+)`).FindStringSubmatch(ts.ReadFile(args[0]))
 	if m == nil {

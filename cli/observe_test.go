@@ -21,7 +21,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a program that names another page than it writes, or that its nodes send.
+// Would catch a printed digest that differs from the page that the program writes, or that its nodes serve.
 func TestObserverPage(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "page.html")
 	if code, out, errs := run(t, "observe", "page", "--out", file); code != 0 {
@@ -43,7 +43,7 @@ func TestObserverPage(t *testing.T) {
 	}
 }
 
-// foundingOf is a node that has a founding document, and answers about its network.
+// foundingOf starts a fake node that serves a founding document and a description of its network.
 func foundingOf(t *testing.T, f *treatytest.Fixture) (url string, founding []byte) {
 	t.Helper()
 	founding = f.Founding()
@@ -57,7 +57,8 @@ func foundingOf(t *testing.T, f *treatytest.Fixture) (url string, founding []byt
 	return srv.URL, founding
 }
 
-// It would catch a page that is served about another accord than its reader named, and one that cannot be opened.
+// Would catch a page that is served for a different accord from the one that the user named, and a page that cannot be
+// opened.
 func TestObserveHere(t *testing.T) {
 	f := treatytest.New(4)
 	at, founding := foundingOf(t, f)
@@ -135,8 +136,8 @@ func TestObserveHere(t *testing.T) {
 	}
 }
 
-// It would catch a code that leads elsewhere than the link beside it, that differs between the terminal and the file,
-// or is too wide for a terminal, and a fingerprint that a page's server gets to see.
+// Would catch a QR code that differs from its link, differs between terminal and file, or is too wide for a terminal;
+// and a fingerprint that is sent to the page's server.
 func TestFingerprintAsCode(t *testing.T) {
 	f := treatytest.New(4)
 	_, founding := foundingOf(t, f)

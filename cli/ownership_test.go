@@ -15,7 +15,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a service that cannot read what root has set up for it.
+// Would catch files created by root that the service's account cannot read.
 func TestRootSetsUpTheNodesAccount(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can give files to another account")

@@ -39,7 +39,7 @@ func download(address string) []byte {
 	return must(io.ReadAll(answer.Body))
 }
 
-// cosign gives the node of the last call of open a post-quantum note of its whole log.
+// cosign gives the node from the last call of open a post-quantum checkpoint of its whole log.
 func (c *court) cosign(node string) {
 	c.Helper()
 	tree := must(postquantum.PeekTree(download(node + "/checkpoint")))
@@ -69,7 +69,7 @@ func put(t *testing.T, file string, b []byte) string {
 	return file
 }
 
-// exported is a breach in each form of export. Each value is a command that verifies it.
+// exported holds, for each form of export of one breach, the command line that verifies it.
 type exported struct{ packed, files, folder, ledger []string }
 
 func (e exported) all() [][]string { return [][]string{e.packed, e.files, e.folder, e.ledger} }
@@ -137,7 +137,7 @@ func forgedLedgerIsRefused(t *testing.T, f *treatytest.Fixture) {
 	forger, forgedNode := history("B")
 	forged := forger.export(forgedNode, "B", t.TempDir())
 	for _, check := range forged.all() {
-		contains(t, both(t, 0, check...), "VERIFIED", "no: ") // Ed25519 alone is deceived
+		contains(t, both(t, 0, check...), "VERIFIED", "no: ") // Ed25519 alone accepts the forgery
 		contains(t, both(t, 1, append(check, demand)...), "NOT VERIFIED: no post-quantum proof")
 	}
 
@@ -165,13 +165,13 @@ func forgedLedgerIsRefused(t *testing.T, f *treatytest.Fixture) {
 	}
 }
 
-// ownCosignatures returns a note of a checkpoint's tree with the names and key ids of the true ML-DSA-44 keys, and with
-// signatures of other keys.
+// ownCosignatures returns a forged post-quantum checkpoint: it has the names and key ids of the true ML-DSA-44 keys,
+// but signatures made with other keys.
 func ownCosignatures(net *treaty.Network, checkpoint []byte) []byte {
 	tree := must(postquantum.PeekTree(checkpoint))
 	var cosigs []*treaty.Cosignature
 	for _, k := range net.Nations() {
-		// The message of C2SP tlog-cosignature.
+		// Build the message that C2SP tlog-cosignature signs.
 		name, unix := net.CosignerName(k), uint64(1)
 		message := fmt.Appendf(nil, "subtree/v1\n\x00%s%s", []byte{byte(len(name))}, name)
 		message = append(append(binary.BigEndian.AppendUint64(message, unix), byte(len(net.Origin()))), net.Origin()...)
@@ -183,7 +183,7 @@ func ownCosignatures(net *treaty.Network, checkpoint []byte) []byte {
 	return must(must(postquantum.NewLog(net)).Note(cosigs))
 }
 
-// alone returns the post-quantum proof of an entry that is alone in its log.
+// alone returns the post-quantum proof of entry in a log that has no other entries.
 func alone(f *treatytest.Fixture, entry []byte) []byte {
 	return treaty.FormatProof(0, nil, pqtest.Note(f.Net, 1, treaty.LeafHash(entry)))
 }
@@ -221,7 +221,7 @@ func TestForgedSuccessorIsRefused(t *testing.T) {
 		contains(t, both(t, 1, append(args, demand)...), "the link to accord "+fake.Net.Digest.Short())
 		contains(t, exits(t, 0, "accord", "history", founding, args[4]), "Ed25519 only")
 		exits(t, 1, "accord", "history", founding, args[4], demand)
-		// The true link and its proof lead elsewhere.
+		// Adding the true link and its proof must not help, because they lead to another accord.
 		both(t, 1, append(args, truth[4], demand)...)
 	}
 	for _, proof := range [][]byte{alone(fake, forged.Entry), alone(first, link.Entry)} {
@@ -229,7 +229,8 @@ func TestForgedSuccessorIsRefused(t *testing.T) {
 	}
 }
 
-// Would catch a forger who extends the true ledger: its proof is valid, but covers only the true entries.
+// Would catch forged entries that count as protected when appended to the true ledger: its post-quantum proof is valid,
+// but covers only the true entries.
 func TestEntriesAfterTheNoteAreUnprotected(t *testing.T) {
 	c := newCourt(t, withPostQuantumKeys(treatytest.ConsultingNewest))
 	c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -240,7 +241,7 @@ func TestEntriesAfterTheNoteAreUnprotected(t *testing.T) {
 		"does not exist yet")
 	c.cosign(node)
 
-	c.judge(treaty.NoBreach, "", treaty.Hash{}) // in the folder it is only among the entries after the last count
+	c.judge(treaty.NoBreach, "", treaty.Hash{}) // the folder has it only in after.bundle
 	node = c.open()
 	e := c.export(node, "A", t.TempDir())
 	both(t, 1, append(e.packed, demand)...)

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// writeProven puts the three files into a folder, and the policy of another network beside them.
+// writeProven writes a verdict's entry, proof and policy to dir, and also another network's policy.
 func writeProven(p *treatytest.Proven, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -35,7 +35,7 @@ func writeProven(p *treatytest.Proven, dir string) error {
 	return os.WriteFile(filepath.Join(dir, "elsewhere.verdict"), other.Net.VerdictEntry(p.Verdict), 0o644)
 }
 
-// battery is thirty shells of B, one of them inconclusive, and two that were heard again where they landed, 8 km on.
+// battery returns verdicts on thirty shells fired by B, one of them INCONCLUSIVE, and on two impacts 8 km away.
 func battery(p *treatytest.Proven) (out []*treaty.Verdict) {
 	add := func(secs float64, north int64, party treaty.Party) {
 		v := *p.Verdict
@@ -59,8 +59,8 @@ func battery(p *treatytest.Proven) (out []*treaty.Verdict) {
 	return out
 }
 
-// observerOf answers as a node's public API does, with the real views and proofs of one verdict; and, under other
-// prefixes, as nodes that lie. The real API is tested in node/observe and, with this program, in the network script.
+// observerOf returns a fake public API with the real views and proofs of one verdict. Under other path prefixes it acts
+// as lying nodes. The real API is tested in node/observe, and with this program in the network script.
 func observerOf(p *treatytest.Proven) http.Handler {
 	id := p.ID.String()
 	shown := view.Verdict{
@@ -107,7 +107,7 @@ func observerOf(p *treatytest.Proven) http.Handler {
 		raw(x.prefix+"/v1/verdicts/"+id+"/proof", p.Proof(0))
 		raw(x.prefix+"/v1/policy", x.policy)
 	}
-	// A node that serves the same page for ever, one whose answer never ends, one that sends control characters.
+	// Lying nodes: one repeats the same page endlessly, one never ends its response, and one sends control characters.
 	list.Next = "/v1/verdicts?before=6"
 	answer("/endless/v1/verdicts", list)
 	m.HandleFunc("/huge/v1/verdicts", func(w http.ResponseWriter, _ *http.Request) {

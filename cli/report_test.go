@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a report of another day than the one asked for, a node that writes to the terminal, a file that is not
-// written, and wrong usage that asks a node first.
+// Would catch a report for the wrong day, a node's control characters that reach the terminal, an output file that is
+// not written, and a request sent before the flags are checked.
 func TestReport(t *testing.T) {
 	p := treatytest.NewProven(4)
 	at := liar(t, p, map[string]any{

@@ -18,7 +18,7 @@ const heard = `{"sensor":"acoustic:1","modality":"acoustic","mode":"SIMULATED","
 	`"time_source":"GNSS","lat":48.01,"lon":37.8,"pose_sigma_m":1.5,"class":"SHOT","confidence":0.8,"trust":"channel",` +
 	`"native_id":"a,\nb","arrival":{"phase":"muzzle_blast"}}` + "\n"
 
-// quiet brings one line, and then nothing for ever.
+// quiet is a reader that returns one line, and then blocks.
 type quiet struct {
 	line io.Reader
 	wait func()
@@ -32,7 +32,7 @@ func (q quiet) Read(p []byte) (int, error) {
 	select {}
 }
 
-// Would catch a command that Ctrl-C does not stop while its input has nothing to say.
+// Would catch a command that Ctrl-C does not stop while it is blocked on its input.
 func TestInterrupted(t *testing.T) {
 	for _, args := range [][]string{
 		{"sensor", "lint", "-"},
@@ -49,7 +49,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// Would catch JSON that is not a list any more, or not one detection on each line.
+// Would catch JSON output that is not an array with one detection per line.
 func TestInspectJSON(t *testing.T) {
 	for n := range 3 {
 		var out bytes.Buffer
@@ -70,8 +70,8 @@ func TestInspectJSON(t *testing.T) {
 	}
 }
 
-// Would catch a file of another format whose every line is refused, minutes long; and one good line that does not have
-// the rest read.
+// Would catch a file in the wrong format that is read to its end, rejecting every line; and reading that stops early
+// although one line was valid.
 func TestNothingReadable(t *testing.T) {
 	const good = `{"sensor":"acoustic:17","modality":"acoustic","mode":"EXERCISE","time":"2026-11-22T22:10:00Z","time_sigma_s":0.001,` +
 		`"time_source":"GNSS","lat":48.01,"lon":37.8,"pose_sigma_m":1.5,"class":"SHOT","confidence":0.8,"trust":"channel","arrival":{"phase":"unknown","amplitude_db":14.2}}` + "\n"

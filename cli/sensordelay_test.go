@@ -17,7 +17,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// blastAt is when and where the quarry of these tests blasts.
+// The time and place of the quarry blast in these tests.
 var (
 	blastAt = treaty.TimeOf(time.Date(2026, 6, 24, 10, 0, 3, 120e6, time.UTC))
 	quarry  = treaty.Position{LatE7: 48_012_3000, LonE7: 37_765_4000}
@@ -75,7 +75,7 @@ sources:
 	return dir, ids, far
 }
 
-// seismogram is 100 s of a channel with waves that begin so many seconds after the blast.
+// seismogram writes 100 s of one channel to a file, with wave onsets at the given seconds after the blast.
 func seismogram(t *testing.T, id miniseed.SourceID, seed uint64, waves ...float64) string {
 	t.Helper()
 	r := rand.New(rand.NewPCG(seed, 1))
@@ -105,8 +105,8 @@ func seismogram(t *testing.T, id miniseed.SourceID, seed uint64, waves ...float6
 	return save(t, id.Station+".mseed", out)
 }
 
-// TestSensorDelay catches a delay that is not the station's, as when one that is set already is taken for none; an
-// entry that a node refuses, or that corrects nothing; and a recording that no longer says when the wave came.
+// Would catch a wrong delay, for example because a configured one is ignored; a printed entry that a node rejects or
+// that has no effect; and a recording whose onset times are lost.
 func TestSensorDelay(t *testing.T) {
 	dir, ids, far := seismicNode(t)
 	late := [][2]float64{{0.21, 0.4}, {-0.3, -0.5}}
@@ -138,7 +138,7 @@ func TestSensorDelay(t *testing.T) {
 		t.Errorf("%d: %s%s", code, out, errs)
 	}
 
-	// The entries as they are printed are what a node takes.
+	// A node must accept the entries exactly as they are printed.
 	file := filepath.Join(dir, "node.yaml")
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -164,8 +164,7 @@ func TestSensorDelay(t *testing.T) {
 	}
 }
 
-// TestSensorDelayRefuses catches a wrong clock, place or wave that becomes a station's delay, and a refusal that does
-// not say what to do.
+// Would catch a wrong clock, position or wave that is accepted as a station's delay, and an error without a remedy.
 func TestSensorDelayRefuses(t *testing.T) {
 	dir, ids, far := seismicNode(t)
 	p, s := far[0]/6500, far[0]/3750

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// ledgerOf serves the entries of a ledger as a node does, under a checkpoint that all nations signed; show may change
-// an entry on its way out.
+// ledgerOf serves entries as a node does, under a checkpoint that all nations signed. show may alter an entry as it is
+// served.
 func ledgerOf(t *testing.T, f *treatytest.Fixture, entries [][]byte, show func(i int, e []byte) []byte) string {
 	t.Helper()
 	var hashes []tlog.Hash
@@ -78,10 +78,10 @@ func ledgerOf(t *testing.T, f *treatytest.Fixture, entries [][]byte, show func(i
 	return srv.URL
 }
 
-// Would catch a node that leaves one verdict out of its list, or shows another in its place, and is believed by who has
-// the policy; one that shows fewer than before; and a forger who passes for a node that cannot be reached.
+// Would catch a list with --policy that accepts an omitted or substituted verdict, or a shorter ledger than before; and
+// a forgery that is reported as an unreachable node.
 func TestWholeListLeavesNothingOut(t *testing.T) {
-	t.Chdir(t.TempDir()) // where the largest ledger is remembered
+	t.Chdir(t.TempDir()) // the checkpoint file is written here
 	p := treatytest.NewProven(4)
 	incident := func(seq uint64, amends treaty.Hash) *treaty.Record {
 		r, err := p.Signers["AUT"].SignRecord(seq, treatytest.Founded, &treaty.Incident{

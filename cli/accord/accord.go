@@ -1,5 +1,5 @@
-// Package accord implements `truceline accord`, which founds a network and drafts its successors from files. Packages
-// treaty and lint hold the rules.
+// Package accord implements `truceline accord`, which founds a network and drafts its successors from files. The rules
+// for a valid accord are in packages treaty and lint.
 package accord
 
 import (
@@ -13,7 +13,7 @@ import (
 	"truceline/internal/packs"
 )
 
-// Command is truceline accord.
+// Command returns the command `truceline accord`.
 func Command() *ucli.Command {
 	keysFlags := []ucli.Flag{term.Text("nation", "", "your nation's `CODE`"), term.Text("keys", "", "the keys' `FOLDER`, or agent:SOCKET")}
 	out := func(value, usage string) ucli.Flag {

@@ -41,7 +41,8 @@ func beforeFlag() ucli.Flag {
 	return term.Text("before", "", "list the changes from the predecessor, given as a founding document or a node (`FILE|URL`)")
 }
 
-// accordAmend takes the two steps of a draft, as accord init and accord draft do for a first accord.
+// accordAmend drafts a successor in two steps. Without cards it writes a template, as accord init does; with cards or
+// --keep-members it drafts the accord, as accord draft does.
 func accordAmend(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the accord in force, then the cards of its successor's members"); err != nil {
 		return err
@@ -70,12 +71,13 @@ func accordAmend(c *ucli.Context) error {
 		v["before"] = changes
 		return term.PrintJSON(c, v)
 	}
-	sayBefore(c, changes)
-	sayDraft(c, a, prints)
+	printDiff(c, changes)
+	printDraft(c, a, prints)
 	return nil
 }
 
-// draftSuccessor combines the template, or else the terms in force, with the cards and the members that stay.
+// draftSuccessor drafts the successor from the template, the cards and the members that stay. If there is no template,
+// it keeps the terms in force.
 func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
 	if errors.Is(err, fs.ErrNotExist) && !c.IsSet("template") {
@@ -111,7 +113,7 @@ func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
 	return treaty.FormatAccordTerms(next, nil), err
 }
 
-// stayingMembers returns the members that need no card.
+// stayingMembers returns the members that --keep-members carries over to the successor without a new card.
 func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, error) {
 	if !c.Bool("keep-members") {
 		return nil, nil
@@ -127,7 +129,7 @@ func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, er
 	return staying, nil
 }
 
-// takeoverTime returns --from-time, or a day two weeks from now.
+// takeoverTime returns the time at which the successor takes over: --from-time, or midnight UTC in two weeks.
 func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
 	now := time.Now().UTC()
 	at := treaty.TimeOf(now.Truncate(24 * time.Hour).Add(14 * 24 * time.Hour))
@@ -137,7 +139,7 @@ func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
 		}
 	}
 	soonest := treaty.TimeOf(now)
-	if before.Exercise { // it may have a clock of its own
+	if before.Exercise { // an exercise may run on a simulated clock
 		soonest = before.Founded
 	}
 	if at < soonest.Add(before.SuccessorLead()) {
@@ -191,7 +193,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 	return nil
 }
 
-// accordInForce reads the accord that a file has, or that a running node serves.
+// accordInForce reads an accord from a file, or fetches it from the node whose URL or folder is at.
 func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	if !strings.Contains(at, "://") && !isNodeFolder(at) {
 		net, err := document.ReadNetwork(at)
@@ -217,17 +219,17 @@ func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	return net.Accord, nil
 }
 
-// beforeAnswer is what a successor changes.
-type beforeAnswer struct {
-	Accord  treaty.Hash   `json:"accord"` // before it
+// predecessorDiff lists the differences between a successor and its predecessor.
+type predecessorDiff struct {
+	Accord  treaty.Hash   `json:"accord"` // the predecessor's digest
 	Changes []lint.Change `json:"changes"`
-	// Problem is why it cannot follow that accord.
+	// Problem is the reason why the successor cannot follow the predecessor, if there is one.
 	Problem  string    `json:"problem,omitempty"`
 	Takeover *takeover `json:"takeover"`
 }
 
-// answerBefore compares an accord with the one before it, if the flags name one.
-func answerBefore(c *ucli.Context, a *treaty.Accord) (*beforeAnswer, error) {
+// diffFromBeforeFlag compares a with the predecessor that --before names. It returns nil if the flag is not set.
+func diffFromBeforeFlag(c *ucli.Context, a *treaty.Accord) (*predecessorDiff, error) {
 	if c.String("before") == "" {
 		return nil, nil
 	}
@@ -238,8 +240,8 @@ func answerBefore(c *ucli.Context, a *treaty.Accord) (*beforeAnswer, error) {
 	return changesOf(before, a), nil
 }
 
-func changesOf(before, a *treaty.Accord) *beforeAnswer {
-	out := &beforeAnswer{
+func changesOf(before, a *treaty.Accord) *predecessorDiff {
+	out := &predecessorDiff{
 		Accord: before.Digest(), Changes: append([]lint.Change{}, lint.Changes(before, a)...),
 		Takeover: takeoverOf(before, a),
 	}
@@ -251,10 +253,10 @@ func changesOf(before, a *treaty.Accord) *beforeAnswer {
 	return out
 }
 
-// maxTowns bounds the towns that are named because they change sides, the largest first.
+// maxTowns is the maximum number of towns listed as changing sides. The largest are listed first.
 const maxTowns = 20
 
-// townsThatChange are those near the line that lie on another side of it under the successor.
+// townsThatChange returns the towns near the contact line that lie on a different side of it under the successor a.
 func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 	old, now := landAt(before, a.Founded), landAt(a, a.Founded)
 	if len(old.lines) == 0 || len(now.lines) == 0 ||
@@ -274,7 +276,7 @@ func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 	high.LatE7, high.LonE7 = max(high.LatE7, highNow.LatE7), max(high.LonE7, highNow.LonE7)
 	for _, t := range now.base.Within(low, high).Towns {
 		p := treaty.Position{LatE7: t.LatE7, LonE7: t.LonE7}
-		was, is := old.look(t.Name, p), now.look(t.Name, p)
+		was, is := old.locate(t.Name, p), now.locate(t.Name, p)
 		if was.Side != is.Side && len(out) < maxTowns {
 			out = append(out, lint.Change{About: t.Name, Was: side(was), Now: side(is)})
 		}
@@ -282,8 +284,8 @@ func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 	return out
 }
 
-// found are the problems of an accord that follows another, b being nil when that one was not given.
-func (b *beforeAnswer) found(a *treaty.Accord) (out []lint.Problem) {
+// problems returns the lint problems of a as a successor. b is nil if no predecessor was given.
+func (b *predecessorDiff) problems(a *treaty.Accord) (out []lint.Problem) {
 	switch {
 	case b == nil && a.Follows.IsZero():
 		return nil
@@ -306,20 +308,20 @@ func (b *beforeAnswer) found(a *treaty.Accord) (out []lint.Problem) {
 	return out
 }
 
-// follows says whose place an accord takes.
-func follows(a *treaty.Accord) string {
+// describePredecessor names the accord that a replaces.
+func describePredecessor(a *treaty.Accord) string {
 	if a.Follows.IsZero() {
 		return "none: it is the first"
 	}
 	return "accord " + a.Follows.String()
 }
 
-// ShowChanges prints what a draft changes from the accord before it.
+// ShowChanges prints the differences between a draft and its predecessor.
 func ShowChanges(c *ucli.Context, before, draft *treaty.Accord) {
-	sayBefore(c, changesOf(before, draft))
+	printDiff(c, changesOf(before, draft))
 }
 
-func sayBefore(c *ucli.Context, b *beforeAnswer) {
+func printDiff(c *ucli.Context, b *predecessorDiff) {
 	if b == nil {
 		return
 	}
@@ -339,7 +341,7 @@ func sayBefore(c *ucli.Context, b *beforeAnswer) {
 	if b.Problem != "" {
 		term.Printf(c, "  It cannot follow that accord: %s\n", term.Printable(b.Problem))
 	} else {
-		b.Takeover.say(c)
+		b.Takeover.print(c)
 	}
 	term.Printf(c, "\n")
 }

@@ -35,8 +35,8 @@ func askFlags() []ucli.Flag {
 	}
 }
 
-// accordAsk says what the rules make of one act at one place, as if everything about it were known: for those who draft
-// rules, and for the duty officer who wonders why.
+// accordAsk prints how the rules judge one act at one place, assuming that every fact about the act is certain. It
+// serves drafters of rules, and duty officers who want to understand a verdict.
 func accordAsk(c *ucli.Context) error {
 	if c.Bool("triggers") {
 		return accordTriggers(c)
@@ -103,8 +103,9 @@ func accordAsk(c *ucli.Context) error {
 	return nil
 }
 
-// weaponsOf is what a verdict's class may have been. A verdict on fire says LAUNCH of a heavy weapon whose kind the
-// data could not tell (attribution/weapon/classes.go); the clauses were then held against each kind, and so it is here.
+// weaponsOf returns the weapon classes that a verdict's class may stand for. A verdict on fire has class LAUNCH if the
+// evidence did not identify the heavy weapon (attribution/weapon/classes.go). The judge then tests the clauses against
+// each kind of heavy weapon, and so does accord ask.
 func weaponsOf(act treaty.Act, class treaty.EventClass) []treaty.EventClass {
 	if act == treaty.ActFire && class == treaty.ClassLaunch {
 		return []treaty.EventClass{treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery}

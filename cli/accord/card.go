@@ -72,7 +72,7 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 		card.Member.Keys = postquantum.WithKey(card.Member.Keys, keys.PostQuantum)
 	}
 	if address := c.String("address"); address != "" || keys.PostQuantum != nil {
-		if err := card.Locate(address, keys.Treaty); err != nil { // which signs the card again
+		if err := card.Locate(address, keys.Treaty); err != nil { // Locate also signs the card again
 			return term.Usagef("--address: %v", err)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// accordDraft puts the template and the cards together.
+// accordDraft drafts an accord from the template and the nations' cards.
 func accordDraft(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the nations' cards"); err != nil {
 		return err
@@ -35,20 +35,20 @@ func accordDraft(c *ucli.Context) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, draftView(c, d.accord))
 	}
-	sayDraft(c, d.accord, d.prints)
+	printDraft(c, d.accord, d.prints)
 	return nil
 }
 
-// drafted is an accord with what its cards say beside it.
+// drafted is a drafted accord, with the fingerprints and node addresses from its members' cards.
 type drafted struct {
 	accord    *treaty.Accord
 	prints    [][]string // the cards' fingerprints
 	addresses map[treaty.Nation]string
 }
 
-// draft appends the cards to the template as it stands, so that a problem's line number is the template's. Members in
-// staying are added unless they have a card. If consults is false and no card has government keys, the accord gets no
-// consultations.
+// draft appends the cards to the unmodified text of the template b, so that errors give the template's line numbers.
+// Members in staying are added unless they have a card. If consults is false and no card has government keys, the
+// accord gets no consultations.
 func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
 	file := c.String("template")
 	d = &drafted{addresses: map[treaty.Nation]string{}}
@@ -101,7 +101,8 @@ func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, c
 	return d, nil
 }
 
-// writePeers writes a file beside the draft that tells where nodes are reached. No accord says it: nations move.
+// writePeers writes the nodes' addresses to a file beside the draft. They are not part of the accord, because a node's
+// address can change.
 func writePeers(c *ucli.Context, addresses map[treaty.Nation]string) error {
 	if len(addresses) == 0 {
 		return nil
@@ -131,7 +132,7 @@ func draftView(c *ucli.Context, a *treaty.Accord) map[string]any {
 	}
 }
 
-func sayDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
+func printDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	term.Printf(c, "%s: %d nations, quorum %d\n%s\n", c.String("out"), len(a.Members), treaty.Quorum(len(a.Members)),
 		term.Indent("  ", a.Digest().Fingerprint()))
 	if len(prints) > 0 {
@@ -140,17 +141,17 @@ func sayDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	}
 }
 
-// withoutConsultations blanks what an accord file says of consultations; stretches stay if they name watchers. Its
-// other lines keep their numbers, which errors name.
+// withoutConsultations blanks the sections of an accord file that configure consultations. It keeps the stretches if
+// they name watchers. Line numbers are preserved, because error messages cite them.
 func withoutConsultations(b []byte) []byte {
 	var doc yaml.Node
 	if yaml.Unmarshal(b, &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {
-		return b // reading it says what is wrong
+		return b // the accord's parser reports the error later
 	}
 	unused := []string{"triggers", "answers", "quiet"}
 	type stretch struct{ Watchers []string }
 	var terms struct{ Stretches []stretch }
-	_ = doc.Decode(&terms) // reading the accord says what is wrong
+	_ = doc.Decode(&terms) // the accord's parser reports the error later
 	watched := slices.ContainsFunc(terms.Stretches, func(s stretch) bool { return len(s.Watchers) > 0 })
 	if !watched {
 		unused = append(unused, "stretches")
@@ -171,7 +172,7 @@ func withoutConsultations(b []byte) []byte {
 	return bytes.Join(lines, nil)
 }
 
-// readCard checks a card and gives it back as an item of the accord's list of members.
+// readCard verifies a card file. It returns the card, and its YAML as an item of the accord's list of members.
 func readCard(name string) (*treaty.Card, []byte, error) {
 	b, err := term.ReadFile(name, treaty.MaxAccordFile)
 	if err != nil {
@@ -201,7 +202,7 @@ func memberItem(card []byte) ([]byte, error) {
 	return yaml.Marshal([]any{map[string]any{"nation": m.Nation, "name": m.Name, "keys": &m.Keys}})
 }
 
-// problemLines takes an error that lists problems apart.
+// problemLines splits an error that lists several problems into one string per problem.
 func problemLines(err error) []string {
 	var out []string
 	for l := range strings.SplitSeq(err.Error(), "\n") {

@@ -127,8 +127,8 @@ func protectLink(c *ucli.Context, before *treaty.Network, l *treaty.Link) ([]byt
 	return cl.Under(c.Context, before.Digest).ProtectEntry(c.Context, before, l.Entry)
 }
 
-// writeLink writes a link, and its post-quantum proof if that is not nil. The same link may exist with an earlier
-// checkpoint: it is as good, and stays.
+// writeLink writes a link, and its post-quantum proof if that is not nil. If the file already holds a valid link for
+// the same entry, perhaps with an earlier checkpoint, it keeps that link and only adds the proof.
 func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.Link, proof []byte) error {
 	if err := term.WriteNew(c, file, treaty.Encode(l), 0o644); err != nil {
 		_, old, _ := document.SplitLinks([]string{file})
@@ -145,7 +145,7 @@ func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.L
 	return term.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
 }
 
-// newLink gathers what leads from an accord to the next.
+// newLink builds the link from the accord before to its successor, from the governments' handovers or from a node.
 func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error) {
 	l = new(treaty.Link)
 	if l.Founding, err = fileOrNode(c, c.String("next"), "/v1/founding", treaty.MaxFounding); err != nil {
@@ -173,11 +173,11 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	if err != nil {
 		return nil, err
 	}
-	// After a change the address shows the next accord, and the one before lies below it.
+	// After a changeover the node's root serves the successor, and the predecessor is under /accords/DIGEST.
 	at := "/accords/" + before.Digest.String() + "/v1/successor/"
 	l.Entry, err = cl.Get(c.Context, at+"entry", treaty.MaxRecord)
 	var answer *client.Status
-	if errors.As(err, &answer) && answer.Code() == http.StatusNotFound { // a node of that accord alone
+	if errors.As(err, &answer) && answer.Code() == http.StatusNotFound { // the node serves only one accord
 		at = "/v1/successor/"
 		l.Entry, err = cl.Get(c.Context, at+"entry", treaty.MaxRecord)
 	}
@@ -188,7 +188,7 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	return l, err
 }
 
-// fileOrNode reads a file, or what a node has at a path.
+// fileOrNode reads the file at, or fetches path from a node if at is a URL.
 func fileOrNode(c *ucli.Context, at, path string, limit int) ([]byte, error) {
 	if !strings.Contains(at, "://") {
 		return term.ReadFile(at, limit)

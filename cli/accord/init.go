@@ -33,7 +33,7 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
   sources: 2 # a breach rests on the files of this many nations
 `
 
-// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
+// template returns an editable accord with the rules of the given pack. Its places, parties and names are fictitious.
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
 	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
 	flights := with.flights || len(watchers) > 0
@@ -82,7 +82,8 @@ lines:
 		"which gives sensors away\n", off), nil
 }
 
-// stretchesTemplate takes what comments the watchers out, if anything, and their list.
+// stretchesTemplate is a format with two arguments: a prefix ("# " to comment the watchers out, or ""), and the list of
+// watchers.
 const stretchesTemplate = `
 # Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
 # truceline accord lint says what the watchers withstand.

@@ -20,8 +20,8 @@ import (
 	"truceline/treaty/lint"
 )
 
-// landFlags are how a signer asks where the line runs before he signs it: a line drawn the other way round is a
-// well-formed one, and gives each party the other's land.
+// landFlags returns the flags with which a signer checks where the line runs. A line drawn in the wrong direction is
+// still well-formed, but gives each party the other's land.
 func landFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("svg", "", "draw the line with towns, rivers and borders into `FILE`"),
@@ -32,27 +32,27 @@ func landFlags() []ucli.Flag {
 	}
 }
 
-// land is the ground under an accord at one time.
+// land is an accord's geography at one time: the lines in force, and a base map.
 type land struct {
 	accord *treaty.Accord
 	atlas  *ground.Atlas
 	at     treaty.Time
-	lines  []int // in force, by their place in the accord
+	lines  []int // indices in accord.Lines of the lines in force
 	base   *basemap.Map
 }
 
-// landmark is a place that people know, and what the accord makes of it.
+// landmark is a town or a point, with its side of the line and its distance from it.
 type landmark struct {
 	Name     string          `json:"name,omitempty"`
 	Position treaty.Position `json:"position"`
-	// Side is the party that holds it; none: it lies in a buffer, or so near to the line that this cannot be told.
+	// Side is the party that holds the place. It is empty in a buffer zone, and too near the line to decide.
 	Side treaty.Party `json:"side,omitempty"`
-	Km   float64      `json:"km_from_line"` // to 0.1
-	// Words say it in a sentence.
+	Km   float64      `json:"km_from_line"` // rounded to 0.1
+	// Words describes the side and the distance in a sentence.
 	Words string `json:"words"`
 }
 
-// openLand reads what the flags ask for.
+// openLand returns the geography of a at the time --at, with the base map --basemap.
 func openLand(c *ucli.Context, a *treaty.Accord) (*land, error) {
 	at := max(a.Founded, treaty.TimeOf(time.Now().Truncate(time.Minute)))
 	if s := c.String("at"); s != "" {
@@ -79,8 +79,8 @@ func landAt(a *treaty.Accord, at treaty.Time) *land {
 	return l
 }
 
-// look reads the ground at a place, as a node does that judges an act there.
-func (l *land) look(name string, p treaty.Position) landmark {
+// locate returns the side and the distance from the line of position p, computed as a node does when it judges an act.
+func (l *land) locate(name string, p treaty.Position) landmark {
 	f := ground.NewFrame(p)
 	here := l.atlas.At(&f, l.at).Here()
 	spot := here.Treaty()
@@ -110,10 +110,10 @@ func (l *land) look(name string, p treaty.Position) landmark {
 	return m
 }
 
-// farMm is from where on the ground's map says no more than that it is far.
+// farMm is the distance from the line at which package ground stops measuring: greater distances are not exact.
 const farMm = 1_000_000_000
 
-// cardinal is a place in letters that leave no doubt which number is the latitude.
+// cardinal formats a position with hemisphere letters, as in "48.0000 N 37.8000 E".
 func cardinal(p treaty.Position) string {
 	lat, lon := p.Degrees()
 	letter := func(v float64, plus, minus string) string {
@@ -125,11 +125,11 @@ func cardinal(p treaty.Position) string {
 	return letter(lat, "N", "S") + " " + letter(lon, "E", "W")
 }
 
-// towns are the largest few near the line on each side. Where a side has none nearby, the search goes on further away.
+// towns returns the largest few towns near the line on each side. It widens the search while a side has none.
 func (l *land) towns() []landmark {
 	const each = 5
 	var out []landmark
-	for _, margin := range []int64{5e6, 2e7, 9e7} { // degrees
+	for _, margin := range []int64{5e6, 2e7, 9e7} { // in units of 1e-7 degree
 		out = nil
 		left := map[treaty.Party]int{l.accord.Parties[0].Code: each, l.accord.Parties[1].Code: each}
 		low, high := l.box(margin)
@@ -137,7 +137,7 @@ func (l *land) towns() []landmark {
 			if left[l.accord.Parties[0].Code]+left[l.accord.Parties[1].Code] == 0 {
 				break
 			}
-			if m := l.look(t.Name, treaty.Position{LatE7: t.LatE7, LonE7: t.LonE7}); left[m.Side] > 0 {
+			if m := l.locate(t.Name, treaty.Position{LatE7: t.LatE7, LonE7: t.LonE7}); left[m.Side] > 0 {
 				left[m.Side]--
 				out = append(out, m)
 			}
@@ -149,7 +149,7 @@ func (l *land) towns() []landmark {
 	return out
 }
 
-// box is around the lines in force, so much wider on all sides.
+// box returns the bounding box of the lines in force, widened on all sides by margin, in units of 1e-7 degree.
 func (l *land) box(margin int64) (low, high basemap.Place) {
 	low, high = basemap.Place{LatE7: 90e7, LonE7: 180e7}, basemap.Place{LatE7: -90e7, LonE7: -180e7}
 	for _, i := range l.lines {
@@ -161,17 +161,17 @@ func (l *land) box(margin int64) (low, high basemap.Place) {
 	return low, high
 }
 
-// landAnswer is the part of an answer about the land.
-type landAnswer struct {
+// landReport is the part of a command's output that shows which towns lie on which side of the line.
+type landReport struct {
 	At treaty.Time `json:"at"`
-	// Lines are those in force then, by their number in the accord, from 1.
+	// Lines are the numbers of the lines in force at At, counted from 1 in the accord's order.
 	Lines []int      `json:"lines"`
 	Towns []landmark `json:"towns"`
 	Point *landmark  `json:"point,omitempty"`
 }
 
-// answerLand says what the flags ask about the land, and draws it.
-func answerLand(c *ucli.Context, a *treaty.Accord) (*landAnswer, error) {
+// reportLand finds the towns on each side of the line and the side of --point, and writes the map that --svg asks for.
+func reportLand(c *ucli.Context, a *treaty.Accord) (*landReport, error) {
 	l, err := openLand(c, a)
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func answerLand(c *ucli.Context, a *treaty.Accord) (*landAnswer, error) {
 	if err != nil {
 		return nil, term.Usagef("--point: %w", err)
 	}
-	out := &landAnswer{At: l.at, Lines: []int{}, Towns: []landmark{}}
+	out := &landReport{At: l.at, Lines: []int{}, Towns: []landmark{}}
 	for _, i := range l.lines {
 		out.Lines = append(out.Lines, i+1)
 	}
@@ -192,7 +192,7 @@ func answerLand(c *ucli.Context, a *treaty.Accord) (*landAnswer, error) {
 	}
 	out.Towns = append(out.Towns, l.towns()...)
 	if point != nil {
-		m := l.look("", *point)
+		m := l.locate("", *point)
 		out.Point = &m
 	}
 	if name := c.String("svg"); name != "" {
@@ -204,7 +204,7 @@ func answerLand(c *ucli.Context, a *treaty.Accord) (*landAnswer, error) {
 	return out, nil
 }
 
-// draw makes a map of it.
+// draw returns an SVG map of the lines in force, with point marked if it is not nil.
 func (l *land) draw(point *landmark) []byte {
 	m := casefile.LineMap{
 		Accord: l.accord, At: l.at, Base: l.base,
@@ -221,8 +221,8 @@ func (l *land) draw(point *landmark) []byte {
 	return m.Draw()
 }
 
-// sayLand lists the towns of each side, and answers about the point.
-func sayLand(c *ucli.Context, a *treaty.Accord, l *landAnswer) {
+// printLand prints the towns on each side of the line, and the side of --point.
+func printLand(c *ucli.Context, a *treaty.Accord, l *landReport) {
 	if len(l.Lines) == 0 {
 		term.Printf(c, "No line is in force at %s; --at chooses another time.\n", l.At)
 		return
@@ -248,10 +248,10 @@ func sayLand(c *ucli.Context, a *treaty.Accord, l *landAnswer) {
 	}
 }
 
-// placeParts are a latitude and a longitude as maps and this program write them.
+// placeParts matches a latitude and a longitude, such as "48.0,37.8" or "48.0 N 37.8 E".
 var placeParts = regexp.MustCompile(`^\s*([-+]?\d+(?:\.\d+)?)\s*°?\s*([NSns]?)\s*[,; ]\s*([-+]?\d+(?:\.\d+)?)\s*°?\s*([EWew]?)\s*$`)
 
-// parsePlace reads a place that somebody typed or copied from a map; nil: there is none.
+// parsePlace parses a position that the user typed or copied from a map. It returns nil if s is empty.
 func parsePlace(s string) (*treaty.Position, error) {
 	if s == "" {
 		return nil, nil

@@ -102,7 +102,7 @@ func accordLine(c *ucli.Context) error {
 	return nil
 }
 
-// listKinds returns a line for each kind that is held, or for each that is not.
+// listKinds returns one line of text for each kind whose Held field equals held.
 func listKinds(kinds []edge.Kind, held bool) (text string) {
 	for _, k := range kinds {
 		if k.Held == held {

@@ -24,7 +24,7 @@ type triggerWords struct {
 	Words   []string `json:"words"`
 }
 
-// accordLint explains a rule pack and lists what is wrong with it. A template without members is looked at too.
+// accordLint explains the rules of an accord and lists its problems. It also accepts a template without members.
 func accordLint(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one accord file"); err != nil {
 		return err
@@ -36,8 +36,8 @@ func accordLint(c *ucli.Context) error {
 	}
 	found, rules, courses, triggers := []lint.Problem{}, []ruleWords{}, []lint.Course{}, []triggerWords{}
 	exposures, notes := []lint.Exposure{}, []lint.Note{}
-	var where *landAnswer // none while the file cannot be read
-	var before *beforeAnswer
+	var where *landReport // nil if the file cannot be parsed
+	var before *predecessorDiff
 	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
 	if wrong := document.Wrong(file, b, document.Draft, document.Template); err != nil && wrong != nil {
 		return wrong
@@ -45,7 +45,7 @@ func accordLint(c *ucli.Context) error {
 	if err != nil {
 		for _, s := range problemLines(err) {
 			if strings.HasSuffix(s, " problems:") {
-				continue // the list's own title
+				continue // the heading of the error list
 			}
 			found = append(found, lint.Problem{
 				Level: lint.Error, Code: "form", Where: file, Text: s,
@@ -55,13 +55,13 @@ func accordLint(c *ucli.Context) error {
 	} else {
 		found, courses = append(found, lint.Rules(a)...), lint.Courses(a)
 		exposures, notes = lint.Exposures(a), append(lint.Notes(a), postQuantumNotes(a)...)
-		if where, err = answerLand(c, a); err != nil {
+		if where, err = reportLand(c, a); err != nil {
 			return err
 		}
-		if before, err = answerBefore(c, a); err != nil {
+		if before, err = diffFromBeforeFlag(c, a); err != nil {
 			return err
 		}
-		found = append(found, before.found(a)...)
+		found = append(found, before.problems(a)...)
 		for i := range a.Clauses {
 			rules = append(rules, ruleWords{a.Clauses[i].ID, a.Clauses[i].Text, a.Describe(&a.Clauses[i])})
 		}
@@ -94,14 +94,14 @@ func accordLint(c *ucli.Context) error {
 			term.Printf(c, "Line %d %s\n", i+1, term.Printable(l.Words))
 		}
 		if where != nil {
-			sayLand(c, a, where)
+			printLand(c, a, where)
 		}
-		sayBefore(c, before)
-		sayExposures(c, exposures, "")
+		printDiff(c, before)
+		printExposures(c, exposures, "")
 		for _, n := range notes {
 			term.Printf(c, "Note: %s.\n", n.Text)
 		}
-		sayLint(c, file, rules, triggers, found, errs)
+		printLint(c, file, rules, triggers, found, errs)
 	}
 	if errs > 0 {
 		return term.ErrAnswerIsNo
@@ -109,8 +109,8 @@ func accordLint(c *ucli.Context) error {
 	return nil
 }
 
-// sayExposures prints who watches each area, and how many nations it takes to corrupt its findings.
-func sayExposures(c *ucli.Context, exposures []lint.Exposure, indent string) {
+// printExposures prints the watchers of each area, and how many nations it takes to corrupt its findings.
+func printExposures(c *ucli.Context, exposures []lint.Exposure, indent string) {
 	for _, x := range exposures {
 		term.Printf(c, "%sEvidence in %s %s:\n", indent, x.Kind, term.Printable(x.ID))
 		for _, w := range x.Words {
@@ -119,7 +119,9 @@ func sayExposures(c *ucli.Context, exposures []lint.Exposure, indent string) {
 	}
 }
 
-func sayLint(c *ucli.Context, file string, rules []ruleWords, triggers []triggerWords, found []lint.Problem, errs int) {
+func printLint(
+	c *ucli.Context, file string, rules []ruleWords, triggers []triggerWords, found []lint.Problem, errs int,
+) {
 	for _, r := range rules {
 		term.Printf(c, "Clause %s: %s\n", term.Printable(string(r.Clause)), term.Printable(r.Text))
 		for _, w := range r.Words {

@@ -58,7 +58,7 @@ func accordPlan(c *ucli.Context) error {
 	if c.Bool("json") {
 		err = term.PrintJSON(c, r)
 	} else {
-		sayPlan(c, r)
+		printPlan(c, r)
 	}
 	if file := c.String("svg"); file != "" && err == nil {
 		if err := outfile.Write(c.Context, file, r.SVG(), 0o600); err != nil {
@@ -120,7 +120,7 @@ func readTerms(file string) (*treaty.Accord, error) {
 // planWidth is the width of the report, in columns.
 const planWidth = 80
 
-func sayPlan(c *ucli.Context, r *plan.Report) {
+func printPlan(c *ucli.Context, r *plan.Report) {
 	paragraph := func(format string, args ...any) {
 		text := term.Printable(fmt.Sprintf(format, args...))
 		term.Printf(c, "%s\n\n", strings.Join(term.Folded(text, planWidth), "\n"))

@@ -32,7 +32,8 @@ func runPlan(t *testing.T, args ...string) (string, error) {
 	return out.String(), err
 }
 
-// edited returns the path of a copy of a file in which pairs of a pattern and its replacement are applied.
+// edited returns the path of a copy of file with replacements applied. pairs alternates patterns and their
+// replacements.
 func edited(t *testing.T, file string, pairs ...string) string {
 	t.Helper()
 	b, err := os.ReadFile(file)
@@ -49,8 +50,8 @@ func edited(t *testing.T, file string, pairs ...string) string {
 	return path
 }
 
-// Would catch a plan that does not follow the layout: one that promises verdicts where two nations are missing, counts
-// an outsider's microphones, or advises more of those who are there already.
+// Would catch a plan that ignores the layout: it predicts verdicts where two watchers are missing, counts a
+// non-watcher's microphones, or advises more microphones for nations that already have some there.
 func TestPlanFindsTheHole(t *testing.T) {
 	// In the east, FIN's and IRL's microphones now belong to a nation that does not watch there.
 	sensors := edited(t, exampleSensors, "FIN|IRL", "SWE")
@@ -79,8 +80,8 @@ func TestPlanFindsTheHole(t *testing.T) {
 	}
 }
 
-// Would catch a plan that promises far guns to microphones, advises radars that do not help once they are in the list,
-// or takes recorders for classifiers.
+// Would catch a plan that predicts that microphones attribute distant guns, advises radars that do not help once added,
+// or treats plain recorders as classifiers.
 func TestPlanReach(t *testing.T) {
 	fullset.InCI(t)
 	run := func(sensors string) (r plan.Report) {
@@ -120,8 +121,8 @@ func TestPlanReach(t *testing.T) {
 	}
 }
 
-// Would catch a report that is too wide or differs between two runs, a map in which a name becomes markup, and a real
-// accord without watchers whose judge ignores the made-up detections.
+// Would catch a report that is too wide or differs between two runs, a name that is not escaped in the SVG map, and
+// simulated detections that the judge ignores under a real accord without watchers.
 func TestPlanTextAndMap(t *testing.T) {
 	accord := edited(t, exampleAccord, "Planning example", `"<script>&"`, "rules: 2", "rules: 1",
 		"exercise: true", "exercise: false", "EXERCISE.", "", `^stretches:\n.*\n.*\n`, "")
@@ -151,7 +152,7 @@ func TestPlanTextAndMap(t *testing.T) {
 	}
 }
 
-// Would catch input that ends in a table of zeros, or in the exit code of a failure, instead of naming its cause.
+// Would catch invalid input that gives a table of zeros, or exit code 1, instead of an error that names the cause.
 func TestPlanRefuses(t *testing.T) {
 	for want, args := range map[string][]string{
 		"swapped":           {exampleAccord, edited(t, exampleSensors, "lat,lon", "lon,lat")},

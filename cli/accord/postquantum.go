@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/lint"
 )
 
-// postQuantumNotes names the members that have no ML-DSA-44 key, and the consequence.
+// postQuantumNotes returns a lint note that names the members without an ML-DSA-44 key, and the effect on proofs.
 func postQuantumNotes(a *treaty.Accord) []lint.Note {
 	lacking := postquantum.Lacking(a)
 	if len(lacking) == 0 {
@@ -25,7 +25,7 @@ func postQuantumNotes(a *treaty.Accord) []lint.Note {
 		"each of them should run truceline keys post-quantum and send a new card", plain.List(lacking), effect)}}
 }
 
-// postQuantumChanges reports a change in the members that have no ML-DSA-44 key.
+// postQuantumChanges returns a lint change if the set of members without an ML-DSA-44 key differs between the accords.
 func postQuantumChanges(before, after *treaty.Accord) []lint.Change {
 	describe := func(a *treaty.Accord) []string {
 		switch lacking := postquantum.Lacking(a); len(lacking) {

@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// pageLink opens an observers' page that verifies by an accord's fingerprint. What stands behind the # is never sent to
-// the page's server. Further addresses are nodes to compare with.
+// pageLink returns a link to the observers' page at addresses[0], which then verifies verdicts against the accord's
+// fingerprint. The fingerprint is in the URL fragment, so the page's server never receives it. The other addresses are
+// nodes to compare with.
 func pageLink(addresses []string, accord treaty.Hash) (string, error) {
 	link := ""
 	for i, a := range addresses {
@@ -23,17 +24,18 @@ func pageLink(addresses []string, accord treaty.Hash) (string, error) {
 		if i == 0 {
 			link = u.String() + "#fingerprint=" + accord.String()
 		} else {
-			link += "&other=" + inFragment.Replace(strings.TrimSuffix(u.String(), "/"))
+			link += "&other=" + fragmentEscaper.Replace(strings.TrimSuffix(u.String(), "/"))
 		}
 	}
 	return link, nil
 }
 
-// inFragment escapes what would end a value there, and no more: a code for fewer characters is easier to scan.
-var inFragment = strings.NewReplacer("%", "%25", "&", "%26", "+", "%2B")
+// fragmentEscaper escapes only the characters that would corrupt a value in a URL fragment, because a shorter link
+// gives a QR code that is easier to scan.
+var fragmentEscaper = strings.NewReplacer("%", "%25", "&", "%26", "+", "%2B")
 
-// showCode writes the link as a QR code to the terminal, and to a file where one is named.
-func showCode(c *ucli.Context, link string) error {
+// showQRCode prints link as a QR code, and writes the code to the file that --qr names, if any.
+func showQRCode(c *ucli.Context, link string) error {
 	if !c.Bool("json") {
 		term.Printf(c, "\nThe same as a link, and to be scanned. It opens the observers' page, which then verifies every verdict by it:\n")
 	}

@@ -14,12 +14,12 @@ import (
 	"truceline/treaty"
 )
 
-// chooseRules gives a successor the newest rules that the programs of all members read, and never older ones than those
-// in force. older are the members that keep it from the newest.
+// chooseRules sets the successor's rules to the newest version that every member's program supports, but never below
+// the version in force. It returns the members that do not support the version that next had before the call.
 func chooseRules(next, before *treaty.Accord, members []view.Member) (older []treaty.Nation) {
 	newest := next.Policy.Rules
 	for _, m := range members {
-		reads := uint32(0) // who has not told may read none
+		reads := uint32(0) // a member that has announced no version counts as version 0
 		if m.Rules != nil {
 			reads = *m.Rules
 		}
@@ -32,8 +32,8 @@ func chooseRules(next, before *treaty.Accord, members []view.Member) (older []tr
 	return older
 }
 
-// rulesForAll asks the node that the accord came from which rules the members' programs read. Where it came from a file
-// nobody can be asked, and the successor keeps the rules in force.
+// rulesForAll asks the node at the URL or folder at which rules the members support, and calls chooseRules. If at is a
+// file, or a node that withholds the versions, the successor keeps the rules in force.
 func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older []treaty.Nation, err error) {
 	newest := next.Policy.Rules
 	if newest <= before.Policy.Rules {

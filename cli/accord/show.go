@@ -28,11 +28,11 @@ func accordShow(c *ucli.Context) error {
 			return term.BadInput(err)
 		}
 	}
-	where, err := answerLand(c, a)
+	where, err := reportLand(c, a)
 	if err != nil {
 		return err
 	}
-	before, err := answerBefore(c, a)
+	before, err := diffFromBeforeFlag(c, a)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func accordShow(c *ucli.Context) error {
 	}
 	if c.Bool("json") {
 		if link != "" {
-			if err := showCode(c, link); err != nil {
+			if err := showQRCode(c, link); err != nil {
 				return err
 			}
 		}
@@ -66,7 +66,7 @@ func accordShow(c *ucli.Context) error {
 		return term.PrintJSON(c, v)
 	}
 	showAccord(c, a, where)
-	sayBefore(c, before)
+	printDiff(c, before)
 	switch {
 	case f != nil && len(missing) == 0:
 		term.Printf(c, "\nSigned by all %d nations.\n", len(a.Members))
@@ -76,12 +76,12 @@ func accordShow(c *ucli.Context) error {
 	term.Printf(c, "\nFingerprint, to be compared by voice, all of it:\n\n%s\n\nthe same as words:\n\n%s\n",
 		term.Indent("  ", d.Fingerprint()), term.Indent("  ", d.Spoken()))
 	if link != "" {
-		return showCode(c, link)
+		return showQRCode(c, link)
 	}
 	return nil
 }
 
-// span is a rule's validity in words.
+// span formats the period in which a line or zone is in force. A zero until means no end.
 func span(from, until treaty.Time) string {
 	s := "from " + from.String()
 	if until != 0 {
@@ -90,7 +90,7 @@ func span(from, until treaty.Time) string {
 	return s
 }
 
-func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
+func showAccord(c *ucli.Context, a *treaty.Accord, where *landReport) {
 	n := len(a.Members)
 	term.Printf(c, "%s%s\n", term.Printable(a.Name), term.ExerciseMark(a.Exercise))
 	if a.Exercise {
@@ -101,7 +101,7 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 		{"origin", term.Printable(a.Origin)},
 		{"roster epoch", fmt.Sprint(a.Epoch)},
 		{"founded", a.Founded.String()},
-		{"follows", follows(a)},
+		{"follows", describePredecessor(a)},
 		{"nations", fmt.Sprintf("%d; quorum %d; up to %d may lie or fail", n, treaty.Quorum(n), treaty.Faulty(n))},
 		{"left of the line", party(a.Parties[0])},
 		{"right of the line", party(a.Parties[1])},
@@ -123,7 +123,7 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 		term.Printf(c, "  %d vertices, drawn to %s, %s\n    %s\n", len(l.Vertices), metres(l.SigmaMm),
 			span(l.From, l.Until), term.Printable(courses[i].Words))
 	}
-	sayLand(c, a, where)
+	printLand(c, a, where)
 	if len(a.Zones) > 0 {
 		term.Printf(c, "\nZones\n")
 	}
@@ -149,7 +149,7 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 	}
 	if a.HasWatchers() {
 		term.Printf(c, "\nWatchers\n")
-		sayExposures(c, lint.Exposures(a), "  ")
+		printExposures(c, lint.Exposures(a), "  ")
 	}
 	showGuarantee(c, a)
 	showPolicy(c, a.Policy)

@@ -40,7 +40,7 @@ func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace stri
 	if err != nil {
 		return term.BadInput(err)
 	}
-	if err := compared(c, a); err != nil {
+	if err := confirmFingerprint(c, a); err != nil {
 		return err
 	}
 	sig, err := treaty.SignAccord(a, nation, key)
@@ -62,9 +62,9 @@ func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace stri
 	return nil
 }
 
-// compared makes sure that a person has compared the fingerprint: a nation that signs what it was merely sent has
-// agreed to nothing.
-func compared(c *ucli.Context, a *treaty.Accord) error {
+// confirmFingerprint returns an error unless the signer confirms the whole fingerprint, by flag or at the terminal.
+// Otherwise a nation could sign a different text from the one that the other nations received.
+func confirmFingerprint(c *ucli.Context, a *treaty.Accord) error {
 	d := a.Digest()
 	given, whole := document.OnlyLetters(c.String("fingerprint")), []string{d.String(), document.OnlyLetters(d.Spoken())}
 	in, isFile := c.App.Reader.(*os.File)

@@ -64,7 +64,7 @@ func accordSupport(c *ucli.Context) error {
 		if err := cl.Read(c.Context, "/v1/status", &s); err != nil {
 			return err
 		}
-		sayNext(c, &s, &done, c.Args().First())
+		printNextSteps(c, &s, &done, c.Args().First())
 	}
 	return nil
 }

@@ -12,15 +12,15 @@ import (
 	"truceline/treaty"
 )
 
-// takeover is what must happen so that an accord takes another's place, and what follows for those who leave with it.
+// takeover holds the deadlines and the quorum for a successor to replace an accord, and the members that leave.
 type takeover struct {
 	From     treaty.Time `json:"from"`
 	DecideBy treaty.Time `json:"decide_by"`
 	TooLate  bool        `json:"too_late,omitempty"`
-	// Quorum of the Members of the accord before must support it by then.
+	// Quorum is the number of the predecessor's Members that must support the successor by DecideBy.
 	Quorum  int             `json:"quorum"`
 	Members []treaty.Nation `json:"members"`
-	// Leaving are members no more, and keep their nodes and keys until LateUntil.
+	// Leaving are the members that the successor drops. They keep their nodes and keys until LateUntil.
 	Leaving   []treaty.Nation `json:"leaving,omitempty"`
 	LateUntil treaty.Time     `json:"late_until"`
 }
@@ -30,7 +30,7 @@ func takeoverOf(before, a *treaty.Accord) *takeover {
 		From: a.Founded, DecideBy: a.Founded.Add(-before.SuccessorLead()), Quorum: treaty.Quorum(len(before.Members)),
 		LateUntil: node.UntilLate(a.Founded),
 	}
-	t.TooLate = !before.Exercise && treaty.TimeOf(time.Now()) > t.DecideBy // an exercise may have a clock of its own
+	t.TooLate = !before.Exercise && treaty.TimeOf(time.Now()) > t.DecideBy // an exercise may use a simulated clock
 	for _, m := range before.Members {
 		t.Members = append(t.Members, m.Nation)
 		if !slices.ContainsFunc(a.Members, func(x treaty.Member) bool { return x.Nation == m.Nation }) {
@@ -40,8 +40,8 @@ func takeoverOf(before, a *treaty.Accord) *takeover {
 	return t
 }
 
-// say tells a drafter, or who is to sign.
-func (t *takeover) say(c *ucli.Context) {
+// print prints the conditions of the takeover.
+func (t *takeover) print(c *ucli.Context) {
 	term.Printf(c, "\nHow it takes over\n")
 	lines := []string{fmt.Sprintf("%d of %s must support it until %s (truceline accord support); it takes over at %s.",
 		t.Quorum, term.Join(t.Members), t.DecideBy, t.From)}
@@ -59,9 +59,9 @@ func (t *takeover) say(c *ucli.Context) {
 	}
 }
 
-// sayNext tells the duty officer who has supported an accord what is still to be done for it. The node's status may not
-// have his support yet.
-func sayNext(c *ucli.Context, s *node.Status, done *node.Supported, file string) {
+// printNextSteps prints what remains to be done after this nation has supported a successor. It counts this nation as a
+// supporter even if the status s does not show that yet.
+func printNextSteps(c *ucli.Context, s *node.Status, done *node.Supported, file string) {
 	own, joined := s.Network.Node.Nation, slices.ContainsFunc(s.Accords, func(a node.AccordStatus) bool {
 		return a.Accord == done.Accord
 	})

@@ -21,7 +21,7 @@ import (
 	"truceline/treaty"
 )
 
-// metTrigger is a round of answers that would have begun.
+// metTrigger is an occasion on which the replayed verdicts meet a trigger, which would begin a round of a consultation.
 type metTrigger struct {
 	Time    treaty.Time     `json:"time"`
 	Party   treaty.Party    `json:"party"`
@@ -35,7 +35,8 @@ type judged struct {
 	*treaty.Verdict
 }
 
-// accordTriggers says what an accord's triggers would have made of verdicts: a node's, those in files, or a scenario's.
+// accordTriggers prints which of an accord's triggers a series of verdicts would have met. The verdicts come from a
+// node, from files, or from a scenario.
 func accordTriggers(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "one accord file, template or founding document, and verdicts' files if you have any"); err != nil {
 		return err
@@ -80,7 +81,7 @@ func accordTriggers(c *ucli.Context) error {
 	return nil
 }
 
-// triggersOf reads an accord, or a template, which gets nations with keys of no use.
+// triggersOf reads an accord that has triggers. A template gets placeholder members with throwaway keys.
 func triggersOf(file string) (*treaty.Network, error) {
 	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
 	if err != nil {
@@ -114,7 +115,8 @@ func triggersOf(file string) (*treaty.Network, error) {
 	return net, nil
 }
 
-// replayTriggers plays verdicts in the order of their ledger time, while everybody listens and no government answers.
+// replayTriggers feeds verdicts, in order of ledger time, to the consultation state machine, and returns the triggers
+// met. It assumes that all nations are online and that no government answers.
 func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 	met, state, now := []metTrigger{}, consult.New(net), treaty.Time(0)
 	take := func(entries [][]byte) {
@@ -126,7 +128,7 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 	}
 	for _, v := range vs {
 		for now = cmp.Or(now, v.LedgerTime); now < v.LedgerTime; {
-			next := min(now.Add(time.Minute), v.LedgerTime) // a longer step would count as a ledger that stood still
+			next := min(now.Add(time.Minute), v.LedgerTime) // a longer step would count as a ledger outage
 			take(state.Advance(now, next, func() int { return net.N }))
 			now = next
 		}
@@ -135,8 +137,8 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 	return met
 }
 
-// scenarioVerdicts are what a fair network would find of a scenario's events, had they happened under an accord a day
-// after its founding: along the scenario's line, by the accord's rules.
+// scenarioVerdicts returns the verdicts that an honest network would reach on a scenario's events. It uses the
+// scenario's line and the accord's clauses, and moves the events to one day after the accord's founding.
 func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs []judged, err error) {
 	b, err := scenario.Read(name)
 	if err != nil {
@@ -193,7 +195,7 @@ func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs [
 	return net, vs, nil
 }
 
-// VerdictsIn reads verdicts' ledger entries, all under one accord.
+// VerdictsIn reads the ledger entries of verdicts from files. They must all belong to one accord.
 func VerdictsIn(files []string) (js []barrage.Judged, err error) {
 	var of treaty.Hash
 	for i, name := range files {

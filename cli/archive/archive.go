@@ -22,20 +22,21 @@ import (
 	"truceline/treaty"
 )
 
-// Paths beside the tiles, as at a node.
+// Paths of the files that are saved with the tiles. A node serves them at the same paths.
 const (
 	CheckpointPath = "checkpoint"
 	FoundingPath   = "v1/founding"
 	PolicyPath     = "v1/policy"
 )
 
-// Limits of what a source may answer: 256 entries with their lengths, and a checkpoint with all nations' signatures.
+// Size limits for a source's files: a bundle of 256 length-prefixed entries, and a checkpoint with all nations'
+// signatures.
 const (
 	maxBundle     = 256 * (2 + treaty.MaxRecord)
 	maxCheckpoint = 64 << 10
 )
 
-const width = 256 // of a full tile
+const width = 256 // entries or hashes in a full tile
 
 // ErrWrong means that the ledger contradicts itself, its signatures or the rules.
 var ErrWrong = errors.New("the ledger differs from the one that its nations signed")
@@ -43,7 +44,7 @@ var ErrWrong = errors.New("the ledger differs from the one that its nations sign
 // Source returns the file at a path, of at most limit bytes.
 type Source func(ctx context.Context, path string, limit int) ([]byte, error)
 
-// Folder reads a saved ledger, or an accord's folder in a node's archive.
+// Folder returns a Source that reads a saved ledger, or an accord's folder in a node's archive.
 func Folder(dir string) Source {
 	return func(_ context.Context, path string, limit int) ([]byte, error) {
 		b, err := durable.ReadFile(filepath.Join(dir, filepath.FromSlash(path)), limit)
@@ -57,7 +58,7 @@ func Folder(dir string) Source {
 	}
 }
 
-// readCompressed returns a full or partial bundle from a node's archive, which has only full ones, compressed.
+// readCompressed returns a full or partial entry bundle from a node's archive, which stores only full bundles, gzipped.
 func readCompressed(dir, path string) ([]byte, error) {
 	tile, err := torchwood.ParseTilePath(path)
 	if err != nil || tile.L != -1 {
@@ -88,11 +89,11 @@ func readCompressed(dir, path string) ([]byte, error) {
 // Config holds the arguments of Read.
 type Config struct {
 	Net      *treaty.Network
-	Founding []byte // the document behind Net, kept beside the ledger
+	Founding []byte // the founding document of Net, saved with the ledger
 	From     Source
-	Into     string // the folder in which it is kept; "": it is only checked
+	Into     string // the folder to save the ledger in; "" only verifies it
 	Progress func(done, total int64)
-	// Each, if set, gets the entries in order. They are verified only if Read returns no error.
+	// Each, if set, is called with the entries in order. They count as verified only if Read returns no error.
 	Each func(entries [][]byte) error
 }
 
@@ -109,18 +110,21 @@ type Summary struct {
 	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
-	// PostQuantum covers the entries below its checkpoint's size. Protected summarises those, if there are any.
+	// PostQuantum describes the post-quantum checkpoint, which protects the entries below its size. Protected
+	// summarises those entries, if there are any.
 	PostQuantum     *offline.Protection `json:"post_quantum"`
 	Protected       *Summary            `json:"-"`
 	PostQuantumNote []byte              `json:"-"`
 }
 
-// Read reads a ledger from its first entry to its last checkpoint, and checks all of it: that a quorum has signed the
-// checkpoint, that the entries are those that it covers, every record's signature, and that each entry which nobody
-// signed follows from the records before it, if this program knows the accord's rules. What is in Into already
-// is not fetched again. The checkpoint is written last: a folder without one is not whole.
+// Read verifies a ledger from its first entry to its last checkpoint. It checks that a quorum has signed the
+// checkpoint, that the entries hash to its root, and that every record's signature is valid. If this program knows the
+// accord's rules, it also recomputes each derived entry from the preceding records.
+//
+// Files that are already in c.Into are not fetched again. The checkpoint is written last, so a folder without one is
+// incomplete.
 func Read(ctx context.Context, c Config) (*Summary, error) {
-	note := fetchNote(ctx, c.From) // first, so that the checkpoint is not older
+	note := fetchNote(ctx, c.From) // fetched first, so that the checkpoint covers at least as many entries
 	checkpoint, err := c.From(ctx, CheckpointPath, maxCheckpoint)
 	if err != nil {
 		return nil, err
@@ -136,7 +140,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, err
 	}
 	k := newChecker(c.Net)
-	tree := &tree{keep: c.Into}
+	tree := &tree{dir: c.Into}
 	for from := int64(0); from < signed.Tree.N; from += width {
 		n := min(width, signed.Tree.N-from)
 		path := tilePath(tlog.Tile{H: 8, L: -1, N: from / width, W: int(n)})
@@ -155,7 +159,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 			if err := tree.add(0, tlog.RecordHash(e)); err != nil {
 				return nil, err
 			}
-			if err := protector.passed(&k.Summary, tree); err != nil {
+			if err := protector.afterEntry(&k.Summary, tree); err != nil {
 				return nil, err
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// hashes stores a tree the slow way.
+// hashes is the reference implementation's storage: all hashes of a tree, in memory.
 type hashes []tlog.Hash
 
 func (h hashes) ReadHashes(at []int64) ([]tlog.Hash, error) {
@@ -24,10 +24,10 @@ func (h hashes) ReadHashes(at []int64) ([]tlog.Hash, error) {
 	return out, nil
 }
 
-// TestTree holds the growing edge, and the tiles that it writes, to golang.org/x/mod's tree of all hashes.
+// TestTree compares the incremental tree's root and tiles with those computed by golang.org/x/mod/sumdb/tlog.
 func TestTree(t *testing.T) {
 	dir := t.TempDir()
-	growing, all := &tree{keep: dir}, hashes{}
+	growing, all := &tree{dir: dir}, hashes{}
 	for n := int64(0); n < 70_000; n++ {
 		leaf := tlog.RecordHash(fmt.Append(nil, n))
 		stored, err := tlog.StoredHashesForRecordHash(n, leaf, all)
@@ -53,7 +53,7 @@ func TestTree(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// tlog-tiles has each hash as the one above its 256, so its levels are those of this package too.
+		// The levels of tlog-tiles match this package's: each hash covers 256 hashes of the level below.
 		got, err := Folder(dir)(context.Background(), tilePath(tile), len(want))
 		if err != nil || string(got) != string(want) {
 			t.Errorf("tile %s is another one (%v)", tilePath(tile), err)
@@ -74,8 +74,8 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// Would catch a program that calls a ledger wrong because its accord has later rules, or that no longer looks at its
-// signatures.
+// Would catch a ledger that is rejected because its accord has unknown, later rules, or whose signatures are then not
+// checked.
 func TestUnknownRulesAreNotRecounted(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules + 1 })
 	signer := treaty.Signer{Nation: "AUT", Accord: f.Net.Digest, Epoch: f.Net.Accord.Epoch, Key: f.Keys["AUT"].Treaty}
@@ -96,8 +96,7 @@ func TestUnknownRulesAreNotRecounted(t *testing.T) {
 	}
 }
 
-// BenchmarkYear prints how long it takes to check what 35 nations seal in a year in which all is quiet: one seal a
-// nation and minute.
+// BenchmarkYear estimates the time to verify a quiet year's ledger of 35 nations, with one seal per nation per minute.
 func BenchmarkYear(b *testing.B) {
 	fix := treatytest.New(35)
 	var entries [][]byte

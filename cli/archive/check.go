@@ -8,17 +8,17 @@ import (
 	"truceline/treaty"
 )
 
-// together is how many signatures are checked at once: one by one takes twice as long.
-const together = 1024
+// signatureBatch is the number of signatures verified in one batch. Verifying them one by one takes twice as long.
+const signatureBatch = 1024
 
-// checker replays a ledger.
+// checker verifies a ledger by replaying its records through the tally.
 type checker struct {
 	Summary
 	net    *treaty.Network
-	state  *tally.State // nil: its rules are unknown
-	due    [][]byte     // entries that follow from the last record and must come next
+	state  *tally.State // nil if the verdicts cannot be recomputed
+	due    [][]byte     // derived entries of the last record, which must come next
 	signed []*treaty.Signed
-	at     []int64 // their places in the ledger
+	at     []int64 // the ledger index of each record in signed
 }
 
 func newChecker(net *treaty.Network) *checker {
@@ -68,8 +68,8 @@ func (k *checker) take(e []byte) error {
 	return k.signedBy(r.Nation, r.Signed)
 }
 
-// takeUncounted looks at signatures alone: unknown rules may have other records, and other entries that follow from
-// them.
+// takeUncounted checks only an entry's signature. Rules that this program does not know may allow other records, and
+// derive other entries from them.
 func (k *checker) takeUncounted(e []byte) error {
 	if treaty.IsDerived(e) {
 		if v, err := k.net.ParseVerdict(e); err == nil {
@@ -86,13 +86,13 @@ func (k *checker) takeUncounted(e []byte) error {
 
 func (k *checker) signedBy(nation treaty.Nation, s *treaty.Signed) error {
 	k.Records[nation]++
-	if k.signed, k.at = append(k.signed, s), append(k.at, k.Entries-1); len(k.signed) == together {
+	if k.signed, k.at = append(k.signed, s), append(k.at, k.Entries-1); len(k.signed) == signatureBatch {
 		return k.verify()
 	}
 	return nil
 }
 
-// count notes what an entry that follows from the records is.
+// count adds a derived entry, such as a verdict or a consultation's entry, to the summary.
 func (k *checker) count(e []byte) error {
 	switch {
 	case treaty.IsVerdict(e):
@@ -128,7 +128,7 @@ func (k *checker) verify() error {
 	return nil
 }
 
-// finish looks at what the last entries leave open.
+// finish checks that no derived entry is missing at the end, and verifies the last batch of signatures.
 func (k *checker) finish() error {
 	if len(k.due) > 0 {
 		return fmt.Errorf("%w: it ends before %d entries that follow from its last record", ErrWrong, len(k.due))

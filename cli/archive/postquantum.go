@@ -13,22 +13,22 @@ import (
 	"truceline/treaty"
 )
 
-// Paths of the latest checkpoint with ML-DSA-44 cosignatures and of its policy, as at a node.
+// Paths of the latest checkpoint with ML-DSA-44 cosignatures, and of its policy. A node serves the same paths.
 const (
 	PostQuantumPath       = "v1/post-quantum/checkpoint"
 	PostQuantumPolicyPath = "v1/post-quantum/policy"
 )
 
-// protector compares a ledger, while it is read, with its post-quantum checkpoint.
+// protector checks a ledger against its post-quantum checkpoint while the entries are read.
 type protector struct {
 	log        *postquantum.Log // nil if the accord has too few keys
 	note       []byte
 	checkpoint *postquantum.Checkpoint // nil if there is no note
 	result     *offline.Protection
-	covered    *Summary // of the entries under the checkpoint, once they are read
+	covered    *Summary // summary of the entries under the checkpoint; nil until all are read
 }
 
-// newProtector verifies a note of a log. note may be nil.
+// newProtector verifies note, the signed post-quantum checkpoint of net's log. note may be nil.
 func newProtector(net *treaty.Network, note []byte) (*protector, error) {
 	log, err := postquantum.NewLog(net)
 	switch {
@@ -50,9 +50,10 @@ func newProtector(net *treaty.Network, note []byte) (*protector, error) {
 	}, nil
 }
 
-// fetchNote returns a source's post-quantum checkpoint, or nil. A ledger is valid without one, whatever the cause.
+// fetchNote returns a source's post-quantum checkpoint. It returns nil on any error, because a ledger is valid without
+// one.
 func fetchNote(ctx context.Context, from Source) []byte {
-	note, err := from(ctx, PostQuantumPath, 2*postquantum.MaxNote) // room for changed line ends
+	note, err := from(ctx, PostQuantumPath, 2*postquantum.MaxNote) // allow for CRLF line endings
 	if note = offline.Restore(note); err == nil {
 		_, err = postquantum.PeekTree(note) // some web servers answer every path with a page
 	}
@@ -62,8 +63,9 @@ func fetchNote(ctx context.Context, from Source) []byte {
 	return note
 }
 
-// passed must be called after each entry, with the summary and tree so far.
-func (p *protector) passed(s *Summary, t *tree) error {
+// afterEntry must be called after each entry, with the summary and tree so far. When the tree reaches the size of the
+// post-quantum checkpoint, it compares their roots.
+func (p *protector) afterEntry(s *Summary, t *tree) error {
 	if p.checkpoint == nil || uint64(s.Entries) != p.checkpoint.Size {
 		return nil
 	}
@@ -77,7 +79,7 @@ func (p *protector) passed(s *Summary, t *tree) error {
 	return nil
 }
 
-// save writes the policy, and the note if the ledger has all its entries.
+// save writes the post-quantum policy to dir, and also the post-quantum checkpoint if the ledger reaches its size.
 func (p *protector) save(dir string) error {
 	if p.log == nil {
 		return nil

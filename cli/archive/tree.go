@@ -5,19 +5,20 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// tree is the Merkle tree of a ledger as it grows. It remembers the right edge alone: of each level of tiles the one
-// that is not full.
+// tree builds a ledger's Merkle tree incrementally. It keeps only the right edge in memory: the partial tile of each
+// level.
 type tree struct {
-	keep   string // the folder that gets the tiles; "": none
+	dir    string // the folder to write tiles to; "" writes none
 	levels []edge
 }
 
 type edge struct {
-	full   int64 // how many tiles of the level are
+	full   int64 // number of full tiles at this level
 	hashes []tlog.Hash
 }
 
-// add adds a hash to a level of tiles: a leaf's to level 0, and that of each full tile to the level above.
+// add appends h to a level of tiles. Level 0 holds leaf hashes, and each higher level the roots of the full tiles
+// below.
 func (t *tree) add(level int, h tlog.Hash) error {
 	if level == len(t.levels) {
 		t.levels = append(t.levels, edge{})
@@ -27,7 +28,7 @@ func (t *tree) add(level int, h tlog.Hash) error {
 		return nil
 	}
 	err := t.write(level)
-	up := perfect(e.hashes)
+	up := perfectRoot(e.hashes)
 	e.full, e.hashes = e.full+1, e.hashes[:0]
 	if err != nil {
 		return err
@@ -35,22 +36,23 @@ func (t *tree) add(level int, h tlog.Hash) error {
 	return t.add(level+1, up)
 }
 
-// perfect is the root of 2^k hashes.
-func perfect(hs []tlog.Hash) tlog.Hash {
+// perfectRoot returns the Merkle root of hs, whose length must be a power of two.
+func perfectRoot(hs []tlog.Hash) tlog.Hash {
 	if len(hs) == 1 {
 		return hs[0]
 	}
-	return tlog.NodeHash(perfect(hs[:len(hs)/2]), perfect(hs[len(hs)/2:]))
+	return tlog.NodeHash(perfectRoot(hs[:len(hs)/2]), perfectRoot(hs[len(hs)/2:]))
 }
 
-// root is that of all leaves so far (RFC 6962): perfect subtrees, the largest first, joined from the right.
+// root returns the RFC 6962 root of all leaves so far. It splits them into perfect subtrees, the largest first, and
+// joins those from the right.
 func (t *tree) root() tlog.Hash {
 	var parts []tlog.Hash
 	for level := len(t.levels) - 1; level >= 0; level-- {
 		rest := t.levels[level].hashes
 		for size := width / 2; size > 0; size /= 2 {
 			if len(rest) >= size {
-				parts, rest = append(parts, perfect(rest[:size])), rest[size:]
+				parts, rest = append(parts, perfectRoot(rest[:size])), rest[size:]
 			}
 		}
 	}
@@ -78,7 +80,7 @@ func (t *tree) finish() error {
 }
 
 func (t *tree) write(level int) error {
-	if t.keep == "" {
+	if t.dir == "" {
 		return nil
 	}
 	e := &t.levels[level]
@@ -86,8 +88,8 @@ func (t *tree) write(level int) error {
 	for _, h := range e.hashes {
 		b = append(b, h[:]...)
 	}
-	return write(t.keep, tilePath(tlog.Tile{H: 8, L: level, N: e.full, W: len(e.hashes)}), b)
+	return write(t.dir, tilePath(tlog.Tile{H: 8, L: level, N: e.full, W: len(e.hashes)}), b)
 }
 
-// tilePath is where a tile lies: c2sp.org/tlog-tiles.
+// tilePath returns a tile's path, as specified by c2sp.org/tlog-tiles.
 func tilePath(t tlog.Tile) string { return torchwood.TilePath(t) }

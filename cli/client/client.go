@@ -29,23 +29,25 @@ import (
 	"truceline/treaty"
 )
 
-// Client asks one node over HTTP. It trusts nothing that comes back: every answer is bounded in size and time.
+// Client is an HTTP client of one node. The node is not trusted, so every response is bounded in size and time.
 type Client struct {
 	Base *url.URL
 	HTTP *http.Client
-	// Ledger reports whether Base leads to the members' ledger instead of what the accord publishes.
+	// Ledger reports whether Base serves the members' ledger, as opposed to the log that the accord publishes.
 	Ledger bool
-	dir    string // the node's folder, where the operator's token is; "": not known
-	// speaker is the header by which a node knows who speaks for the nation.
-	speaker http.Header
-	remote  bool // Base is an operator's listener that the user named
+	dir    string // the node's folder, which holds the operator's token; "" if unknown
+	// authHeader identifies the caller to the operator's listener. Authenticate sets it.
+	authHeader http.Header
+	remote     bool // Base is an operator's listener that the user named
 }
 
-// MaxAnswer bounds a JSON answer: a page of 500 verdicts of about 2 KiB, or a network with a 3,000-vertex line.
+// MaxAnswer is the maximum size of a JSON response. It fits a page of 500 verdicts of about 2 KiB, or a network with a
+// 3,000-vertex line.
 const MaxAnswer = 8 << 20
 
-// New takes "127.0.0.1:8701" or a URL. It also takes the folder of a node that runs on this machine, and then reads
-// the members' ledger from that node's operator listener; and a folder of truceline ledger save.
+// New returns a client for at, which is an address such as "127.0.0.1:8701", a URL, or a folder. For the folder of a
+// running node, the client reads the members' ledger from that node's operator listener. For a folder written by
+// truceline ledger save, it reads the saved ledger.
 func New(at string) (*Client, error) {
 	if _, err := os.Stat(filepath.Join(at, archive.FoundingPath)); err == nil && at != "" {
 		return savedLedger(at)
@@ -91,27 +93,27 @@ func atAddress(at string) (*Client, error) {
 	}
 	return &Client{Base: u, HTTP: &http.Client{
 		Timeout: 30 * time.Second,
-		// A node never redirects; whoever does wants us to ask somebody else.
+		// A node never redirects, so a redirect is an attempt to send the client to another server.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("the node redirects elsewhere") },
 	}}, nil
 }
 
-// Status is an answer that is no 200.
+// Status is the error for an HTTP response whose status is not 200.
 type Status struct {
 	StatusCode int
 	Text       string
-	RetryAfter string // Retry-After
+	RetryAfter string // the Retry-After header
 }
 
-// refuses reports whether the request was at fault, so that asking again or elsewhere is of no use.
-func (s *Status) refuses() bool {
+// isClientError reports whether the request was at fault, so that retrying or asking another node is pointless.
+func (s *Status) isClientError() bool {
 	return s.StatusCode >= 400 && s.StatusCode < 500 && s.StatusCode != http.StatusRequestTimeout &&
 		s.StatusCode != http.StatusTooManyRequests
 }
 
 func (s *Status) Error() string { return fmt.Sprintf("the node answers %d: %s", s.StatusCode, s.Text) }
 
-// Do sends one request and reads at most limit bytes of the answer.
+// Do sends one request, whose body has the content type kind, and returns at most limit bytes of the response.
 func (c *Client) Do(ctx context.Context, method, path, kind string, body []byte, limit int) ([]byte, error) {
 	resp, err := c.Send(ctx, method, path, kind, body)
 	if err != nil {
@@ -121,7 +123,7 @@ func (c *Client) Do(ctx context.Context, method, path, kind string, body []byte,
 	return c.Answer(resp, path, limit)
 }
 
-// Send sends one request; the caller reads the answer and closes it.
+// Send sends one request. The caller must read and close the response body.
 func (c *Client) Send(ctx context.Context, method, path, kind string, body []byte) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, c.Base.String()+path, bytes.NewReader(body))
 	if err != nil {
@@ -135,7 +137,7 @@ func (c *Client) Send(ctx context.Context, method, path, kind string, body []byt
 
 func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, error) {
 	ctx := req.Context()
-	maps.Copy(req.Header, c.speaker)
+	maps.Copy(req.Header, c.authHeader)
 	resp, err := via.Do(req)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -146,7 +148,7 @@ func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, erro
 	return resp, nil
 }
 
-// Answer reads an answer of at most limit bytes; one that is no 200 is an error.
+// Answer reads a response body of at most limit bytes. A status other than 200 gives an error that wraps *Status.
 func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1))
 	if err != nil {
@@ -162,24 +164,24 @@ func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, er
 	var e struct {
 		Error string `json:"error"`
 	}
-	said := &Status{resp.StatusCode, "", resp.Header.Get("Retry-After")}
+	status := &Status{resp.StatusCode, "", resp.Header.Get("Retry-After")}
 	ours := json.Unmarshal(b, &e) == nil && e.Error != ""
-	if said.Text = e.Error; !ours {
-		said.Text = strings.TrimSpace(string(b[:min(len(b), 200)]))
+	if status.Text = e.Error; !ours {
+		status.Text = strings.TrimSpace(string(b[:min(len(b), 200)]))
 	}
-	if ours && said.refuses() {
-		return b, said // a node was reached, and its answer is no
+	if ours && status.isClientError() {
+		return b, status // a real node refused the request, so it is not unreachable
 	}
-	return b, term.Unreachable(said)
+	return b, term.Unreachable(status)
 }
 
-// Get reads bytes.
+// Get fetches path and returns a response body of at most limit bytes.
 func (c *Client) Get(ctx context.Context, path string, limit int) ([]byte, error) {
 	return c.Do(ctx, http.MethodGet, path, "", nil, limit)
 }
 
-// Locate reads bytes that may belong to an accord before the one in force, for which a node answers too. What is asked
-// from then on is asked of the accord that they belong to.
+// Locate is like Get for a resource that may belong to an earlier accord than the one in force. If it does, Locate
+// changes c.Base so that later requests go to that accord too.
 func (c *Client) Locate(ctx context.Context, path string, limit int) ([]byte, error) {
 	resp, err := c.Send(ctx, http.MethodGet, path, "", nil)
 	if err != nil {
@@ -196,7 +198,7 @@ func (c *Client) Locate(ctx context.Context, path string, limit int) ([]byte, er
 	return b, err
 }
 
-// Read reads a JSON answer into v.
+// Read fetches path and decodes the JSON response into v.
 func (c *Client) Read(ctx context.Context, path string, v any) error {
 	b, err := c.Get(ctx, path, MaxAnswer)
 	if err != nil {
@@ -205,8 +207,8 @@ func (c *Client) Read(ctx context.Context, path string, v any) error {
 	return c.Decode(b, path, v)
 }
 
-// Post posts in the nation's name: a JSON value, with the operator's token where the node has one. It reads the answer
-// into v.
+// Post sends body as JSON, authenticated with the operator's token if the node has one, and decodes the response into
+// v.
 func (c *Client) Post(ctx context.Context, path string, body, v any) error {
 	raw, err := json.Marshal(body)
 	if err != nil {
@@ -227,13 +229,14 @@ func (c *Client) PostBytes(ctx context.Context, path, kind string, raw []byte, v
 	return c.Decode(b, path, v)
 }
 
-// Authenticate makes the requests that follow carry the officer's own token, or else the operator's.
+// Authenticate adds a token to all later requests: the officer's own if TRUCELINE_TOKEN_FILE is set, or else the
+// operator's.
 func (c *Client) Authenticate() error {
-	c.speaker = http.Header{"From": {account()}}
+	c.authHeader = http.Header{"From": {account()}}
 	if file := os.Getenv(tokenVariable); file != "" {
 		token, err := readToken(file)
 		if err == nil {
-			c.speaker.Set("Authorization", "Bearer "+token)
+			c.authHeader.Set("Authorization", "Bearer "+token)
 		}
 		return term.BadInput(err)
 	}
@@ -241,15 +244,15 @@ func (c *Client) Authenticate() error {
 		token, err := node.ReadOperatorToken(nodedir.Machine(c.dir))
 		switch {
 		case err == nil:
-			c.speaker.Set("Authorization", "Bearer "+token)
-		case !errors.Is(err, fs.ErrNotExist): // a node without the setting has none
+			c.authHeader.Set("Authorization", "Bearer "+token)
+		case !errors.Is(err, fs.ErrNotExist): // the file is absent if the node does not use a token
 			return term.BadInput(fmt.Errorf("the operator's token: %w", err))
 		}
 	}
 	return nil
 }
 
-// account is who runs this command, for the node's log.
+// account returns the user@host that runs this command, for the node's log.
 func account() string {
 	host, _ := os.Hostname()
 	name := os.Getenv("SUDO_USER")
@@ -259,7 +262,7 @@ func account() string {
 	return term.Printable(name + "@" + host)
 }
 
-// Decode reads a JSON answer that is here already into v.
+// Decode decodes the JSON response b into v. path is used only in the error message.
 func (c *Client) Decode(b []byte, path string, v any) error {
 	if err := json.Unmarshal(b, v); err != nil {
 		return term.Unreachable(fmt.Errorf("%s%s sent a response that this version of Truceline cannot read: %w",
@@ -268,7 +271,8 @@ func (c *Client) Decode(b []byte, path string, v any) error {
 	return nil
 }
 
-// Operator finds a node by --operator or by the running.json in --dir, where the operator's token is too.
+// Operator returns a client of a node's operator listener. The address comes from --operator, or from running.json in
+// --dir. The operator's token is read from --dir.
 func Operator(c *ucli.Context) (*Client, error) {
 	at, dir := c.String("operator"), c.String("dir")
 	if at == "" && dir == "" {
@@ -304,14 +308,15 @@ func operatorAt(at, dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir = dir
-	// Most requests need no token, and the others get an error that names it. But an officer's own must be usable.
+	// A missing operator's token is not an error yet, because most requests need none and the node's refusal names it.
+	// But an officer who has set a token file must learn at once that it is unusable.
 	if err := cl.Authenticate(); err != nil && os.Getenv(tokenVariable) != "" {
 		return nil, err
 	}
 	return cl, nil
 }
 
-// operatorAddress returns the operator's listener of the node that runs in a folder.
+// operatorAddress returns the address of the operator listener of the node that runs in dir.
 func operatorAddress(dir string) (string, error) {
 	switch r := nodedir.RunningIn(dir); {
 	case r == nil:
@@ -341,5 +346,5 @@ func (c *Client) File(ctx context.Context, path string, limit int) ([]byte, erro
 	return c.GetWithRetry(ctx, "/"+path, limit)
 }
 
-// Code is the answer's HTTP status.
+// Code returns the response's HTTP status code.
 func (s *Status) Code() int { return s.StatusCode }

@@ -15,19 +15,19 @@ import (
 	"truceline/treaty"
 )
 
-// beginning is what a person may give of an id: most output shows 12 characters, and 8 are unlikely to meet twice by
-// chance.
-var beginning = regexp.MustCompile(`^[0-9a-f]{8,63}$`)
+// idPrefix matches an abbreviated id. Most output shows 12 characters, and 8 rarely collide by chance.
+var idPrefix = regexp.MustCompile(`^[0-9a-f]{8,63}$`)
 
-// ID reads the one argument as an id of a thing, or as its beginning: then it must fit exactly one of those that
-// list gives. Whoever can make ids at will can make two that begin alike, so a beginning is never sent to a node.
+// ID parses the command's argument as a full id, or as a prefix that matches exactly one of the ids that list returns.
+// thing and where name the kind of id and the command that lists them, for error messages. A prefix is never sent to a
+// node, because an attacker can generate ids with the same prefix.
 func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)) (treaty.Hash, error) {
 	given := c.Args().First()
 	id, err := treaty.ParseHash(given)
 	if err == nil {
 		return id, nil
 	}
-	if !beginning.MatchString(given) {
+	if !idPrefix.MatchString(given) {
 		return id, term.Usagef("%q is not a valid %s's id: copy it from %s, all 64 characters or at least the first 8", given,
 			thing, where)
 	}
@@ -54,10 +54,11 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 		strings.Join(words, "\n"))
 }
 
-// A prefix is looked up among the newest someVerdicts, and that of a verdict then among manyVerdicts.
+// An id prefix is looked up among the newest someVerdicts verdicts. If a verdict's prefix matches none of them, the
+// search extends to manyVerdicts.
 const someVerdicts, manyVerdicts = 2000, 30_000
 
-// VerdictID reads the one argument, a verdict's id.
+// VerdictID parses the command's only argument as a verdict's id, or a prefix of one.
 func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 	if err := term.ArgCount(c, 1, 1, "one verdict's id"); err != nil {
 		return treaty.Hash{}, err
@@ -86,7 +87,7 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 	})
 }
 
-// WaitingFor lists the incidents and events that wait for the duty officer.
+// WaitingFor returns the ids of the incidents and events that await the duty officer's review.
 func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
 	var items []node.ReviewItem
 	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
@@ -98,8 +99,8 @@ func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
 	return ids, nil
 }
 
-// IncidentsOf lists the incidents that a node knows by what it lists: those that wait for review and, for a node on
-// this machine, those that its newest verdicts are about.
+// IncidentsOf returns the ids of the incidents that await review and, for a node on this machine, those of its newest
+// verdicts.
 func IncidentsOf(c *ucli.Context, cl *Client) ([]treaty.Hash, error) {
 	ids, err := WaitingFor(c, cl)
 	at := nodedir.RunningIn(c.String("dir"))

@@ -52,8 +52,8 @@ func (c *Client) network(ctx context.Context) (*treaty.Network, error) {
 	return treaty.NewNetwork(a)
 }
 
-// ProveTree returns a verified proof that ties an ordinary checkpoint to the node's latest post-quantum one, which may
-// be the earlier of the two. The Protection is nil if there is a proof.
+// ProveTree returns a verified consistency proof between an ordinary checkpoint and the node's latest post-quantum
+// checkpoint. Either may be the earlier one. The Protection is nil if there is a proof.
 func (c *Client) ProveTree(ctx context.Context, net *treaty.Network, checkpoint []byte) ([]byte, *offline.Protection) {
 	proof, err := c.proveTree(ctx, checkpoint)
 	if err == nil {
@@ -81,19 +81,19 @@ func (c *Client) proveTree(ctx context.Context, checkpoint []byte) ([]byte, erro
 	}
 	hashes, err := tlog.ProveTree(large.N, small.N, torchwood.TileHashReaderWithContext(ctx, large, Tiles{c}))
 	if err != nil {
-		return nil, fmt.Errorf("its tiles: %v", err) // a missing tile is not a missing checkpoint
+		return nil, fmt.Errorf("its tiles: %v", err) // %v, so that a tile's 404 is not taken for a missing checkpoint
 	}
 	return postquantum.FormatTreeProof(uint64(tree.N), hashes, note), nil
 }
 
-// Under returns a client of an accord's log. A machine serves each of its accords below /accords/.
+// Under returns a client of the given accord's log, which a machine serves under /accords/DIGEST.
 func (c *Client) Under(ctx context.Context, accord treaty.Hash) *Client {
 	under := *c
 	under.Base = new(*c.Base)
 	machine, _, _ := strings.Cut(c.Base.Path, "/accords/")
 	under.Base.Path = machine + "/accords/" + accord.String()
 	if _, err := under.File(ctx, archive.CheckpointPath, treaty.MaxCheckpointNote); err != nil {
-		return c // a node of one accord alone, or a saved ledger
+		return c // the node serves only one accord, or c reads a saved ledger
 	}
 	return &under
 }

@@ -20,8 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// loaded holds the saved ledgers that this process has read, by the digest of their checkpoint. One command may make
-// several clients.
+// loaded caches the saved ledgers that this process has read, by the digest of their checkpoint, because one command
+// may create several clients.
 var loaded sync.Map
 
 // savedLedger returns a client that answers from a folder of truceline ledger save, as a node would. It verifies the
@@ -44,10 +44,10 @@ func savedLedger(dir string) (*Client, error) {
 	}, nil
 }
 
-// savedNode answers requests without a network.
+// savedNode is an http.RoundTripper that serves a saved ledger from memory.
 type savedNode struct {
 	handler http.Handler
-	members bool // it has the members' ledger of an accord with a public log
+	members bool // the saved log is the members' ledger, not the accord's public log
 }
 
 func (s *savedNode) RoundTrip(r *http.Request) (*http.Response, error) {

@@ -11,13 +11,13 @@ import (
 	"truceline/treaty"
 )
 
-// TextFlags are where GivenText finds the words.
+// TextFlags returns the flags --text and --text-file, which GivenText reads.
 func TextFlags() []ucli.Flag {
 	return []ucli.Flag{term.Text("text", "", "the `TEXT` of the statement"), term.Text("text-file", "", "read the text from a UTF-8 `FILE`")}
 }
 
-// GivenText is what people say, from a flag or a file. Files of other systems come to the same text: several nations
-// must file the same one.
+// GivenText returns the statement given by --text or --text-file. It normalizes the text, because several nations, on
+// different operating systems, must file identical bytes.
 func GivenText(c *ucli.Context) (string, error) {
 	said, file := c.String("text"), c.String("text-file")
 	if (said == "") == (file == "") {
@@ -36,15 +36,16 @@ func GivenText(c *ucli.Context) (string, error) {
 	return said, nil
 }
 
-// OneText is a text as it is signed: files of other systems come to the same one. Signed text has no control
-// characters other than line feeds, so tabs become spaces and page breaks line feeds.
+// OneText returns s in the form that is signed, whatever its encoding and line endings. Signed text has no
+// control characters other than line feeds, so tabs become spaces, and page breaks become line feeds.
 func OneText(s string) string {
 	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // reads from memory
 	plain := strings.NewReplacer("\r\n", "\n", "\t", " ", "\f", "\n", "\v", "\n")
 	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
 }
 
-// SpeakWords puts words into the ledger in the nation's name.
+// SpeakWords posts body to the node, which signs it in the nation's name and submits it to the ledger. On success it
+// prints done and the record's id.
 func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) error {
 	if err := body.Check(); err != nil {
 		return term.Usagef("%v", err)

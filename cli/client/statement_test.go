@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a party's letter that is refused, or that counts as another text, because of how it was saved.
+// Would catch a party's letter that is rejected, or yields different bytes, because of its encoding or line endings.
 func TestOneText(t *testing.T) {
 	const want = "To all:\n We deny it."
 	for _, saved := range []string{

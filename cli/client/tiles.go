@@ -9,9 +9,11 @@ import (
 	"truceline/treaty"
 )
 
-// Tiles reads a ledger's tiles from a node, each bounded in size; torchwood checks what they say.
+// Tiles is a torchwood.TileReader that fetches a ledger's tiles from a node, with a size limit. torchwood verifies
+// their hashes.
 type Tiles struct{ *Client }
 
+// ReadTiles fetches the given tiles, in order.
 func (t Tiles) ReadTiles(ctx context.Context, want []tlog.Tile) (out [][]byte, err error) {
 	for _, w := range want {
 		b, err := t.ReadEndpoint(ctx, torchwood.TilePath(w))
@@ -23,8 +25,10 @@ func (t Tiles) ReadTiles(ctx context.Context, want []tlog.Tile) (out [][]byte, e
 	return out, nil
 }
 
+// ReadEndpoint fetches the file at path, up to the size of a full entry bundle.
 func (t Tiles) ReadEndpoint(ctx context.Context, path string) ([]byte, error) {
 	return t.GetWithRetry(ctx, "/"+path, torchwood.TileWidth*(treaty.MaxRecord+2))
 }
 
+// SaveTiles does nothing: tiles are not cached.
 func (t Tiles) SaveTiles([]tlog.Tile, [][]byte) {}

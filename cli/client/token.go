@@ -8,7 +8,7 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// tokenVariable names the file with an officer's own token.
+// tokenVariable is the environment variable that names the file with an officer's own token.
 const tokenVariable = "TRUCELINE_TOKEN_FILE"
 
 func readToken(file string) (string, error) {

@@ -12,7 +12,8 @@ import (
 	"truceline/node/observe/view"
 )
 
-// FilterFlags choose verdicts, as the parameters of /v1/verdicts do. --from is the node, so the first time is --since.
+// FilterFlags returns flags that mirror the query parameters of /v1/verdicts. The parameter "from" becomes --since,
+// because --from names the node.
 func FilterFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("party", "", "only breaches by this party (`CODE`)"),
@@ -27,7 +28,7 @@ func FilterFlags() []ucli.Flag {
 	}
 }
 
-// Filter is what the flags choose, also as the node reads it.
+// Filter is a verdict filter, both parsed and as the query to send to the node.
 type Filter struct {
 	view.Filter
 	Query url.Values
@@ -55,8 +56,8 @@ func FilterIn(c *ucli.Context) (f Filter, err error) {
 	return f, nil
 }
 
-// NewestVerdicts asks the node for up to limit of those chosen, page by page. What it answers is filtered here too: a
-// node of the first release passes over filters.
+// NewestVerdicts fetches up to limit verdicts that match chosen, newest first, page by page. It applies the filter to
+// the responses too, because a node of the first release ignores filters.
 func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*view.VerdictList, error) {
 	all := &view.VerdictList{Verdicts: []view.Verdict{}}
 	bar := term.NewDisplay(c.App.ErrWriter)
@@ -75,7 +76,7 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*vie
 		if err := cl.Read(c.Context, next, &got); err != nil {
 			return nil, err
 		}
-		// Each page must be older than the one before, or a lying node could keep us here for ever.
+		// Each page must be older than the one before, or a lying node could make this loop endless.
 		if read > 0 && len(got.Verdicts) > 0 && got.Verdicts[0].Index >= oldest {
 			return nil, term.Unreachable(fmt.Errorf("the node's pages are not in descending time order: " +
 				"ask another node"))

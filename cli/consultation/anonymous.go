@@ -9,10 +9,11 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// An age header for an Ed25519 key carries a tag of that key, and the governments' keys are public. So the header would
-// tell who was told. The tag takes no part in the encryption: it is blanked here, and a reader tries every stanza.
+// In an age header, the stanza for an Ed25519 recipient carries a tag of that key. The governments' keys are public, so
+// the tags would reveal the recipients. A tag plays no part in the encryption, so the writer blanks it and the reader
+// tries every stanza.
 
-// blankTag stands in place of a key's tag.
+// blankTag replaces the key's tag in a stanza.
 const blankTag = "AAAAAA"
 
 func recipientOf(key ed25519.PublicKey) (*agessh.Ed25519Recipient, error) {
@@ -34,8 +35,8 @@ func (r untagged) Wrap(fileKey []byte) ([]*age.Stanza, error) {
 	return stanzas, err
 }
 
-// anonymous returns recipients that reveal neither who they are nor how many: they are filled up to a fixed number with
-// keys that nobody holds, and shuffled.
+// anonymous returns a recipient list that hides both the identity and the number of the real recipients. It pads them
+// to number with random decoy keys, and shuffles them.
 func anonymous(told []age.Recipient, number int) ([]age.Recipient, error) {
 	var out []age.Recipient
 	for _, r := range told {
@@ -56,7 +57,7 @@ func anonymous(told []age.Recipient, number int) ([]age.Recipient, error) {
 	return out, nil
 }
 
-// anyStanza is an identity that opens a stanza for its key, with or without the tag.
+// anyStanza is an age identity that tries its key on every stanza, ignoring the tags.
 type anyStanza struct{ key ed25519.PrivateKey }
 
 func (a anyStanza) Unwrap(stanzas []*age.Stanza) ([]byte, error) {

@@ -23,8 +23,8 @@ import (
 	"truceline/treaty"
 )
 
-// answersFile is the file beside a government's keys that remembers its answers, a line each: number, time,
-// consultation, stance. The numbers must rise for ever, or an answer has no effect.
+// answersFile is the log of a government's answers, in its key folder. Each line has a number, time, consultation and
+// stance. An answer has no effect unless its number is higher than all earlier ones.
 const answersFile = "answers"
 
 const (
@@ -49,7 +49,7 @@ func consultationAnswer(c *ucli.Context) error {
 		return term.Usagef("--mandate: %v", err)
 	}
 	if c.String("until") != "" {
-		if a.Until, err = lastMoment(c.String("until")); err != nil {
+		if a.Until, err = parseUntil(c.String("until")); err != nil {
 			return err
 		}
 		if a.Until <= a.Time {
@@ -71,12 +71,12 @@ func consultationAnswer(c *ucli.Context) error {
 	if a.Consultation, err = consultationNamed(c, net); err != nil {
 		return err
 	}
-	told, to, err := confidentialOf(c, net)
+	confidential, to, err := confidentialOf(c, net)
 	if err != nil {
 		return err
 	}
-	if told != nil {
-		a.Confidential = told.Digest()
+	if confidential != nil {
+		a.Confidential = confidential.Digest()
 	}
 	out := c.String("out")
 	secret := out + ".age"
@@ -90,9 +90,9 @@ func consultationAnswer(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	answered := map[string]any{"file": out, "nation": nation, "answer": a}
-	if told != nil { // first: the answer names it
-		told.Answer = raw
-		encrypted, err := encrypt(told, to)
+	if confidential != nil { // written before the answer, which contains its digest
+		confidential.Answer = raw
+		encrypted, err := encrypt(confidential, to)
 		if err == nil {
 			err = term.WriteNew(c, secret, encrypted, 0o644)
 		}
@@ -109,7 +109,7 @@ func consultationAnswer(c *ucli.Context) error {
 	}
 	term.Printf(c, "%s: %s, mandate %s, number %d, about consultation %s\n%s\n", nation, a.Stance, a.Mandate, a.Number,
 		a.Consultation, out)
-	if told != nil {
+	if confidential != nil {
 		term.Printf(c, "%s: the confidential measures, for %s\n", secret, c.String("to"))
 	}
 	term.Note(c, "Carry the file to the machine of any nation's node: truceline consultation file %s --dir NODE\n",
@@ -117,8 +117,8 @@ func consultationAnswer(c *ucli.Context) error {
 	return nil
 }
 
-// lastMoment reads a day, all of which counts, or a time.
-func lastMoment(s string) (treaty.Time, error) {
+// parseUntil parses --until as an RFC 3339 time, or as a date, which stands for the last second of that day.
+func parseUntil(s string) (treaty.Time, error) {
 	if day, err := time.Parse(time.DateOnly, s); err == nil {
 		return treaty.TimeOf(day.Add(24*time.Hour - time.Second)), nil
 	}
@@ -129,7 +129,7 @@ func lastMoment(s string) (treaty.Time, error) {
 	return treaty.TimeOf(t), nil
 }
 
-// fileHash is the SHA-256 of a file of any size.
+// fileHash returns the SHA-256 of a file of any size. An empty file is an error.
 func fileHash(path string) (treaty.Hash, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -144,8 +144,8 @@ func fileHash(path string) (treaty.Hash, error) {
 	return treaty.Hash(h.Sum(nil)), term.BadInput(err)
 }
 
-// signAnswer numbers and signs an answer, after those that the folder remembers and one given. The number is on the
-// disk before the signature leaves: it is never used twice.
+// signAnswer numbers and signs an answer. The number is higher than after and than the last in dir's answersFile. It is
+// synced to disk before the signature is returned, so that no number is used twice.
 func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.Answer) (treaty.Nation, []byte, error) {
 	nation, key, err := keys.GovernmentSigner(dir, agent, net)
 	if err != nil {
@@ -171,7 +171,7 @@ func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.
 	} else {
 		lines = nil
 	}
-	a.Number = max(last, min(after, 1<<62)) + 1 // more than any number may be is refused with the rest
+	a.Number = max(last, min(after, 1<<62)) + 1 // the cap prevents overflow; SignAnswer rejects such a number
 	a.Number = max(a.Number, uint64(max(0, a.Time.Std().Unix())))
 	raw, err := treaty.SignAnswer(net, nation, key, a)
 	if err != nil {

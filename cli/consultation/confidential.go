@@ -21,7 +21,8 @@ import (
 // maxEncrypted bounds a file of confidential measures: its content, and a header of 1.6 kB for each government.
 const maxEncrypted = treaty.MaxConfidential + 128<<10
 
-// confidentialOf reads the measures that only some governments are told, and who these are; nil: there are none.
+// confidentialOf returns the measures in the file --confidential, and the age recipients of the governments in --to. It
+// returns nil if those flags are not set.
 func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential, []age.Recipient, error) {
 	file, to := c.String("confidential"), strings.FieldsFunc(c.String("to"), func(r rune) bool {
 		return r == ',' || r == ' '
@@ -78,7 +79,7 @@ func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) 
 	return net.Accord.Members[i], nil
 }
 
-// recipients are a government's keys, either of which opens what is encrypted to it.
+// recipients returns age recipients for a government's main and spare keys, either of which can decrypt.
 func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
 	m, err := memberOf(net, nation)
 	if err != nil {
@@ -100,7 +101,7 @@ func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient,
 	return out, nil
 }
 
-// encrypt writes what only these keys open.
+// encrypt encodes the confidential measures and encrypts them to the given recipients.
 func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
 	var out bytes.Buffer
 	w, err := age.Encrypt(&out, to...)
@@ -108,7 +109,7 @@ func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
 		return nil, err
 	}
 	_, err = w.Write(treaty.Encode(told))
-	err = errors.Join(err, w.Close()) // which writes the rest
+	err = errors.Join(err, w.Close()) // Close flushes the last chunk
 	return out.Bytes(), err
 }
 

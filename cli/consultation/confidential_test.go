@@ -14,7 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch measures that somebody else can read, that their readers cannot, or that are not those of the answer.
+// Would catch confidential measures that a non-recipient can decrypt, that a recipient cannot, or that do not belong to
+// the signed answer.
 func TestConfidentialMeasures(t *testing.T) {
 	f := treatytest.NewWith(4, treatytest.ConsultingNewest)
 	dir := t.TempDir()

@@ -19,7 +19,7 @@ import (
 	"truceline/treaty"
 )
 
-// Command is truceline consultation.
+// Command returns the command `truceline consultation`.
 func Command() *ucli.Command {
 	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	operator := []ucli.Flag{
@@ -99,7 +99,7 @@ func Command() *ucli.Command {
 	}
 }
 
-// listConsultations reads one page.
+// listConsultations fetches one page of the consultations that match the query q.
 func listConsultations(c *ucli.Context, cl *client.Client, q url.Values) (page view.ConsultationList, err error) {
 	err = cl.Read(c.Context, "/v1/consultations?"+q.Encode(), &page)
 	return page, err
@@ -151,7 +151,7 @@ func consultationList(c *ucli.Context) error {
 	return nil
 }
 
-// readConsultation asks a node for the consultation that the one argument names.
+// readConsultation fetches the consultation whose id, or id prefix, is the command's only argument.
 func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, err error) {
 	if err := term.ArgCount(c, 1, 1, "one consultation's id"); err != nil {
 		return v, err

@@ -91,12 +91,13 @@ type collector struct {
 	tiles  *torchwood.Client
 	note   []byte
 	net    *treaty.Network
-	views  map[treaty.Hash]view.Verdict // of the breaches fetched so far
+	views  map[treaty.Hash]view.Verdict // the breaches fetched so far, by id
 
-	inquiries map[treaty.Hash]bool // behind the verdicts fetched so far
+	inquiries map[treaty.Hash]bool // the inquiries that produced the verdicts fetched so far
 }
 
-// collect fetches a consultation and the one that it continues. Without a policy it takes the node's.
+// collect fetches a consultation, and the one under the previous accord that it continues. If policy is nil, it uses
+// the node's.
 func collect(
 	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte,
 ) (d *offline.Dossier, err error) {
@@ -110,7 +111,7 @@ func collect(
 	if err != nil {
 		return nil, err
 	}
-	// In this order the events reach beyond the last count, and the checkpoint covers both.
+	// Fetch the hourly counts, then the events, then the checkpoint, so that each covers everything fetched before it.
 	counts, err := k.counts(func(last treaty.Time) treaty.Time {
 		return min(v.OpenedAt-1, offline.InquiriesSince(k.net.Accord, last))
 	})
@@ -140,7 +141,7 @@ func collect(
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
 	records := map[treaty.Hash]bool{}
-	if !k.net.Accord.Policy.RoundsBind() { // else an entry tells of each
+	if !k.net.Accord.Policy.RoundsBind() { // otherwise the entries below name every answer
 		for _, a := range append(v.Answers, v.Said...) {
 			records[a.Record] = true
 		}
@@ -214,12 +215,12 @@ func (k *collector) readAccord() ([]byte, error) {
 	return file, nil
 }
 
-// collectPredecessor fetches the consultation that v continues. It returns nil if the machine does not have the
-// previous accord's ledger, as that of a nation which has just joined.
+// collectPredecessor fetches the consultation that v continues. It returns nil if the node does not have the previous
+// accord's ledger, for example because its nation has just joined.
 func collectPredecessor(
 	c *ucli.Context, next *client.Client, v *view.Consultation, terms *treaty.Accord,
 ) (*offline.Dossier, error) {
-	// The address may name an accord already.
+	// Strip any /accords/DIGEST suffix from the address.
 	machine, _, _ := strings.Cut(next.Base.String(), "/accords/")
 	cl, err := client.New(machine + "/accords/" + terms.Follows.String())
 	if err != nil {
@@ -239,7 +240,7 @@ func collectPredecessor(
 	return nil, nil
 }
 
-// refused reports whether a node has answered that it cannot serve a request.
+// refused reports whether err is an HTTP 404 or 400 from a node.
 func refused(err error) bool {
 	s, ok := errors.AsType[*client.Status](err)
 	return ok && (s.Code() == http.StatusNotFound || s.Code() == http.StatusBadRequest)
@@ -256,7 +257,7 @@ func (k *collector) events(id treaty.Hash) (indexes []uint64, err error) {
 		for _, e := range page.Events {
 			older = append(older, e.Index)
 		}
-		// Each page must be older than the one before, or a lying node could keep us here for ever.
+		// Each page must be older than the one before, or a lying node could make this loop endless.
 		if len(older) == 0 || len(indexes) > 0 && slices.Max(older) >= indexes[0] {
 			return nil, term.Unreachable(errors.New("the node's pages are not in descending time order: " +
 				"ask another node"))
@@ -274,7 +275,7 @@ func (k *collector) entry(index uint64) (p offline.Proven, err error) {
 	return offline.Proven{Entry: entry, Proof: treaty.FormatProof(index, proof, k.note)}, nil
 }
 
-// record fetches an entry that is known by its id alone: the node's own proof says where it lies.
+// record fetches an entry by its id. It takes the entry's ledger index from the node's inclusion proof.
 func (k *collector) record(collection string, id treaty.Hash) (p offline.Proven, err error) {
 	proof, err := k.cl.GetWithRetry(k.c.Context, "/v1/"+collection+"/"+id.String()+"/proof", treaty.MaxProof)
 	if err != nil {
@@ -290,8 +291,8 @@ func (k *collector) record(collection string, id treaty.Hash) (p offline.Proven,
 	return p, err
 }
 
-// breaches are the verdicts that met a trigger: those of its clauses that stood before the entry at a ledger index.
-// Whether they are all, and no others, offline.VerifyConsultation says.
+// breaches fetches the verdicts that met the trigger of told, whose ledger index is before: the breaches of the
+// trigger's clauses that stood at that index. offline.VerifyConsultation later checks that the set is exact.
 func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []offline.Proven, err error) {
 	g := told.Grounds
 	i := slices.IndexFunc(k.net.Accord.Triggers, func(t treaty.Trigger) bool { return t.ID == g.Trigger })
@@ -301,7 +302,7 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 	var verdicts standing.Set
 	views := map[treaty.Hash]view.Verdict{}
 	err = k.eachVerdict(before, func(v view.Verdict) bool {
-		if v.Verdict.LedgerTime < g.From { // whatever was judged before then is about earlier acts
+		if v.Verdict.LedgerTime < g.From { // older verdicts are about acts before the trigger's period
 			return false
 		}
 		verdicts.Add(v.ID, v.Verdict)

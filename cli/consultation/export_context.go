@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// noteInquiry remembers the inquiry behind a verdict, if there is one.
+// noteInquiry records the inquiry that produced v, if any, so that decidedInquiries fetches it.
 func (k *collector) noteInquiry(v *treaty.Verdict) {
 	if !v.Inquiry.IsZero() && !v.Withdrawn {
 		k.inquiries[v.Inquiry] = true

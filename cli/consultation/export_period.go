@@ -61,8 +61,8 @@ func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint6
 	return p, err
 }
 
-// verdictEntry encodes a listed verdict again, which saves a request for each. It fetches the entry only if the list
-// has lost a detail.
+// verdictEntry returns the ledger entry of a listed verdict. To save a request it re-encodes the verdict, and fetches
+// the entry only if the result does not hash to the verdict's id.
 func (k *collector) verdictEntry(v *view.Verdict) ([]byte, error) {
 	if entry := k.net.VerdictEntry(v.Verdict); treaty.HashOf(entry) == v.ID {
 		return entry, nil
@@ -71,7 +71,8 @@ func (k *collector) verdictEntry(v *view.Verdict) ([]byte, error) {
 	return p.Entry, err
 }
 
-// periodStart fetches an hourly count from before the period of the consultation with a first entry, if there is one.
+// periodStart fetches an hourly count from before a consultation's period, or returns nil if there is none. entry is
+// the consultation's first entry.
 func (k *collector) periodStart(entry []byte) (count *offline.Proven, index uint64, err error) {
 	first, _, _, err := treaty.PeekConsultation(entry)
 	if err != nil {
@@ -86,7 +87,7 @@ func (k *collector) periodStart(entry []byte) (count *offline.Proven, index uint
 	return &since, counts.From.Index, err
 }
 
-// filings fetches the records of f+1 nations for each of some replies, and for those in open inquiries.
+// filings fetches the records by which f+1 nations filed each of the given replies, and each reply in an open inquiry.
 func (k *collector) filings(replies []view.Reply) (records []offline.Proven, err error) {
 	if k.net.Accord.Inquiries != nil {
 		var open view.InquiryList

@@ -16,13 +16,14 @@ import (
 	"truceline/treaty"
 )
 
-// This file fetches the evidence of a consultation's present state: that no entry is missing, and what has become of
-// its breaches.
+// This file fetches the evidence for a consultation's current state: the proof that no entry is missing, and any later
+// verdicts that withdraw or supersede its breaches.
 
-// counts fetches the last hourly count, one from no later than since returns for that count's time, and the entries
-// between them. It returns nil if the node cannot serve them, as under rules 0.
+// counts fetches two hourly counts and the entries between them: the last count, with time t, and one from no later
+// than since(t). It returns nil if the node cannot serve them, as under rules 0.
 func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Complete, error) {
-	// The node measures the span from its last count, whose time only its answer tells.
+	// The node measures the span back from its last count, whose time is known only from a response. So ask for one
+	// hour first, and widen the span as needed.
 	for hours, tries := int64(1), 0; tries < 4; tries++ {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(view.Complete)
 		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
@@ -51,7 +52,8 @@ func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Comp
 	return nil, term.Unreachable(errors.New("the node does not show the ledger's hourly counts: ask another node"))
 }
 
-// completeness proves the counts under the collector's checkpoint, and fetches all entries after the last count.
+// completeness fetches inclusion proofs of the hourly counts under the collector's checkpoint, and all entries after
+// the last count.
 func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness, err error) {
 	p = &offline.Completeness{Between: counts.Others}
 	if counts.From != nil {
@@ -78,8 +80,8 @@ func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness
 	return p, nil
 }
 
-// withRecent adds the entries of a consultation that became FINAL after the node listed events. after are the ledger's
-// entries that follow the index count.
+// withRecent appends to events the indexes of consultation id's entries that became FINAL after the node listed events.
+// after holds the ledger's entries from index count+1 on.
 func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) []uint64 {
 	for i, e := range after {
 		index := count + 1 + uint64(i)
@@ -93,8 +95,8 @@ func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) [
 	return events
 }
 
-// statusAndHarm fetches the withdrawn verdicts that met no trigger, the other verdicts on the events of all breaches,
-// and the remarks on their harm.
+// statusAndHarm fetches the verdicts that determine the breaches' current status (withdrawn verdicts that met no
+// trigger, and other verdicts on the same events), and the nations' remarks on the harm done.
 func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offline.Proven, err error) {
 	queue := slices.SortedFunc(maps.Keys(k.views), treaty.CompareHash)
 	fetch := func(ids []treaty.Hash) error {
@@ -131,7 +133,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 		v := k.views[queue[0]]
 		others := []treaty.Hash{v.SupersededBy}
 		if later := v.Later(); later != nil {
-			others = nil // this accord's checkpoint cannot prove it
+			others = nil // this accord's checkpoint cannot prove a later accord's verdict
 			term.Note(k.c, "The node says that the later accord %s has superseded verdict %s.\n",
 				later.Accord.Short(), v.ID.Short())
 		}
@@ -152,8 +154,8 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 	return related, harm, nil
 }
 
-// inThisAccord replaces the id of each withdrawn verdict of an earlier accord by that of its successor in this one.
-// It omits the verdict if the node lacks that accord's ledger.
+// inThisAccord replaces the id of each withdrawn verdict of an earlier accord with the id of the verdict that
+// supersedes it in this accord. It omits the verdict if the node lacks the earlier accord's ledger.
 func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, err error) {
 	if k.net.Accord.Follows.IsZero() {
 		return withdrawn, nil
@@ -206,7 +208,7 @@ func (k *collector) harmAndReplies(incident treaty.Hash) (out []offline.Proven, 
 // covers reports whether a ledger index is under the collector's checkpoint.
 func (k *collector) covers(index uint64) bool { return index < uint64(k.ledger.Tree.N) }
 
-// read reads a JSON answer, and retries after HTTP 429.
+// read fetches path and decodes the JSON response into v. It retries after HTTP 429.
 func (k *collector) read(path string, v any) error {
 	b, err := k.cl.GetWithRetry(k.c.Context, path, client.MaxAnswer)
 	if err != nil {

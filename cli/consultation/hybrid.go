@@ -17,9 +17,9 @@ import (
 	"truceline/treaty"
 )
 
-// hybridRecipients returns the post-quantum keys of governments, from their recipient files in dir. All must have one:
-// a single Ed25519 recipient would open the file to a quantum computer. Hybrid stanzas do not name their keys, and
-// keys that nobody holds hide their number.
+// hybridRecipients returns the post-quantum recipients of the given governments, from their files in dir. Every
+// government must have one, because a single Ed25519 recipient would expose the file to a quantum computer. Hybrid
+// stanzas do not identify their keys, and decoy keys hide the number of recipients.
 func hybridRecipients(dir string, net *treaty.Network, nations []string) (to []age.Recipient, err error) {
 	seen := map[treaty.Nation]bool{}
 	for _, code := range nations {
@@ -56,7 +56,8 @@ func hybridRecipients(dir string, net *treaty.Network, nations []string) (to []a
 	return to, nil
 }
 
-// identityFor returns the key of a government's folder that is of the kind that a file was encrypted to.
+// identityFor returns the identity that can decrypt file: the hybrid key in dir if the file has post-quantum stanzas,
+// or else the government's Ed25519 key.
 func identityFor(file []byte, dir string, government *treaty.KeyFile) (age.Identity, error) {
 	if !bytes.Contains(file, []byte("\n-> mlkem768x25519 ")) {
 		return anyStanza{government.Private}, nil

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a file that an Ed25519 key opens, that shows how many may read it, or that is encrypted to a key which
-// the named government has not signed.
+// Would catch a file that an Ed25519 key can decrypt, that reveals the number of recipients, or that is encrypted to a
+// key that the named government has not signed.
 func TestHybridRecipients(t *testing.T) {
 	f := treatytest.NewWith(treaty.MaxNations, treatytest.ConsultingNewest)
 	t.Chdir(t.TempDir())

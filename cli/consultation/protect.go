@@ -32,7 +32,7 @@ func consultationProtect(c *ucli.Context) error {
 		return err
 	}
 	for part := d; part != nil; part = part.Before {
-		part.PostQuantum = nil // it may be damaged
+		part.PostQuantum = nil // discard any existing proof, which may be damaged
 	}
 	proven, err := offline.VerifyConsultation(d)
 	if err != nil {

@@ -12,8 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// consultationNamed returns the id that the argument names, and tells the signer what the answer is about. An exported
-// folder must verify under net, so that nobody answers another question than the one on its page.
+// consultationNamed returns the consultation id that the argument gives, directly or as an exported folder. For a
+// folder it prints the question to the signer. The folder must verify under net, so that a government cannot be tricked
+// into answering a different question from the one on the folder's page.
 func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error) {
 	arg := c.Args().First()
 	if info, err := os.Stat(arg); err != nil || !info.IsDir() {

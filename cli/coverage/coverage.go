@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// Command is truceline coverage.
+// Command returns the command `truceline coverage`.
 func Command() *ucli.Command {
 	policy := term.Text("policy", "", "the founding document (`FILE`) of the network")
 	return &ucli.Command{
@@ -55,8 +55,8 @@ func export(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	told := net == nil // the accord is the node's word
-	if told {
+	trustsNode := net == nil // without --policy, the node is trusted to name the accord
+	if trustsNode {
 		b, err := cl.Get(c.Context, "/v1/founding", treaty.MaxFounding)
 		if err != nil {
 			return err
@@ -97,7 +97,7 @@ func export(c *ucli.Context) error {
 	}
 	term.Printf(c, "%s\n", term.Printable(name))
 	verify.ShowCoverage(c, done)
-	if told {
+	if trustsNode {
 		term.Note(c, "This result is valid only if the node named the true accord. To check it offline:\n"+
 			"truceline coverage verify %s --policy founding.cbor, with a founding document that you trust\n",
 			term.Printable(name))

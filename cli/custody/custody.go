@@ -19,33 +19,33 @@ import (
 	"truceline/treaty"
 )
 
-// MaxCustodians bounds the custodians of one set; MaxShare the file of one.
+// MaxCustodians is the maximum number of shares in a set, and MaxShare the maximum size of a share's file in bytes.
 const (
 	MaxCustodians = 32
 	MaxShare      = 4 << 10
 )
 
-// field has room for a key's 256 bits in one number.
+// field is the group whose scalar field holds the secrets. Its 384 bits fit a 256-bit key in one scalar.
 var field = group.P384
 
-// Share is what one custodian holds: a part of each key, which says nothing about it.
+// Share is one custodian's file: a Shamir share of each key. Fewer than Need shares reveal nothing about the keys.
 type Share struct {
 	Nation treaty.Nation `yaml:"nation"`
-	Set    string        `yaml:"set"` // all shares that were made together
+	Set    string        `yaml:"set"` // random id common to the shares of one split
 	Number int           `yaml:"number"`
 	Of     int           `yaml:"of"`
 	Need   int           `yaml:"need"`
 	Keys   []Part        `yaml:"keys"`
-	// Secrets are absent from the shares of version 1.1 and earlier.
+	// Secrets holds the shares of post-quantum keys. Files of version 1.1 and earlier have none.
 	Secrets []SecretPart `yaml:"post_quantum,omitempty"`
 }
 
 // Part is a custodian's part of one key.
 type Part struct {
 	Role   treaty.KeyRole `yaml:"role"`
-	Public string         `yaml:"public"` // hex, as are the following
+	Public string         `yaml:"public"` // Public, Part and Check are in hex
 	Part   string         `yaml:"part"`
-	Check  string         `yaml:"check"` // the first bytes of the part's digest: a slip of the pen shows at once
+	Check  string         `yaml:"check"` // checksum of Part, which detects typing errors
 }
 
 func check(part []byte) string {
@@ -53,7 +53,7 @@ func check(part []byte) string {
 	return hex.EncodeToString(h[:4])
 }
 
-// Split makes one share for each of n custodians, of whom any `need` restore the keys.
+// Split returns one share for each of n custodians. Any need of the shares restore the keys.
 func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, error) {
 	if need < 2 || n < need || n > MaxCustodians {
 		return nil, fmt.Errorf("%d of %d custodians: the threshold must be at least 2, "+
@@ -64,7 +64,7 @@ func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, erro
 		return nil, errors.New("there are no Ed25519 keys to split")
 	}
 	set := make([]byte, 8)
-	_, _ = rand.Read(set) // it never fails
+	_, _ = rand.Read(set) // crypto/rand never fails
 	shares := make([]Share, n)
 	for i := range shares {
 		shares[i] = Share{Nation: keys[0].Nation, Set: hex.EncodeToString(set), Number: i + 1, Of: n, Need: need}
@@ -89,7 +89,7 @@ func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, erro
 	return shares, nil
 }
 
-// split returns n parts of a big-endian number.
+// split returns n Shamir shares of a big-endian number, of which need restore it.
 func split(number []byte, need, n int) (parts [][]byte, err error) {
 	secret := field.NewScalar().SetBigInt(new(big.Int).SetBytes(number))
 	for _, s := range secretsharing.New(rand.Reader, uint(need-1), secret).Share(uint(n)) {
@@ -125,11 +125,11 @@ func join(shares []*Share, partOf func(*Share) string) ([]byte, error) {
 
 const title = "# Truceline: a part of a nation's private keys. Keep it secret, and apart from the others.\n"
 
-// Encode is the custodian's file, which may be printed and typed in again.
+// Encode returns the custodian's file. It is text, so that it can be printed and typed in again.
 func (s *Share) Encode() []byte {
 	b, err := yaml.Marshal(s)
 	if err != nil {
-		panic(err) // strings and numbers
+		panic(err) // unreachable: a Share has only strings and numbers
 	}
 	return append([]byte(title), b...)
 }
@@ -185,7 +185,7 @@ func distinct(shares []*Share) ([]*Share, error) {
 	return own, nil
 }
 
-// Join restores the keys from shares of one set. The error says which are missing or do not fit.
+// Join restores the keys from shares of one set. It fails if there are too few shares, or if they do not match.
 func Join(shares []*Share) ([]treaty.KeyFile, error) {
 	own, err := distinct(shares)
 	if err != nil {

@@ -32,7 +32,8 @@ func TestAnyOfThem(t *testing.T) {
 	for range 10 {
 		var some []*Share
 		for _, i := range rand.Perm(5)[:3] {
-			s, err := Parse(bytes.ReplaceAll(shares[i].Encode(), []byte("\n"), []byte("\r\n"))) // typed in on Windows
+			// as if retyped on Windows
+			s, err := Parse(bytes.ReplaceAll(shares[i].Encode(), []byte("\n"), []byte("\r\n")))
 			if err != nil {
 				t.Fatal(err)
 			}

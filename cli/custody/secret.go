@@ -8,13 +8,13 @@ import (
 	"truceline/treaty"
 )
 
-// Secret is a private key of another kind than Ed25519, under the name of its file.
+// Secret is a private key that is not Ed25519, such as a post-quantum key. Name is the name of its file.
 type Secret struct {
 	Name  string
 	Bytes []byte
 }
 
-// SecretPart is a custodian's part of one piece of a Secret. The pieces of a secret follow each other.
+// SecretPart is a custodian's share of one piece of a Secret. A share lists the pieces of each secret consecutively.
 type SecretPart struct {
 	Name   string `yaml:"name"`
 	Digest string `yaml:"digest"` // of the whole secret, to recognise a wrong share
@@ -22,7 +22,8 @@ type SecretPart struct {
 	Check  string `yaml:"check"`
 }
 
-// pieceSize leaves room in a number of the field for a leading 1, which preserves the piece's length.
+// pieceSize is the maximum size of a piece in bytes. It leaves room in a scalar for a leading 1 byte, which preserves
+// the piece's leading zeros.
 const pieceSize = 46
 
 func (s Secret) digest() string {
@@ -45,7 +46,7 @@ func (s Secret) split(shares []Share) error {
 	return nil
 }
 
-// JoinSecrets is like Join, for the secrets.
+// JoinSecrets is like Join, but restores the keys that are not Ed25519.
 func JoinSecrets(shares []*Share) (secrets []Secret, err error) {
 	own, err := distinct(shares)
 	if err != nil {

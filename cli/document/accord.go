@@ -36,7 +36,8 @@ func ReadAccord(file string) (*treaty.Accord, *treaty.Founding, error) {
 	return a, nil, nil
 }
 
-// ReadNetwork reads a founding document, whose signatures must hold, or an accord file, which the reader vouches for.
+// ReadNetwork reads a founding document and verifies its signatures. It also accepts an unsigned accord file, which the
+// user must then trust.
 func ReadNetwork(file string) (*treaty.Network, error) {
 	a, f, err := ReadAccord(file)
 	if err != nil {
@@ -54,10 +55,11 @@ func ReadNetwork(file string) (*treaty.Network, error) {
 	return net, nil
 }
 
-// isFounding distinguishes a founding document, which begins as a CBOR map, from YAML, which is UTF-8 and cannot.
+// isFounding reports whether b may be a founding document. The first byte of a CBOR map cannot begin UTF-8 text such as
+// YAML.
 func isFounding(b []byte) bool { return len(b) > 0 && b[0]&0xc0 == 0x80 }
 
-// IsAccordText distinguishes an accord's YAML from a damaged founding document.
+// IsAccordText reports whether b may be an accord's YAML, as opposed to a founding document, damaged or not.
 func IsAccordText(b []byte) bool { return !isFounding(b) && utf8.Valid(b) }
 
 // Includes returns a reader for the files that an accord file names. They must be in its folder or below.
@@ -72,7 +74,7 @@ func Includes(accord string) func(string) ([]byte, error) {
 
 // FoundingIn verifies a founding document and returns its network. It returns nil for any other kind of file.
 func FoundingIn(file string, b []byte) (*treaty.Network, error) {
-	if len(b) == 0 || b[0]>>5 != 5 { // of the files that observers hold, only links are also CBOR maps
+	if len(b) == 0 || b[0]>>5 != 5 { // not a CBOR map, which only founding documents and links are
 		return nil, nil
 	}
 	net, err := treaty.VerifyFounding(b)

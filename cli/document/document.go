@@ -14,10 +14,10 @@ import (
 	"truceline/treaty"
 )
 
-// Kind is what a file is, in words.
+// Kind is a file type, described for error messages.
 type Kind string
 
-// The kinds that commands want.
+// The kinds of file that commands expect.
 const (
 	Founding   Kind = "a founding document"
 	Draft      Kind = "an accord's draft (YAML)"
@@ -31,8 +31,8 @@ const (
 	Link       Kind = "a link between accords"
 )
 
-// from is how people come by a file of a kind.
-var from = map[Kind]string{
+// howToObtain maps a kind of file to advice on where to get one.
+var howToObtain = map[Kind]string{
 	Founding:   "truceline accord merge makes one, and every node shows its own at /v1/founding",
 	Draft:      "truceline accord draft makes one",
 	Card:       "truceline accord card makes one",
@@ -43,15 +43,15 @@ var from = map[Kind]string{
 	Policy:     "truceline accord policy makes it of the founding document",
 }
 
-// typed are documents that name their content type near their beginning.
-var typed = map[treaty.ContentType]Kind{
+// kindByContentType maps the content types that appear near the start of a document to their kinds.
+var kindByContentType = map[treaty.ContentType]Kind{
 	treaty.TypeAccord: Signature, treaty.TypeVerdict: Verdict,
 	treaty.TypeHandover: "a government's handover", treaty.TypeAnswer: "a government's answer",
 	treaty.TypeConsultation: "a consultation's ledger entry", treaty.TypeMisbehaviour: "a proof of misbehaviour",
 }
 
-// begins are how other files begin.
-var begins = []struct {
+// kindByPrefix lists the kinds of file that are recognized by their first bytes.
+var kindByPrefix = []struct {
 	with string
 	kind Kind
 }{
@@ -67,7 +67,7 @@ var begins = []struct {
 	{"{", "JSON"},
 }
 
-// Of is the kind of a file; "" if nothing tells it.
+// Of guesses the kind of a file from its content. It returns "" if it does not recognize the file.
 func Of(b []byte) Kind {
 	if len(bytes.TrimSpace(b)) == 0 {
 		return "an empty file"
@@ -81,17 +81,17 @@ func Of(b []byte) Kind {
 		}
 		return ""
 	}
-	for t, k := range typed {
+	for t, k := range kindByContentType {
 		if bytes.Contains(b[:min(len(b), 128)], []byte(t)) {
 			return k
 		}
 	}
-	for _, f := range begins {
+	for _, f := range kindByPrefix {
 		if bytes.HasPrefix(bytes.TrimSpace(b), []byte(f.with)) {
 			return f.kind
 		}
 	}
-	has := func(keys ...string) bool { // lines that begin so
+	has := func(keys ...string) bool { // reports whether each key begins some line
 		for _, k := range keys {
 			if !bytes.HasPrefix(b, []byte(k)) && !bytes.Contains(b, []byte("\n"+k)) {
 				return false
@@ -121,10 +121,11 @@ func isText(b []byte) bool {
 		!bytes.ContainsFunc(b, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
 }
 
-// Wrong says that a file is something else than a command wants; nil if it is not, or if nothing tells what it is.
+// Wrong returns a usage error if the file is recognizably not of a wanted kind. It returns nil if the kind is wanted or
+// unknown.
 func Wrong(name string, b []byte, want ...Kind) error {
 	is := Of(b)
-	if is == "" && want[0] == Founding && isText(b) { // a draft or a card that is damaged still is one
+	if is == "" && want[0] == Founding && isText(b) { // only a founding document cannot be text
 		is = "some other text"
 	}
 	if is == "" || slices.Contains(want, is) {
@@ -135,13 +136,14 @@ func Wrong(name string, b []byte, want ...Kind) error {
 		kinds = append(kinds, strings.TrimSuffix(string(k), " (YAML)"))
 	}
 	how := ""
-	if from[want[0]] != "" {
-		how = ": " + from[want[0]]
+	if howToObtain[want[0]] != "" {
+		how = ": " + howToObtain[want[0]]
 	}
 	return term.Usagef("%s: this is %s, not %s%s", name, is, strings.Join(kinds, " or "), how)
 }
 
-// Explain is why a file could not be read as what a command wants: it is something else, or else err. nil stays nil.
+// Explain improves err, the error from parsing a file. If the file is of the wrong kind, it returns Wrong's error;
+// otherwise it adds the file's name to err. It returns nil if err is nil.
 func Explain(err error, name string, b []byte, want ...Kind) error {
 	if err == nil {
 		return nil

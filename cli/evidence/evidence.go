@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// Command is truceline evidence.
+// Command returns the command `truceline evidence`.
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "evidence", Usage: "disclose and verify a recording behind a verdict", Subcommands: []*ucli.Command{
@@ -144,13 +144,13 @@ func show(c *ucli.Context, x *treaty.Exhibited, net *treaty.Network) {
 	}
 }
 
-// facts are what an exhibit shows, by name.
+// facts returns the details of a disclosed recording as rows of label and value.
 func facts(x *treaty.Exhibited) [][]string {
 	rows := [][]string{}
 	if d := x.Detection; d != nil {
 		rows = append(rows, []string{"detection", casefile.Describe(d)}, []string{"measured", d.Time.Value.String()},
 			[]string{"sensor at", d.Pose.Position.String()})
-		for said := range strings.Lines(casefile.Originals(d, "")) { // who looks into the recording finds these
+		for said := range strings.Lines(casefile.Originals(d, "")) { // the values as the recording itself has them
 			rows = append(rows, []string{"source", strings.TrimSpace(said)})
 		}
 	} else {

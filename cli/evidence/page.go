@@ -16,7 +16,7 @@ var pageText string
 
 var pageTemplate = template.Must(template.New("page").Parse(pageText))
 
-// page is a recording to be heard, seen and printed: one file that needs no other and asks no server.
+// page is the data of a self-contained, printable HTML page that plays or shows a recording.
 type page struct {
 	Accord   string
 	Exercise bool
@@ -37,7 +37,8 @@ func pageOf(x *treaty.Exhibited, net *treaty.Network) (string, error) {
 	p := page{Accord: net.Accord.Name, Exercise: net.Accord.Exercise, Exhibited: x, Facts: facts(x)}
 	for _, part := range recording.PartsOf(x.MediaType, x.Message) {
 		data := "data:" + part.MediaType + ";base64," + base64.StdEncoding.EncodeToString(part.Bytes)
-		p.Parts = append(p.Parts, pagePart{part.MediaType == recording.WAV, template.URL(data)}) //nolint:gosec // a type of ours, and base64
+		//nolint:gosec // a known media type, and base64
+		p.Parts = append(p.Parts, pagePart{part.MediaType == recording.WAV, template.URL(data)})
 	}
 	var b strings.Builder
 	err := pageTemplate.Execute(&b, p)

@@ -87,7 +87,7 @@ func add(c *ucli.Context) error {
 	return s.file(s.path("/exhibits"), a, "filed "+term.Printable(a.Name))
 }
 
-// openExhibit refuses an unusable file before any of it is read.
+// openExhibit opens an exhibit's file. It rejects an empty, irregular or oversized file before reading any of it.
 func openExhibit(path string) (*os.File, os.FileInfo, error) {
 	info, err := os.Stat(path)
 	switch {

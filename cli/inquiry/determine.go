@@ -94,8 +94,8 @@ func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 	return d, err
 }
 
-// seenSubject returns the verdict on which the officer determines, or zero for an area. It shows one that has
-// superseded the requested verdict.
+// seenSubject returns the id of the verdict that the officer's determination concerns, or zero for an inquiry into an
+// area. If another verdict has superseded the requested one, it shows that verdict and asks for confirmation.
 func (s *session) seenSubject() (treaty.Hash, error) {
 	_, requested := s.Request.Subject()
 	switch named := s.c.String("subject"); {
@@ -112,7 +112,7 @@ func (s *session) seenSubject() (treaty.Hash, error) {
 	return s.Subject.ID, confirm(s.c, "Determine on that verdict?")
 }
 
-// adopt shows the determination of a nation or with an id, and returns it once the officer has confirmed it.
+// adopt finds the determination that name identifies, by nation or by id, shows it, and asks the officer to confirm.
 func (s *session) adopt(name string) (api.Determination, error) {
 	i := slices.IndexFunc(s.Determinations, func(d api.Determination) bool {
 		return strings.EqualFold(name, string(d.Nation)) || hasPrefix(d.Record, name)

@@ -44,7 +44,7 @@ func export(c *ucli.Context) error {
 	if err := term.MakeDir(filepath.Dir(dir), 0o755); err != nil {
 		return err
 	}
-	// The folder gets its name only once it verifies.
+	// Write to a temporary folder, and rename it only after it verifies.
 	partial, err := os.MkdirTemp(filepath.Dir(dir), ".partial-")
 	if err != nil {
 		return term.BadInput(err)
@@ -119,7 +119,7 @@ func (s *session) ledger() *client.Client {
 	return &listener
 }
 
-// writeEntries writes the inquiry's entries with their proofs, and returns the checkpoint of these.
+// writeEntries writes the inquiry's entries and their inclusion proofs to dir, and returns the proofs' checkpoint.
 func (s *session) writeEntries(dir string) (checkpoint []byte, err error) {
 	var proofs api.Proofs
 	if err := cmp.Or(s.read("/proofs", &proofs), term.MakeDir(dir, 0o700)); err != nil {

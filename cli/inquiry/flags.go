@@ -30,9 +30,9 @@ func (l *textList) Set(text string) error {
 	return nil
 }
 
-// The following functions leave their result unchanged if the flag is not set.
+// The flag readers below leave into unchanged if the flag is not set.
 
-// wordFlag reads an enumeration in either case.
+// wordFlag parses a flag as an enumeration value, in upper or lower case.
 func wordFlag(c *ucli.Context, name string, into encoding.TextUnmarshaler) error {
 	word := strings.ReplaceAll(c.String(name), "-", "_")
 	if word == "" || into.UnmarshalText([]byte(strings.ToUpper(word))) == nil {

@@ -51,7 +51,7 @@ func get(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	// One nation's unavailable file must not keep the officer from the others.
+	// Continue after a failure: one unavailable file must not stop the others from being saved.
 	failure := s.fetch(exhibits)
 	var rows [][]string
 	for _, x := range exhibits {
@@ -107,7 +107,7 @@ func (s *session) fetch(exhibits []api.Exhibit) error {
 	}
 }
 
-// poll requests the files, which is idempotent, and reads their states.
+// poll asks the node to fetch the exhibits' files, and updates their statuses. The request is idempotent.
 func (s *session) poll(exhibits []api.Exhibit) error {
 	for batch := range slices.Chunk(exhibits, treaty.MaxCitedExhibits) {
 		var states []api.FileStatus
@@ -165,7 +165,7 @@ type progress struct {
 	bar term.Bar
 }
 
-// largeFile is the size from which a local copy takes noticeable time.
+// largeFile is the size from which a copy is slow enough to get a progress bar.
 const largeFile = 16 << 20
 
 func newProgress(c *ucli.Context, label string, size int64) *progress {

@@ -1,4 +1,5 @@
-// Package inquiry implements `truceline inquiry`, the officer's commands. All but verify ask the nation's own node.
+// Package inquiry implements `truceline inquiry`, the commands for a nation's officers. All except verify talk to the
+// nation's own node.
 package inquiry
 
 import (
@@ -19,7 +20,7 @@ import (
 	"truceline/treaty"
 )
 
-// Command returns truceline inquiry.
+// Command returns the command `truceline inquiry`.
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "inquiry", Usage: "decide a question on satellite scenes, wreckage and craters",
@@ -49,7 +50,8 @@ type session struct {
 	api.Case
 }
 
-// connect reads the inquiry that the first argument names. The command takes least to most arguments.
+// connect checks that the command has between least and most arguments, and fetches the inquiry that the first one
+// names.
 func connect(c *ucli.Context, least, most int, arguments string) (*session, error) {
 	if err := term.ArgCount(c, least, most, arguments); err != nil {
 		return nil, err
@@ -109,20 +111,20 @@ func (s *session) file(path string, statement any, done string) error {
 	}
 	s.ID = receipt.Inquiry
 	var after api.Case
-	if receipt.Exhibit.IsZero() && s.read("", &after) == nil { // the statement is filed whether or not this succeeds
+	if receipt.Exhibit.IsZero() && s.read("", &after) == nil { // ignore a read error: the statement is filed
 		printProgress(s.c.App.Writer, &after)
 	}
 	return nil
 }
 
-// minPrefix is the shortest accepted beginning of an id.
+// minPrefix is the length of the shortest accepted id prefix.
 const minPrefix = 8
 
 func hasPrefix(id treaty.Hash, prefix string) bool {
 	return len(prefix) >= minPrefix && strings.HasPrefix(id.String(), prefix)
 }
 
-// exhibits resolves ids, file names and the word "all".
+// exhibits returns the exhibits that names identify, by id, by file name, or with the word "all".
 func (s *session) exhibits(names []string) (found []api.Exhibit, err error) {
 	if slices.Contains(names, "all") {
 		return s.Exhibits, nil
@@ -158,7 +160,8 @@ func interactive(c *ucli.Context) bool {
 	return isFile && xterm.IsTerminal(int(in.Fd()))
 }
 
-// confirm asks an officer at a terminal, unless --yes is set.
+// confirm asks the officer a yes-or-no question, and returns an error unless the answer is yes. It does not ask if
+// --yes is set or the input is not a terminal.
 func confirm(c *ucli.Context, question string) error {
 	if c.Bool("yes") || !interactive(c) {
 		return nil

@@ -67,7 +67,7 @@ func printCase(w io.Writer, k *api.Case) {
 	}
 }
 
-// printProgress prints the state of an inquiry, with its verdict or what it lacks for one.
+// printProgress prints the state of an inquiry, and either its verdict or the steps still needed to reach one.
 func printProgress(w io.Writer, k *api.Case) {
 	switch {
 	case k.Pending():
@@ -88,7 +88,8 @@ func printProgress(w io.Writer, k *api.Case) {
 	}
 }
 
-// maxOverlaps bounds the overlaps in the text. A gun's position can have hundreds of verdicts.
+// maxOverlaps limits the overlapping verdicts and inquiries that are listed. One gun position can have hundreds of
+// verdicts.
 const maxOverlaps = 20
 
 func printOverlaps(w io.Writer, overlaps []api.Overlap) {

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// Government reads the government's key in a folder, or else its spare key.
+// Government reads the government's key from dir, or the spare key if the main one is absent.
 func Government(dir string, net *treaty.Network) (*treaty.KeyFile, error) {
 	for _, r := range governmentRoles {
 		path := keyPath(dir, r)
@@ -30,7 +30,7 @@ func Government(dir string, net *treaty.Network) (*treaty.KeyFile, error) {
 			return nil, err
 		}
 		var k *treaty.KeyFile
-		for _, n := range net.Nations() { // the file says whose it is
+		for _, n := range net.Nations() { // try each nation, because ParseKeyFile checks the file's nation
 			if k, err = treaty.ParseKeyFile(b, n, r); err == nil {
 				return k, nil
 			}
@@ -41,7 +41,7 @@ func Government(dir string, net *treaty.Network) (*treaty.KeyFile, error) {
 		filepath.Base(keyPath("", governmentRoles[0])), dir, filepath.Base(keyPath("", governmentRoles[1])))
 }
 
-// GovernmentSigner is the government's key in a folder or, if one is named, in an agent.
+// GovernmentSigner returns a government's nation and signing key, from the key agent if one is named, or else from dir.
 func GovernmentSigner(dir, agent string, net *treaty.Network) (treaty.Nation, crypto.Signer, error) {
 	if agent == "" {
 		k, err := Government(dir, net)

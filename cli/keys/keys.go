@@ -22,12 +22,12 @@ import (
 	"truceline/treaty"
 )
 
-// roles are a nation's three keys, one file each.
+// roles are the roles of a node's three Ed25519 keys. Each key has its own file.
 var roles = []treaty.KeyRole{treaty.RoleTreaty, treaty.RoleCosign, treaty.RoleNode}
 
 func keyPath(dir string, r treaty.KeyRole) string { return filepath.Join(dir, r.String()+".key") }
 
-// Command is truceline keys.
+// Command returns the command `truceline keys`.
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "keys", Usage: "create, store and back up a nation's private keys", Subcommands: []*ucli.Command{
@@ -103,7 +103,7 @@ func keysNew(c *ucli.Context) error {
 	return nil
 }
 
-// governmentRoles are the keys of a government.
+// governmentRoles are the roles of a government's main and spare keys.
 var governmentRoles = []treaty.KeyRole{treaty.RoleGovernment, treaty.RoleSpare}
 
 func keysGovernment(c *ucli.Context) error {
@@ -137,7 +137,7 @@ func keysGovernment(c *ucli.Context) error {
 	return nil
 }
 
-// makeKeys makes new keys as the flags say, one for each role.
+// makeKeys generates one key for each role, for the nation --nation in the folder --dir.
 func makeKeys(
 	c *ucli.Context, roles []treaty.KeyRole,
 ) (nation treaty.Nation, dir string, public map[treaty.KeyRole]ed25519.PublicKey, err error) {
@@ -162,7 +162,7 @@ func Generate(dir string, nation treaty.Nation) error {
 }
 
 func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public map[treaty.KeyRole]ed25519.PublicKey, err error) {
-	// All of them first: half a set would be worse than none.
+	// Check all the files before writing any, so that a conflict does not leave a partial set.
 	for _, r := range roles {
 		if _, err := os.Lstat(keyPath(dir, r)); !errors.Is(err, fs.ErrNotExist) {
 			if err == nil {
@@ -210,7 +210,7 @@ func keysShow(c *ucli.Context) error {
 	}, postQuantumKeys{cosign: cosign})
 }
 
-// keyView is one public key.
+// keyView describes one public key in a command's output.
 type keyView struct {
 	Role        treaty.KeyRole `json:"role"`
 	File        string         `json:"file"`
@@ -218,7 +218,7 @@ type keyView struct {
 	Fingerprint string         `json:"fingerprint"`
 }
 
-// fileIn returns the path of a key file, or the agent that has the key.
+// fileIn returns the path of the key file name in the folder place, or place itself if it names a key agent.
 func fileIn(place, name string) string {
 	if strings.HasPrefix(place, keyagent.Prefix) {
 		return place
@@ -238,7 +238,7 @@ func showKeys(
 	for _, r := range roles {
 		keys = append(keys, keyView{r, fileIn(dir, keyPath("", r)), public[r], fingerprint(public[r])})
 	}
-	// The post-quantum keys are listed apart, because scripts select a key by its role.
+	// The post-quantum keys get a separate list, because scripts assume that each role occurs once in "keys".
 	others := append([]postQuantumView{}, more.views(dir)...)
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"nation": nation, "keys": keys, "post_quantum": others})
@@ -252,13 +252,13 @@ func showKeys(
 	return nil
 }
 
-// Load is LoadListed where no accord is at hand, for a person's command.
+// Load is like LoadListed, for an interactive command that has no accord to list the keys.
 func Load(dir string, nation treaty.Nation) (node.Keys, error) {
 	return LoadListed(dir, nation, nil, keyagent.ForPerson)
 }
 
-// LoadListed returns a nation's three Ed25519 keys, as Signer does each; PostQuantum returns the optional fourth. The
-// error names every key that cannot be used, and the remedy.
+// LoadListed loads a nation's three Ed25519 keys, each with Signer. The optional ML-DSA-44 key is loaded by
+// PostQuantum. The error names every unusable key, and the remedy.
 func LoadListed(dir string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (node.Keys, error) {
 	var ks node.Keys
 	var errs []error

@@ -16,12 +16,12 @@ import (
 	"truceline/treaty"
 )
 
-// agentComment is how a nation's key is called in an agent.
+// agentComment returns the comment under which a nation's key is stored in a key agent.
 func agentComment(nation treaty.Nation, r treaty.KeyRole) string {
 	return fmt.Sprintf("truceline %s %s", nation, r)
 }
 
-// Listed are a nation's public keys as an accord lists them; nil if it is not a member.
+// Listed returns the public keys that an accord lists for a nation, or nil if the nation is not a member.
 func Listed(a *treaty.Accord, nation treaty.Nation) []treaty.Key {
 	for _, m := range a.Members {
 		if m.Nation == nation {
@@ -31,9 +31,9 @@ func Listed(a *treaty.Accord, nation treaty.Nation) []treaty.Key {
 	return nil
 }
 
-// Signer is a nation's key of one role, from the keys' folder or from an agent. There it is the one that is listed,
-// whatever the agent calls it, or else the one with truceline's name for it. An agent signs within a time, see
-// keyagent.New.
+// Signer returns a nation's key for role r. keys is a folder, or agent:SOCKET. In an agent it selects the key that
+// listed has for that role or, if there is none, the key with the comment agentComment. within is the agent's timeout;
+// see keyagent.New.
 func Signer(
 	keys string, nation treaty.Nation, r treaty.KeyRole, listed []treaty.Key, within time.Duration,
 ) (crypto.Signer, error) {
@@ -41,7 +41,7 @@ func Signer(
 	if !ok {
 		private, err := loadKey(keyPath(keys, r), nation, r)
 		if err != nil {
-			return nil, err // no typed nil
+			return nil, err // a literal nil, so that the interface value is nil
 		}
 		return private, nil
 	}
@@ -58,7 +58,8 @@ func Signer(
 	return key, nil
 }
 
-// CalledFlag names keys that an agent calls in its own way, before any accord lists them.
+// CalledFlag returns the flag --called, which assigns roles to an agent's keys by their comments. It is needed before
+// any accord lists the keys.
 func CalledFlag() ucli.Flag {
 	return &ucli.StringSliceFlag{
 		Name: "called", Usage: "the role of a key in the agent, by the comment that ssh-add -l shows, such as " +
@@ -66,8 +67,8 @@ func CalledFlag() ucli.Flag {
 	}
 }
 
-// called are the agent's keys that CalledFlag names, listed.
-func called(c *ucli.Context, place string) (listed []treaty.Key, err error) {
+// calledKeys returns the public keys that --called selects from the agent at place, each with its role.
+func calledKeys(c *ucli.Context, place string) (listed []treaty.Key, err error) {
 	for _, f := range c.StringSlice("called") {
 		name, comment, _ := strings.Cut(f, "=")
 		var r treaty.KeyRole
@@ -85,9 +86,9 @@ func called(c *ucli.Context, place string) (listed []treaty.Key, err error) {
 	return listed, nil
 }
 
-// LoadCalled is like Load, with the keys that CalledFlag names, and with the ML-DSA-44 key if there is one.
+// LoadCalled is like Load, but uses the keys that --called selects, and also loads the ML-DSA-44 key if there is one.
 func LoadCalled(c *ucli.Context, place string, nation treaty.Nation) (node.Keys, error) {
-	listed, err := called(c, place)
+	listed, err := calledKeys(c, place)
 	if err != nil {
 		return node.Keys{}, err
 	}
@@ -113,7 +114,7 @@ func keysLoad(c *ucli.Context) error {
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		roles = append(roles, k.Role)
 	}
-	if more.confidential = nil; more.cosign != nil { // consultation read takes its keys from files only
+	if more.confidential = nil; more.cosign != nil { // skip the confidential key, which is only read from files
 		if err := agent.AddSecret(keyagent.Secret(more.cosign.Bytes()), agentSecretName(nation)); err != nil {
 			return term.BadInput(err)
 		}

@@ -68,7 +68,7 @@ func keysPostQuantum(c *ucli.Context) error {
 		return slices.Contains(governmentRoles, k.Role)
 	})
 	var made postQuantumKeys
-	if government != 0 { // a node's keys come first
+	if government != 0 { // unless the folder has only a government's keys
 		made.cosign, err = ensureCosignKey(dir, nation)
 	}
 	if government >= 0 && err == nil {
@@ -123,7 +123,7 @@ func ensureConfidentialKey(dir string, government *treaty.KeyFile) (*age.HybridI
 	return key, durable.WriteFile(file, hybrid.SignRecipient(government, key.Recipient()), 0o644)
 }
 
-// createKey writes a key file. If root runs the command, the file goes to the folder's owner, who must read it.
+// createKey writes a new key file. Under root it gives the file to the folder's owner, so that the node can read it.
 func createKey(dir, name string, b []byte) error {
 	path := filepath.Join(dir, name)
 	if err := durable.CreateNew(path, b, 0o600); err != nil || os.Geteuid() != 0 {
@@ -171,14 +171,14 @@ func agentSecretName(nation treaty.Nation) string {
 	return fmt.Sprintf("truceline %s %s", nation, treaty.KindMLDSA44)
 }
 
-// PostQuantum returns a nation's ML-DSA-44 key from a folder or an agent, or nil if there is none. Of several in an
-// agent it returns the listed one, or else the last.
+// PostQuantum returns a nation's ML-DSA-44 key from a folder or a key agent, or nil if there is none. If the agent has
+// several, it returns the one in listed, or else the last.
 func PostQuantum(place string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (crypto.Signer, error) {
 	socket, inAgent := strings.CutPrefix(place, keyagent.Prefix)
 	if !inAgent {
 		key, err := readCosignKey(place, nation)
 		if key == nil {
-			return nil, err // no typed nil
+			return nil, err // a literal nil, so that the interface value is nil
 		}
 		return key, nil
 	}

@@ -11,7 +11,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Command is truceline ledger.
+// Command returns the command `truceline ledger`.
 func Command() *ucli.Command {
 	trust := verify.TrustFlags()
 	return &ucli.Command{
@@ -39,10 +39,10 @@ func Command() *ucli.Command {
 	}
 }
 
-// ForkCommand is truceline prove-fork.
+// ForkCommand returns the command `truceline prove-fork`.
 func ForkCommand() *ucli.Command { return verify.Fork(connect) }
 
-// connect returns the files that a node or a web server serves.
+// connect returns a source of the files that the node or web server at address serves.
 func connect(address string) (archive.Source, error) {
 	cl, err := client.New(address)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// MisbehaviourCommand is truceline misbehaviour.
+// MisbehaviourCommand returns the command `truceline misbehaviour`.
 func MisbehaviourCommand() *ucli.Command {
 	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{
@@ -99,7 +99,8 @@ func misbehaviourShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	// Who is named must be whom the record with this id accuses; whether it convicts takes the accord.
+	// Check that the node's description accuses the same nation as the record with this id. Verifying the accusation
+	// itself would need the accord.
 	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.ID != id || r.Misbehaviour == nil || r.Misbehaviour.Accused != v.Accused ||
 		r.Misbehaviour.Kind != v.Kind ||

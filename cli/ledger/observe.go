@@ -19,7 +19,7 @@ import (
 	"truceline/treaty"
 )
 
-// ObserveCommand is truceline observe.
+// ObserveCommand returns the command `truceline observe`.
 func ObserveCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "observe", Usage: "serve the observers' page locally, with all verdicts verified",
@@ -55,7 +55,7 @@ func observePage(c *ucli.Context) error {
 	return nil
 }
 
-// observeHere serves until it is interrupted.
+// observeHere serves the verifying observers' page on this machine until the command is interrupted.
 func observeHere(c *ucli.Context) error {
 	cl, err := client.New(c.String("from"))
 	if err != nil {
@@ -64,7 +64,7 @@ func observeHere(c *ucli.Context) error {
 	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
 		return err
 	}
-	cfg := observer.Config{Node: watched{client.Tiles{Client: cl}}, Address: cl.Base.String()}
+	cfg := observer.Config{Node: observedNode{client.Tiles{Client: cl}}, Address: cl.Base.String()}
 	if cfg.Net, cfg.Founding, err = verify.TrustedAccord(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
 		return err
 	}
@@ -104,14 +104,14 @@ func observeHere(c *ucli.Context) error {
 	return nil
 }
 
-// watched is a node as package observer asks it.
-type watched struct{ client.Tiles }
+// observedNode adapts a client to the interface through which package observer reads a node.
+type observedNode struct{ client.Tiles }
 
-func (w watched) Get(ctx context.Context, path string, limit int) ([]byte, error) {
+func (w observedNode) Get(ctx context.Context, path string, limit int) ([]byte, error) {
 	return w.GetWithRetry(ctx, path, limit)
 }
 
-func (w watched) Open(ctx context.Context, path, lastEvent string) (io.ReadCloser, error) {
+func (w observedNode) Open(ctx context.Context, path, lastEvent string) (io.ReadCloser, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, w.Base.String()+path, http.NoBody)
 	if err != nil {
 		return nil, err

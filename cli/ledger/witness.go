@@ -22,10 +22,10 @@ import (
 	"truceline/treaty"
 )
 
-// maxOutsideAnswer bounds what a witness says: a few signature lines, or a number.
-const maxOutsideAnswer = 16 << 10
+// maxWitnessResponse bounds a witness's response: a few signature lines, or a tree size.
+const maxWitnessResponse = 16 << 10
 
-// ledgerWitness has somebody outside cosign a checkpoint, by c2sp.org/tlog-witness.
+// ledgerWitness has an external witness cosign a node's checkpoint, using the c2sp.org/tlog-witness protocol.
 func ledgerWitness(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "witness", "key", "out"), term.ArgCount(c, 1, 1, "a node's URL")); err != nil {
 		return term.BadInput(err)
@@ -78,12 +78,12 @@ func ledgerWitness(c *ucli.Context) error {
 	return nil
 }
 
-// askWitness sends a checkpoint with the proof that it extends what the witness has seen last. A witness that knows
-// another size says which.
+// askWitness sends a checkpoint to the witness, with a consistency proof from the last size that the witness has seen,
+// and returns its signature lines. If that size was wrong, the witness returns the right one, and askWitness retries.
 func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []byte, size int64) ([]byte, error) {
 	seen := int64(0)
 	for range 3 {
-		proof, err := extension(ctx, cl, seen, size)
+		proof, err := consistencyProof(ctx, cl, seen, size)
 		if err != nil {
 			return nil, err
 		}
@@ -92,7 +92,7 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 		if err != nil {
 			return nil, err
 		}
-		b, err := io.ReadAll(io.LimitReader(resp.Body, maxOutsideAnswer))
+		b, err := io.ReadAll(io.LimitReader(resp.Body, maxWitnessResponse))
 		_ = resp.Body.Close()
 		if err != nil {
 			return nil, term.Unreachable(err)
@@ -122,8 +122,8 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 	return nil, term.Unreachable(errors.New("the witness reports a different size each time: try again later"))
 }
 
-// extension is the proof that a ledger begins with that of an earlier size; lines of base64.
-func extension(ctx context.Context, cl *client.Client, older, newer int64) (string, error) {
+// consistencyProof fetches the proof that the ledger of size newer extends that of size older, as lines of base64.
+func consistencyProof(ctx context.Context, cl *client.Client, older, newer int64) (string, error) {
 	if older == 0 || older == newer {
 		return "", nil
 	}

@@ -12,7 +12,7 @@ import (
 	"truceline/cli/client"
 )
 
-// A witness that has seen 100 entries says so, and gets the proof that the ledger of 150 extends them.
+// A witness that has seen 100 entries reports that size, and must then get the consistency proof from 100 to 150.
 func TestAskWitness(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/v1/consistency/100/150" {

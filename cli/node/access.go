@@ -16,16 +16,17 @@ import (
 	"truceline/node"
 )
 
-// maxAccessAnswer allows for a whole audit log.
+// maxAccessAnswer is a response size limit large enough for a whole audit log.
 const maxAccessAnswer = 1 << 30
 
-// isStopped reports whether the command names the folder of a machine on which no node runs.
+// isStopped reports whether the command addresses a node by --dir, and that node is not running.
 func isStopped(c *ucli.Context) bool {
 	dir := c.String("dir")
 	return c.String("operator") == "" && dir != "" && nodedir.RunningIn(nodedir.Machine(dir)) == nil
 }
 
-// readAccess gets a path from the running node, or calls read with the officers and audit log of a stopped one.
+// readAccess fetches path from the running node. If the node is stopped, it opens the officers and audit log on disk,
+// and calls read.
 func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T, error)) (result T, err error) {
 	if isStopped(c) {
 		dir := nodedir.Machine(c.String("dir"))
@@ -49,7 +50,8 @@ func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T,
 	return result, err
 }
 
-// actOnStopped locks a stopped node's folder, and audits an act on its officers.
+// actOnStopped locks a stopped node's folder, and calls act to change its officers. The change is recorded in the audit
+// log.
 func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]string, err error)) error {
 	dir := nodedir.Machine(c.String("dir"))
 	if _, err := nodedir.Read(dir); err != nil {

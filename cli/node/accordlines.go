@@ -15,8 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// accordsOf are the accords that a status tells of, the oldest first: its own, those that this machine has, and those
-// that nations support. One alone is in the title.
+// accordsOf returns the accords that a status mentions, oldest first: the node's own, the others on its machine, and
+// proposed successors. It returns nil if there is only the node's own, which the status title already shows.
 func accordsOf(s *node.Status) []node.AccordStatus {
 	all := append(slices.Clone(s.Accords), node.AccordStatus{Accord: s.Network.Accord, Runs: true, From: s.Founded})
 	for _, x := range s.Successors {
@@ -31,7 +31,7 @@ func accordsOf(s *node.Status) []node.AccordStatus {
 	return all
 }
 
-// accordState is how far an accord is.
+// accordState describes the stage of an accord's life cycle, such as "is in force".
 func accordState(s *node.Status, a *node.AccordStatus) string {
 	now, until := treaty.TimeOf(sensorNow(s, s.Now)), a.Until
 	for _, x := range s.Successors {
@@ -42,8 +42,8 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 		case x.Decided && a.Outside:
 			return fmt.Sprintf("takes over at %s, without %s", x.From, s.Network.Node.Nation)
 		case x.Decided:
-			return fmt.Sprintf("takes over at %s%s", x.From, inTrouble(a))
-		case x.DecideBy != 0 && now >= x.DecideBy: // older nodes do not say it
+			return fmt.Sprintf("takes over at %s%s", x.From, problemHint(a))
+		case x.DecideBy != 0 && now >= x.DecideBy: // older nodes do not report DecideBy
 			return fmt.Sprintf("does not take over: %d of %d nations supported it, and %d are needed",
 				len(x.Supporters), s.Network.N, s.Network.Quorum)
 		default:
@@ -59,26 +59,26 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 	case a.Ended:
 		return "has ended; its ledger can be read"
 	case now < a.From:
-		return fmt.Sprintf("is to begin at %s%s", a.From, inTrouble(a))
+		return fmt.Sprintf("is to begin at %s%s", a.From, problemHint(a))
 	case a.Outside:
 		return fmt.Sprintf("is in force, without %s", s.Network.Node.Nation)
 	case until != 0 && now >= until:
-		return fmt.Sprintf("takes late evidence until %s%s", node.UntilLate(until), inTrouble(a))
+		return fmt.Sprintf("takes late evidence until %s%s", node.UntilLate(until), problemHint(a))
 	}
-	return "is in force" + inTrouble(a)
+	return "is in force" + problemHint(a)
 }
 
-// inTrouble sends the reader to the status of a node that has something to say.
-func inTrouble(a *node.AccordStatus) string {
+// problemHint returns a pointer to the detailed status if the accord's node reports a problem, and "" otherwise.
+func problemHint(a *node.AccordStatus) string {
 	if a.Wrong == "" {
 		return ""
 	}
 	return "; see truceline node status --dir FOLDER/accords/" + a.Accord.Short() + "*"
 }
 
-// withoutNode answers for an accord of a node's folder that no node runs for, while the machine's node runs; false:
-// there is no such accord.
-func withoutNode(c *ucli.Context) (bool, error) {
+// printStatusWithoutNode handles `node status` for an accord's subfolder when that accord has no running node but the
+// machine's active node runs. It reports whether it handled the command.
+func printStatusWithoutNode(c *ucli.Context) (bool, error) {
 	dir := c.String("dir")
 	machine := nodedir.Machine(dir)
 	if machine == dir || nodedir.RunningIn(dir) != nil || nodedir.RunningIn(machine) == nil {

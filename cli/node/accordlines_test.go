@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an accord of the folder that status leaves out, one that is said to be in force when it is not, and a
-// nation that leaves and reads that nothing is wrong.
+// Would catch an accord that the status omits or wrongly shows as in force, and a leaving nation whose status reads
+// "Nothing is wrong".
 func TestStatusShowsAllAccords(t *testing.T) {
 	now := time.Date(2027, 5, 1, 12, 0, 0, 0, time.UTC)
 	in := func(days int) treaty.Time { return treaty.TimeOf(now.AddDate(0, 0, days)) }

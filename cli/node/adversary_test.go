@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a node of a real accord that can be made hostile by a line in node.yaml, and one of an exercise whose
-// line is misspelt and so does nothing.
+// Would catch an "adversary" setting that is accepted under a real accord, or silently ignored in an exercise because
+// it is misspelt.
 func TestHostileInExercisesOnly(t *testing.T) {
 	exercise := treatytest.New(4)
 	real := treatytest.NewWith(4, func(a *treaty.Accord) {
@@ -22,7 +22,7 @@ func TestHostileInExercisesOnly(t *testing.T) {
 	for _, c := range []struct {
 		net    *treaty.Network
 		text   string
-		wanted string // of the error; "" for none
+		wanted string // expected in the error; "" for no error
 	}{
 		{exercise.Net, "", ""},
 		{real.Net, "", ""},

@@ -15,7 +15,7 @@ import (
 	"truceline/node/alert"
 )
 
-// nodeAlert tries each receiver.
+// nodeAlert sends a test alert to each receiver, and prints the results.
 func nodeAlert(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
 		return term.BadInput(err)
@@ -35,7 +35,8 @@ func nodeAlert(c *ucli.Context) error {
 	return err
 }
 
-// tryAlerts has a node that runs try its receivers itself: its service may be allowed less than who asks.
+// tryAlerts sends the test alerts. If the node is running, the node sends them, because its service may have fewer
+// permissions than this command.
 func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 	dir := c.String("dir")
 	if nodedir.RunningIn(dir) != nil {
@@ -43,7 +44,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 		if err != nil {
 			return nil, err
 		}
-		cl.HTTP.Timeout = time.Minute // a receiver may take long
+		cl.HTTP.Timeout = time.Minute // a receiver may be slow
 		if err = cl.PostBytes(c.Context, "/v1/alert", "", nil, &tried); err != nil || len(tried) > 0 {
 			return tried, err
 		}
@@ -64,7 +65,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 	return node.TryAlerts(c.Context, to, f.Nation), nil
 }
 
-// nodeAlarms writes what a monitoring system needs.
+// nodeAlarms writes alerting rules for Prometheus and a dashboard for Grafana.
 func nodeAlarms(c *ucli.Context) error {
 	out := c.String("out")
 	if err := term.MakeDir(out, 0o755); err != nil {

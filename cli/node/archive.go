@@ -62,7 +62,7 @@ func startArchive(dir, root string) error {
 	return giveTo(nodedir.Machine(dir), marker)
 }
 
-// noteArchiveLeftOut warns the operator who tests a backup, unless the node's settings name no archive.
+// noteArchiveLeftOut warns that a backup omits the archive. It is silent if node.yaml is known to configure no archive.
 func noteArchiveLeftOut(c *ucli.Context) {
 	if dir := c.String("dir"); dir != "" {
 		if f, err := nodedir.Read(dir); err == nil && f.Archive == "" {
@@ -73,8 +73,8 @@ func noteArchiveLeftOut(c *ucli.Context) {
 		"nations that still hold them. Copy the archive separately (docs/operators/storage.md).\n")
 }
 
-// prepareRestoredArchive starts a new archive if the old one was lost with the rest of the node's folder. Any other
-// empty folder may be a mount point, so the operator must decide.
+// prepareRestoredArchive initializes a new archive if the old one was inside the node's folder and was lost with it. In
+// other cases an empty folder may be an unmounted disk, so it only advises the operator.
 func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
 	root := run.ArchiveRoot(dir, f)
 	if root == "" || node.IsArchive(root) {

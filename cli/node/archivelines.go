@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// archiveRows describes the archive and the holders of old seals: for this accord, and for each other that has pruned.
+// archiveRows adds the status rows on the archive and on which nations hold old seals, for this accord and for each
+// other accord that has archived seals.
 func archiveRows(s *node.Status, row func(name, format string, args ...any)) {
 	row("archive", "%s", archiveWords(s.Archive))
 	if s.Archive.Holdings != nil {
@@ -28,7 +29,7 @@ func archiveRows(s *node.Status, row func(name, format string, args ...any)) {
 	}
 }
 
-// archiveWords says where the ledger's seals are.
+// archiveWords describes where the ledger's old seals are stored.
 func archiveWords(a node.ArchiveStatus) string {
 	switch {
 	case a.Dir == "" && a.Archived == 0:
@@ -51,7 +52,7 @@ func archiveWords(a node.ArchiveStatus) string {
 	return text
 }
 
-// holderWords groups the nations by the entries that they hold.
+// holderWords lists the nations, grouped by the ranges of archived entries that they hold.
 func holderWords(h *node.ArchiveHoldings, archived uint64) string {
 	var groups []string
 	nations := map[string][]treaty.Nation{}
@@ -71,7 +72,8 @@ func holderWords(h *node.ArchiveHoldings, archived uint64) string {
 	return strings.Join(groups, "; ")
 }
 
-// heldWords omits the end of a range that reaches beyond the archived entries, because it differs with every answer.
+// heldWords describes the ranges of entries that a nation holds. It omits the end of a range that extends beyond the
+// archived entries, because that end changes constantly.
 func heldWords(n node.ArchiveHolder, archived uint64) string {
 	const maxShown = 3
 	var parts []string

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// AssessCommand is truceline assess.
+// AssessCommand returns the command `truceline assess`.
 func AssessCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "assess", Usage: "show this node's assessment of an incident", Subcommands: []*ucli.Command{{
@@ -59,12 +59,12 @@ func assessShow(c *ucli.Context) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, f)
 	}
-	sayCase(c, &f)
+	printCase(c, &f)
 	return nil
 }
 
-// sayCase is a case file in words.
-func sayCase(c *ucli.Context, f *node.Briefing) {
+// printCase prints an incident's case file: this node's assessment, the verdict, and the evidence.
+func printCase(c *ucli.Context, f *node.Briefing) {
 	term.Printf(c, "%sIncident proposed by %s:\n%s\n", exerciseWord(f.Exercise), term.Printable(string(f.Proposer)),
 		f.Incident)
 	if a := f.Own; a != nil {
@@ -80,7 +80,7 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 			{"  where", a.Position.String()},
 			{"  95 % region", fmt.Sprintf("ellipse of %.0f by %.0f m, long axis towards %.0f deg", major, minor,
 				azimuth)},
-			{"  ground held by", control(&f.CaseFile, a.Control)},
+			{"  ground held by", describeControl(&f.CaseFile, a.Control)},
 			{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
 			{"  reasons", casefile.Reasons(a.Reasons)},
 			{"  computed by", term.Printable(a.Method)},
@@ -93,17 +93,17 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 	english, _ := words.In("en")
 	if f.Means != nil {
 		for _, l := range f.Means.Words(english) {
-			sayFolded(c, "", l)
+			printWrapped(c, "", l)
 		}
 	}
 	if f.Standing != 0 {
-		sayFolded(c, "", english.Text("review.reopened", words.Args{"finding": f.Standing}))
+		printWrapped(c, "", english.Text("review.reopened", words.Args{"finding": f.Standing}))
 	}
 	for i, d := range f.Decisions {
 		if i == 0 {
 			term.Printf(c, "Decided on this case:\n")
 		}
-		sayDecision(c, d)
+		printDecision(c, d)
 	}
 	switch {
 	case f.Withdrawn:
@@ -114,8 +114,8 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 		term.Printf(c, "No verdict yet.\n")
 	}
 	if !f.Signed && f.Own != nil {
-		sayFolded(c, "", f.Words(english))
-		sayEventOf(c, f)
+		printWrapped(c, "", f.Words(english))
+		printEventFindings(c, f)
 		term.Note(c, "truceline node review approve|change|decline EVENT|INCIDENT\n")
 	}
 	rows := [][]string{{"NATION", "SAYS", "LIKELIHOOD", "WHERE"}}
@@ -140,13 +140,13 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 		if d.Late {
 			words = "LATE, not independent: " + words
 		}
-		sayFolded(c, "  ", fmt.Sprintf("%-4s %s", d.Nation, words))
+		printWrapped(c, "  ", fmt.Sprintf("%-4s %s", d.Nation, words))
 		term.Printf(c, "%s", said)
 	}
 }
 
-// sayFolded says a text in lines of at most 80 columns; those after the first stand further in.
-func sayFolded(c *ucli.Context, in, text string) {
+// printWrapped prints text with the indentation in, wrapped to 80 columns. Continuation lines are indented further.
+func printWrapped(c *ucli.Context, in, text string) {
 	for i, l := range term.Folded(term.Printable(text), 75-len(in)) {
 		if i > 0 {
 			l = "     " + l
@@ -155,8 +155,8 @@ func sayFolded(c *ucli.Context, in, text string) {
 	}
 }
 
-// control is who holds the ground, likeliest first.
-func control(f *node.CaseFile, o treaty.PartyOdds) string {
+// describeControl lists the probability that each party, or neither, holds the ground, in descending order.
+func describeControl(f *node.CaseFile, o treaty.PartyOdds) string {
 	type odds struct {
 		name string
 		p    treaty.PPM

@@ -55,7 +55,7 @@ func nodeAudit(c *ucli.Context) error {
 		return term.PrintJSON(c, extract)
 	}
 	for i := range extract.Entries {
-		sayAuditEntry(c, &extract.Entries[i])
+		printAuditEntry(c, &extract.Entries[i])
 	}
 	if len(extract.Entries) == 0 {
 		term.Note(c, "The audit log has no such entries.\n")
@@ -85,7 +85,7 @@ func auditTime(c *ucli.Context, flag string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("--%s %q: write 2026-12-20, 2026-12-20T03:00:00Z or 24h", flag, text)
 }
 
-func sayAuditEntry(c *ucli.Context, e *node.AuditEntry) {
+func printAuditEntry(c *ucli.Context, e *node.AuditEntry) {
 	result := "done"
 	switch {
 	case e.Count > 1:

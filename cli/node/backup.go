@@ -99,7 +99,7 @@ func nodeBackup(c *ucli.Context) error {
 	if err := pruneBackups(file, f.Nation, c.Uint("keep")); err != nil {
 		return fmt.Errorf("%s is complete, but older backups were not deleted: %w", file, err)
 	}
-	if err := sayBackup(c, file, about, size); err != nil || c.Bool("json") {
+	if err := printBackup(c, file, about, size); err != nil || c.Bool("json") {
 		return err
 	}
 	identity := ""
@@ -119,27 +119,28 @@ func takeBackup(
 	if err != nil {
 		return about, size, err
 	}
-	about, size, err = keepBackup(from, file, recipients)
+	about, size, err = writeBackup(from, file, recipients)
 	if err = errors.Join(err, from.Close()); err != nil {
 		err = cmp.Or(c.Context.Err(), fmt.Errorf("%s was not written: %w", file, err))
 	}
 	return about, size, err
 }
 
-// looksLikeFolder tells /backups from names of files, which have an extension or a date.
+// looksLikeFolder reports whether name, such as /backups, seems meant as a folder: it ends in a slash, or has neither
+// an extension nor a date.
 func looksLikeFolder(name string) bool {
 	return strings.HasSuffix(name, "/") || !strings.ContainsAny(filepath.Base(name), ".0123456789")
 }
 
-// keepBackup checks a backup while it writes it, and gives the file its name at the end.
-func keepBackup(
+// writeBackup copies the backup r to a temporary file while verifying it, and renames that to file if it is complete.
+func writeBackup(
 	r io.Reader, file string, recipients []age.Recipient,
 ) (about node.BackupInfo, size node.BackupSize, err error) {
 	part, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".tmp-*") // mode 0600
 	if err != nil {
 		return about, size, err
 	}
-	about, size, err = copyChecked(&steady{f: part}, r, recipients)
+	about, size, err = copyChecked(&syncingWriter{f: part}, r, recipients)
 	if err = errors.Join(err, part.Sync(), part.Close()); err == nil {
 		err = os.Rename(part.Name(), file)
 	}
@@ -149,7 +150,7 @@ func keepBackup(
 	return about, size, durable.SyncDir(filepath.Dir(file))
 }
 
-// copyChecked checks a backup while it copies it. With recipients, w gets only ciphertext.
+// copyChecked copies the backup r to w while verifying it. If there are recipients, it encrypts the copy.
 func copyChecked(
 	w io.Writer, r io.Reader, recipients []age.Recipient,
 ) (about node.BackupInfo, size node.BackupSize, err error) {
@@ -166,13 +167,14 @@ func copyChecked(
 	return about, size, encrypted.Close()
 }
 
-// steady puts a long file on the disk piece by piece: a node whose store is on the same disk waits for each sync.
-type steady struct {
+// syncingWriter syncs a file after every 8 MiB. One large sync at the end would stall a node whose store is on the same
+// disk.
+type syncingWriter struct {
 	f       *os.File
 	pending int
 }
 
-func (s *steady) Write(b []byte) (int, error) {
+func (s *syncingWriter) Write(b []byte) (int, error) {
 	n, err := s.f.Write(b)
 	if s.pending += n; err == nil && s.pending >= 8<<20 {
 		s.pending, err = 0, s.f.Sync()
@@ -180,7 +182,7 @@ func (s *steady) Write(b []byte) (int, error) {
 	return n, err
 }
 
-func sayBackup(c *ucli.Context, file string, about node.BackupInfo, size node.BackupSize) error {
+func printBackup(c *ucli.Context, file string, about node.BackupInfo, size node.BackupSize) error {
 	if c.Bool("json") {
 		about.Files = nil
 		return term.PrintJSON(c, struct {

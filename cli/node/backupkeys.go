@@ -20,7 +20,8 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// backupRecipients returns the recipients of the flags, or else those of node.yaml. Without any the backup is plain.
+// backupRecipients returns the encryption recipients from the flags, or else from node.yaml. It returns nil if neither
+// names any, and the backup is then unencrypted.
 func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Recipient, error) {
 	keys, file := c.StringSlice("recipient"), c.String("recipients-file")
 	switch {
@@ -51,7 +52,7 @@ func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Reci
 	return recipients, agefile.CheckTogether(recipients)
 }
 
-// readKeyFile reads a file of keys, also in the UTF-16 that PowerShell writes.
+// readKeyFile reads a file of keys. It also accepts UTF-16, which PowerShell writes.
 func readKeyFile(name string) ([]byte, error) {
 	b, err := term.ReadFile(name, 1<<20)
 	if text, notText := textio.Decode(b, ""); notText == nil && !bytes.HasPrefix(b, []byte(agefile.Magic)) {
@@ -95,7 +96,7 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	return plaintext, nil
 }
 
-// authenticated reports a failed decryption as an incomplete backup.
+// authenticated wraps a decrypting reader, and reports an authentication failure as node.ErrNotWhole.
 type authenticated struct{ io.Reader }
 
 func (a authenticated) Read(b []byte) (int, error) {

@@ -22,8 +22,8 @@ import (
 	"truceline/treaty"
 )
 
-// openAll returns the backups of all accords in a node's folder, the active one first, and then the officers and the
-// audit log. For an accord's subfolder it returns only that accord's backup.
+// openAll returns a stream with the backups of all accords in a node's folder, the active one first, followed by the
+// officers and the audit log. If dir is an accord's subfolder, the stream has only that accord's backup.
 func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, error) {
 	if nodedir.Machine(dir) != dir {
 		digest, err := treaty.ParseHash(f.Accord)
@@ -40,7 +40,7 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		term.Note(c, "Accord %.12s is not in it: %s\n", accord, term.Printable(err.Error()))
 	}
 	accords[0], accords[current] = accords[current], accords[0]
-	all := &inTurn{}
+	all := &streamChain{}
 	for i := range accords {
 		a := &accords[i]
 		files, err := nodedir.FilesOf(dir, a, i == 0)
@@ -49,7 +49,7 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		}
 		with := node.BackupFolder{Files: files}
 		if _, err := os.Stat(term.Beside(dir, a.File.Data)); i > 0 && errors.Is(err, fs.ErrNotExist) {
-			continue // joined, and never run
+			continue // the accord was joined, but has no data yet
 		}
 		all.open = append(all.open, func() (io.ReadCloser, error) {
 			if i == 0 {
@@ -70,20 +70,20 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 	return all, all.next()
 }
 
-// inTurn reads several streams one behind the other, and opens each when the one before has ended.
-type inTurn struct {
+// streamChain concatenates several streams. It opens each only after the previous one has ended.
+type streamChain struct {
 	io.ReadCloser
 	open []func() (io.ReadCloser, error)
 	also []treaty.Hash
 }
 
-func (t *inTurn) next() (err error) {
+func (t *streamChain) next() (err error) {
 	t.ReadCloser, err = t.open[0]()
 	t.open = t.open[1:]
 	return err
 }
 
-func (t *inTurn) Read(b []byte) (int, error) {
+func (t *streamChain) Read(b []byte) (int, error) {
 	n, err := t.ReadCloser.Read(b)
 	if !errors.Is(err, io.EOF) || len(t.open) == 0 {
 		return n, err
@@ -120,7 +120,7 @@ func openBackup(
 		if nodedir.Machine(dir) == dir {
 			at = "/accords/" + accord.String() + at
 		}
-		cl.HTTP.Timeout = 0 // it takes as long as the disks need
+		cl.HTTP.Timeout = 0 // no timeout: a large backup can take very long
 		resp, err := cl.Send(c.Context, http.MethodPost, at, "application/json", body)
 		if err == nil && resp.StatusCode != http.StatusOK {
 			_, err = cl.Answer(resp, at, client.MaxAnswer)

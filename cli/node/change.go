@@ -25,7 +25,8 @@ import (
 	"truceline/treaty"
 )
 
-// nextKeysDir holds new keys from the card until the successor is joined.
+// nextKeysDir is the subfolder that holds new keys from the time their card is written until the node joins the
+// successor.
 const nextKeysDir = "next-keys"
 
 func changeCommand() *ucli.Command {
@@ -79,7 +80,7 @@ func nodeChange(c *ucli.Context) error {
 		if err := c.Set("peers", peers); err != nil {
 			return err
 		}
-		c.String("peers") // a nation that leaves has no use for it, and did not give it
+		c.String("peers") // mark the flag as read, so that it is not reported as unused
 	}
 	if f, err := readFounding(file); err == nil {
 		return ch.supportAndJoin(f)
@@ -139,7 +140,8 @@ func (ch *change) showStanding() error {
 	return nil
 }
 
-// writeCard is step 1. The government's keys stay, unless the flags name others.
+// writeCard writes the nation's card for the successor (step 1 of a change). It keeps the government's keys unless
+// --government names new ones.
 func (ch *change) writeCard() error {
 	c, before := ch.c, ch.active.Net.Accord
 	place, listed := nodedir.KeyPlace(ch.dir, ch.active.File.Keys), keys.Listed(before, ch.nation)
@@ -170,14 +172,15 @@ func (ch *change) writeCard() error {
 	return accord.WriteCard(c, ch.nation, member.Name, k, government)
 }
 
-// sign is step 2. It first refuses whatever would make step 3 fail.
+// sign signs the successor's draft (step 2 of a change). It first checks that this machine will be able to join the
+// successor.
 func (ch *change) sign(draft *treaty.Accord) error {
 	c := ch.c
 	net, err := treaty.NewNetwork(draft)
 	if err != nil {
 		return term.BadInput(err)
 	}
-	before, err := (&founding{Network: net}).before(ch.dir, ch.accords)
+	before, err := (&founding{Network: net}).predecessor(ch.dir, ch.accords)
 	if err != nil {
 		return err
 	}
@@ -229,15 +232,15 @@ func portsFree(listen []string) error {
 	return nil
 }
 
-// supportAndJoin is step 3. It does only what is not done yet, so it can be repeated.
+// supportAndJoin files the nation's support for the successor and joins it (step 3 of a change). It is idempotent.
 func (ch *change) supportAndJoin(f founding) error {
 	c := ch.c
-	before, err := f.before(ch.dir, ch.accords)
+	before, err := f.predecessor(ch.dir, ch.accords)
 	if err != nil {
 		return err
 	}
 	_, member := f.Member(ch.nation)
-	if member && !ch.joined(f.Digest) { // a support counts, so the nation must be able to follow it
+	if member && !ch.joined(f.Digest) { // check that joining will work before filing support
 		part, err := newPart(c, f.Network, before)
 		if err != nil {
 			return err
@@ -278,7 +281,7 @@ func (ch *change) support(f founding) error {
 	err = cl.PostBytes(ch.c.Context, "/v1/supports", "application/octet-stream", f.document, &done)
 	if err != nil && cl.Read(ch.c.Context, "/v1/status", s) == nil &&
 		slices.ContainsFunc(s.Successors, func(x node.SuccessorStatus) bool { return x.Accord == f.Digest && x.Decided }) {
-		return nil // the quorum was reached just now
+		return nil // a quorum decided the successor in the meantime
 	}
 	if err == nil && !ch.c.Bool("json") {
 		term.Note(ch.c, "%s supports accord %s.\n", ch.nation, f.Digest.Short())
@@ -286,7 +289,7 @@ func (ch *change) support(f founding) error {
 	return err
 }
 
-// removeNextKeys removes the new keys once the successor's part has them.
+// removeNextKeys deletes nextKeysDir once its keys have been copied to the successor's subfolder.
 func (ch *change) removeNextKeys(net *treaty.Network) error {
 	place := filepath.Join(ch.dir, nextKeysDir)
 	copied := run.KeysPresent(filepath.Join(nodedir.PartDir(ch.dir, net.Digest), nodedir.KeysDir))()

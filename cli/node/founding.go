@@ -11,11 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// founding is an accord that a node is to join: its founding document, or a link that leads to it.
+// founding is an accord that a node is about to join, read from its founding document or from a link that leads to it.
 type founding struct {
 	*treaty.Network
 	document []byte
-	link     []byte // by which governments have handed over to it; nil: they have not
+	link     []byte // the encoded link if it has governments' handovers, else nil
 	linked   *treaty.Link
 }
 
@@ -34,8 +34,9 @@ func readFounding(file string) (f founding, err error) {
 	return f, term.BadInput(document.Explain(err, file, b, document.Founding))
 }
 
-// before is the accord of a node's folder that this one follows. A link must hold under it.
-func (f *founding) before(dir string, accords []nodedir.Accord) (*nodedir.Accord, error) {
+// predecessor returns the accord in the node's folder that f follows. If f came with a handover link, it verifies the
+// link under that accord.
+func (f *founding) predecessor(dir string, accords []nodedir.Accord) (*nodedir.Accord, error) {
 	i := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == f.Accord.Follows })
 	if i < 0 {
 		return nil, term.BadInput(fmt.Errorf("accord %s follows none of the accords in %s: is it the right document?",

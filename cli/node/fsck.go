@@ -34,13 +34,13 @@ func nodeFsck(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	dir := c.String("dir")
-	others, err := fsckBeside(dir)
+	others, err := inactiveParts(dir)
 	if err != nil {
 		return err
 	}
 	answer := struct {
 		*node.FsckReport
-		Accords map[string]*node.FsckReport `json:"accords,omitempty"` // the others in the folder
+		Accords map[string]*node.FsckReport `json:"accords,omitempty"` // the folder's other accords, by digest
 	}{Accords: map[string]*node.FsckReport{}}
 	whole := true
 	for i, part := range append([]string{dir}, others...) {
@@ -63,8 +63,8 @@ func nodeFsck(c *ucli.Context) error {
 	return err
 }
 
-// fsckBeside are the parts of a node's folder for accords that are not in force, and have data.
-func fsckBeside(dir string) (parts []string, err error) {
+// inactiveParts returns the subfolders of the accords in a node's folder that have data but are not the active one.
+func inactiveParts(dir string) (parts []string, err error) {
 	if nodedir.Machine(dir) != dir {
 		return nil, nil
 	}
@@ -77,7 +77,8 @@ func fsckBeside(dir string) (parts []string, err error) {
 	return parts, err
 }
 
-// fsckPart checks the accord in force in a node's folder, or that of a part of it.
+// fsckPart checks the data of one accord: the active one if dir is a node's folder, or else the one whose subfolder is
+// dir.
 func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 	f, err := nodedir.Read(dir)
 	if err != nil {
@@ -88,12 +89,12 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 		return nil, term.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
 			"so there is nothing to check", data))
 	}
-	if _, err := os.Stat(keys); errors.Is(err, fs.ErrNotExist) { // they are destroyed when their accord has ended
+	if _, err := os.Stat(keys); errors.Is(err, fs.ErrNotExist) { // keys are destroyed after their accord ends
 		keys = data
 	}
 	log := slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	lock := nodedir.Lock
-	if nodedir.Machine(dir) != dir { // the first accord's part may not be there, and the other accords may run
+	if nodedir.Machine(dir) != dir { // lock only this accord: the others may be running
 		lock = nodedir.LockBeside
 	}
 	unlock, err := lock(log, dir, keys, data)
@@ -110,19 +111,19 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 		Dir: data, Net: net, Nation: f.Nation, Repair: c.Bool("repair"), Log: log, EvidenceCopy: nodedir.EvidenceCopy(dir, f),
 		Progress: func(store string, done, total uint64) error {
 			d.Progress(term.Bar{
-				Label: store, Done: int64(done), Total: int64(total), Unit: "entries", //nolint:gosec // counts of a disk
+				Label: store, Done: int64(done), Total: int64(total), Unit: "entries", //nolint:gosec // counts fit
 			})
 			return c.Context.Err()
 		},
 	})
 	d.Close()
 	if err == nil && !c.Bool("json") {
-		sayFsck(c, net, f.Nation, r)
+		printFsck(c, net, f.Nation, r)
 	}
 	return r, err
 }
 
-func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node.FsckReport) {
+func printFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node.FsckReport) {
 	term.Printf(c, "%s, accord %s%s: %s\n", nation, net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise),
 		term.Count(len(r.Findings)+r.More, "finding"))
 	for _, x := range r.Findings {

@@ -18,7 +18,7 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 	}
 	accords, _, _, err := nodedir.Accords(before)
 	if err == nil {
-		_, err = next.before(before, accords)
+		_, err = next.predecessor(before, accords)
 	}
 	if err != nil {
 		return err

@@ -95,13 +95,13 @@ func nodeInit(c *ucli.Context) error {
 	return nil
 }
 
-// peersFlag names the file that tells where nodes are reached.
+// peersFlag returns the flag --peers, which names a file with the nodes' addresses.
 func peersFlag() ucli.Flag {
 	return term.Text("peers", "", "the `FILE` with the nations' addresses, written by accord draft")
 }
 
-// peersOf is where the others are reached, by --peer and else by --peers, and where this nation's node is to listen so
-// that its own address there holds.
+// peersOf returns the other nations' addresses from --peers, overridden by --peer. own lists the addresses on which
+// this node must listen to be reachable at its own address in the --peers file.
 func peersOf(
 	c *ucli.Context, net *treaty.Network, self treaty.Nation,
 ) (peers map[treaty.Nation][]string, own []string, err error) {

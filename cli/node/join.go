@@ -56,7 +56,7 @@ func join(c *ucli.Context, founding founding) error {
 	if err != nil {
 		return err
 	}
-	before, err := founding.before(dir, accords)
+	before, err := founding.predecessor(dir, accords)
 	if err != nil {
 		return err
 	}
@@ -84,18 +84,18 @@ func join(c *ucli.Context, founding founding) error {
 	); err != nil {
 		return err
 	}
-	return sayJoined(c, net, part, filepath.Join(at, nodedir.NodeFile))
+	return printJoined(c, net, part, filepath.Join(at, nodedir.NodeFile))
 }
 
-// partFile is a file in the part of a node's folder for one accord; without text there is none.
+// partFile is a file to write into an accord's subfolder. It is skipped if text is nil.
 type partFile struct {
 	name string
 	text []byte
 	perm os.FileMode
 }
 
-// writePart writes files of one accord. Each is given to the folder's account when it is made, and nothing else: a node
-// whose data changes its owner takes it for a backup.
+// writePart creates the accord's subfolder at, and writes files into it. It gives only the new files to the node's
+// account, because a node treats data whose ownership was changed as restored from a backup.
 func writePart(c *ucli.Context, dir, at string, files ...partFile) error {
 	for _, made := range []string{filepath.Dir(at), at} {
 		if _, err := os.Stat(made); err == nil {
@@ -124,8 +124,9 @@ func writeFiles(c *ucli.Context, dir, at string, files ...partFile) error {
 	return nil
 }
 
-// placeKeys returns the keys' place for the node.yaml of a part. Keys in the node's folder, and those of the accord
-// before, are copied into the part: then the folder can move, and no accord loses its keys with another's.
+// placeKeys returns the value of "keys" for the node.yaml in the accord's subfolder at. It copies the keys there if
+// they are in the node's folder or are the predecessor's. The folder can then be moved, and destroying one accord's
+// keys does not affect another.
 func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (string, error) {
 	if err := giveKeys(dir, place); err != nil {
 		return "", term.BadInput(err)
@@ -152,14 +153,15 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 	return nodedir.KeysDir, writePart(c, dir, filepath.Join(at, nodedir.KeysDir), files...)
 }
 
-// newPart plans the node's part for an accord that follows another, and writes nothing. Its Keys are where they are now.
+// newPart returns the node's settings for a successor accord, without writing anything. Keys is the keys' current
+// location.
 func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p nodefile.Part, err error) {
 	dir, f := c.String("dir"), before.File
 	p = nodefile.Part{
 		Nation: f.Nation, Accord: net.Digest.String(), Founding: nodedir.FoundingFile, Data: "data",
 		Listen: c.StringSlice("listen"),
 	}
-	if filepath.IsAbs(f.Data) && !within(dir, f.Data) { // on a disk of its own
+	if filepath.IsAbs(f.Data) && !within(dir, f.Data) { // the data is on a separate disk
 		p.Data = filepath.Join(filepath.Dir(f.Data), "truceline-"+net.Digest.Short())
 	}
 	place := c.String("keys")
@@ -208,13 +210,14 @@ func within(dir, path string) bool {
 	return err == nil && !filepath.IsAbs(rel)
 }
 
-// findKeys looks in a node's folder for the keys that an accord lists; "": there are none.
+// findKeys returns the location of the keys that net lists for this nation: the predecessor's, or a subfolder of dir.
+// It returns "" if it finds none.
 func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
 	nation := before.File.Nation
 	if net.SharesKeys(before.Net, nation) {
 		return nodedir.KeyPlace(dir, before.File.Keys)
 	}
-	list, _ := os.ReadDir(dir) // who cannot read it hears so later
+	list, _ := os.ReadDir(dir) // an unreadable folder is reported later
 	for _, e := range list {
 		place := filepath.Join(dir, e.Name())
 		if k, err := keys.Load(place, nation); e.IsDir() && err == nil && run.CheckKeys(net, nation, k) == nil {
@@ -224,7 +227,7 @@ func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
 	return ""
 }
 
-func sayJoined(c *ucli.Context, net *treaty.Network, p nodefile.Part, file string) error {
+func printJoined(c *ucli.Context, net *treaty.Network, p nodefile.Part, file string) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{
 			"file": file, "nation": p.Nation, "accord": net.Digest, "from": net.Accord.Founded,

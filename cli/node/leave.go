@@ -10,8 +10,8 @@ import (
 	"truceline/node"
 )
 
-// leave puts an accord of which this nation is not a member into the node's folder, so that its node tells until when it
-// is needed.
+// leave stores a successor accord that does not include this nation in the node's folder. The node can then report how
+// long it must keep running.
 func leave(c *ucli.Context, dir string, next *founding, before *nodedir.Accord) error {
 	at := nodedir.PartDir(dir, next.Digest)
 	err := writePart(c, dir, at, partFile{nodedir.HandoverFile, next.link, 0o644},

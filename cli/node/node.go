@@ -9,7 +9,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Command is truceline node.
+// Command returns the command `truceline node`.
 func Command() *ucli.Command {
 	operator := []ucli.Flag{
 		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),

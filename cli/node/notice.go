@@ -43,7 +43,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 	}
 }
 
-// noticeState is how far it has got.
+// noticeState describes who has filed a notice, and whether it counts yet.
 func noticeState(it *node.NoticeItem) string {
 	if len(it.Filed) == 0 {
 		return fmt.Sprintf("filed under accord %s, counts since %s", it.Accord.Short(), it.Since)
@@ -137,7 +137,8 @@ func readScope(c *ucli.Context, n *treaty.Notice) error {
 	return nil
 }
 
-// noticeJoin files the same notice: a letter or a second of difference would make it another one.
+// noticeJoin files an exact copy of another nation's notice. Any difference, even of one second, would make it a
+// separate notice.
 func noticeJoin(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one notice's id"); err != nil {
 		return err

@@ -58,7 +58,7 @@ func officerAdd(c *ucli.Context) (err error) {
 		}
 	}
 	var tokenFile *os.File
-	if out != "" { // created first, because the token cannot be asked for again
+	if out != "" { // create the file first, because the node returns the token only once
 		if tokenFile, err = os.OpenFile(out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
 			return term.BadInput(fmt.Errorf("--out: %w", err))
 		}
@@ -78,7 +78,7 @@ func officerAdd(c *ucli.Context) (err error) {
 		}
 		added.Token = ""
 	}
-	return sayAdded(c, added, out)
+	return printAdded(c, added, out)
 }
 
 func addOfficer(c *ucli.Context, request node.NewOfficer) (added node.OfficerAdded, err error) {
@@ -107,7 +107,7 @@ func addOfficer(c *ucli.Context, request node.NewOfficer) (added node.OfficerAdd
 	return added, err
 }
 
-func sayAdded(c *ucli.Context, added node.OfficerAdded, tokenFile string) error {
+func printAdded(c *ucli.Context, added node.OfficerAdded, tokenFile string) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, added)
 	}

@@ -12,8 +12,9 @@ import (
 	"truceline/internal/keyagent"
 )
 
-// giveTo makes what root has written belong to the account that the node's folder belongs to. What does already stays
-// as it is: a node takes data that were given away for a backup.
+// giveTo, when run as root, changes the owner of the written files and folders to the owner of the node's folder dir.
+// It does not touch files that have that owner already, because a node treats data whose ownership was changed as
+// restored from a backup.
 func giveTo(dir string, written ...string) error {
 	if os.Geteuid() != 0 {
 		return nil
@@ -38,7 +39,8 @@ func giveTo(dir string, written ...string) error {
 	return nil
 }
 
-// giveKeys gives keys in the node's folder to its account, and refuses those elsewhere that it could not read.
+// giveKeys, when run as root, makes the node's account the owner of keys inside the node's folder. It rejects keys
+// elsewhere that belong to another account.
 func giveKeys(dir, place string) error {
 	if os.Geteuid() != 0 || strings.HasPrefix(place, keyagent.Prefix) {
 		return nil

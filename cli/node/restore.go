@@ -71,7 +71,7 @@ func checkRestore(c *ucli.Context, file string, r io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	if err := sayBackup(c, file, about, size); err != nil {
+	if err := printBackup(c, file, about, size); err != nil {
 		return err
 	}
 	result := "Keys and settings were not checked. Give --dir with a copy of the node's folder.\n"
@@ -99,7 +99,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		return term.BadInput(fmt.Errorf("%w: stop the node first", err))
 	}
 	defer func() { _ = lock.Unlock() }()
-	if _, err := node.OpenAccess(dir); err != nil { // before the data, which cannot be restored twice
+	if _, err := node.OpenAccess(dir); err != nil { // fail now, because restoring the data cannot be repeated
 		return term.BadInput(err)
 	}
 	staging, err := os.MkdirTemp(dir, ".access.tmp-*")
@@ -132,12 +132,12 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	}
 	if err != nil {
 		for _, name := range slices.Backward(made) {
-			_ = os.Remove(name) // what stays is found by the next try, and left as it is
+			_ = os.Remove(name) // best effort: the next attempt skips existing files
 		}
 		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
 	if err := errors.Join(restoreAccess(c, dir, accessCopy, about), giveTo(dir, append(made, restored...)...),
-		sayBackup(c, file, about, size)); err != nil {
+		printBackup(c, file, about, size)); err != nil {
 		return err
 	}
 	for _, data := range skipped {
@@ -170,7 +170,8 @@ func restoreAccess(c *ucli.Context, dir, from string, about node.BackupInfo) err
 	})
 }
 
-// wouldStart names all that a folder lacks to run the accords of a backup. The first is the active one.
+// wouldStart returns an error that lists everything that dir lacks to run the accords of a backup. accords[0] is the
+// active one.
 func wouldStart(dir string, accords []node.BackupInfo) error {
 	var errs []error
 	ended := nodedir.EndedIn(accords[0].Files)
@@ -205,9 +206,10 @@ func checkListedKeys(dir string, a *nodedir.Accord) error {
 	return run.CheckKeys(a.Net, nation, k)
 }
 
-// checkSettings reads the files that node.yaml names.
+// checkSettings returns an error unless all files that node.yaml names can be loaded.
 func checkSettings(dir string, f nodefile.File) (err error) {
-	if f.Data, err = os.MkdirTemp("", "truceline-check-"); err != nil { // sources may write their state
+	// sources may write state, so use a temporary folder
+	if f.Data, err = os.MkdirTemp("", "truceline-check-"); err != nil {
 		return err
 	}
 	defer os.RemoveAll(f.Data)
@@ -218,7 +220,7 @@ func checkSettings(dir string, f nodefile.File) (err error) {
 	return errors.Join(errTLS, errPages, errSources, errAlerts)
 }
 
-// dataOf is where the node in a folder has its data under a backup's accord.
+// dataOf returns the data folder, within the node's folder dir, for the accord of backup b.
 func dataOf(dir string, f *nodefile.File, b *node.BackupInfo) (string, error) {
 	if b.Nation == f.Nation && b.Accord.String() == f.Accord {
 		return term.Beside(dir, f.Data), nil

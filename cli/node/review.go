@@ -41,7 +41,7 @@ func reviewList(c *ucli.Context) error {
 		case i == 0:
 			term.Printf(c, "This nation's vote is needed:\n")
 		}
-		sayEvent(c, &e)
+		printEvent(c, &e)
 	}
 	if len(q.Waiting) == 0 {
 		term.Printf(c, "Nothing waits for review.\n")
@@ -55,7 +55,7 @@ func reviewList(c *ucli.Context) error {
 		if i == 0 {
 			term.Printf(c, "Decided lately:\n")
 		}
-		sayDecision(c, d.Decision)
+		printDecision(c, d.Decision)
 		if d.Others > 0 {
 			term.Printf(c, "    other findings of the event that it covers: %d\n", d.Others)
 		}
@@ -63,7 +63,8 @@ func reviewList(c *ucli.Context) error {
 	return nil
 }
 
-// readReviewQueue reads the queue by event. For a node of version 1.1 or earlier, each incident is its own event.
+// readReviewQueue fetches the pending reviews, grouped by event. For a node of version 1.1 or earlier, it makes each
+// incident its own event.
 func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, err error) {
 	lacksRoute := func(err error) bool {
 		s, ok := errors.AsType[*client.Status](err)
@@ -86,8 +87,8 @@ func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, er
 	return q, nil
 }
 
-// sayEvent prints an event's id, its lead's assessment, and the state of its most urgent vote.
-func sayEvent(c *ucli.Context, e *node.ReviewEvent) {
+// printEvent prints an event's id, the assessment of its leading incident, and the state of its most urgent vote.
+func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 	lead, urgent := e.Item(e.Lead), e.MostUrgent()
 	a := &lead.Assessment
 	rows := [][]string{
@@ -113,11 +114,11 @@ func sayEvent(c *ucli.Context, e *node.ReviewEvent) {
 	term.Printf(c, "%s\n", e.ID)
 	term.Columns(c.App.Writer, rows)
 	english, _ := words.In("en")
-	sayFolded(c, "  ", urgent.Words(english))
+	printWrapped(c, "  ", urgent.Words(english))
 }
 
-// sayEventOf lists the waiting findings of a case's event, if it has several.
-func sayEventOf(c *ucli.Context, f *node.Briefing) {
+// printEventFindings lists the pending findings of the event that a case belongs to, if there are several.
+func printEventFindings(c *ucli.Context, f *node.Briefing) {
 	if f.Event == nil || len(f.Event.Items) < 2 {
 		return
 	}
@@ -140,7 +141,8 @@ func whatAndWhen(a *treaty.Assessment) string {
 	return fmt.Sprintf("%s at %s", a.Class, a.Time)
 }
 
-// likelihoodWords omits the likelihood of an INCONCLUSIVE, because that number belongs to no finding.
+// likelihoodWords describes an assessment's likelihood and confidence. It omits the likelihood of an INCONCLUSIVE
+// assessment, which has no finding for it to refer to.
 func likelihoodWords(a *treaty.Assessment) string {
 	if a.Finding == treaty.Inconclusive {
 		return fmt.Sprintf("none without a finding; confidence %s", a.Confidence)
@@ -149,7 +151,7 @@ func likelihoodWords(a *treaty.Assessment) string {
 		a.Confidence)
 }
 
-func sayDecision(c *ucli.Context, d *evidence.Decision) {
+func printDecision(c *ucli.Context, d *evidence.Decision) {
 	found := term.Finding(d.Found.Finding, d.Found.Party, d.Found.Clause)
 	what := "approved " + found
 	switch {
@@ -159,13 +161,13 @@ func sayDecision(c *ucli.Context, d *evidence.Decision) {
 		what = fmt.Sprintf("signed %s instead of %s", term.Finding(d.Signed.Finding, d.Signed.Party, d.Signed.Clause),
 			found)
 	}
-	sayFolded(c, "  ", fmt.Sprintf("%s %s %s", d.At.Std().UTC().Format("2006-01-02 15:04:05"), d.Incident.Short(),
+	printWrapped(c, "  ", fmt.Sprintf("%s %s %s", d.At.Std().UTC().Format("2006-01-02 15:04:05"), d.Incident.Short(),
 		what))
 	by := "by " + cmp.Or(d.Officer, "an officer who gave no name")
 	if d.Why != "" {
 		by += ": " + d.Why
 	}
-	sayFolded(c, "    ", by)
+	printWrapped(c, "    ", by)
 	if !d.Again.IsZero() {
 		term.Printf(c, "    carried over from incident %s\n", d.Again.Short())
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func nodeStatus(c *ucli.Context) error {
-	if done, err := withoutNode(c); done || err != nil {
+	if done, err := printStatusWithoutNode(c); done || err != nil {
 		return err
 	}
 	cl, err := client.Operator(c)
@@ -42,13 +42,13 @@ func nodeStatus(c *ucli.Context) error {
 	return nil
 }
 
-// Trouble is something wrong and what its operator can do.
+// Trouble is a problem in a node's status, with its remedy.
 type Trouble struct {
 	What string `json:"what"`
 	Do   string `json:"do"`
 }
 
-// Troubles reads a status the way an operator should: everything that is wrong, or waits for a person.
+// Troubles returns the faults in a status, and the tasks that await a person. It omits purely informational conditions.
 func Troubles(s *node.Status) []Trouble {
 	out := []Trouble{}
 	for _, c := range node.Conditions(s, time.Now()) {

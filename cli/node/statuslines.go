@@ -17,10 +17,10 @@ import (
 	"truceline/treaty"
 )
 
-// statusWidth is what a status fits in, so that it can be read on any terminal, and over a radio link.
+// statusWidth is the width of the status in columns, so that it fits any terminal.
 const statusWidth = 80
 
-// StatusLines is a status for people, at most 80 columns wide.
+// StatusLines formats a node's status as lines of text, at most 80 columns wide.
 func StatusLines(s *node.Status, d *term.Display, now time.Time) []string {
 	now = cmp.Or(s.Now, now)
 	n, v := s.Network, s.Network.Node
@@ -36,7 +36,7 @@ func StatusLines(s *node.Status, d *term.Display, now time.Time) []string {
 	return append(append(out, ""), conditionLines(node.Conditions(s, now), d, now)...)
 }
 
-// summaryLines are the things of which there is one.
+// summaryLines returns the first section of the status: labelled rows on the node as a whole.
 func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string) {
 	row := func(name, format string, args ...any) {
 		for i, l := range term.Folded(fmt.Sprintf(format, args...), statusWidth-10) {
@@ -109,7 +109,8 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	return out
 }
 
-// coverageWords says where fire would be found now, and whose silence costs most.
+// coverageWords describes how much of the line is covered now, and which nation's silent microphones reduce the
+// coverage most.
 func coverageWords(v *node.CoverageStatus) string {
 	var parts []string
 	for _, k := range v.Covered {
@@ -131,7 +132,7 @@ func coverageWords(v *node.CoverageStatus) string {
 	return words
 }
 
-// sizeWords is a size in the largest unit that it fills.
+// sizeWords formats a number of bytes in the largest unit of which there is at least one.
 func sizeWords(bytes uint64) string {
 	size, units := float64(bytes), []string{"bytes", "KiB", "MiB", "GiB"}
 	for size >= 1024 && len(units) > 1 {
@@ -160,7 +161,7 @@ func reviewWords(s *node.Status, now time.Time) string {
 	return words + ", all beyond their deadline"
 }
 
-// breachWords counts the day's breaches, by the time of the act, in UTC as reports do.
+// breachWords describes today's breaches. Like reports, it counts them by the time of the act, in UTC.
 func breachWords(s *node.Status, now time.Time) string {
 	today, count, last := sensorNow(s, now).UTC().Truncate(24*time.Hour), 0, treaty.Time(0)
 	for _, b := range s.Breaches {
@@ -175,7 +176,7 @@ func breachWords(s *node.Status, now time.Time) string {
 		last.Std().UTC().Format(time.TimeOnly))
 }
 
-// clockTime is a time near now, and how far away it is.
+// clockTime formats t with its distance from now. It omits the date if t is within 12 hours.
 func clockTime(t, now time.Time) string {
 	layout := time.TimeOnly
 	if t.Sub(now).Abs() > 12*time.Hour {
@@ -196,7 +197,7 @@ func margin(n view.Network, d *term.Display) string {
 	return s + fmt.Sprintf("%d more may fail", m)
 }
 
-// ago is a time as people ask for it.
+// ago formats t with its age, as in "2026-12-20T03:00:00Z (5s ago)".
 func ago(t treaty.Time, now time.Time) string {
 	if t == 0 {
 		return "-"
@@ -215,7 +216,7 @@ func since(d time.Duration) string {
 	return d.Round(time.Second).String() + " ago"
 }
 
-// nationLines are the table of nations, and below it what does not fit into a column.
+// nationLines returns the table of nations, followed by notes that do not fit into a column.
 func nationLines(s *node.Status, d *term.Display, now time.Time) []string {
 	byNation := map[treaty.Nation]peer.PeerStatus{}
 	for _, p := range s.Peers {
@@ -248,7 +249,7 @@ func nationLines(s *node.Status, d *term.Display, now time.Time) []string {
 	return append(t.Lines(0), notes...)
 }
 
-// version is what tells one program from another: of a version that names a revision, the revision.
+// version shortens a program version for the table. If the version ends in a revision, it keeps only the revision.
 func version(v string) string {
 	v = term.Printable(v)
 	if i := strings.LastIndex(v, "-"); i >= 0 {
@@ -257,7 +258,7 @@ func version(v string) string {
 	return cmp.Or(shortened(v, 19), "-")
 }
 
-// nationNote is what is odd about a nation.
+// nationNote lists a nation's anomalies, such as misbehaviour, clock offset or dropped messages.
 func nationNote(m *view.Member, p *peer.PeerStatus) string {
 	var notes []string
 	if m.Problem != "" {
@@ -285,8 +286,8 @@ func nationNote(m *view.Member, p *peer.PeerStatus) string {
 	return strings.Join(notes, "; ")
 }
 
-// sourceLines show when each source had its last word, and why one has ended. What keeps one from being connected
-// stands among the conditions.
+// sourceLines returns the table of sensor sources, followed by notes such as why a source has ended. Connection
+// failures appear in conditionLines instead.
 func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 	var notes []string
 	t := term.Table{Head: []string{"source", "connected", "last heard", "messages", "lost"}}
@@ -323,7 +324,7 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 	return append(t.Lines(0), notes...)
 }
 
-// shortened is a text of at most so many characters, with a mark where the rest is left out.
+// shortened truncates s to at most most characters, and marks a cut with "~".
 func shortened(s string, most int) string {
 	if r := []rune(s); len(r) > most {
 		return string(r[:most-1]) + "~"
@@ -334,9 +335,9 @@ func shortened(s string, most int) string {
 // maxOfKind bounds the conditions of one kind that are shown.
 const maxOfKind = 5
 
-// conditionLines are what is wrong or waits, each with what to do.
+// conditionLines lists the node's faults and pending tasks, each with its remedy.
 func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out []string) {
-	// For weeks nothing is wrong, and yet the officer must see these.
+	// These conditions can last for weeks without being faults, but the officer must still see them.
 	mustSee := func(c alert.Condition) bool {
 		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
 			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring || c.Kind == alert.FewArchives

@@ -9,7 +9,8 @@ import (
 	"truceline/node"
 )
 
-// describePostQuantum gives the age of the latest post-quantum note, and advice if a key or an upgrade is missing.
+// describePostQuantum describes the age of the latest post-quantum checkpoint, with advice if a key or an upgrade is
+// missing.
 func describePostQuantum(s *node.Status, now time.Time) string {
 	p := s.PostQuantum
 	if p.Keys < s.Network.Quorum {

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// WhyCommand is truceline why.
+// WhyCommand returns the command `truceline why`.
 func WhyCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "why", Usage: "explain why an event has a verdict, or has none",
@@ -47,15 +47,15 @@ func why(c *ucli.Context) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, w)
 	}
-	sayWhy(c, &w)
+	printWhy(c, &w)
 	return nil
 }
 
-// sayExpired names the verdicts on a time whose detections the node no longer holds.
-func sayExpired(c *ucli.Context, w *node.Why) {
-	sayFolded(c, "", "The detections of that time have expired: a node holds them only for the accord's horizon.")
+// printExpired lists the verdicts that match a time for which the node no longer holds detections.
+func printExpired(c *ucli.Context, w *node.Why) {
+	printWrapped(c, "", "The detections of that time have expired: a node holds them only for the accord's horizon.")
 	if len(w.Verdicts) == 0 {
-		sayFolded(c, "", "No FINAL verdict fits this time and place.")
+		printWrapped(c, "", "No FINAL verdict fits this time and place.")
 		return
 	}
 	for _, v := range w.Verdicts {
@@ -63,19 +63,19 @@ func sayExpired(c *ucli.Context, w *node.Why) {
 		if v.Withdrawn {
 			finding = "WITHDRAWN"
 		}
-		sayFolded(c, "", fmt.Sprintf("Verdict %s: %s. It is about %s at %s, %d m from there.",
+		printWrapped(c, "", fmt.Sprintf("Verdict %s: %s. It is about %s at %s, %d m from there.",
 			v.ID.Short(), finding, v.Class, v.Time, v.AwayM))
 	}
-	sayFolded(c, "", "truceline verdict show ID gives a verdict's reasons.")
+	printWrapped(c, "", "truceline verdict show ID gives a verdict's reasons.")
 }
 
-func sayWhy(c *ucli.Context, w *node.Why) {
+func printWhy(c *ucli.Context, w *node.Why) {
 	if w.Expired {
-		sayExpired(c, w)
+		printExpired(c, w)
 		return
 	}
 	if len(w.Heard) == 0 {
-		sayFolded(c, "", "No nation has reported anything that fits this time and place.")
+		printWrapped(c, "", "No nation has reported anything that fits this time and place.")
 	} else {
 		rows := [][]string{{"NATION", "DETECTIONS THAT FIT", "OF THEM LATE"}}
 		for _, h := range w.Heard {
@@ -86,39 +86,40 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 		}
 		term.Columns(c.App.Writer, rows)
 	}
-	sayLateWitnesses(c, w)
+	printLateWitnesses(c, w)
 	judged := slices.ContainsFunc(w.Events, func(e node.WhyEvent) bool { return !e.Verdict.IsZero() })
 	if !judged && w.Now < w.At.Add(time.Minute) {
-		sayFolded(c, "", "That was less than a minute ago: more may come. Ask again.")
+		printWrapped(c, "", "That was less than a minute ago: more may come. Ask again.")
 	}
 	if len(w.Events) == 0 {
-		sayFolded(c, "", "These detections form no event. An event needs several sensors, "+
+		printWrapped(c, "", "These detections form no event. An event needs several sensors, "+
 			"usually of more than one nation, whose times fit one place. "+
 			"Did all detections reach their nodes? truceline sensor letters lists those that could not be read.")
 	}
 	english, _ := words.In("en")
 	for _, e := range w.Events {
-		sayFolded(c, "", fmt.Sprintf("Found: %s at %s, %d m from there, by %s. This node says %s.",
+		printWrapped(c, "", fmt.Sprintf("Found: %s at %s, %d m from there, by %s. This node says %s.",
 			e.Class, e.Time, e.AwayM, term.Join(e.Nations), term.Finding(e.Finding, e.Party, e.Clause)))
 		for _, r := range e.Reasons {
-			sayFolded(c, "  ", english.Text("reason."+r.String()))
+			printWrapped(c, "  ", english.Text("reason."+r.String()))
 		}
 		switch {
 		case e.Withdrawn:
-			sayFolded(c, "  ", "Verdict: WITHDRAWN, "+e.Verdict.Short())
+			printWrapped(c, "  ", "Verdict: WITHDRAWN, "+e.Verdict.Short())
 		case !e.Verdict.IsZero():
-			sayFolded(c, "  ", fmt.Sprintf("Verdict: %s, %s", e.Concluded, e.Verdict.Short()))
+			printWrapped(c, "  ", fmt.Sprintf("Verdict: %s, %s", e.Concluded, e.Verdict.Short()))
 		case !e.Incident.IsZero():
-			sayFolded(c, "  ", fmt.Sprintf("Incident %s waits for its verdict.", e.Incident.Short()))
+			printWrapped(c, "  ", fmt.Sprintf("Incident %s waits for its verdict.", e.Incident.Short()))
 		default:
-			sayFolded(c, "  ", "No nation has proposed it as an incident: it is too recent, "+
+			printWrapped(c, "  ", "No nation has proposed it as an incident: it is too recent, "+
 				"or it was not weapon fire.")
 		}
 	}
 }
 
-// sayLateWitnesses names the nations whose detections are not independent evidence, and the reason.
-func sayLateWitnesses(c *ucli.Context, w *node.Why) {
+// printLateWitnesses lists the nations whose detections arrived too late to count as independent evidence, with the
+// reason.
+func printLateWitnesses(c *ucli.Context, w *node.Why) {
 	var afterClose, old []treaty.Nation
 	for _, h := range w.Heard {
 		if h.AfterClose > 0 {
@@ -129,12 +130,12 @@ func sayLateWitnesses(c *ucli.Context, w *node.Why) {
 		}
 	}
 	if len(afterClose) > 0 {
-		sayFolded(c, "", fmt.Sprintf("Late: %s. The seal was ordered after other nations could reveal their "+
+		printWrapped(c, "", fmt.Sprintf("Late: %s. The seal was ordered after other nations could reveal their "+
 			"detections, so it is not independent evidence. The node was cut off, stopped or overloaded.",
 			term.Join(afterClose)))
 	}
 	if len(old) > 0 {
-		sayFolded(c, "", fmt.Sprintf("Late: %s. Detections that arrive over %s after their measurement have less "+
+		printWrapped(c, "", fmt.Sprintf("Late: %s. Detections that arrive over %s after their measurement have less "+
 			"weight: they may not count as independent evidence.", term.Join(old), treaty.MaxBehind))
 	}
 }

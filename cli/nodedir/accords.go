@@ -16,31 +16,31 @@ import (
 	"truceline/treaty"
 )
 
-// A node's folder begins with one accord. Each that follows has a part of its own, accords/DIGEST, with its founding
-// document, its data and a node.yaml that names its keys; the settings of the machine stay in the folder's node.yaml.
-// One of the accords has the machine's listeners and sensors: accords/current names it, and without that file it is the
-// first. accords/ended names those that have nothing more to do.
+// Names in the accords subfolder of a node's folder.
 const (
-	accordsDir  = "accords"
+	// holds one part per accord joined after the first
+	accordsDir = "accords"
+	// digest of the active accord; the first accord if absent
 	currentFile = "current"
-	endedFile   = "ended"
+	// digests of the accords that have ended
+	endedFile = "ended"
 )
 
 // Accord is one accord of a node's folder.
 type Accord struct {
-	Dir  string         // its part of the folder
-	File *nodefile.File // the machine's settings with this accord's
+	Dir  string         // the accord's part, or the node's folder for the first accord
+	File *nodefile.File // the machine's settings combined with this accord's
 	Net  *treaty.Network
-	// Ended: its successor has taken over, and the time for late evidence is over too.
+	// Ended reports whether the successor has taken over and the period for late evidence has passed.
 	Ended bool
 }
 
-// PartDir is the part of a node's folder for an accord that is joined.
+// PartDir returns the subfolder of the node's folder dir that holds the given accord.
 func PartDir(dir string, accord treaty.Hash) string {
 	return filepath.Join(dir, accordsDir, accord.String())
 }
 
-// Machine is the node's folder that a part belongs to, or the folder itself.
+// Machine returns the node's folder that contains dir if dir is an accord's subfolder, and dir itself otherwise.
 func Machine(dir string) string {
 	abs, err := filepath.Abs(dir)
 	if err == nil && filepath.Base(filepath.Dir(abs)) == accordsDir {
@@ -49,8 +49,8 @@ func Machine(dir string) string {
 	return dir
 }
 
-// Accords are all accords of a node's folder, the oldest first, and which of them has the machine's listeners and
-// sensors. A part that cannot be read is left out; broken says why, by its accord.
+// Accords returns all accords in a node's folder, oldest first, and the index of the active one, which has the
+// machine's listeners and sensors. An unreadable inactive accord is omitted, and broken maps its digest to the error.
 func Accords(dir string) (all []Accord, current int, broken map[string]error, err error) {
 	machine, err := readFile(dir)
 	if err != nil {
@@ -100,10 +100,10 @@ func Accords(dir string) (all []Accord, current int, broken map[string]error, er
 	return all, current, broken, nil
 }
 
-// joined are the parts of a node's folder for accords that were joined.
-func joined(dir string) ([]string, error) { return partsWith(dir, NodeFile) } // node join writes it last
+// joined returns the subfolders of the accords that the node has joined.
+func joined(dir string) ([]string, error) { return partsWith(dir, NodeFile) } // node join writes that file last
 
-// partsWith are the parts of a node's folder that have a file.
+// partsWith returns the accords' subfolders in dir that contain the given file.
 func partsWith(dir, file string) (parts []string, err error) {
 	list, err := os.ReadDir(filepath.Join(dir, accordsDir))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -121,9 +121,10 @@ func partsWith(dir, file string) (parts []string, err error) {
 	return parts, err
 }
 
-// Outside are the accords in a node's folder of which its nation is not a member: it leaves when one of them takes over.
+// Outside returns the accords in a node's folder of which the nation is not a member. The nation leaves the network
+// when one of them takes over.
 func Outside(dir string, nation treaty.Nation) (all []*treaty.Network) {
-	parts, _ := partsWith(dir, FoundingFile) // what cannot be read is not known here, and the duty officer hears so
+	parts, _ := partsWith(dir, FoundingFile) // an unreadable accord is treated as not joined
 	for _, part := range parts {
 		b, err := durable.ReadFile(filepath.Join(part, FoundingFile), treaty.MaxFounding)
 		if err != nil {
@@ -140,18 +141,18 @@ func Outside(dir string, nation treaty.Nation) (all []*treaty.Network) {
 	return all
 }
 
-// Joined names the accords in a node's folder, and where governments have handed over, so that a running node sees a
-// new one.
+// Joined returns the paths of the accords' settings, founding documents and handover links as one string. A running
+// node polls it to detect a newly joined accord.
 func Joined(dir string) string {
 	var all []string
 	for _, file := range []string{NodeFile, FoundingFile, HandoverFile} {
-		found, _ := filepath.Glob(filepath.Join(dir, accordsDir, "*", file)) // what cannot be read now is read later
+		found, _ := filepath.Glob(filepath.Join(dir, accordsDir, "*", file)) // the next poll retries after an error
 		all = append(all, found...)
 	}
 	return strings.Join(all, "\n")
 }
 
-// readPart is the machine's settings with those of a part, whose paths start there.
+// readPart reads the node.yaml in an accord's subfolder, and combines it with the machine's settings.
 func readPart(part string, machine *nodefile.File) (*nodefile.File, error) {
 	f, err := readFile(part)
 	if err != nil {
@@ -160,7 +161,7 @@ func readPart(part string, machine *nodefile.File) (*nodefile.File, error) {
 	return underMachine(part, f, machine)
 }
 
-// underMachine checks the node.yaml of a part, and combines it with the machine's.
+// underMachine checks f, the node.yaml in the accord's subfolder part, and combines it with the machine's settings.
 func underMachine(part string, f, machine *nodefile.File) (_ *nodefile.File, err error) {
 	if err := f.CheckPart(); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(part, NodeFile), err)
@@ -182,7 +183,7 @@ func underMachine(part string, f, machine *nodefile.File) (_ *nodefile.File, err
 	return machine.Under(f.Part()), nil
 }
 
-// absolute is a node.yaml whose accord is found from everywhere.
+// absolute returns a copy of f in which the paths of the founding document, keys and data are resolved against dir.
 func absolute(dir string, f *nodefile.File) (*nodefile.File, error) {
 	p := f.Part()
 	abs, err := filepath.Abs(dir)
@@ -198,10 +199,11 @@ func currentAccord(dir string, machine *nodefile.File) (string, error) {
 	return strings.TrimSpace(string(b)), err
 }
 
-// HandoverFile is in an accord's part of the folder where governments have handed over to it: the link that says so.
+// HandoverFile is the file in an accord's subfolder that holds the link with the governments' handovers, if the accord
+// took over from a lost network.
 const HandoverFile = "handover.link"
 
-// HandoverLink reads the link by which governments have handed over to an accord; nil: they have not.
+// HandoverLink reads an accord's HandoverFile. It returns nil if there is none.
 func HandoverLink(a *Accord) (*treaty.Link, error) {
 	b, err := durable.ReadFile(filepath.Join(a.Dir, HandoverFile), treaty.MaxLink)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -213,12 +215,12 @@ func HandoverLink(a *Accord) (*treaty.Link, error) {
 	return treaty.DecodeLink(b)
 }
 
-// SetCurrent gives the machine's listeners and sensors to another accord, from the next start on. What sources remember
-// goes along: which files they have brought, and whom observers' links belong to.
+// SetCurrent makes to the active accord from the next start on. It also copies the sensor sources' state, such as the
+// files already read and the owners of observers' links.
 func SetCurrent(dir string, from, to *Accord) error {
 	state := func(a *Accord) string { return SourcesState(dir, a.File) }
 	if err := copyFolder(state(from), state(to)); err != nil {
-		return fmt.Errorf("take along what sources remember: %w", err)
+		return fmt.Errorf("copy the sources' state: %w", err)
 	}
 	return durable.WriteFile(filepath.Join(dir, accordsDir, currentFile), []byte(to.File.Accord+"\n"), 0o644)
 }
@@ -231,7 +233,7 @@ func endedAccords(dir string) ([]string, error) {
 	return strings.Fields(string(b)), err
 }
 
-// SetEnded notes that an accord has nothing more to do.
+// SetEnded records that an accord has ended, so that no node runs for it any more.
 func SetEnded(dir string, accord treaty.Hash) error {
 	list, err := endedAccords(dir)
 	if err != nil || slices.Contains(list, accord.String()) {
@@ -241,7 +243,7 @@ func SetEnded(dir string, accord treaty.Hash) error {
 	return durable.WriteFile(filepath.Join(dir, accordsDir, endedFile), []byte(strings.Join(list, "\n")+"\n"), 0o644)
 }
 
-// copyFolder copies files with their times, and may be done again.
+// copyFolder copies the regular files in from, with their modification times. It is idempotent.
 func copyFolder(from, to string) error {
 	list, err := os.ReadDir(from)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -22,8 +22,8 @@ func write(t *testing.T, file string, b []byte) {
 	}
 }
 
-// Would catch a damaged part that keeps the accord in force from running, one that is passed over in silence, links of
-// observers that end with their accord, and commands that go on with the accord before.
+// Would catch a damaged accord subfolder that stops the active accord or is silently ignored, observers' links that are
+// lost at a change of accord, and commands that keep using the previous accord.
 func TestAccords(t *testing.T) {
 	dir, first := t.TempDir(), treatytest.New(4)
 	next := treatytest.Next(first, 4, nil)
@@ -49,7 +49,7 @@ func TestAccords(t *testing.T) {
 	if err != nil || len(all) != 2 || current != 0 || len(broken) > 0 || all[1].File.Operator != "127.0.0.1:1" {
 		t.Fatalf("%v, %d, %v, %v", all, current, broken, err)
 	}
-	for range 2 { // a power cut may come between its steps
+	for range 2 { // it must be repeatable after a power cut
 		if err := nodedir.SetCurrent(dir, &all[0], &all[1]); err != nil {
 			t.Fatal(err)
 		}

@@ -15,11 +15,11 @@ import (
 	"truceline/treaty"
 )
 
-// partFiles are what an accord's part of a node's folder has beside data and keys.
+// partFiles are the files in an accord's subfolder, other than data and keys.
 var partFiles = []string{NodeFile, FoundingFile, HandoverFile}
 
-// FilesOf are the files of an accord's part of a node's folder, by their paths there. With the accord in force go those
-// that say how far the others are.
+// FilesOf returns the files of an accord's subfolder for a backup, by their paths relative to dir. If inForce is true,
+// it adds accords/current and accords/ended.
 func FilesOf(dir string, a *Accord, inForce bool) (map[string][]byte, error) {
 	var names []string
 	if a.Dir != dir {
@@ -44,7 +44,8 @@ func FilesOf(dir string, a *Accord, inForce bool) (map[string][]byte, error) {
 	return files, nil
 }
 
-// PutBack writes those files of FilesOf that a node's folder lacks. It returns what it has made, in that order.
+// PutBack restores those of the files from FilesOf that dir lacks. It returns the files and folders that it created, in
+// order of creation.
 func PutBack(dir string, files map[string][]byte) (made []string, err error) {
 	missing := func(name string, do func(string) error) error {
 		name = filepath.Join(dir, name)
@@ -74,7 +75,7 @@ func PutBack(dir string, files map[string][]byte) (made []string, err error) {
 	return made, nil
 }
 
-// InBackup returns an accord as a node's folder would have it after a backup's files were put back.
+// InBackup returns an accord as the node's folder would have it after PutBack(dir, files). It writes nothing.
 func InBackup(dir string, accord treaty.Hash, files map[string][]byte) (*Accord, error) {
 	machine, err := readFile(dir)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a backup that writes outside of the accords' folder, or over what is there.
+// Would catch a restore that writes outside the accords folder, or overwrites an existing file.
 func TestPutBack(t *testing.T) {
 	dir, part := t.TempDir(), "accords/"+treatytest.New(4).Net.Digest.String()
 	for _, name := range []string{

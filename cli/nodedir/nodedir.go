@@ -1,5 +1,9 @@
 // Package nodedir resolves the paths in a node's folder, and locks the folder against a second process. It works on the
 // folders of stopped and running nodes alike.
+//
+// A node's folder begins with one accord. Each later accord has a subfolder, or "part", accords/DIGEST, with its
+// founding document, its data, and a node.yaml that names its keys. The settings of the machine as a whole stay in the
+// top-level node.yaml. One accord is active: it has the machine's listeners and sensors.
 package nodedir
 
 import (
@@ -28,14 +32,16 @@ const (
 	NodeFile     = "node.yaml"
 	FoundingFile = "founding.cbor"
 	RunningFile  = "running.json"
-	KeysDir      = "keys" // in the part of an accord
+	KeysDir      = "keys" // in an accord's subfolder
 	HistoryDir   = "earlier"
 )
 
-// Read reads and checks node.yaml, with the accord in it that has the machine's listeners and sensors.
+// Read reads and validates node.yaml. For a node's folder it returns the machine's settings combined with the active
+// accord's.
 func Read(dir string) (*nodefile.File, error) {
 	f, err := readFile(dir)
-	if errors.Is(err, fs.ErrNotExist) && Machine(dir) != dir { // the first accord's settings stand with the machine's
+	// the first accord's settings are in the top-level node.yaml
+	if errors.Is(err, fs.ErrNotExist) && Machine(dir) != dir {
 		if first, bad := readFile(Machine(dir)); bad == nil && first.Accord == filepath.Base(dir) {
 			return absolute(Machine(dir), first)
 		}
@@ -67,7 +73,7 @@ func readFile(dir string) (*nodefile.File, error) {
 	return f, nil
 }
 
-// Founding reads the founding document that node.yaml names, and holds it against the accord that it names too.
+// Founding reads the founding document that node.yaml names, and checks that it has the digest that node.yaml gives.
 func Founding(dir string, f *nodefile.File) (*treaty.Network, []byte, error) {
 	b, err := durable.ReadFile(term.Beside(dir, f.Founding), treaty.MaxFounding)
 	if err != nil {
@@ -84,7 +90,8 @@ func Founding(dir string, f *nodefile.File) (*treaty.Network, []byte, error) {
 	return network, b, nil
 }
 
-// Running is running.json: the addresses of a running node. That of a TLS listener begins with https://.
+// Running is the content of running.json: the addresses of a running node. The address of a TLS listener begins with
+// https://.
 type Running struct {
 	Nation   treaty.Nation `json:"nation"`
 	PID      int           `json:"pid"`
@@ -95,8 +102,8 @@ type Running struct {
 	Sensors  string        `json:"sensors,omitempty"`
 }
 
-// RunningIn is what a running node says of itself in its folder, or in the part for its accord; nil: none runs there.
-// The accord in force has its file with the machine's settings.
+// RunningIn returns the running.json of the node that runs in dir, or nil if none does. dir may be an accord's
+// subfolder; the active accord's running.json is at the top level.
 func RunningIn(dir string) *Running {
 	if dir == "" {
 		return nil
@@ -123,7 +130,7 @@ func readRunning(dir string) *Running {
 	return r
 }
 
-// KeyPlace resolves the keys' place in a file against the file's folder.
+// KeyPlace resolves the setting "keys", a folder or agent:SOCKET, against dir.
 func KeyPlace(dir, keys string) string {
 	if socket, ok := strings.CutPrefix(keys, keyagent.Prefix); ok {
 		return keyagent.Prefix + term.Beside(dir, socket)
@@ -131,18 +138,18 @@ func KeyPlace(dir, keys string) string {
 	return term.Beside(dir, keys)
 }
 
-// EvidenceCopy returns the folder for the second copy of cited evidence, or "". dir may be the part of an accord.
+// EvidenceCopy returns the folder for the second copy of cited evidence, or "". dir may be an accord's subfolder.
 func EvidenceCopy(dir string, f *nodefile.File) string {
 	return term.Beside(Machine(dir), f.EvidenceCopy)
 }
 
-// TLSFiles resolves the paths of a listener's TLS files. dir may be the part of an accord.
+// TLSFiles resolves the paths of a listener's TLS files. dir may be an accord's subfolder.
 func TLSFiles(dir string, t *nodefile.TLS) httptls.Files {
 	resolve := func(name string) string { return term.Beside(Machine(dir), name) }
 	return httptls.Files{Cert: resolve(t.Cert), Key: resolve(t.Key), CA: resolve(t.ClientCA)}
 }
 
-// RelativeKeys is the keys' place as node.yaml in dir names it.
+// RelativeKeys converts a key folder or agent:SOCKET to the value of "keys" for a node.yaml in dir.
 func RelativeKeys(dir, keys string) (string, error) {
 	socket, ok := strings.CutPrefix(keys, keyagent.Prefix)
 	if !ok {
@@ -152,7 +159,7 @@ func RelativeKeys(dir, keys string) (string, error) {
 	return keyagent.Prefix + abs, err
 }
 
-// Relative names a path from a folder, where that is shorter than its full name.
+// Relative returns path relative to dir if it lies inside dir, and as an absolute path otherwise.
 func Relative(dir, path string) (string, error) {
 	absDir, err := filepath.Abs(dir)
 	if err != nil {
@@ -168,13 +175,14 @@ func Relative(dir, path string) (string, error) {
 	return abs, nil
 }
 
-// Lock takes the node's folder, its keys and its data, so that no second process speaks for the nation on this machine,
-// whichever of them it shares. What it writes from then on is closed to other accounts, also what libraries write.
+// Lock locks the node's folder, its keys and its data, so that no second process on this machine can sign for the
+// nation with any of them. It also sets the umask to 077, so that all files written later, including those of
+// libraries, are private.
 func Lock(log *slog.Logger, node, keys, data string) (unlock func(), err error) {
 	return lock(log, false, node, keys, data)
 }
 
-// LockBeside takes the keys and data of one accord in a node's folder, while others there may run.
+// LockBeside is like Lock, but locks only one accord's keys and data, so that other accords in the folder can run.
 func LockBeside(log *slog.Logger, node, keys, data string) (unlock func(), err error) {
 	return lock(log, true, node, keys, data)
 }
@@ -192,12 +200,12 @@ func lock(log *slog.Logger, nodeLocked bool, node, keys, data string) (unlock fu
 	}
 	dirs := []string{node, keys, data}
 	for i, d := range dirs {
-		// the nations notice a second node with an agent's keys
+		// A key agent cannot be locked. The other nations detect a second node that shares its keys.
 		if i == 0 && nodeLocked || strings.HasPrefix(d, keyagent.Prefix) {
 			continue
 		}
 		if slices.ContainsFunc(dirs[:i], func(o string) bool { return sameDir(o, d) }) {
-			continue // one folder for two purposes: locked already
+			continue // already locked for another purpose
 		}
 		l, err := durable.LockDir(d)
 		switch {

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Sources builds the inputs of node.yaml, with the inventory that it names.
+// Sources builds the sensor sources that node.yaml configures, and loads its sensor inventory.
 func Sources(
 	dir string, f *nodefile.File, log *slog.Logger,
 ) (list []sensorio.SourceConfig, inv *inventory.Inventory, err error) {
@@ -27,19 +27,19 @@ func Sources(
 	return list, inv, err
 }
 
-// SourcesState is the folder where sources remember what they have brought.
+// SourcesState returns the folder in which the sensor sources store their state, such as the files already read.
 func SourcesState(dir string, f *nodefile.File) string {
 	return filepath.Join(term.Beside(dir, f.Data), "sources")
 }
 
-// LeftOut says what of the inventory's StationXML cannot be used; the rest is.
+// LeftOut logs the entries of the inventory's StationXML that cannot be used. inv may be nil.
 func LeftOut(log *slog.Logger, inv *inventory.Inventory) {
 	if inv != nil {
 		sources.LogProblems(log, inv.Problems)
 	}
 }
 
-// Inventory reads what node.yaml names; nil where it names none.
+// Inventory loads the sensor inventory file name, relative to dir. It returns nil if name is empty.
 func Inventory(dir, name string) (*inventory.Inventory, error) {
 	if name == "" {
 		return nil, nil
@@ -47,11 +47,11 @@ func Inventory(dir, name string) (*inventory.Inventory, error) {
 	return inventory.Load(term.Beside(dir, name))
 }
 
-// sensorTime is now by the node's sensor clock.
+// sensorTime returns the current time on the node's sensor clock.
 func sensorTime(f *nodefile.File) treaty.Time {
 	clock := sensorio.RealClock()
 	if k := f.Clock; k != nil {
-		// Validate has looked at it
+		// Ignore the error: Validate has checked these settings.
 		if made, err := sensorio.NewClock(k.At, treaty.TimeOf(k.Base), k.Speed); err == nil {
 			clock = made
 		}

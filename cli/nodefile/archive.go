@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// The minimum exceeds the 31 days for which an accord accepts late evidence.
+// The range of the setting "keep". The minimum exceeds the 31 days for which an accord accepts late evidence.
 const minKeepDays, maxKeepDays = 32, 36_500
 
-// KeepSeals returns the value of keep, or 0 if it is not set.
+// KeepSeals returns the setting "keep", the age at which seals move to the archive, or 0 if it is not set.
 func (f *File) KeepSeals() (time.Duration, error) {
 	if f.Keep == "" {
 		return 0, nil

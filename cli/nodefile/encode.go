@@ -45,7 +45,7 @@ func (f *File) Encode() []byte {
 	}
 	one := func(k string, v any) map[string]any { return map[string]any{k: v} }
 	put("One node of Truceline. Relative paths start at this file's folder. Unknown fields are refused.", nil)
-	put("Whose node this is.", one("nation", f.Nation))
+	put("The nation that runs this node.", one("nation", f.Nation))
 	put("The digest of the accord this node was set up for. "+
 		"Another founding document is refused: changing it by hand\n"+
 		"puts this nation's signature under another agreement.", one("accord", f.Accord))
@@ -80,11 +80,12 @@ func (f *File) Encode() []byte {
 		put("The folder of this nation's node under the predecessor accord. "+
 			"That node runs until its accord has ended; this node takes over its sensors.", one("before", f.Before))
 	}
-	put("Where the other nations reach this node: libp2p multiaddresses, TCP and QUIC.", one("listen", f.Listen))
+	put("The addresses at which the other nations reach this node: libp2p multiaddresses, TCP and QUIC.",
+		one("listen", f.Listen))
 	if len(f.Peers) > 0 {
-		put("Where this node reaches the others. One direction is enough for each pair.", one("peers", f.Peers))
+		put("The other nodes' addresses. Of any two nodes, only one needs the other's.", one("peers", f.Peers))
 	} else {
-		put("Where this node reaches the others. One direction is enough for each pair.\npeers:\n"+
+		put("The other nodes' addresses. Of any two nodes, only one needs the other's.\npeers:\n"+
 			"  DEU: [/dns4/node.deu.example/tcp/4701, /dns4/node.deu.example/udp/4701/quic-v1]", nil)
 	}
 	put("The public, read-only API for observers; empty: none.", one("observe", f.Observe))
@@ -123,8 +124,9 @@ func (f *File) Encode() []byte {
 	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\n"+
 		"false: anybody who reaches the operator's listener can act for the nation.",
 		one("operator_token", f.OperatorToken))
-	put("true: the public listener shows none of the node's metrics, which tell when its sensors hear something,\n"+
-		"and the operator's listener shows where they stand only with the token.", one("hide_sensors", f.HideSensors))
+	put("true: the public listener shows none of the node's metrics, which reveal when its sensors detect something,\n"+
+		"and the operator's listener shows the sensors' positions only with the token.",
+		one("hide_sensors", f.HideSensors))
 	if f.Sensors != "" {
 		put("A listener for sensors and observers' phones alone; the operator's takes their input too.",
 			one("sensors", f.Sensors))
@@ -136,9 +138,9 @@ func (f *File) Encode() []byte {
 	put("true: nothing is attested before the duty officer approves it (truceline node review).",
 		one("review", f.Review))
 	if f.Inventory != "" {
-		put("The nation's sensors and where they stand (truceline sensor inventory).", one("inventory", f.Inventory))
+		put("The nation's sensors and their positions (truceline sensor inventory).", one("inventory", f.Inventory))
 	} else {
-		put("The nation's sensors and where they stand (truceline sensor inventory).\ninventory: sensors.yaml", nil)
+		put("The nation's sensors and their positions (truceline sensor inventory).\ninventory: sensors.yaml", nil)
 	}
 	if len(f.Sources) > 0 {
 		put("Inputs other than POST /v1/detections on the operator's listener.", one("sources", f.Sources))
@@ -160,9 +162,9 @@ func (f *File) Encode() []byte {
 		put(alertsComment+alertsExample, nil)
 	}
 	if f.Timing != (Timing{}) {
-		put("Overrides of the node's times.", one("timing", f.Timing))
+		put("Overrides of the node's timeouts.", one("timing", f.Timing))
 	} else {
-		put("Overrides of the node's times; these are the defaults, which fit a wide-area network.\n"+
+		put("Overrides of the node's timeouts; these are the defaults, which fit a wide-area network.\n"+
 			"timing: {heartbeat: 3s, election: 3s, lease: 2s, commit: 500ms, round: 2s, inclusion: 20s, catch_up: "+
 			"3s, stagger: 250ms}", nil)
 	}

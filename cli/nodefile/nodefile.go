@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// File is node.yaml. docs/reference/node-yaml.md is generated from the comments on the fields.
+// File is the content of node.yaml. docs/reference/node-yaml.md is generated from the comments on the fields.
 type File struct {
 	// The nation that runs this node. Required.
 	Nation treaty.Nation `yaml:"nation"`

@@ -21,7 +21,7 @@ func part(text string) sources.TypedOptions {
 	return p
 }
 
-// full uses every field of node.yaml.
+// full returns a File with every field set.
 func full() *nodefile.File {
 	return &nodefile.File{
 		Nation: "POL", Accord: strings.Repeat("0a", 32), Founding: "founding.cbor", Keys: "keys", Data: "data # 1",
@@ -64,7 +64,7 @@ func full() *nodefile.File {
 	}
 }
 
-// Would catch a setting that node init writes and node run reads as something else, or that has no words in the file.
+// Would catch a setting that node init writes and node run reads differently, or that has no comment in the file.
 func TestRoundTrip(t *testing.T) {
 	f := full()
 	back, err := nodefile.Parse(f.Encode())
@@ -106,8 +106,8 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// Would catch a setting of the machine that is written into the part of one accord and has no effect, a part that is
-// not read as it was written, and ports that two accords share.
+// Would catch a machine-wide setting that is silently accepted in an accord's node.yaml, a Part that does not
+// round-trip, and ports that two accords share.
 func TestPart(t *testing.T) {
 	f := full()
 	if f.CheckPart() == nil {
@@ -130,7 +130,7 @@ func TestPart(t *testing.T) {
 	}
 }
 
-// Would catch a mistake in node.yaml that is passed over, or a list of problems that stops at the first.
+// Would catch a mistake in node.yaml that is ignored, or an error that lists only the first problem.
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"nation: POL", "nation: Poland", "three capital letters"},
@@ -177,12 +177,12 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// What is accepted must be written as it was read.
+// FuzzParse checks that any accepted file round-trips through Encode.
 func FuzzParse(f *testing.F) {
 	f.Add(full().Encode())
 	f.Add([]byte("nation: POL\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, _ = nodefile.Sources(b) // reads the same files, and may not crash either
+		_, _ = nodefile.Sources(b) // Sources reads the same files, and must not crash either
 		g, err := nodefile.Parse(b)
 		if err != nil {
 			return
@@ -195,7 +195,8 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// Would catch a node that gets an accord's port which its own pages have, and cannot start when that accord takes over.
+// Would catch an accord's port that conflicts with one of the node's HTTP listeners, so that the node could not start
+// when that accord takes over.
 func TestTaken(t *testing.T) {
 	f := &nodefile.File{Observe: "127.0.0.1:4702", Operator: "[::1]:4703", Sensors: ":4704"}
 	for listen, want := range map[string]string{

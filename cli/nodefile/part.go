@@ -15,8 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// Part is what a node.yaml has of one accord. A node's folder has a node.yaml for the machine and, for each accord that
-// was joined later, one with these settings alone.
+// Part holds the settings in node.yaml that belong to one accord. A node's folder has a full node.yaml for the machine
+// and its first accord, and one with only these settings for each accord joined later.
 type Part struct {
 	Nation   treaty.Nation              `yaml:"nation"`
 	Accord   string                     `yaml:"accord"`
@@ -27,12 +27,12 @@ type Part struct {
 	Peers    map[treaty.Nation][]string `yaml:"peers,omitempty"`
 }
 
-// Part takes from a node.yaml what it has of its accord.
+// Part returns the accord-specific settings of f.
 func (f *File) Part() Part {
 	return Part{f.Nation, f.Accord, f.Founding, f.Keys, f.Data, f.Listen, f.Peers}
 }
 
-// Under is the machine's settings with another accord.
+// Under returns a copy of f with its accord-specific settings replaced by p.
 func (f *File) Under(p Part) *File {
 	g := *f
 	g.Nation, g.Accord, g.Founding, g.Keys, g.Data = p.Nation, p.Accord, p.Founding, p.Keys, p.Data
@@ -40,7 +40,8 @@ func (f *File) Under(p Part) *File {
 	return &g
 }
 
-// CheckPart refuses settings of the machine in the node.yaml of one accord, where they would have no effect.
+// CheckPart returns an error if f, the node.yaml of an accord's subfolder, has machine-wide settings, which would have
+// no effect there.
 func (f *File) CheckPart() error {
 	if !reflect.DeepEqual(f, new(File).Under(f.Part())) {
 		return errors.New("only nation, accord, founding, keys, data, listen and peers count here: " +
@@ -49,14 +50,14 @@ func (f *File) CheckPart() error {
 	return nil
 }
 
-// Encode writes the node.yaml of one accord.
+// Encode returns the node.yaml for an accord's subfolder.
 func (p Part) Encode() []byte {
 	b := bytes.NewBufferString("# This node's settings for one accord. " +
 		"The machine's settings are in the folder's node.yaml.\n" +
 		"# A nation without an address under peers must connect to an address under listen.\n")
 	y, err := yaml.Marshal(p)
 	if err != nil {
-		panic(fmt.Sprintf("nodefile: write node.yaml: %v", err)) // plain data; a bug of ours
+		panic(fmt.Sprintf("nodefile: write node.yaml: %v", err)) // plain data always encodes
 	}
 	b.Write(y)
 	return b.Bytes()
@@ -64,15 +65,15 @@ func (p Part) Encode() []byte {
 
 var port = regexp.MustCompile(`/(tcp|udp)/([0-9]+)`)
 
-// NextPorts are multiaddresses with ports one higher: where the same nodes are reached under the next accord, since
-// both run together for a while.
+// NextPorts returns the multiaddresses with each port increased by one. These are the default addresses under a
+// successor accord, which runs alongside its predecessor for a while.
 func NextPorts(addresses []string) []string {
 	out := make([]string, len(addresses))
 	for i, a := range addresses {
 		out[i] = port.ReplaceAllStringFunc(a, func(s string) string {
 			m := port.FindStringSubmatch(s)
 			n, err := strconv.ParseUint(m[2], 10, 16)
-			if err != nil || n == 0 || n == 1<<16-1 { // 0 leaves the choice to the system
+			if err != nil || n == 0 || n == 1<<16-1 { // port 0 lets the system choose
 				return s
 			}
 			return fmt.Sprintf("/%s/%d", m[1], n+1)
@@ -81,7 +82,8 @@ func NextPorts(addresses []string) []string {
 	return out
 }
 
-// Taken names the listener of the machine that has a TCP port which one of these multiaddresses asks for; "" for none.
+// Taken returns the name of the HTTP listener setting whose TCP port conflicts with one of the multiaddresses in
+// listen, or "" if none does.
 func (f *File) Taken(listen []string) string {
 	for _, own := range []struct{ setting, address string }{
 		{"observe", f.Observe}, {"operator", f.Operator}, {"sensors", f.Sensors},
@@ -95,7 +97,7 @@ func (f *File) Taken(listen []string) string {
 			if len(part) != 5 || part[3] != "tcp" || part[4] != number {
 				continue
 			}
-			if part[2] == host || everywhere(part[2]) || everywhere(host) {
+			if part[2] == host || isWildcard(part[2]) || isWildcard(host) {
 				return own.setting
 			}
 		}
@@ -103,8 +105,8 @@ func (f *File) Taken(listen []string) string {
 	return ""
 }
 
-// everywhere reports whether a listener with this host has the port on all addresses.
-func everywhere(host string) bool {
+// isWildcard reports whether a listener on host binds all of the machine's addresses.
+func isWildcard(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "" || ip != nil && ip.IsUnspecified()
 }

@@ -13,12 +13,12 @@ import (
 	"truceline/treaty"
 )
 
-// peersFile is a file that tells where the nodes of one accord are reached: what node.yaml has under peers.
+// peersFile is the file with the nodes' addresses under one accord, in the same form as "peers" in node.yaml.
 type peersFile struct {
 	Peers map[treaty.Nation][]string `yaml:"peers"`
 }
 
-// FormatPeers writes the peers of an accord from the addresses in their nations' cards, HOST:PORT.
+// FormatPeers returns a peers file for the HOST:PORT addresses from the nations' cards.
 func FormatPeers(cards map[treaty.Nation]string) []byte {
 	f := peersFile{map[treaty.Nation][]string{}}
 	for k, address := range cards {
@@ -26,12 +26,12 @@ func FormatPeers(cards map[treaty.Nation]string) []byte {
 	}
 	b, err := yaml.Marshal(f)
 	if err != nil {
-		panic(fmt.Sprintf("nodefile: write peers: %v", err)) // plain data; a bug of ours
+		panic(fmt.Sprintf("nodefile: write peers: %v", err)) // plain data always encodes
 	}
 	return append([]byte("# Where the nations' nodes are reached, by their cards. For truceline node init and node join: --peers.\n"), b...)
 }
 
-// ParsePeers reads what FormatPeers writes.
+// ParsePeers parses a peers file, as written by FormatPeers.
 func ParsePeers(b []byte) (map[treaty.Nation][]string, error) {
 	var f peersFile
 	if err := strictYAML(b, &f); err != nil && !errors.Is(err, io.EOF) {
@@ -43,11 +43,11 @@ func ParsePeers(b []byte) (map[treaty.Nation][]string, error) {
 	return f.Peers, nil
 }
 
-// multiaddresses are those of HOST:PORT, by TCP and QUIC.
+// multiaddresses returns the TCP and QUIC multiaddresses for HOST:PORT.
 func multiaddresses(address string) []string {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil // treaty.ParseCard has looked at it
+		return nil // unreachable: treaty.ParseCard has validated the address
 	}
 	kind := "dns"
 	if ip, err := netip.ParseAddr(host); err == nil {
@@ -61,7 +61,8 @@ func multiaddresses(address string) []string {
 	}
 }
 
-// OnPortsOf listens on all addresses of this machine, at the ports at which others reach it.
+// OnPortsOf returns listen addresses for all IPv4 interfaces, with the same protocols and ports as the given public
+// addresses.
 func OnPortsOf(addresses []string) (listen []string) {
 	for _, a := range addresses {
 		for _, m := range port.FindAllStringSubmatchIndex(a, 1) {

@@ -14,14 +14,14 @@ import (
 	"truceline/treaty"
 )
 
-// ledger is the one ledger that the accord's nations signed, as far as the node shows it.
+// ledger tracks the largest verified checkpoint that the node has served, and verifies entries against it.
 type ledger struct {
 	node   Reader
 	memory Memory
 	policy []byte
 	tiles  *tiles
 
-	updating sync.Mutex // held while the node is asked for a larger one
+	updating sync.Mutex // held while a newer checkpoint is fetched
 	mu       sync.Mutex
 	tree     tlog.Tree
 	note     []byte // the cosigned checkpoint of tree
@@ -52,11 +52,13 @@ func (l *ledger) open(note []byte) (tree tlog.Tree, signed treaty.Time, err erro
 	return o.Tree, signed, nil
 }
 
-// state is the verified ledger's size, and how many nations signed it, and when.
+// state returns the verified ledger's size, the number of nations that cosigned its checkpoint, and the time of
+// signing.
 func (l *ledger) state() (size uint64, signers int, signed treaty.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return uint64(l.tree.N), max(0, strings.Count(string(l.note), "\n\u2014 ")-1), l.signed // one line is the log's own
+	// not counting the log's own signature
+	return uint64(l.tree.N), max(0, strings.Count(string(l.note), "\n\u2014 ")-1), l.signed
 }
 
 func (l *ledger) now() (tlog.Tree, []byte) {
@@ -65,7 +67,7 @@ func (l *ledger) now() (tlog.Tree, []byte) {
 	return l.tree, l.note
 }
 
-// update takes the node's latest checkpoint, which must go on from the largest one so far.
+// update fetches the node's latest checkpoint, and accepts it only if it extends the largest one seen so far.
 func (l *ledger) update(ctx context.Context) error {
 	l.updating.Lock()
 	defer l.updating.Unlock()
@@ -88,7 +90,7 @@ func (l *ledger) update(ctx context.Context) error {
 		root := tree.Hash
 		if tree.N > before.N {
 			if root, err = tlog.TreeHash(before.N, l.hashes(ctx, tree)); err != nil {
-				return l.failed(err)
+				return l.classify(err)
 			}
 		}
 		if root != before.Hash {
@@ -114,12 +116,12 @@ func (l *ledger) remember(note []byte, other bool) error {
 	return l.memory.Remember(note, other)
 }
 
-// hashes are those of a tree, each proven by its root.
+// hashes returns a reader of the tree's hashes that verifies each against the root.
 func (l *ledger) hashes(ctx context.Context, tree tlog.Tree) tlog.HashReader {
 	return torchwood.TileHashReaderWithContext(ctx, tree, l.tiles)
 }
 
-// holding is the verified ledger, once it has the entry at an index.
+// holding returns a verified tree that includes index, and its checkpoint. It fetches a newer checkpoint if necessary.
 func (l *ledger) holding(ctx context.Context, index uint64) (tlog.Tree, []byte, error) {
 	if tree, note := l.now(); index < uint64(tree.N) {
 		return tree, note, nil
@@ -133,7 +135,7 @@ func (l *ledger) holding(ctx context.Context, index uint64) (tlog.Tree, []byte, 
 	return tree, note, err
 }
 
-// check reports whether an entry is in the ledger at an index.
+// check returns an error unless the ledger has entry at index.
 func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 	tree, _, err := l.holding(ctx, index)
 	if err != nil {
@@ -141,7 +143,7 @@ func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 	}
 	h, err := l.hashes(ctx, tree).ReadHashes([]int64{tlog.StoredHashIndex(0, int64(index))})
 	if err != nil {
-		return l.failed(err)
+		return l.classify(err)
 	}
 	if h[0] != tlog.RecordHash(entry) {
 		return fmt.Errorf("%w: the ledger that the nations signed has a different entry at index %d", errFalse, index)
@@ -149,7 +151,7 @@ func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 	return nil
 }
 
-// entry reads the one at an index, and proves it.
+// entry fetches the entry at index, with its inclusion proof and the checkpoint.
 func (l *ledger) entry(
 	ctx context.Context, index uint64,
 ) (entry []byte, proof tlog.RecordProof, note []byte, err error) {
@@ -161,23 +163,23 @@ func (l *ledger) entry(
 	if err == nil {
 		entry, proof, err = c.Entry(ctx, tree, int64(index))
 	}
-	return entry, proof, note, l.failed(err)
+	return entry, proof, note, l.classify(err)
 }
 
-// failed says whose fault it is that a hash could not be proven: of a node that is silent, or of one that shows another
-// ledger.
-func (l *ledger) failed(err error) error {
-	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errAsked) {
+// classify classifies an error from proving a hash. A failed request is returned unchanged. Any other error means that
+// the node served wrong tiles, so classify clears the cache and wraps errFalse.
+func (l *ledger) classify(err error) error {
+	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errFetch) {
 		return err
 	}
 	l.tiles.forget()
 	return fmt.Errorf("%w: the node does not show the ledger that the nations signed: %v", errFalse, err)
 }
 
-// errAsked marks errors of asking.
-var errAsked = errors.New("the node was asked for its ledger")
+// errFetch marks a failed request for tiles, as opposed to a failed verification.
+var errFetch = errors.New("the node was asked for its ledger")
 
-// tiles keeps those that were read lately: the verdicts of one answer lie close together.
+// tiles caches recently read tiles, because the verdicts in one response are usually close together in the ledger.
 type tiles struct {
 	Reader
 	mu   sync.Mutex
@@ -185,7 +187,7 @@ type tiles struct {
 	size int
 }
 
-// maxTiles bounds the bytes that are kept.
+// maxTiles is the size limit of the tile cache in bytes.
 const maxTiles = 32 << 20
 
 func (t *tiles) ReadTiles(ctx context.Context, want []tlog.Tile) ([][]byte, error) {
@@ -203,7 +205,7 @@ func (t *tiles) ReadTiles(ctx context.Context, want []tlog.Tile) ([][]byte, erro
 	}
 	read, err := t.Reader.ReadTiles(ctx, missing)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errAsked, err)
+		return nil, fmt.Errorf("%w: %w", errFetch, err)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -220,7 +222,7 @@ func (t *tiles) ReadTiles(ctx context.Context, want []tlog.Tile) ([][]byte, erro
 	return out, nil
 }
 
-// forget drops them all: one may be false.
+// forget empties the cache, which may hold a forged tile.
 func (t *tiles) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -12,14 +12,15 @@ import (
 	"truceline/treaty"
 )
 
-// Memory is the largest checkpoint that was ever seen, nil for none. Remember keeps it; or, when the nations signed
-// another ledger beside it, the other one's. It may be nil: then nothing is kept.
+// Memory persists the largest checkpoint seen. Seen is the stored one, or nil. Remember stores a new one; other is true
+// if that checkpoint conflicts with the stored one, which proves a fork. Remember may be nil.
 type Memory struct {
 	Seen     []byte
 	Remember func(checkpoint []byte, other bool) error
 }
 
-// MemoryIn keeps it in a file, and the other ledger's in one beside that. address is the node's.
+// MemoryIn returns a Memory that stores the checkpoint in file, and a conflicting one in file.other. address is the
+// node's, for the advice printed after a fork.
 func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 	if m.Seen, err = durable.ReadFile(file, treaty.MaxCheckpointNote); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return m, term.BadInput(err)
@@ -34,8 +35,8 @@ func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 	return m, nil
 }
 
-// Follow takes a node's latest checkpoint: one that the nations of a policy signed, of the ledger that was seen before
-// and no shorter.
+// Follow fetches a node's latest checkpoint. It checks that the checkpoint is signed as policy requires, and extends
+// the one in m.
 func Follow(ctx context.Context, node Reader, policy []byte, m Memory) (checkpoint []byte, err error) {
 	l, err := newLedger(node, policy, m)
 	if err == nil {

@@ -1,8 +1,9 @@
 // Package observer serves the observers' page on the reader's computer, as a verifying proxy for one node.
 //
-// Every verdict, entry, tile, checkpoint and proof that it serves is in a ledger that a quorum cosigned. That ledger
-// never shrinks or forks, and the accord's texts come from the accord. The state of the network, barrages,
-// consultations and replies are passed on unverified. A list is known to be complete only after ReadAll.
+// Every verdict, entry, tile, checkpoint and proof that it serves is in a ledger that a quorum cosigned. It rejects a
+// ledger that shrinks or forks, and takes the accord's texts from the trusted accord. The state of the network,
+// barrages, consultations and replies are passed on unverified. A list of verdicts is known to be complete only after
+// ReadAll has read the whole ledger.
 package observer
 
 import (
@@ -25,49 +26,50 @@ import (
 	"truceline/treaty"
 )
 
-// Reader is what a ledger is read from.
+// Reader fetches a ledger's tiles and checkpoint from a node.
 type Reader interface {
 	torchwood.TileReader
-	// Get reads an answer of at most limit bytes. An error with a method Code() int is an answer other than 200.
+	// Get fetches path, and returns at most limit bytes. For a status other than 200, the error has a method Code()
+	// int.
 	Get(ctx context.Context, path string, limit int) ([]byte, error)
 }
 
-// Node is the public API of the node that is asked.
+// Node is the public API of the node behind the proxy.
 type Node interface {
 	Reader
-	// Open reads an answer that does not end, from after the event with an id.
+	// Open opens a stream of server-sent events, which resumes after the event with the id lastEvent.
 	Open(ctx context.Context, path, lastEvent string) (io.ReadCloser, error)
 }
 
-// Config is what a page needs.
+// Config holds the arguments of New.
 type Config struct {
 	Net      *treaty.Network
-	Founding []byte // the founding document; nil: the node's, if it is of this accord
+	Founding []byte // the founding document; if nil, the node's is verified and served
 	Node     Node
-	Address  string // the node's, for people
+	Address  string // the node's URL, for messages and redirects
 	Memory
 }
 
-// Report is what was verified, for the page: it comes with GET /v1/network.
+// Report describes the state of verification. The page receives it in the response to GET /v1/network.
 type Report struct {
 	Node    string      `json:"node"`
-	Size    uint64      `json:"size"` // of the ledger, as far as it was verified; 0: nothing yet
+	Size    uint64      `json:"size"` // size of the verified ledger; 0 before the first checkpoint
 	Signers int         `json:"signers"`
 	Nations int         `json:"nations"`
 	Signed  treaty.Time `json:"signed,omitzero"`
-	// Refused says what did not hold and was not passed on, the latest last.
+	// Refused describes the responses that failed verification and were withheld from the reader, oldest first.
 	Refused []string `json:"refused,omitempty"`
 	Whole   Whole    `json:"whole"`
 }
 
-// maxRefused is how many of them are told.
+// maxRefused is the number of recent verification failures that a Report lists.
 const maxRefused = 20
 
-// maxAnswer bounds a JSON answer of the node: a page of 500 verdicts of about 2 KiB, or a network with a 3,000-vertex
-// line.
+// maxAnswer is the maximum size of the node's JSON responses. It fits a page of 500 verdicts of about 2 KiB, or a
+// network with a 3,000-vertex line.
 const maxAnswer = 8 << 20
 
-// Page answers the routes of a node.
+// Page is the verifying proxy: an http.Handler with the same routes as a node's public API.
 type Page struct {
 	cfg    Config
 	ledger *ledger
@@ -80,7 +82,7 @@ type Page struct {
 	refused []string
 }
 
-// New makes a page. It fails if the checkpoint that was seen is of another network.
+// New returns a Page. It fails if the remembered checkpoint belongs to another network.
 func New(cfg Config) (*Page, error) {
 	l, err := newLedger(cfg.Node, cfg.Net.Policy(), cfg.Memory)
 	if err != nil {
@@ -92,11 +94,11 @@ func New(cfg Config) (*Page, error) {
 	return p, nil
 }
 
-// Begin asks the node for its ledger, so that a wrong address or a checkpoint that cannot be kept is known at once.
-// What does not hold the page tells.
+// Begin fetches the node's checkpoint, so that a wrong address or an unwritable checkpoint file is reported at
+// start-up. It does not return verification failures, which the page shows to the reader.
 func (p *Page) Begin(ctx context.Context) error {
-	// without anything FINAL there is no checkpoint yet
-	if err := p.ledger.update(ctx); codeOf(err) == 0 && !lied(err) {
+	// A 4xx status is not an error: the node has no checkpoint until something is FINAL.
+	if err := p.ledger.update(ctx); codeOf(err) == 0 && !isInvalid(err) {
 		return err
 	}
 	return nil
@@ -130,19 +132,19 @@ func (p *Page) routes() {
 	m.HandleFunc("GET /v1/verdicts.csv", p.save)
 	m.HandleFunc("GET /v1/verdicts.geojson", p.save)
 	m.HandleFunc("GET /verdict/{id}", p.dossier)
-	m.HandleFunc("GET /v1/verdicts.atom", p.elsewhere)
+	m.HandleFunc("GET /v1/verdicts.atom", p.redirectToNode)
 	m.HandleFunc("GET /{$}", p.verifier)
 	m.HandleFunc("GET /verify", p.verifier)
 	for path := range strings.FieldsSeq(`report/ day/ month month/ events event/ verdicts allegation governments
 		consultation/ inquiry/ id/ accords/ preview.png`) {
-		m.HandleFunc("GET /"+path, p.elsewhere)
+		m.HandleFunc("GET /"+path, p.redirectToNode)
 	}
 	for _, path := range []string{"/v1/", "/metrics", "/healthz"} {
-		m.HandleFunc("GET "+path, p.word)
+		m.HandleFunc("GET "+path, p.passThrough)
 	}
 }
 
-// ServeHTTP answers GET and HEAD.
+// ServeHTTP serves GET and HEAD requests.
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -163,14 +165,14 @@ func answer(w http.ResponseWriter, code int, v any) {
 	_ = json.NewEncoder(w).Encode(v)
 }
 
-// fail answers what the node said to a request that was at fault, and 502 when the node cannot be asked or proves
-// nothing.
+// fail sends an error response. It passes on the node's 4xx status, and uses 502 if the node is unreachable or its
+// response fails verification.
 func (p *Page) fail(w http.ResponseWriter, err error) {
 	answer(w, cmp.Or(codeOf(err), http.StatusBadGateway),
 		map[string]any{"error": err.Error(), "exercise": p.cfg.Net.Accord.Exercise})
 }
 
-// codeOf is the status by which a node said that the request was at fault; 0: it did not.
+// codeOf returns the node's 4xx status in err, or 0 if there is none.
 func codeOf(err error) int {
 	said, ok := errors.AsType[interface {
 		error
@@ -182,10 +184,10 @@ func codeOf(err error) int {
 	return said.Code()
 }
 
-// refuse remembers what did not hold.
+// refuse wraps err with the subject what. If err is a verification failure, it also records it for the Report.
 func (p *Page) refuse(what string, err error) error {
 	err = fmt.Errorf("%s: %w", what, err)
-	if !lied(err) {
+	if !isInvalid(err) {
 		return err
 	}
 	p.mu.Lock()
@@ -197,17 +199,17 @@ func (p *Page) refuse(what string, err error) error {
 	return err
 }
 
-// lied tells an answer that does not hold from none at all.
-func lied(err error) bool {
+// isInvalid reports whether err is a failed verification, as opposed to a failed request.
+func isInvalid(err error) bool {
 	return errors.Is(err, errFalse) || errors.Is(err, treaty.ErrMalformed) || errors.Is(err, treaty.ErrNotFinal) ||
 		errors.Is(err, treaty.ErrWrongAccord) ||
 		errors.Is(err, treaty.ErrBadSignature)
 }
 
-// errFalse: what the node shows is not in the ledger that the nations signed, or not what it is said to be.
+// errFalse marks a response of the node that contradicts the signed ledger, or the request.
 var errFalse = errors.New("verification failed")
 
-// ask reads a JSON answer.
+// ask fetches path from the node, and decodes the JSON response into v.
 func (p *Page) ask(r *http.Request, path string, v any) error {
 	b, err := p.cfg.Node.Get(r.Context(), path, maxAnswer)
 	if err != nil {
@@ -219,7 +221,8 @@ func (p *Page) ask(r *http.Request, path string, v any) error {
 	return nil
 }
 
-// network has the accord's words from the accord, and the rest from the node.
+// network serves the node's description of the network, with everything that the accord defines replaced from the
+// trusted accord.
 func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	var v struct {
 		view.Network
@@ -256,11 +259,11 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	answer(w, http.StatusOK, v)
 }
 
-// Report says what was verified so far.
+// Report returns the current state of verification.
 func (p *Page) Report() *Report {
 	size, signers, signed := p.ledger.state()
 	p.whole.mu.Lock()
-	whole := p.whole.said
+	whole := p.whole.progress
 	p.whole.mu.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -291,8 +294,8 @@ func (p *Page) founding(w http.ResponseWriter, r *http.Request) {
 	plain(w, "application/cbor", b)
 }
 
-// word passes on what only the node can say.
-func (p *Page) word(w http.ResponseWriter, r *http.Request) {
+// passThrough serves a response of the node that cannot be verified, and marks it so in a header.
+func (p *Page) passThrough(w http.ResponseWriter, r *http.Request) {
 	b, err := p.cfg.Node.Get(r.Context(), r.URL.RequestURI(), maxAnswer)
 	if err != nil {
 		p.fail(w, err)

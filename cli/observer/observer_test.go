@@ -21,7 +21,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// node is one node's public API over a ledger in memory, whose answers can be changed.
+// node is a fake public API over a ledger in memory, whose responses a test can replace.
 type node struct {
 	t       *testing.T
 	mu      sync.Mutex // guards answers while a page reads in the background
@@ -29,10 +29,10 @@ type node struct {
 	entries [][]byte
 	hashes  []tlog.Hash
 	size    int64
-	answers map[string][]byte // by path, instead of the true ones
+	answers map[string][]byte // replacement responses, by path
 }
 
-// unknown is the answer of a node that does not have what was asked for.
+// unknown is the error for a path that the fake node does not have.
 type unknown string
 
 func (u unknown) Error() string { return "there is no " + string(u) }
@@ -129,7 +129,7 @@ func asJSON(v any) []byte {
 	return b
 }
 
-// show adds a verdict to the ledger and to what the node answers.
+// show adds a verdict to the ledger and to the node's responses.
 func (n *node) show(v treaty.Verdict) view.Verdict {
 	entry := n.f.Net.VerdictEntry(&v)
 	shown := view.Verdict{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
@@ -171,22 +171,22 @@ func ask(h http.Handler, path string) *httptest.ResponseRecorder {
 	return w
 }
 
-// It would catch a page that passes on an accusation which the ledger does not have, one that refuses a true one, and
-// one that keeps silent about it.
+// Would catch a page that serves an accusation that is not in the ledger, rejects a true one, or does not report a
+// rejection.
 func TestOnlyWhatHolds(t *testing.T) {
 	n, v := newNode(t)
 	lie := *v.Verdict
 	lie.Party = "B"
 	accusing := v
 	accusing.Verdict = &lie
-	forged := n.f.Net.VerdictEntry(&lie) // with an id of its own, and in no ledger
+	forged := n.f.Net.VerdictEntry(&lie) // a valid id, but not in the ledger
 	ghost := view.Verdict{ID: treaty.HashOf(forged), Index: v.Index, Verdict: &lie}
 	n.answers["/v1/verdicts/"+ghost.ID.String()+"/entry"] = forged
 	n.answers["/v1/verdicts/"+ghost.ID.String()] = asJSON(ghost)
 	beyond := ghost
 	beyond.Index = 5000
 	superseded := v
-	superseded.SupersededBy = n.show(lie).ID // which amends nothing
+	superseded.SupersededBy = n.show(lie).ID // that verdict does not amend this one
 	later := lie
 	later.Amends = v.ID
 	true2 := v
@@ -194,7 +194,7 @@ func TestOnlyWhatHolds(t *testing.T) {
 	for _, x := range []struct {
 		name    string
 		say     view.Verdict
-		party   treaty.Party // "": refused
+		party   treaty.Party // "" if the verdict must be rejected
 		refusal string
 	}{
 		{"the truth", v, "A", ""},
@@ -232,8 +232,8 @@ func TestOnlyWhatHolds(t *testing.T) {
 	}
 }
 
-// It would catch a file that lacks a verdict which the list has, or that has one the ledger has not, and a page to
-// print that accuses another party.
+// Would catch a downloaded file that lacks a listed verdict or has one that is not in the ledger, and a dossier that
+// accuses the wrong party.
 func TestFiles(t *testing.T) {
 	n, v := newNode(t)
 	record, err := n.f.Signers["AUT"].SignRecord(1, treatytest.Founded,
@@ -279,7 +279,8 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// It would catch a proof, a checkpoint or a tile that others could not check, or that is not the node's ledger.
+// Would catch a served proof, checkpoint or tile that other tools cannot verify, or that differs from the node's
+// ledger.
 func TestProofsHold(t *testing.T) {
 	n, v := newNode(t)
 	h := page(t, n, nil)
@@ -324,8 +325,7 @@ func TestProofsHold(t *testing.T) {
 	}
 }
 
-// It would catch a page that follows a node back to a shorter ledger, over to another one, or to one that too few
-// nations signed.
+// Would catch a page that accepts a shorter ledger than before, a forked one, or one that too few nations signed.
 func TestLedgerOnlyGrows(t *testing.T) {
 	n, _ := newNode(t)
 	seen := n.checkpoint(4)
@@ -366,7 +366,7 @@ func TestLedgerOnlyGrows(t *testing.T) {
 	}
 }
 
-// It would catch an event that goes to the page unverified, and a page that loses the accord's own words.
+// Would catch a streamed verdict that is relayed unverified, and a page that takes the accord's texts from the node.
 func TestStreamAndNetwork(t *testing.T) {
 	n, v := newNode(t)
 	lie := *v.Verdict

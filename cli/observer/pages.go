@@ -13,15 +13,16 @@ import (
 	"truceline/treaty"
 )
 
-// maxSaved is how many verdicts one file may have, and maxRecords how many records a dossier is made of.
+// maxSaved is the maximum number of verdicts in one downloaded file, and maxRecords that of records in a dossier.
 const maxSaved, maxRecords = 20_000, 2000
 
-// elsewhere leads to the node itself for documents that only it can write: the address shows whose word they are.
-func (p *Page) elsewhere(w http.ResponseWriter, r *http.Request) {
+// redirectToNode redirects to the node for documents that cannot be verified here, so that the browser's address bar
+// shows their source.
+func (p *Page) redirectToNode(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, strings.TrimSuffix(p.cfg.Address, "/")+r.URL.RequestURI(), http.StatusFound)
 }
 
-// language is the one that a request asks for.
+// language returns the language that a request asks for, by query parameter or Accept-Language.
 func language(r *http.Request) *words.Words {
 	if in, ok := words.In(r.URL.Query().Get("lang")); ok {
 		return in
@@ -29,7 +30,8 @@ func language(r *http.Request) *words.Words {
 	return words.For(r.Header.Get("Accept-Language"))
 }
 
-// save makes the file of a whole list from verified verdicts. It has all of them or there is none.
+// save serves a list of verdicts as a downloadable file. If any verdict fails verification, it serves an error and no
+// partial file.
 func (p *Page) save(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	q.Del("lang")
@@ -64,7 +66,8 @@ func (p *Page) save(w http.ResponseWriter, r *http.Request) {
 	plain(w, kind, b)
 }
 
-// dossier is the page to print about one verdict, made from the ledger. Replies in it are the node's word.
+// dossier serves the printable page about one verdict. Its records are verified against the ledger, but the parties'
+// replies are not.
 func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 	v, ok := p.find(w, r)
 	if !ok {
@@ -85,7 +88,8 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 			p.fail(w, p.refuse("verdict "+v.ID.Short(), err))
 			return
 		}
-		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, at+"?") { // the first is the incident
+		// every page repeats the incident's record first
+		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, at+"?") {
 			next = ""
 		}
 		said, replies = append(said, page.Records...), page.Replies
@@ -106,7 +110,7 @@ func (p *Page) render(
 	w http.ResponseWriter, r *http.Request, build func(*page.Site, *page.Request) (*page.Page, error),
 ) {
 	var network view.Network
-	_ = p.ask(r, "/v1/network", &network) // for the licence alone: the page itself reports a silent node
+	_ = p.ask(r, "/v1/network", &network) // only for the licence; the page reports an unreachable node
 	site := &page.Site{Net: p.cfg.Net, Licence: network.Licence, Proxied: p.cfg.Address}
 	request := observe.PageRequest(w, r)
 	content, err := build(site, request)

@@ -13,16 +13,17 @@ import (
 	"truceline/treaty"
 )
 
-// postQuantumNote is the largest post-quantum note that has been verified against the accord and the ledger.
+// postQuantumNote caches the largest post-quantum checkpoint that has been verified against the accord and the ledger.
 type postQuantumNote struct {
 	keys *postquantum.Log // nil if the accord has too few keys
 
-	mu   sync.Mutex // also held while the node is asked
+	mu   sync.Mutex // also held during requests to the node
 	size uint64
 	text []byte
 }
 
-// covering returns the verified note. If that does not cover the entry at an index, it first asks for a newer one.
+// covering returns a verified post-quantum checkpoint that covers the entry at index. It fetches a newer one if the
+// cached one is too small.
 func (n *postQuantumNote) covering(ctx context.Context, l *ledger, index uint64) (size uint64, text []byte, _ error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -46,7 +47,7 @@ func (n *postQuantumNote) covering(ctx context.Context, l *ledger, index uint64)
 	}
 	root, err := tlog.TreeHash(int64(c.Size), l.hashes(ctx, tree))
 	if err != nil {
-		return 0, nil, l.failed(err)
+		return 0, nil, l.classify(err)
 	}
 	if treaty.Hash(root) != c.Root || index >= c.Size {
 		return 0, nil, fmt.Errorf("%w: the node's post-quantum checkpoint does not cover the entry", errFalse)
@@ -61,18 +62,19 @@ func (p *Page) protect(ctx context.Context, v *view.Verdict) {
 	if v.Protection == view.PostQuantum {
 		var err error
 		if covered, _, err = p.note.covering(ctx, p.ledger, v.Index); err != nil {
-			_ = p.refuse("the post-quantum proof of verdict "+v.ID.Short(), err) // the verdict itself holds
+			_ = p.refuse("the post-quantum proof of verdict "+v.ID.Short(), err) // the verdict is still valid
 		}
 	}
 	v.SetProtection(p.note.keys != nil, covered)
 }
 
-// postQuantumProof makes a verdict's proof from the verified ledger and note. Any other answer is the node's word.
+// postQuantumProof builds a verdict's post-quantum proof from the verified ledger. For any other entry, or a verdict
+// that is not protected yet, it passes on the node's response unverified.
 func (p *Page) postQuantumProof(w http.ResponseWriter, r *http.Request) {
 	var v view.Verdict
 	id, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil || p.ask(r, "/v1/verdicts/"+id.String(), &v) != nil || v.Protection != view.PostQuantum {
-		p.word(w, r)
+		p.passThrough(w, r)
 		return
 	}
 	proof, err := p.provePostQuantum(r.Context(), id, v.Index)
@@ -93,7 +95,7 @@ func (p *Page) provePostQuantum(ctx context.Context, id treaty.Hash, index uint6
 	}
 	tree, _ := p.ledger.now()
 	path, err := tlog.ProveRecord(int64(size), int64(index), p.ledger.hashes(ctx, tree))
-	return treaty.FormatProof(index, path, note), p.ledger.failed(err)
+	return treaty.FormatProof(index, path, note), p.ledger.classify(err)
 }
 
 // postQuantumPolicy serves the policy of the trusted accord, never the node's.

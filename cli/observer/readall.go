@@ -14,39 +14,40 @@ import (
 	"truceline/treaty"
 )
 
-// Whole is how far the ledger was read from its beginning. No proof shows that a node keeps nothing back: only who
-// reads all of it knows.
+// Whole is the progress of reading the entire ledger. No proof can show that a node withholds no verdict, so the only
+// check is to read every entry.
 type Whole struct {
-	Read int64 `json:"read"` // entries
+	Read int64 `json:"read"` // entries read so far, out of Of
 	Of   int64 `json:"of"`
-	// Until is when the nations signed what was read to its end, and held against what the node lists; absent until
-	// then. Verdicts is how many there are in the day before.
+	// Until is the signing time of the last checkpoint that was read completely and compared with the node's list of
+	// verdicts, or zero before the first. Verdicts counts the verdicts in the 24 hours before Until.
 	Until    treaty.Time `json:"until,omitzero"`
 	Verdicts int         `json:"verdicts"`
 }
 
-// reading is what has been read so far.
+// reading is the state of ReadAll.
 type reading struct {
 	mu       sync.Mutex
-	said     Whole
-	verdicts []found // rising
-	held     uint64  // the node must list the verdicts below this index
+	progress Whole
+	verdicts []ledgerVerdict // in ledger order
+	held     uint64          // the node's list must include all verdicts below this index
 }
 
-type found struct {
+type ledgerVerdict struct {
 	id      treaty.Hash
 	index   uint64
 	verdict *treaty.Verdict
 }
 
-// pause is between two readings, and how long a node may take to list what it has shown.
-const pause = 5 * time.Second
+// readInterval is the time between passes of ReadAll. It also gives the node time to index new entries before its list
+// is checked.
+const readInterval = 5 * time.Second
 
-// ReadAll reads the whole ledger, and on as it grows, until ctx ends, and holds what the node lists against it. The
-// report says how far it is.
+// ReadAll reads the whole ledger, follows it as it grows, and checks that the node's list of verdicts omits none. It
+// runs until ctx ends. Report shows its progress.
 func (p *Page) ReadAll(ctx context.Context) {
-	for next := time.NewTicker(pause); ; {
-		size, signed, err := p.readOn(ctx)
+	for next := time.NewTicker(readInterval); ; {
+		size, signed, err := p.readNew(ctx)
 		select {
 		case <-ctx.Done():
 			next.Stop()
@@ -54,7 +55,7 @@ func (p *Page) ReadAll(ctx context.Context) {
 		case <-next.C:
 		}
 		if err == nil && size > 0 {
-			err = p.hold(ctx, size, signed)
+			err = p.compareList(ctx, size, signed)
 		}
 		if err != nil {
 			_ = p.refuse("the ledger", err)
@@ -62,14 +63,14 @@ func (p *Page) ReadAll(ctx context.Context) {
 	}
 }
 
-// readOn reads the entries that are new.
-func (p *Page) readOn(ctx context.Context) (size uint64, signed treaty.Time, err error) {
+// readNew reads the entries that were added since the last call. It returns the ledger's size and signing time.
+func (p *Page) readNew(ctx context.Context) (size uint64, signed treaty.Time, err error) {
 	tree, _ := p.ledger.now()
 	_, _, signed = p.ledger.state()
 	r := &p.whole
 	r.mu.Lock()
-	from := r.said.Read
-	r.said.Of = tree.N
+	from := r.progress.Read
+	r.progress.Of = tree.N
 	r.mu.Unlock()
 	if from == tree.N {
 		return uint64(tree.N), signed, nil
@@ -86,16 +87,17 @@ func (p *Page) readOn(ctx context.Context) (size uint64, signed treaty.Time, err
 			}
 		}
 		r.mu.Lock()
-		if r.said.Read = i + 1; v != nil {
-			r.verdicts = append(r.verdicts, found{treaty.HashOf(e), uint64(i), v})
+		if r.progress.Read = i + 1; v != nil {
+			r.verdicts = append(r.verdicts, ledgerVerdict{treaty.HashOf(e), uint64(i), v})
 		}
 		r.mu.Unlock()
 	}
-	return uint64(tree.N), signed, p.ledger.failed(c.Err())
+	return uint64(tree.N), signed, p.ledger.classify(c.Err())
 }
 
-// hold asks for the node's list, and says that all was read if that has every verdict below an index.
-func (p *Page) hold(ctx context.Context, size uint64, signed treaty.Time) error {
+// compareList checks the first page of the node's list against the verdicts read below index size, and updates the
+// progress.
+func (p *Page) compareList(ctx context.Context, size uint64, signed treaty.Time) error {
 	b, err := p.cfg.Node.Get(ctx, "/v1/verdicts?limit=100", maxAnswer)
 	if err != nil {
 		return err
@@ -108,20 +110,21 @@ func (p *Page) hold(ctx context.Context, size uint64, signed treaty.Time) error 
 	r.mu.Lock()
 	r.held = size
 	r.mu.Unlock()
-	p.missing(&list, size)
+	p.reportOmitted(&list, size)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.said.Until, r.said.Verdicts = signed, 0
+	r.progress.Until, r.progress.Verdicts = signed, 0
 	for _, f := range r.verdicts {
 		if f.index < size && f.verdict.LedgerTime > signed.Add(-24*time.Hour) {
-			r.said.Verdicts++
+			r.progress.Verdicts++
 		}
 	}
 	return nil
 }
 
-// missing refuses a page of the list that leaves out a verdict between its last one and an index.
-func (p *Page) missing(list *view.VerdictList, below uint64) {
+// reportOmitted records a verification failure for each verdict that a page of the node's list omits, between the
+// page's oldest verdict and index below.
+func (p *Page) reportOmitted(list *view.VerdictList, below uint64) {
 	shown, last := map[treaty.Hash]bool{}, uint64(0)
 	for _, v := range list.Verdicts {
 		shown[v.ID] = true
@@ -129,7 +132,7 @@ func (p *Page) missing(list *view.VerdictList, below uint64) {
 	r := &p.whole
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if list.Next != "" { // older ones are on the next page; which is the last here the ledger says, not the node
+	if list.Next != "" { // more pages follow, so find this page's oldest verdict in the ledger
 		for _, f := range r.verdicts {
 			if shown[f.id] {
 				last = f.index
@@ -146,7 +149,8 @@ func (p *Page) missing(list *view.VerdictList, below uint64) {
 	}
 }
 
-// wholeBelow reports whether a query asks for a part of the whole list, and below which index.
+// wholeBelow reports whether a query asks for a page of the unfiltered list, and returns the index below which that
+// page begins.
 func wholeBelow(q url.Values) (below uint64, ok bool) {
 	below = 1 << 62
 	for name := range q {

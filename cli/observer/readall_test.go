@@ -10,8 +10,8 @@ import (
 	"truceline/node/observe/view"
 )
 
-// It would catch a page that calls a list whole from which its node leaves a verdict out, that says so before all was
-// read, or that accuses an honest node.
+// Would catch a page that reports a list as complete although the node omits a verdict or the ledger is not fully read,
+// or that accuses an honest node.
 func TestReadsTheWholeLedger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, v := newNode(t)
@@ -27,7 +27,7 @@ func TestReadsTheWholeLedger(t *testing.T) {
 			t.Errorf("before anything was read: %+v", w)
 		}
 		go h.ReadAll(ctx)
-		time.Sleep(time.Minute) // the bubble's, which takes no time
+		time.Sleep(time.Minute) // synctest's fake time
 		if r := h.Report(); r.Whole.Read != 302 || r.Whole.Of != 302 || r.Whole.Until == 0 || r.Refused != nil {
 			t.Errorf("%+v", r)
 		}

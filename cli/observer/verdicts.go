@@ -18,7 +18,8 @@ import (
 	"truceline/treaty"
 )
 
-// prove reads the verdict with an id, which the node says lies at an index of the ledger.
+// prove fetches the verdict with the given id, and verifies that it is in the ledger at index. It returns the verdict
+// and its entry.
 func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty.Verdict, []byte, error) {
 	entry, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+id.String()+"/entry", treaty.MaxRecord)
 	if codeOf(err) != 0 {
@@ -37,8 +38,8 @@ func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty
 	return v, entry, err
 }
 
-// view puts what is proven into the node's answer about a verdict. That another verdict supersedes it is taken from
-// that one.
+// view verifies the node's description v of a verdict, and overwrites its fields with the verified values. If v claims
+// that another verdict supersedes it, view verifies that verdict too.
 func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	var err error
 	if v.Verdict, _, err = p.prove(ctx, v.ID, v.Index); err != nil {
@@ -52,7 +53,7 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
 	}
 	p.protect(ctx, v)
-	if v.Later() != nil { // this accord's keys cannot prove it, so the page shows it as the node's word
+	if v.Later() != nil { // superseded under a later accord, which cannot be verified here
 		v.SupersededBy = treaty.Hash{}
 	}
 	if !v.SupersededBy.IsZero() {
@@ -76,15 +77,15 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	return nil
 }
 
-// views keeps those that hold. The others are in the report.
+// views returns those of the verdicts that pass verification. The others are recorded for the Report.
 func (p *Page) views(ctx context.Context, all []view.Verdict) ([]view.Verdict, error) {
 	var some errgroup.Group
-	some.SetLimit(8) // questions that a far node is asked at once
+	some.SetLimit(8) // concurrent requests, to hide the latency of a distant node
 	holds := make([]bool, len(all))
 	for i := range all {
 		some.Go(func() error {
 			err := p.view(ctx, &all[i])
-			if holds[i] = err == nil; lied(err) {
+			if holds[i] = err == nil; isInvalid(err) {
 				return nil
 			}
 			return err
@@ -114,7 +115,7 @@ func (p *Page) list(w http.ResponseWriter, r *http.Request) {
 	}
 	v.Exercise = p.cfg.Net.Accord.Exercise
 	if below, all := wholeBelow(r.URL.Query()); all {
-		p.missing(&v, below)
+		p.reportOmitted(&v, below)
 	}
 	if !strings.HasPrefix(v.Next, "/v1/verdicts?") {
 		v.Next = ""
@@ -122,7 +123,8 @@ func (p *Page) list(w http.ResponseWriter, r *http.Request) {
 	answer(w, http.StatusOK, v)
 }
 
-// find asks for the verdict in the path. It answers the request itself when it fails.
+// find fetches and verifies the verdict whose id is in the request's path. On failure it sends the error response and
+// reports false.
 func (p *Page) find(w http.ResponseWriter, r *http.Request) (v view.Verdict, ok bool) {
 	id, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil {
@@ -130,7 +132,7 @@ func (p *Page) find(w http.ResponseWriter, r *http.Request) (v view.Verdict, ok 
 		return v, false
 	}
 	if err = p.ask(r, "/v1/verdicts/"+id.String(), &v); err == nil {
-		v.ID = id // whatever the node calls it
+		v.ID = id // verify the requested id, not the one in the response
 		err = p.view(r.Context(), &v)
 	}
 	if err != nil {
@@ -147,7 +149,7 @@ func (p *Page) verdict(w http.ResponseWriter, r *http.Request) {
 
 func (p *Page) entry(w http.ResponseWriter, r *http.Request) {
 	if v, ok := p.find(w, r); ok {
-		plain(w, "application/octet-stream", p.cfg.Net.VerdictEntry(v.Verdict)) // its one encoding
+		plain(w, "application/octet-stream", p.cfg.Net.VerdictEntry(v.Verdict)) // the encoding is canonical
 	}
 }
 
@@ -162,13 +164,14 @@ func (p *Page) proof(w http.ResponseWriter, r *http.Request) {
 		proof, err = tlog.ProveRecord(tree.N, int64(v.Index), p.ledger.hashes(r.Context(), tree))
 	}
 	if err != nil {
-		p.fail(w, p.refuse("verdict "+v.ID.Short(), p.ledger.failed(err)))
+		p.fail(w, p.refuse("verdict "+v.ID.Short(), p.ledger.classify(err)))
 		return
 	}
 	plain(w, "text/plain; charset=utf-8", treaty.FormatProof(v.Index, proof, note))
 }
 
-// incident has its records from the ledger, and its verdicts. Replies are the node's word.
+// incident serves an incident with its records and verdicts verified against the ledger. The parties' replies are not
+// verified.
 func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
 	var v view.Incident
 	err := p.ask(r, r.URL.RequestURI(), &v)
@@ -181,7 +184,7 @@ func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
 		}
 		err = p.record(r.Context(), &v.Records[i])
 	}
-	// A public log has no proposal: its verdicts name the incident.
+	// A public log has no record of the incident's proposal, so its id is taken from the verdicts.
 	if v.ID = (treaty.Hash{}); len(v.Records) > 0 && v.Records[0].Incident != nil {
 		v.ID = v.Records[0].ID
 	} else if p.cfg.Net.IsPublicLog() && len(v.Verdicts) > 0 {
@@ -220,7 +223,7 @@ func (p *Page) record(ctx context.Context, v *view.Record) error {
 	return nil
 }
 
-// stream passes on the node's events, each verdict verified.
+// stream relays the node's server-sent events, and verifies each verdict in them.
 func (p *Page) stream(w http.ResponseWriter, r *http.Request) {
 	from, err := p.cfg.Node.Open(r.Context(), "/v1/stream", r.Header.Get("Last-Event-ID"))
 	if err != nil {
@@ -241,7 +244,7 @@ func (p *Page) stream(w http.ResponseWriter, r *http.Request) {
 			}
 			b, errJSON := json.Marshal(v)
 			if errors.Join(err, errJSON) != nil {
-				continue // an event without data is none
+				continue // browsers ignore an event that has no data line
 			}
 			line = "data: " + string(b)
 		}
@@ -299,13 +302,13 @@ func (p *Page) consistency(w http.ResponseWriter, r *http.Request) {
 		root, err = tlog.TreeHash(older, hashes)
 	}
 	if err != nil {
-		p.fail(w, p.refuse("the ledger", p.ledger.failed(err)))
+		p.fail(w, p.refuse("the ledger", p.ledger.classify(err)))
 		return
 	}
 	plain(w, "text/plain; charset=utf-8", treaty.FormatConsistency(treaty.Hash(root), proof))
 }
 
-// tile is C2SP tlog-tiles, made from proven hashes and entries.
+// tile serves a C2SP tile (c2sp.org/tlog-tiles), built from verified hashes and entries.
 func (p *Page) tile(w http.ResponseWriter, r *http.Request) {
 	t, err := torchwood.ParseTilePath("tile/" + r.PathValue("path"))
 	tree, _ := p.ledger.now()
@@ -334,18 +337,18 @@ func (p *Page) tile(w http.ResponseWriter, r *http.Request) {
 		var read [][]byte
 		if read, err = p.ledger.tiles.ReadTiles(r.Context(), []tlog.Tile{t}); err == nil {
 			out = read[0]
-			err = sameEntries(out, hashes)
+			err = checkBundle(out, hashes)
 		}
 	}
 	if err != nil {
-		p.fail(w, p.refuse("the ledger", p.ledger.failed(err)))
+		p.fail(w, p.refuse("the ledger", p.ledger.classify(err)))
 		return
 	}
 	plain(w, "application/octet-stream", out)
 }
 
-// sameEntries holds a bundle of entries to their hashes.
-func sameEntries(bundle []byte, hashes []tlog.Hash) error {
+// checkBundle returns an error unless a bundle's entries have exactly the given hashes.
+func checkBundle(bundle []byte, hashes []tlog.Hash) error {
 	for i, h := range hashes {
 		entry, rest, err := torchwood.ReadTileEntry(bundle)
 		if err != nil {

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// VerifyAnchored checks a verdict of an earlier accord with the keys of the later accord net alone: a quorum of its
-// nations anchored the earlier log, and the verdict is in that log.
+// VerifyAnchored verifies a verdict of an earlier accord using only the keys of the later accord net. It checks that a
+// quorum of net's nations signed an anchor of the earlier log, and that the verdict is in that log.
 func VerifyAnchored(entry []byte, p *treaty.AnchorProof, net *treaty.Network) (*Verified, error) {
 	anchored, by, _, err := treaty.PeekAnchored(p.Entry)
 	if err != nil {

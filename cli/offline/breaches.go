@@ -13,14 +13,14 @@ import (
 type Breach struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
-	// Latest is the last verdict that has taken its place, and SupersededBy that verdict's id.
+	// Latest is the last verdict that has superseded the breach, and SupersededBy is its id.
 	SupersededBy treaty.Hash       `json:"superseded_by,omitzero"`
 	Latest       *treaty.Verdict   `json:"latest,omitempty"`
 	Withdrawn    bool              `json:"withdrawn,omitempty"`
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
 	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
 	Overturned bool `json:"overturned,omitempty"`
-	// Group is the same for the breaches of one trigger, and ascends in Consulted.Breaches.
+	// Group identifies the trigger that the breach met. Consulted.Breaches is sorted by it.
 	Group int `json:"-"`
 }
 
@@ -29,8 +29,9 @@ func (b *Breach) setFate(fate standing.Entry) {
 	b.Withdrawn, b.Overturned = fate.Annuls(b.Verdict), fate.Overturns(b.Verdict)
 }
 
-// breaches returns the breaches of a dossier whose entries are proven already, and proves its related verdicts and
-// remarks on harm. It also updates the breaches of the consultation before, which this accord may have annulled.
+// breaches returns the breaches of a dossier whose entries are already verified, and verifies its related verdicts and
+// remarks on harm. It also updates the status of the breaches in before, the previous accord's consultation, which this
+// accord may have annulled.
 func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	out, withdrawn := []Breach{}, map[treaty.Hash]bool{}
 	var verdicts standing.Set
@@ -43,7 +44,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 		verdicts.Add(id, v)
 		return nil
 	}
-	var announced []treaty.Hash // the withdrawals that the governments were told of, in the ledger's order
+	var announced []treaty.Hash // withdrawals announced by the consultation's entries, in order
 	for group, t := range d.Told {
 		told, err := c.net.ParseConsultation(t.Entry)
 		if err != nil {
@@ -61,7 +62,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 			}
 			grounds = append(grounds, standing.Entry{ID: id, Verdict: verdicts.Verdict(id)})
 		}
-		// A folder yields the verdicts in the order of their hashes, and the page must not depend on that.
+		// A folder lists the verdicts by hash. Sort them, so that the page does not depend on that order.
 		slices.SortFunc(grounds, standing.CompareGrounds)
 		for _, e := range grounds {
 			out = append(out, Breach{ID: e.ID, Verdict: e.Verdict, Group: group})
@@ -75,7 +76,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 			return nil, err
 		}
 	}
-	for _, id := range announced { // a consultation that nations asked for has no other breaches
+	for _, id := range announced { // also list withdrawn breaches that met no trigger
 		v := verdicts.Verdict(id)
 		if v != nil && !slices.ContainsFunc(out, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
 			out = append(out, Breach{ID: id, Verdict: v, Group: len(d.Told) + len(out)})
@@ -89,7 +90,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 				verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
 				b.setFate(verdicts.Fate(id))
 			}
-			// Folders of rules 2 were exported with pages that ignore such an announcement.
+			// Under rules 2, released pages ignore such an announcement, and their bytes must not change.
 			b.Withdrawn = b.Withdrawn || withdrawn[id] && c.net.Accord.Policy.AllowsInquiries()
 		}
 	}
@@ -100,10 +101,11 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	for i := range out {
 		b := &out[i]
 		b.setFate(verdicts.Fate(b.ID))
-		event := map[treaty.Hash]bool{} // the ids by which a remark can name it
+		event := map[treaty.Hash]bool{} // the ids by which a remark can refer to this breach
 		for _, e := range verdicts.Chain(b.ID) {
 			event[e.ID], event[e.Verdict.Incident] = true, true
-			// An announcement for b or a successor counts even if the folder lacks the withdrawal itself.
+			// An announced withdrawal of b, or of a verdict that supersedes b, counts even if the folder lacks the
+			// withdrawal itself.
 			b.Withdrawn = b.Withdrawn || event[b.ID] && withdrawn[e.ID]
 		}
 		var said []treaty.SaidHarm

@@ -11,10 +11,12 @@ import (
 	"truceline/treaty"
 )
 
-// Completeness proves which entries about consultations a ledger holds, from an hourly count up to a checkpoint.
+// Completeness is a proof that a dossier has all of a ledger's consultation entries, from an hourly count up to a
+// checkpoint.
 //
-// The running hashes in two hourly counts fix the derived entries between them. Nothing summarises the time after the
-// last count, so every entry from there on is included, and the checkpoint's root is computed from them.
+// An hourly count is a ledger entry with running hashes of the derived entries so far, so two counts determine the
+// derived entries between them. No count covers the time after the last one, so the proof includes every later entry,
+// and the verifier recomputes the checkpoint's root from them.
 type Completeness struct {
 	// Since is a count from before the consultation opened; nil stands for the beginning of the ledger.
 	Since *Proven
@@ -59,7 +61,7 @@ func (c *checked) complete(d *Dossier, size uint64) error {
 	return nil
 }
 
-// checkCompleteness checks that p covers a ledger of the given size from the index opened on.
+// checkCompleteness checks that p covers the ledger from index opened up to size.
 func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error {
 	var running treaty.RunningCount
 	if p.Since != nil {
@@ -97,8 +99,8 @@ func (c *checked) hourlyCount(p Proven) (index uint64, count *treaty.HourlyCount
 	return index, count, err
 }
 
-// endsWith reports whether after are the entries that follow a proven entry at an index. The caller has checked their
-// number.
+// endsWith reports whether after are exactly the entries that follow first, a verified entry at index, by recomputing
+// the checkpoint's root. The caller has checked their number.
 func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 	_, texts, _, err := splitProof(first.Proof)
 	if err != nil {
@@ -111,7 +113,8 @@ func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 		}
 	}
 	leaves := append([][]byte{first.Entry}, after...)
-	// root hashes the subtree [lo, hi). Subtrees before index come from the inclusion path, which ends at the top.
+	// root returns the hash of the subtree [lo, hi). Subtrees left of index come from the inclusion path, whose last
+	// hash is nearest the root.
 	var root func(lo, hi uint64, path []tlog.Hash) tlog.Hash
 	root = func(lo, hi uint64, path []tlog.Hash) tlog.Hash {
 		if hi-lo == 1 {

@@ -20,22 +20,22 @@ type Proven struct {
 	Entry, Proof []byte
 }
 
-// Told is an entry about a consultation. Verdicts are the breaches that met its trigger, if one was met.
+// Told is one of a consultation's ledger entries. If it reports a met trigger, Verdicts are the breaches that met it.
 type Told struct {
 	Proven
 	Verdicts []Proven
 }
 
-// Dossier is the content of an exported consultation. All proofs lead to the one checkpoint. Accord is the accord file:
-// entries and policy name its digest, so it needs no signature here.
+// Dossier is the content of an exported consultation. All its proofs lead to Checkpoint. Accord is the accord file,
+// which needs no signature because the entries and the policy contain its digest.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
 	Told                       []Told   // in the ledger's order
-	Answers                    []Proven // the records that brought the governments' answers
+	Answers                    []Proven // the records that deliver the governments' answers
 	// Related are the verdicts that supersede a breach or were superseded by one, and Harm the nations' remarks on the
 	// harm that the breaches did.
 	Related, Harm []Proven
-	// Complete proves that Told lacks no entry; nil in folders of earlier versions and under rules 0.
+	// Complete proves that Told lacks no entry. It is nil in folders of earlier versions, and under rules 0.
 	Complete *Completeness
 	// Period proves both parties' verdicts. It is nil in folders from before version 1.1, and ignored without Complete.
 	Period *PeriodProof
@@ -43,8 +43,8 @@ type Dossier struct {
 	// name. Other is the last entry of a consultation about the other party, or nil. Folders before version 1.2 have none.
 	Inquiries, Determinations []Proven
 	Other                     *Proven
-	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is not read: the
-	// accord names its predecessor's digest.
+	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is ignored,
+	// because this accord's digest of its predecessor determines the policy.
 	Before *Dossier
 	// PostQuantum ties Checkpoint to a checkpoint with ML-DSA-44 cosignatures. It may be nil.
 	PostQuantum []byte
@@ -55,18 +55,18 @@ type Consulted struct {
 	Valid    bool                     `json:"valid"`
 	ID       treaty.Hash              `json:"id"`
 	Party    treaty.Party             `json:"party"`
-	State    treaty.ConsultationState `json:"state"` // by the last entry
+	State    treaty.ConsultationState `json:"state"` // according to the last entry
 	Exercise bool                     `json:"exercise"`
 	Summary  string                   `json:"summary"` // of the last entry
 	Entries  int                      `json:"entries"`
-	Triggers int                      `json:"triggers"` // how many times one was met
-	Verdicts int                      `json:"verdicts"` // those that met them: exactly these, none left out or put in
+	Triggers int                      `json:"triggers"` // number of times a trigger was met
+	Verdicts int                      `json:"verdicts"` // number of verdicts that met the triggers
 	Answers  []Answered               `json:"answers"`  // the latest of each government
-	Said     []Answered               `json:"said"`     // all, in the ledger's order
+	Said     []Answered               `json:"said"`     // all answers, in ledger order
 	Origin   string                   `json:"origin"`
 	Accord   treaty.Hash              `json:"accord"`
 	Epoch    uint32                   `json:"epoch"`
-	// Fingerprint is the policy's. Comparing it with a trusted source is enough to trust the result.
+	// Fingerprint is the policy's fingerprint. If it matches one from a trusted source, the result can be trusted.
 	Fingerprint string `json:"policy_fingerprint"`
 	Checkpoint  uint64 `json:"checkpoint_size"`
 	Signers     int    `json:"signers"`
@@ -78,10 +78,11 @@ type Consulted struct {
 	Complete bool `json:"complete"`
 	// LastEntry is the ledger time of the last entry in the dossier.
 	LastEntry treaty.Time `json:"last_entry"`
-	Breaches  []Breach    `json:"breaches"` // that met the triggers or were withdrawn meanwhile, each once
+	Breaches  []Breach    `json:"breaches"` // those that met a trigger or were withdrawn, each once
 	// Before is the consultation under the previous accord that this one continues.
 	Before *Consulted `json:"before,omitempty"`
-	// Inquiries are those behind the dossier's verdicts. Other is nil if it shows no consultation about the other party.
+	// Inquiries are those that produced the dossier's verdicts. Other is the latest consultation about the other party,
+	// or nil.
 	Inquiries   []Decided          `json:"inquiries,omitempty"`
 	Other       *OtherConsultation `json:"other_consultation,omitempty"`
 	PostQuantum *Protection        `json:"post_quantum"`
@@ -94,16 +95,16 @@ type Consulted struct {
 	Last *treaty.Consultation `json:"-"`
 }
 
-// Answered is a government's answer, and the record that brought it into the ledger.
+// Answered is a government's answer, and the id of the record that delivered it to the ledger.
 type Answered struct {
 	Nation treaty.Nation `json:"nation"`
 	treaty.Answer
 	Record treaty.Hash `json:"record"`
-	// Received is the ledger's time when it came, and Late reports whether no round was open then. Under an accord
-	// without rules the ledger does not say so, and Received is the time of the nation that brought it.
+	// Received is the ledger time at which the answer arrived, and Late reports whether no round was open then. Under
+	// rules 0 the ledger records neither, and Received is the time in the delivering nation's record.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
-	// Current reports whether it is the government's latest answer, and no later round has asked again.
+	// Current reports whether this is the government's latest answer, and no new round has begun since.
 	Current bool `json:"current"`
 	at      uint64
 }
@@ -117,8 +118,8 @@ func IndexOf(proof []byte) (uint64, error) {
 	return index, err
 }
 
-// checked is an accord and a checkpoint whose cosignatures were verified. Proofs that lead to the same checkpoint need
-// only the log's signature, which anybody can make.
+// checked is an accord and a checkpoint whose cosignatures have been verified. Further proofs are compared with that
+// checkpoint's text, so they are checked only for the log's signature, and not again for the cosignatures.
 type checked struct {
 	net    *treaty.Network
 	text   string
@@ -154,9 +155,9 @@ func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 	return c.net.ParseConsultation(all[len(all)-1].Entry)
 }
 
-// VerifyConsultation checks a dossier from its files and nothing else: that the nations signed the checkpoint, that all
-// entries are under it, that they tell of one consultation with no round left out, and that the breaches are exactly
-// those that met its triggers. With a proof of completeness it also checks that no entry is missing.
+// VerifyConsultation verifies a dossier offline. It checks that the nations signed the checkpoint, that it includes all
+// the entries, that these form one consultation with no round missing, and that the breaches are exactly those that met
+// its triggers. If the dossier has a proof of completeness, it also checks that no entry is missing.
 func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if len(d.Told) == 0 {
 		return nil, fmt.Errorf("%w: there is no entry of a consultation", treaty.ErrMalformed)
@@ -252,8 +253,8 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	return out, nil
 }
 
-// verifyPredecessor checks a consultation that the one with the entry began continues. The trusted accord names its
-// predecessor by digest, so no link is needed.
+// verifyPredecessor verifies d, the consultation under the previous accord that is continued by the consultation whose
+// first entry is began. No link is needed, because the trusted accord next contains its predecessor's digest.
 func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
 	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
 	if err != nil {
@@ -314,7 +315,7 @@ func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Con
 	return last, out.checkAnswers(d.Answers, last, before, received, under)
 }
 
-// checkGrounds checks that verdicts are exactly those that an entry says met its trigger.
+// checkGrounds checks that verdicts are exactly the breaches that, according to entry c at index at, met its trigger.
 func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
 	g := c.Grounds
 	if g == nil {

@@ -31,8 +31,8 @@ type OtherConsultation struct {
 	Due treaty.Time `json:"due,omitempty"`
 }
 
-// decided proves the entries that ended inquiries. Each needs all determinations that it names, so that an exporter
-// cannot omit a dissent.
+// decided verifies the entries that ended inquiries. It requires every determination that such an entry names, so that
+// an exporter cannot omit a dissent.
 func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 	determinations := map[treaty.Hash]*treaty.Determination{}
 	for _, p := range d.Determinations {
@@ -70,8 +70,8 @@ func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 	return list, nil
 }
 
-// other returns the latest consultation about another party than own, or nil. The dossier's Completeness is proven
-// already, and overrules d.Other, which matters only if that consultation has no recent entry.
+// other returns the latest consultation about the party that is not own, or nil. It prefers the entries in d.Complete,
+// which must be verified already, and uses d.Other only if those include none.
 func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error) {
 	var entries [][]byte
 	if d.Other != nil {

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// MaxCoverage bounds the file of a day's coverage: a record of 4 KiB with its path from each nation for each kind of
-// fire, and a margin.
+// MaxCoverage is the maximum size of a day's coverage file. It allows a 4 KiB record and its proof for each nation and
+// class of fire, with a margin.
 const MaxCoverage = 4 << 20
 
 // Covered holds the facts that the records on a day's coverage prove.
@@ -25,7 +25,8 @@ type Covered struct {
 	Signed     string         `json:"signed"`
 	Records    int            `json:"records"`
 	Classes    []CoveredClass `json:"classes"`
-	// DenseHours is for each piece of the line in how many hours fire was too dense to judge; nil: in none.
+	// DenseHours gives, for each piece of the line, the number of hours in which fire was too dense to judge. It is nil
+	// if there were none.
 	DenseHours []int `json:"too_dense_hours,omitempty"`
 	// PostQuantum is set by Protect.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
@@ -40,8 +41,8 @@ type CoveredClass struct {
 	Hours []int             `json:"hours"`
 }
 
-// VerifyCoverage recounts a day's coverage from the answer of GET /v1/coverage/DAY/records. Leaving out records can
-// only reduce the coverage.
+// VerifyCoverage verifies the response to GET /v1/coverage/DAY/records, and recomputes the day's coverage from it.
+// Omitting records can only reduce the coverage.
 func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	if len(file) > MaxCoverage {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(file), MaxCoverage)
@@ -85,14 +86,14 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	return out, nil
 }
 
-// Protect checks the post-quantum proof of the records, which may be nil.
+// Protect verifies the post-quantum proof of the records, and sets v.PostQuantum. proof may be nil.
 func (v *Covered) Protect(net *treaty.Network, proof []byte) (err error) {
 	v.PostQuantum, err = ProtectTree(net, v.Note, v.end, proof)
 	return err
 }
 
-// openProven checks that an entry is in a ledger, and that the nation that it names signed it. A statement has no
-// signature but those of the checkpoint.
+// openProven checks that a record is in the ledger, and that its nation signed it. It skips the second check for a
+// public log's statement, which has no signature of its own.
 func openProven(p *treaty.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*treaty.Record, error) {
 	var path tlog.RecordProof
 	for _, text := range p.Path {

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// coverageFile is what a node answers when these nations have spoken of a day.
+// coverageFile returns a node's response for a day on which the given nations have reported coverage.
 func coverageFile(f *treatytest.Fixture, said map[treaty.Nation]uint8) *treaty.CoverageRecords {
 	entries := f.Coverage(said)
 	checkpoint, proofs := f.Ledger(entries)
@@ -24,8 +24,8 @@ func coverageFile(f *treatytest.Fixture, said map[treaty.Nation]uint8) *treaty.C
 	return out
 }
 
-// Would catch coverage that is believed though a record was changed, is not in the ledger or is about another day; and
-// hours that fewer than a quorum say.
+// Would catch coverage that verifies although a record was changed, is not in the ledger or is for another day; and
+// hours that fewer than a quorum claim.
 func TestVerifyCoverage(t *testing.T) {
 	f := treatytest.New(4)
 	said := map[treaty.Nation]uint8{"AUT": 24, "BEL": 22, "CZE": 20, "DNK": 3}

@@ -22,7 +22,8 @@ type Step struct {
 	// Confirmed reports whether the predecessor's ledger names this accord. It is false if that network had lost its
 	// quorum and a quorum of its governments named the accord instead. It is true for the first, trusted accord.
 	Confirmed bool `json:"confirmed"`
-	// PostQuantum is the protection of the link to this accord, after Protect. It is nil for the first accord.
+	// PostQuantum is the protection of the link to this accord, as set by History.Protect. It is nil for the first
+	// accord.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
@@ -63,7 +64,7 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 		h.add(next, confirmed)
 	}
 	for _, l := range links {
-		// links before the trusted accord do not matter
+		// Ignore links to accords that precede the trusted one.
 		if a := to[l]; !reached[a.Follows] && a.Epoch > trusted.Accord.Epoch {
 			return nil, fmt.Errorf("%w: from accord %s on. One link starts at accord %s, "+
 				"but no link leads to that accord", ErrMissing, h.Last().Digest.Short(), a.Follows.Short())
@@ -72,7 +73,8 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	return h, nil
 }
 
-// follow returns the successor of last that the links prove; nil without links.
+// follow returns the successor of last that the links prove, or nil if there are no links. sure reports whether last's
+// ledger confirms that successor.
 func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, sure bool, err error) {
 	var confirmed, other []*treaty.Network
 	for _, l := range links {

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an observer who is led from the accord that he trusts to one that nobody decided on, or not to the one
-// that was.
+// Would catch a chain of links that leads from the trusted accord to a successor that was never decided, or fails to
+// reach the one that was.
 func TestWalk(t *testing.T) {
 	first := treatytest.NewWith(4, treatytest.Consulting)
 	second := treatytest.Next(first, 5, nil)
@@ -30,7 +30,7 @@ func TestWalk(t *testing.T) {
 	})
 	for name, c := range map[string]struct {
 		links []*treaty.Link
-		want  []*treatytest.Fixture // after the first
+		want  []*treatytest.Fixture // the expected accords after the first
 		sure  bool                  // the ledgers confirm all of them
 		err   error
 		text  string
@@ -121,7 +121,7 @@ func TestWalk(t *testing.T) {
 	}
 }
 
-// Would catch a reader who trusts a later accord, and is refused because his files also tell how that one came about.
+// Would catch a history that is rejected because it also has links that precede the trusted accord.
 func TestWalkFromTheMiddle(t *testing.T) {
 	first := treatytest.New(4)
 	second := treatytest.Next(first, 4, nil)

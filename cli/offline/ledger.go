@@ -11,11 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// Ledger is a whole ledger up to a checkpoint that a quorum of a policy's nations signed. A reader of all entries
-// sees every verdict: the server cannot leave one out.
+// Ledger is a log's checkpoint that a quorum of a policy's nations has signed. Reading all its entries reveals every
+// verdict, so the server cannot omit one.
 type Ledger struct {
 	Tree   tlog.Tree
-	Signed string // when, as in Verified
+	Signed string // the time of signing, as in Verified.Signed
 	text   []byte // the policy
 	policy *policyFile
 }
@@ -27,12 +27,12 @@ type Listed struct {
 	Verdict      *treaty.Verdict
 	SupersededBy treaty.Hash
 	Withdrawn    bool        // SupersededBy is a withdrawal
-	Standing     treaty.Hash // the earlier verdict on the event that this INCONCLUSIVE left standing
+	Standing     treaty.Hash // the earlier verdict that this INCONCLUSIVE did not supersede
 }
 
-// OpenLedger checks a cosigned checkpoint, as GET /checkpoint answers, against a policy.
+// OpenLedger verifies a cosigned checkpoint, as returned by GET /checkpoint, against a policy.
 func OpenLedger(checkpoint, policy []byte) (*Ledger, error) {
-	// comparing a checkpoint with itself checks only its signatures
+	// Comparing a checkpoint with itself cannot find a fork, so this only verifies its signatures.
 	c, err := treaty.CheckFork(checkpoint, checkpoint, policy, nil)
 	if err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Convicted holds the facts that a misbehaviour's files prove.
+// Convicted holds the facts that a verified proof of misbehaviour establishes.
 type Convicted struct {
 	Valid    bool                    `json:"valid"`
 	ID       treaty.Hash             `json:"id"`
@@ -25,7 +25,8 @@ type Convicted struct {
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
-// VerifyMisbehaviour checks a misbehaviour's ledger entry from the accord and nothing else; proof may be nil.
+// VerifyMisbehaviour verifies a ledger entry that reports misbehaviour, using only the accord's keys. If the inclusion
+// proof is not nil, it also checks that the entry is FINAL.
 func VerifyMisbehaviour(net *treaty.Network, entry, proof []byte) (*Convicted, error) {
 	r, err := treaty.PeekRecord(entry)
 	if err != nil {
@@ -61,8 +62,9 @@ func VerifyMisbehaviour(net *treaty.Network, entry, proof []byte) (*Convicted, e
 	return out, nil
 }
 
-// convicts checks the accused's signatures, and returns in words what they prove. A public log has only a quorum's word
-// that it checked them, so its entry counts only with a proof.
+// convicts verifies the accused nation's signatures, and describes the misbehaviour that they prove. A public log's
+// entry omits those signatures and relies on the quorum that checked them, so it is accepted only with an inclusion
+// proof.
 func convicts(net *treaty.Network, r *treaty.Record, withProof bool) (text string, err error) {
 	if m := r.Misbehaviour; r.Signed == nil {
 		if !withProof {

@@ -12,13 +12,13 @@ import (
 	"truceline/treaty"
 )
 
-// People mix up and edit a verdict's files. The functions below distinguish such mistakes from an invalid verdict. They
-// prove nothing, and leave every other case to Verify.
+// Users sometimes mix up or edit a verdict's files. The functions in this file recognize such mistakes, to give a
+// better error than "invalid". They verify nothing; only Verify does.
 
 // ErrFiles means that the files do not belong together. Nothing was checked.
 var ErrFiles = errors.New("these files do not belong to one verdict")
 
-// Sort puts an entry, its proof and a policy into this order, whichever way they were given.
+// Sort returns the three files in the order entry, proof, policy.
 func Sort(files [3][]byte) ([3][]byte, error) {
 	proof, policy := -1, -1
 	for i, b := range files {
@@ -38,7 +38,7 @@ func Sort(files [3][]byte) ([3][]byte, error) {
 		}
 	}
 	if proof < 0 || policy < 0 {
-		return files, nil // one of them is damaged: Verify says so
+		return files, nil // a file is damaged, which Verify will report
 	}
 	return [3][]byte{files[3-proof-policy], files[proof], files[policy]}, nil
 }
@@ -83,7 +83,7 @@ func Rewritten(err error, name string, b []byte) error {
 		return nil
 	case damage != nil:
 		what = damage.Error()
-	case changed > 0 && (text || changed == ends): // an untouched entry may hold one by chance, and hardly with every line end
+	case changed > 0 && (text || changed == ends): // a binary entry may have a CRLF by chance, but not at every LF
 		what = "its line ends were changed to those of Windows (CRLF)"
 	case text && bytes.HasPrefix(b, []byte("\uFEFF")):
 		what = "an editor has put a byte-order mark before it"

@@ -1,8 +1,9 @@
 // Package offline verifies exported verdicts, consultations, coverage and misbehaviour against their proofs. It needs
 // no network and no clock.
 //
-// A verdict that Verify accepts is unaltered, and was cosigned by a quorum of the policy's keys. The caller must know
-// from another source whose keys those are.
+// A policy is a C2SP tlog-policy file, which lists the nations' keys and the quorum. A verdict that Verify accepts is
+// unaltered, and was cosigned by a quorum of the policy's keys. The caller must know from another source whose keys
+// those are. A dossier is the set of files that proves one consultation.
 package offline
 
 import (
@@ -28,12 +29,12 @@ type Verified struct {
 	Origin   string         `json:"origin"`
 	Accord   treaty.Hash    `json:"accord"`
 	Epoch    uint32         `json:"epoch"`
-	// Founded reports whether the policy was derived from the founding document, so that the keys are the accord's.
-	// A policy alone can name any accord beside any keys.
+	// Founded reports whether the policy was derived from the founding document, so that the keys are the accord's. A
+	// policy alone could pair any accord's digest with any keys.
 	Founded    bool   `json:"founded"`
 	Index      uint64 `json:"index"`
 	Checkpoint uint64 `json:"checkpoint_size"`
-	Signers    int    `json:"signers"`   // nations whose cosignatures are on the checkpoint and hold
+	Signers    int    `json:"signers"`   // nations with a valid cosignature on the checkpoint
 	Witnesses  int    `json:"witnesses"` // nations that the policy names
 	// Signed is the lower median of the cosignatures' timestamps. The proof says nothing about later entries, such as
 	// a verdict that supersedes this one.
@@ -48,13 +49,13 @@ type Verified struct {
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
-// Verify checks a verdict's ledger entry from three files and nothing else: no network, no node, no clock.
+// Verify verifies a verdict's ledger entry, inclusion proof and policy. It needs no network and no clock.
 //
-// treaty.VerifyEntry decides whether the proof leads to a checkpoint that satisfies the policy. On top of it, Verify is
-// as strict as the files allow: they must be exactly what a Truceline node writes, every signature on the checkpoint
-// must be of the policy's and must hold, and the policy must demand the quorum of the entry's own accord. C2SP lets a
-// verifier ignore unknown signatures, but evidence may be changed in transit, so Verify ignores no byte. ownPolicy
-// skips the checks of the policy's form, for a policy that the observer wrote.
+// treaty.VerifyEntry checks that the proof leads to a checkpoint that satisfies the policy. Verify is stricter: the
+// files must be exactly as a Truceline node writes them, every signature on the checkpoint must be valid and from a key
+// in the policy, and the policy must demand the quorum of the entry's own accord. C2SP lets a verifier ignore unknown
+// signatures, but evidence may be changed in transit, so Verify ignores no byte. ownPolicy skips the checks of the
+// policy's form, for a policy that the observer wrote.
 func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 	size, index, err := treaty.VerifyEntry(entry, proof, policy)
 	if err != nil {
@@ -90,7 +91,7 @@ func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 // policyFile is a parsed tlog-policy.
 type policyFile struct {
 	origin    string
-	log       string // vkey
+	log       string // the log's verifier key
 	witnesses []*torchwood.CosignatureVerifier
 }
 
@@ -119,7 +120,8 @@ func readPolicy(b []byte) (*policyFile, error) {
 	return p, nil
 }
 
-// policyTitle begins every policy; the accord's name that follows on the same line is for people and bound to nothing.
+// policyTitle begins every policy. The accord's name, which follows on the same line, is informational and not
+// verified.
 const policyTitle = "# Truceline policy (C2SP tlog-policy): "
 
 // checkCanonical checks that b is the canonical policy of these witnesses under this accord.
@@ -166,9 +168,9 @@ func (p *policyFile) checkCanonical(b []byte, accord treaty.Hash, epoch uint32) 
 		"or belongs to another network (if you wrote it yourself: --own-policy)", treaty.ErrMalformed, at+2)
 }
 
-// signers counts the nations whose cosignatures are on the checkpoint. Every line must be known and hold, and every
-// base64 text must be canonical. at is the lower median of the timestamps, which liars cannot move outside the range
-// of the honest nations' timestamps.
+// signers counts the nations that have cosigned a proof's checkpoint. Every signature must be valid and from a key in
+// the policy, and all base64 must be canonical. at is the lower median of the signatures' timestamps, which Byzantine
+// nations cannot move outside the range of the honest ones.
 func signers(proof []byte, p *policyFile) (count int, at string, err error) {
 	_, texts, checkpoint, err := splitProof(proof)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch any byte of the three files that is not looked at: a file could be changed on its way and still be
-// believed. Only the accord's name in the policy's first line, which is for people, is bound to nothing.
+// Would catch any byte of the three files that can be changed without failing verification. The only exception is the
+// accord's name in the policy's first line, which is informational.
 func TestVerifyEveryByte(t *testing.T) {
 	fullset.InCI(t)
 	p := treatytest.NewProven(4)
@@ -48,8 +48,7 @@ func TestVerifyEveryByte(t *testing.T) {
 	t.Logf("%d changed files, none verified", n)
 }
 
-// Would catch a verdict that a minority could make: q nations are enough, one fewer never, for n where 2f+1 is wrong
-// too.
+// Would catch a wrong quorum: q signatures must be enough and q-1 never, including for sizes at which q is not 2f+1.
 func TestVerifyQuorum(t *testing.T) {
 	for n := 4; n <= 9; n++ {
 		p := treatytest.NewProven(n)
@@ -58,7 +57,7 @@ func TestVerifyQuorum(t *testing.T) {
 		if err != nil || v.Signers != q || v.Witnesses != n {
 			t.Errorf("n = %d, %d signers: %+v, %v", n, q, v, err)
 		}
-		// The lines of all but q-1 nations are cut out of a good proof.
+		// Remove signature lines from a valid proof until q-1 remain.
 		short := string(p.Proof(q))
 		last := strings.LastIndex(strings.TrimSuffix(short, "\n"), "\n") + 1
 		if _, err := offline.Verify(p.Entry, []byte(short[:last]), p.Policy, false); err == nil {
@@ -67,7 +66,7 @@ func TestVerifyQuorum(t *testing.T) {
 	}
 }
 
-// Would catch a policy that demands less than the accord, or that belongs to another accord, passing for the network's.
+// Would catch a policy that is accepted although it has a lower quorum than the accord, or belongs to another accord.
 func TestVerifyPolicy(t *testing.T) {
 	p := treatytest.NewProven(4)
 	weak := []byte(strings.Replace(string(p.Policy), "group guarantors 3", "group guarantors 1", 1))
@@ -81,15 +80,15 @@ func TestVerifyPolicy(t *testing.T) {
 	if _, err := offline.Verify(p.Entry, p.Proof(0), other.Net.Policy(), false); !errors.Is(err, treaty.ErrNotFinal) {
 		t.Errorf("the same nations' policy of another accord: %v", err)
 	}
-	// Same keys, same origin, another accord: only the log key, made from the accord's digest, tells them apart.
+	// The keys and origin are the same, so only the log key, which derives from the accord's digest, distinguishes the
+	// accords.
 	own := []byte(strings.ReplaceAll(string(p.Policy), p.Net.Digest.String(), other.Net.Digest.String()))
 	if _, err := offline.Verify(p.Entry, p.Proof(0), own, false); err == nil {
 		t.Error("a policy that names another accord verified")
 	}
 }
 
-// Would catch a verdict that is called false because a mail program has changed its files' line ends, and that being
-// said of files in which it has not.
+// Would catch an error that fails to blame changed line endings, or blames them when they are unchanged.
 func TestRewritten(t *testing.T) {
 	p := treatytest.NewProven(4)
 	crlf := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) }
@@ -114,7 +113,8 @@ func TestRewritten(t *testing.T) {
 	}
 }
 
-// Nothing may crash the verification, and under the true policy only the true entry is verified, at its true place.
+// FuzzVerify checks that Verify never crashes, and that under the true policy it accepts only the true entry at its
+// true index.
 func FuzzVerify(f *testing.F) {
 	p := treatytest.NewProven(4)
 	f.Add(p.Entry, p.Proof(0), p.Policy)

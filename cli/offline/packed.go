@@ -15,10 +15,10 @@ import (
 
 var packedTypes = [3]string{"TRUCELINE VERDICT", "TRUCELINE PROOF", "TRUCELINE POLICY"}
 
-// anchorType marks the further block of a verdict whose accord has ended and is anchored in a later one.
+// anchorType is the PEM type of the extra block with an anchor proof, for a verdict whose accord has ended.
 const anchorType = "TRUCELINE ANCHOR"
 
-// PackAnchor returns the block to append to a packed verdict for its encoded treaty.AnchorProof.
+// PackAnchor returns the PEM block for an encoded treaty.AnchorProof, to be appended to a packed verdict.
 func PackAnchor(anchor []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: anchorType, Bytes: anchor})
 }
@@ -39,8 +39,8 @@ func packedText(b []byte) []byte {
 	return bytes.ReplaceAll(text, []byte("=3D"), []byte("=")) // padding in a mail saved as quoted-printable
 }
 
-// Pack returns one file that holds a verdict's entry, proof and policy. The file says nothing about the verdict in
-// words, because nothing would verify them.
+// Pack returns one text file that holds a verdict's entry, proof and policy. It includes no readable summary of the
+// verdict, because such text would not be verified.
 func Pack(entry, proof, policy []byte) []byte {
 	out := []byte("A Truceline verdict with its proof. To read and check it, offline:\n" +
 		"truceline verdict verify THIS-FILE founding.cbor\n\n")
@@ -50,7 +50,7 @@ func Pack(entry, proof, policy []byte) []byte {
 	return out
 }
 
-// Unpack returns the entry, proof and policy in a file of Pack, or nil for any other file.
+// Unpack returns the entry, proof and policy in a file that Pack wrote, or nil for any other file.
 func Unpack(b []byte) ([][]byte, error) {
 	text := packedText(b)
 	if !bytes.Contains(text, []byte("-----BEGIN TRUCELINE ")) {

@@ -12,21 +12,23 @@ import (
 	"truceline/treaty"
 )
 
-// PeriodProof proves which verdicts a ledger holds since before a consultation's period, so that an exporter cannot
-// omit the breaches of either party. It extends the dossier's Completeness.
+// PeriodProof is a proof that a dossier has all verdicts since before its consultation's period began, so that an
+// exporter cannot omit either party's breaches. It extends the dossier's Completeness.
 type PeriodProof struct {
 	// Since is an hourly count from before the period; nil stands for the beginning of the ledger.
 	Since *Proven
 	// Verdicts are the entries of all verdicts between Since and Completeness.Until.
 	Verdicts [][]byte
-	// Harm and Replies are records of the nations. No count covers them, so some may be missing.
+	// Harm and Replies are the nations' records on harm, and the parties' replies. No hourly count covers them, so the
+	// proof does not show that they are complete.
 	Harm, Replies []Proven
 }
 
 // Period holds the facts that a PeriodProof proves.
 type Period struct {
 	From treaty.Time
-	// Verdicts are all that were decided from PeriodMargin before From up to the checkpoint, and some earlier ones.
+	// Verdicts include all those decided between From minus PeriodMargin and the checkpoint, and may include earlier
+	// ones.
 	Verdicts []events.Judged
 	// Inquiries are those that are open at the checkpoint.
 	Inquiries []*treaty.Inquiry
@@ -34,7 +36,8 @@ type Period struct {
 	Replies []treaty.Reply
 }
 
-// PeriodMargin is how long before its period a proof begins, so that it shows which barrages were under way.
+// PeriodMargin is how far a PeriodProof reaches back before the period, so that it shows barrages that were already
+// under way.
 const PeriodMargin = time.Hour
 
 // PeriodStart returns the start of the day on which a consultation opened, or on which its first trigger began to
@@ -47,7 +50,7 @@ func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	return max(treaty.DayOf(start), a.Founded)
 }
 
-// InquiriesSince returns a time before which no inquiry opened that is still open at now.
+// InquiriesSince returns a lower bound on the opening time of any inquiry that is still open at now.
 func InquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
 	if a.Inquiries == nil {
 		return now
@@ -55,7 +58,7 @@ func InquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
 	return now.Add(-a.Inquiries.Within() - PeriodMargin)
 }
 
-// period checks a dossier's PeriodProof. Its Completeness is proven already.
+// period verifies a dossier's PeriodProof. The dossier's Completeness must be verified already.
 func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error) {
 	p := &Period{From: PeriodStart(c.net.Accord, first)}
 	_, until, err := c.hourlyCount(d.Complete.Until)
@@ -92,7 +95,8 @@ func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error
 	return p, err
 }
 
-// countBefore proves an hourly count, and checks that it is not later than a time. nil yields the count of nothing.
+// countBefore verifies an hourly count, and checks that its time is not after latest. For a nil p it returns the empty
+// count at the start of the ledger.
 func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCount, error) {
 	if p == nil {
 		return new(treaty.HourlyCount), nil
@@ -105,11 +109,11 @@ func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCoun
 	return count, err
 }
 
-// yieldsText ends the signed summary of an INCONCLUSIVE that left an earlier verdict standing. A folder has no
-// incidents from which to tell that.
+// yieldsText ends the signed summary of an INCONCLUSIVE verdict that does not supersede an earlier one. It is the only
+// way to recognize such a verdict, because a folder has no incident records.
 const yieldsText = " stands; this does not supersede it."
 
-// add applies an entry that is a verdict or an inquiry's, and ignores any other.
+// add applies a verdict or an inquiry's entry to p, and ignores any other entry.
 func (p *Period) add(net *treaty.Network, entry []byte) error {
 	switch {
 	case treaty.IsVerdict(entry):
@@ -132,7 +136,7 @@ func (p *Period) add(net *treaty.Network, entry []byte) error {
 	return nil
 }
 
-// addHarm gives each verdict the harm that was reported for any verdict or incident of its chain.
+// addHarm sets each verdict's harm from the remarks on any verdict or incident in its chain of superseding verdicts.
 func (p *Period) addHarm(net *treaty.Network, remarks []harmRemark) {
 	var set standing.Set
 	for _, j := range p.Verdicts {

@@ -15,34 +15,34 @@ import (
 	"truceline/treaty"
 )
 
-// Post-quantum proofs are files of their own, because released programs accept no addition to a proof or a link.
+// Post-quantum proofs are stored as separate files, because released programs reject any addition to a proof or a link.
 const (
-	// PostQuantumSuffix follows the name of the file that a proof protects.
+	// PostQuantumSuffix is appended to a file's name to name its post-quantum proof.
 	PostQuantumSuffix = ".post-quantum"
-	// PostQuantumFile is the proof in an exported folder.
+	// PostQuantumFile is the name of the post-quantum proof in an exported folder.
 	PostQuantumFile = "checkpoint" + PostQuantumSuffix
 )
 
 // ErrUnprotected means that a result rests on Ed25519 signatures alone.
 var ErrUnprotected = errors.New("no post-quantum proof")
 
-// Protection reports whether a result holds even if Ed25519 is broken.
+// Protection reports whether a result has a post-quantum proof, and so remains valid even if Ed25519 is broken.
 type Protection struct {
 	Protected bool   `json:"protected"`
-	Reason    string `json:"reason,omitempty"` // why it does not
+	Reason    string `json:"reason,omitempty"` // why Protected is false
 	// Checkpoint, Signers and Signed describe the checkpoint with the ML-DSA-44 cosignatures.
 	Checkpoint uint64 `json:"checkpoint_size,omitempty"`
 	Signers    int    `json:"signers,omitempty"`
 	Signed     string `json:"signed,omitempty"`
-	index      uint64 // of the entry, after ProtectEntry
+	index      uint64 // the entry's ledger index, set by ProtectEntry
 }
 
-// Unprotected returns the Protection of a result that has none, for a reason.
+// Unprotected returns a Protection that is false, with the formatted reason.
 func Unprotected(format string, args ...any) *Protection {
 	return &Protection{Reason: fmt.Sprintf(format, args...)}
 }
 
-// ProtectedBy returns the Protection of a verified note.
+// ProtectedBy returns the Protection that a verified post-quantum checkpoint gives.
 func ProtectedBy(c *postquantum.Checkpoint) *Protection {
 	return &Protection{Protected: true, Checkpoint: c.Size, Signers: c.Signers, Signed: c.Signed.Format(time.RFC3339)}
 }
@@ -55,6 +55,7 @@ func (p *Protection) Err() error {
 	return fmt.Errorf("%w: %s", ErrUnprotected, p.Reason)
 }
 
+// String returns "yes" with the signers and the time, or "no" with the reason.
 func (p *Protection) String() string {
 	if !p.Protected {
 		return "no: " + p.Reason
@@ -62,7 +63,7 @@ func (p *Protection) String() string {
 	return fmt.Sprintf("yes: %d nations signed with ML-DSA-44 at %s", p.Signers, p.Signed)
 }
 
-// noProof is the reason if a network has the keys and an export has no proof.
+// noProof is the reason given when the accord has ML-DSA-44 keys but the export has no post-quantum proof.
 const noProof = "the export has none; export it again after the next hourly count"
 
 // withLog calls check with the ML-DSA-44 keys of a log, unless the accord has too few.
@@ -80,7 +81,8 @@ func withLog(net *treaty.Network, check func(*postquantum.Log) (*Protection, err
 	return p, nil
 }
 
-// ProtectEntry checks the proof among proofs that is about an entry of net. A missing proof is no error.
+// ProtectEntry finds the post-quantum proof of entry among proofs, and verifies it under net. If there is none, it
+// returns an unprotected result, not an error.
 func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protection, error) {
 	var proof []byte
 	if i := slices.IndexFunc(proofs, func(p []byte) bool { return postquantum.IsAbout(entry, p) }); i >= 0 {
@@ -100,7 +102,8 @@ func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protect
 	})
 }
 
-// ProtectTree checks the proof of an ordinary checkpoint of net, for the entries below the index end. proof may be nil.
+// ProtectTree verifies a proof that ties an ordinary checkpoint to a post-quantum one. The result is protected if the
+// latter covers all entries below index end. proof may be nil.
 func ProtectTree(net *treaty.Network, checkpoint []byte, end uint64, proof []byte) (*Protection, error) {
 	return withLog(net.LogOf(checkpoint), func(log *postquantum.Log) (*Protection, error) {
 		if proof == nil {
@@ -128,8 +131,9 @@ func CheckpointOf(proof []byte) []byte {
 	return checkpoint
 }
 
-// Protect checks the post-quantum proofs of the links behind a history. Without them the accord at its end, and so its
-// ML-DSA-44 keys, could be a forger's. It records the results in Steps, and returns the first gap, or nil.
+// Protect verifies the post-quantum proofs of a history's links. Without them, an attacker who breaks Ed25519 could
+// forge the last accord, including its ML-DSA-44 keys. It records the results in h.Steps, and returns the Protection of
+// the first unprotected link, or nil.
 func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protection, err error) {
 	for i := 1; i < len(h.nets); i++ {
 		before, next := h.nets[i-1], h.nets[i]
@@ -152,7 +156,8 @@ func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protectio
 	return gap, nil
 }
 
-// RestOnPostQuantum replaces the facts that only Ed25519 cosignatures prove by those of the post-quantum proof.
+// RestOnPostQuantum replaces the signers, time and position in v, which only Ed25519 cosignatures prove, with those
+// from the post-quantum proof.
 func (v *Verified) RestOnPostQuantum() {
 	p := v.PostQuantum
 	if v.Signers, v.Signed = p.Signers, p.Signed; v.AnchoredBy.IsZero() {
@@ -173,7 +178,7 @@ func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, 
 func (d *Dossier) end() (end uint64) {
 	all := slices.Concat(d.Answers, d.Related, d.Harm, d.Inquiries, d.Determinations)
 	for _, t := range d.Told {
-		all = append(all, t.Proven) // its verdicts precede it
+		all = append(all, t.Proven) // an entry's verdicts have lower indexes
 	}
 	if d.Other != nil {
 		all = append(all, *d.Other)
@@ -197,8 +202,8 @@ func (d *Dossier) end() (end uint64) {
 	return end
 }
 
-// RestOnPostQuantum replaces the time up to which no entry is missing by that of the dossier's last hourly count. A
-// forger of Ed25519 could cut off the later entries, and sign any time.
+// RestOnPostQuantum lowers v.Signed, the time up to which no entry is missing, to the time of the dossier's last hourly
+// count. An attacker who breaks Ed25519 could drop the later entries, and forge any signing time.
 func (v *Consulted) RestOnPostQuantum(d *Dossier) {
 	at := v.LastEntry
 	if d.Complete != nil {
@@ -221,10 +226,11 @@ func ReadPostQuantum(path string) ([]byte, error) {
 	return Restore(b), err
 }
 
-// postQuantumType marks the further blocks of a packed verdict with post-quantum proofs.
+// postQuantumType is the PEM type of the extra blocks with post-quantum proofs in a packed verdict.
 const postQuantumType = "TRUCELINE POST-QUANTUM PROOF"
 
-// PackPostQuantum returns the block to append to a packed verdict for a post-quantum proof; nil for none.
+// PackPostQuantum returns the PEM block for a post-quantum proof, to be appended to a packed verdict. It returns nil if
+// proof is nil.
 func PackPostQuantum(proof []byte) []byte {
 	if proof == nil {
 		return nil
@@ -242,7 +248,8 @@ func UnpackPostQuantum(b []byte) (proofs [][]byte) {
 	return proofs
 }
 
-// IsPostQuantum reports whether a restored file is an entry's proof with ML-DSA-44 cosignatures, by their length.
+// IsPostQuantum reports whether b, a result of Restore, is an inclusion proof with ML-DSA-44 cosignatures. It
+// recognizes them by their length.
 func IsPostQuantum(b []byte) bool {
 	const longestEd25519Line = 512
 	return bytes.HasPrefix(b, []byte(proofHeader)) &&

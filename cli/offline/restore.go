@@ -29,8 +29,8 @@ var (
 	policyLine    = regexp.MustCompile(`^(#|(log|witness|group|quorum)\s)`)
 )
 
-// Restore returns a proof, checkpoint, policy or verdict as a node wrote it, whatever happened to its encoding, line
-// ends, spacing and quoting. It returns any other file, and one that is damaged beyond that, unchanged.
+// Restore returns a proof, checkpoint, policy or verdict as a node wrote it, undoing changes to its encoding, line
+// endings, spacing and e-mail quoting. It returns other files, and those too damaged to restore, unchanged.
 func Restore(b []byte) []byte {
 	restored, err := restore(b)
 	if err != nil {
@@ -53,7 +53,8 @@ func restore(b []byte) ([]byte, error) {
 	switch {
 	case header == 0:
 		return restoreProof(words)
-	case len(words) > 2 && words[0] == "old" && numberText.MatchString(words[1]): // a post-quantum proof of a tree
+	// a consistency proof to a post-quantum checkpoint
+	case len(words) > 2 && words[0] == "old" && numberText.MatchString(words[1]):
 		return restoreHashes(fmt.Appendf(nil, "old %s\n", words[1]), words[2:])
 	case header > 0:
 		return nil, errors.New("other text precedes the proof")
@@ -65,7 +66,8 @@ func restore(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// textLines decodes a text, and returns its lines without blank ones, indentation and the quote marks of a reply.
+// textLines decodes a text and returns its lines, without blank lines, indentation, or the ">" marks of an e-mail
+// reply.
 func textLines(b []byte) (lines []string) {
 	text, _ := io.ReadAll(textio.NewReader(bytes.NewReader(b))) // reads from memory, and replaces what it cannot decode
 	if bytes.Contains(text, []byte("=E2=80=94")) {              // an em dash in quoted-printable
@@ -82,7 +84,7 @@ func textLines(b []byte) (lines []string) {
 	return lines
 }
 
-// restoreProof lays out the words of a proof: header, index, hashes and checkpoint.
+// restoreProof rebuilds a proof from its whitespace-separated words: header, index, hashes and checkpoint.
 func restoreProof(words []string) ([]byte, error) {
 	if len(words) < 3 || words[1] != "index" {
 		return nil, errProofCut
@@ -108,7 +110,8 @@ func restoreHashes(out []byte, words []string) ([]byte, error) {
 	return append(append(out, '\n'), note...), err
 }
 
-// restoreCheckpoint lays out origin, size, root and signatures. A signature that was wrapped is joined again.
+// restoreCheckpoint rebuilds a checkpoint from its words: origin, size, root and signatures. It rejoins a signature
+// that was wrapped over several lines.
 func restoreCheckpoint(words []string) ([]byte, error) {
 	out := fmt.Appendf(nil, "%s\n%s\n%s\n\n", words[0], words[1], words[2])
 	for rest := words[3:]; len(rest) > 0; {
@@ -142,7 +145,8 @@ func restorePolicy(lines []string) ([]byte, error) {
 	return []byte(strings.Join(lines, "\n") + "\n"), nil
 }
 
-// restoreVerdict undoes changed line ends in a verdict's binary entry, and additions before and after it.
+// restoreVerdict undoes changed line endings in a verdict's binary entry, and removes an added byte-order mark or
+// trailing newline.
 func restoreVerdict(b []byte) ([]byte, error) {
 	bare := bytes.TrimPrefix(b, []byte("\uFEFF"))
 	unix := bytes.ReplaceAll(bare, []byte("\r\n"), []byte("\n"))

@@ -17,7 +17,7 @@ func replacing(old, with string) func(string) string {
 	return func(s string) string { return strings.ReplaceAll(s, old, with) }
 }
 
-// mailed are harmless changes that happen to text on its way.
+// mailed holds harmless changes that mail programs and editors make to text.
 var mailed = map[string]func(string) string{
 	"untouched":          func(s string) string { return s },
 	"CRLF":               replacing("\n", "\r\n"),
@@ -52,7 +52,7 @@ func quotedPrintable(s string) string {
 	return b.String()
 }
 
-// Would catch a true proof that reads as a forgery after it was mailed or saved.
+// Would catch a genuine proof that fails verification after it was mailed or saved.
 func TestRestore(t *testing.T) {
 	p := treatytest.NewProven(4)
 	proof := string(p.Proof(0))
@@ -74,7 +74,7 @@ func TestRestore(t *testing.T) {
 	check("entry with a line end", mailed["CRLF"](string(p.Entry)+"\n"), string(p.Entry))
 }
 
-// Would catch a damaged file that is refused without its cause.
+// Would catch a damaged file that is rejected without naming the damage.
 func TestDamageIsNamed(t *testing.T) {
 	p := treatytest.NewProven(4)
 	proof := string(p.Proof(0))
@@ -94,7 +94,7 @@ func TestDamageIsNamed(t *testing.T) {
 	}
 }
 
-// Would catch a single file that does not survive mail, and one of which a part is silently lost or replaced.
+// Would catch a packed verdict that does not survive e-mail, or from which a block is silently lost or replaced.
 func TestPack(t *testing.T) {
 	p, other := treatytest.NewProven(4), treatytest.NewProven(5)
 	packed := string(offline.Pack(p.Entry, p.Proof(0), p.Policy))
@@ -116,7 +116,7 @@ func TestPack(t *testing.T) {
 	}
 }
 
-// No file may crash the restoration.
+// FuzzRestore checks that no input crashes Restore.
 func FuzzRestore(f *testing.F) {
 	p := treatytest.NewProven(4)
 	for _, b := range [][]byte{p.Entry, p.Proof(0), p.Policy, offline.Pack(p.Entry, p.Proof(0), p.Policy)} {

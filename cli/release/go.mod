@@ -3,13 +3,13 @@ module truceline/cli/release
 go 1.26.4
 
 tool (
-	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod // lists of contents
+	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod // software bills of materials
 	github.com/goreleaser/nfpm/v2/cmd/nfpm // Debian packages
 )
 
 require (
 	github.com/google/go-containerregistry v0.22.1 // container images
-	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66 // their root certificates
+	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66 // root certificates for the image
 )
 
 require (

@@ -27,7 +27,7 @@ import (
 const (
 	home = "/var/lib/truceline"
 	docs = "usr/share/doc/truceline/"
-	user = 65532 // nobody on the machine that runs it
+	user = 65532 // an unprivileged ID that is normally unused on the host
 )
 
 func main() {
@@ -97,12 +97,12 @@ func write(programs, arch, version, dir string) error {
 	return dockerManifest(img, tag, dir)
 }
 
-// content is the image's one layer.
+// content returns the image's only layer, as a tar archive.
 func content(programs string, at time.Time) ([]byte, error) {
 	var err error
 	var roots, out bytes.Buffer
 	for r := range bundle.Roots() {
-		if r.Constraint == nil { // a file of certificates cannot say that one counts for some names only
+		if r.Constraint == nil { // skip constrained roots: a PEM bundle cannot express constraints
 			err = errors.Join(err, pem.Encode(&roots, &pem.Block{Type: "CERTIFICATE", Bytes: r.Certificate}))
 		}
 	}
@@ -146,7 +146,7 @@ func content(programs string, at time.Time) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// dockerManifest names the same blobs as docker save does.
+// dockerManifest writes the manifest.json that docker load expects, in the format of docker save.
 func dockerManifest(img v1.Image, tag, dir string) error {
 	m, err := img.Manifest()
 	if err != nil {

@@ -20,9 +20,9 @@ import (
 	"truceline/treaty"
 )
 
-// flowView is what one sender sent to one place.
+// flowView summarises the datagrams from one sender to one destination.
 type flowView struct {
-	From      string      `json:"from"` // an address: senders change their ports
+	From      string      `json:"from"` // an IP address without port, because source ports vary
 	To        string      `json:"to"`
 	Datagrams int         `json:"datagrams"`
 	Bytes     int64       `json:"bytes"`
@@ -30,24 +30,24 @@ type flowView struct {
 	Largest   int         `json:"largest"`
 	First     treaty.Time `json:"first"`
 	Last      treaty.Time `json:"last"`
-	// Formats are those that its datagrams look like, with how many do; some say nothing.
+	// Formats counts the datagrams by their detected format. Unrecognized datagrams are not counted.
 	Formats map[string]int `json:"formats"`
 }
 
-// captureView is inspect's answer to a capture.
+// captureView is the result of `sensor inspect` for a packet capture.
 type captureView struct {
 	File     string        `json:"file"`
 	Flows    []*flowView   `json:"flows"` // the largest first
 	Others   int           `json:"others"`
 	Problems []lintProblem `json:"problems"`
-	// Refused packets are counted, and the first of them listed under problems.
+	// Refused counts the unreadable packets. Problems lists the first of them.
 	Refused int `json:"refused"`
 }
 
-// maxFlows bounds the flows of one answer: a capture of a port scan has millions.
+// maxFlows limits the flows in one result, because a capture of a port scan has millions.
 const maxFlows = 10_000
 
-// surveyCapture counts what a capture holds.
+// surveyCapture groups a capture's datagrams into flows. A nonzero port selects only datagrams sent to it.
 func surveyCapture(file string, in io.Reader, port uint16, progress func(read int64)) (*captureView, error) {
 	r, err := pcap.NewReader(in)
 	if err != nil {
@@ -107,7 +107,7 @@ func surveyCapture(file string, in io.Reader, port uint16, progress func(read in
 	return v, nil
 }
 
-// survey reads the whole capture; standard input cannot be read again after it.
+// survey reads the whole capture and summarises it. If the capture comes from standard input, this consumes it.
 func (f *sensorFile) survey(c *ucli.Context) (*captureView, error) {
 	in, err := f.open()
 	if err != nil {
@@ -123,7 +123,7 @@ func (f *sensorFile) survey(c *ucli.Context) (*captureView, error) {
 	})
 }
 
-// formatOfCapture is the one format that all datagrams look like.
+// formatOfCapture detects the format of a capture's datagrams. It fails unless all have the same format.
 func (f *sensorFile) formatOfCapture(c *ucli.Context) (string, error) {
 	if f.stdin != nil {
 		return "", term.Usagef("a capture from standard input: give --format")
@@ -151,7 +151,7 @@ func (f *sensorFile) formatOfCapture(c *ucli.Context) (string, error) {
 		f.path, all, counts(known))
 }
 
-// inspectCapture says who sent what to whom.
+// inspectCapture prints the flows in a packet capture.
 func inspectCapture(c *ucli.Context, f *sensorFile) error {
 	v, err := f.survey(c)
 	if err != nil {

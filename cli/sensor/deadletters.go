@@ -18,7 +18,7 @@ import (
 	"truceline/sensorio"
 )
 
-// nodeFlags name a node, running or stopped.
+// nodeFlags returns the flags that identify a node, running or stopped.
 func nodeFlags() []ucli.Flag {
 	return []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()}
 }
@@ -32,7 +32,7 @@ func sensorLetters(c *ucli.Context) error {
 		return term.PrintJSON(c, list)
 	}
 	for i := range list.Letters {
-		sayLetter(c, &list.Letters[i], "")
+		printLetter(c, &list.Letters[i], "")
 	}
 	older := ""
 	if n := list.Total - len(list.Letters); n > 0 {
@@ -50,7 +50,7 @@ func sensorLetters(c *ucli.Context) error {
 	return nil
 }
 
-// letters asks the running node, or reads them itself where none runs.
+// letters fetches the dead letters from the running node, or reads them from the folder of a stopped one.
 func letters(c *ucli.Context) (list sensorio.DeadLetters, err error) {
 	dir := c.String("dir")
 	if !stopped(c, dir) {
@@ -66,7 +66,7 @@ func letters(c *ucli.Context) (list sensorio.DeadLetters, err error) {
 		return list, err
 	}
 	log := slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	data, unlock, err := lockTaken(dir, f, log)
+	data, unlock, err := lockStoppedNode(dir, f, log)
 	if err != nil {
 		return list, err
 	}
@@ -74,13 +74,14 @@ func letters(c *ucli.Context) (list sensorio.DeadLetters, err error) {
 	return node.Letters(c.Context, data, log)
 }
 
-// stopped reports whether a command is for the folder of a node that does not run.
+// stopped reports whether the command addresses a node by its folder, and that node is not running.
 func stopped(c *ucli.Context, dir string) bool {
 	return c.String("operator") == "" && dir != "" && nodedir.RunningIn(dir) == nil
 }
 
-// lockTaken locks the data folder of a stopped node that has taken in something.
-func lockTaken(dir string, f *nodefile.File, log *slog.Logger) (data string, unlock func(), err error) {
+// lockStoppedNode locks a stopped node's folders, and returns its data folder. It fails if the node has never received
+// a sensor message.
+func lockStoppedNode(dir string, f *nodefile.File, log *slog.Logger) (data string, unlock func(), err error) {
 	data = term.Beside(dir, f.Data)
 	if _, err := os.Stat(filepath.Join(data, "raw")); err != nil {
 		return "", nil, term.BadInput(fmt.Errorf("%w: this node has received no messages yet", err))
@@ -89,11 +90,13 @@ func lockTaken(dir string, f *nodefile.File, log *slog.Logger) (data string, unl
 	return data, unlock, term.BadInput(err)
 }
 
-// letterWidth is how wide a letter is shown, whatever the terminal: people send lists of them to each other.
+// letterWidth is the width at which dead letters are printed. It does not depend on the terminal, because users forward
+// such lists to each other.
 const letterWidth = 79
 
-// sayLetter shows a letter: where it came from and what became of it, why, and what it begins with.
-func sayLetter(c *ucli.Context, l *sensorio.DeadLetter, became string) {
+// printLetter prints a dead letter's source, the outcome of a redrive (became) if any, the reason for its rejection,
+// and its first bytes.
+func printLetter(c *ucli.Context, l *sensorio.DeadLetter, became string) {
 	head := l.Time.Std().Format(time.RFC3339) + " " + l.Source
 	if l.Peer != "" {
 		head += ", from " + l.Peer

@@ -42,7 +42,7 @@ func delayCommand() *ucli.Command {
 	}
 }
 
-// knownBlast is one as the operator says it.
+// knownBlast is a calibration blast whose time and position the operator gives with --blast.
 type knownBlast struct {
 	at    treaty.Time
 	sigma time.Duration
@@ -51,10 +51,10 @@ type knownBlast struct {
 
 type knownBlasts []knownBlast
 
-// String is the value that help shows as the default.
+// String returns "", so that the help shows no default.
 func (k *knownBlasts) String() string { return "" }
 
-// Set adds one. A time is as sure as its last digit.
+// Set parses TIME,LAT,LON and adds the blast. The time's uncertainty is half a unit of its last digit.
 func (k *knownBlasts) Set(text string) error {
 	when, where, _ := strings.Cut(text, ",")
 	var lat, lon float64
@@ -83,8 +83,8 @@ func (k *knownBlasts) Set(text string) error {
 	return nil
 }
 
-// listened is a seismic station of a node.yaml with its entry there.
-type listened struct {
+// configuredStation is a seismic station with its entry in node.yaml.
+type configuredStation struct {
 	source string
 	entry  waveform.Listen
 	*blast.Station
@@ -102,7 +102,7 @@ func sensorDelay(c *ucli.Context) error {
 	if !is {
 		return term.Usagef("%s is not a node's folder: there is no %s in it", c.Args().First(), nodedir.NodeFile)
 	}
-	rock, stations, err := listenTo(c, file, c.Args().Tail())
+	rock, stations, err := pickOnsets(c, file, c.Args().Tail())
 	if err != nil {
 		return term.BadInput(err)
 	}
@@ -115,8 +115,10 @@ func sensorDelay(c *ucli.Context) error {
 	return showDelays(c, views)
 }
 
-// listenTo finds the onsets of a node's seismic stations in recordings, as the node would.
-func listenTo(c *ucli.Context, file string, recordings []string) (rock blast.Rock, out []listened, err error) {
+// pickOnsets finds the wave onsets of a node's seismic stations in recordings, in the same way as the node.
+func pickOnsets(
+	c *ucli.Context, file string, recordings []string,
+) (rock blast.Rock, out []configuredStation, err error) {
 	dir := filepath.Dir(file)
 	b, err := term.ReadFile(file, nodefile.MaxSize)
 	if err != nil {
@@ -134,7 +136,7 @@ func listenTo(c *ucli.Context, file string, recordings []string) (rock blast.Roc
 	for i := range f.Sources {
 		o, err := sources.Builtin().Waveforms(&f.Sources[i])
 		if err != nil || o == nil {
-			continue // Parse has accepted it: it is of another format
+			continue // not a waveform source; Parse has rejected invalid ones
 		}
 		cfg, err := o.Config(dir, treaty.ModeTest, treaty.TrustManual, treaty.TimeOf(time.Now()))
 		if err != nil {
@@ -142,9 +144,9 @@ func listenTo(c *ucli.Context, file string, recordings []string) (rock blast.Roc
 		}
 		r := blast.New(cfg)
 		for _, l := range slices.Concat(o.Channels, o.Arrays) {
-			id, err := miniseed.ParseSourceID(picked(l))
+			id, err := miniseed.ParseSourceID(pickedChannel(l))
 			if s := r.Stations[id]; err == nil && s != nil {
-				out = append(out, listened{f.Sources[i].ID, l, s})
+				out = append(out, configuredStation{f.Sources[i].ID, l, s})
 			}
 		}
 		if len(r.Stations) > 0 {
@@ -156,26 +158,26 @@ func listenTo(c *ucli.Context, file string, recordings []string) (rock blast.Roc
 			"shows one, with format waveform", file)
 	}
 	for _, name := range recordings {
-		if err := listenToFile(c, name, all); err != nil {
+		if err := addRecording(c, name, all); err != nil {
 			return rock, nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	if !slices.ContainsFunc(out, func(l listened) bool { return l.Recorded() }) {
+	if !slices.ContainsFunc(out, func(l configuredStation) bool { return l.Recorded() }) {
 		return rock, nil, fmt.Errorf("the recordings match no seismic station in %s: they contain %s",
 			file, strings.Join(all[0].OtherNames(), ", "))
 	}
 	return blast.RockOf(net.Accord.Policy), out, nil
 }
 
-// picked is the channel of an entry in which onsets are found.
-func picked(l waveform.Listen) string {
+// pickedChannel returns the channel of a station's entry in which onsets are picked.
+func pickedChannel(l waveform.Listen) string {
 	if len(l.Channels) > 0 {
 		return l.Channels[0]
 	}
 	return l.Channel
 }
 
-func listenToFile(c *ucli.Context, name string, all []*blast.Recordings) error {
+func addRecording(c *ucli.Context, name string, all []*blast.Recordings) error {
 	for _, r := range all {
 		in, err := os.Open(name)
 		if err != nil {
@@ -189,9 +191,9 @@ func listenToFile(c *ucli.Context, name string, all []*blast.Recordings) error {
 	return nil
 }
 
-// delays are a station's by all blasts.
-func (l *listened) delays(rock blast.Rock, blasts []knownBlast) *delayView {
-	v := &delayView{Source: l.source, Sensor: l.entry.Sensor, Channel: picked(l.entry)}
+// delays returns the station's P and S delays for each blast, and their means.
+func (l *configuredStation) delays(rock blast.Rock, blasts []knownBlast) *delayView {
+	v := &delayView{Source: l.source, Sensor: l.entry.Sensor, Channel: pickedChannel(l.entry)}
 	var p, s []waveform.Delay
 	for _, b := range blasts {
 		b.place.HAEmm = l.Sensor.Pose.Position.HAEmm

@@ -14,24 +14,24 @@ import (
 	"truceline/treaty"
 )
 
-// delayView is what blasts say of one station.
+// delayView holds one seismic station's delays, as measured from the known blasts.
 type delayView struct {
 	Source  string          `json:"source"`
 	Sensor  treaty.SensorID `json:"sensor"`
 	Channel string          `json:"channel"`
 	P       *lateView       `json:"p,omitempty"`
 	S       *lateView       `json:"s,omitempty"`
-	// Entry is the station's in node.yaml, with its delays; "" where none was found.
+	// Entry is the station's entry for node.yaml, with the measured delays. It is "" if none were found.
 	Entry  string      `json:"entry,omitempty"`
 	Blasts []blastView `json:"blasts"`
 }
 
-// lateView is by how much a wave comes later than the accord's speeds say.
+// lateView is a travel-time residual: how much later a wave arrives than the accord's wave speeds predict.
 type lateView struct {
 	LateS   float64 `json:"late_s"`
 	SigmaS  float64 `json:"sigma_s"`
-	Blasts  int     `json:"blasts,omitempty"`    // of how many this is the mean
-	Scatter float64 `json:"scatter_s,omitempty"` // their standard deviation
+	Blasts  int     `json:"blasts,omitempty"`    // number of blasts in the mean
+	Scatter float64 `json:"scatter_s,omitempty"` // standard deviation across the blasts
 }
 
 func (v *lateView) String() string {
@@ -53,7 +53,7 @@ type blastView struct {
 	Problem   string      `json:"problem,omitempty"`
 }
 
-// delayOf is a delay to a millisecond, nil for none.
+// delayOf rounds a delay to milliseconds. It returns nil if the delay was not measured.
 func delayOf(d waveform.Delay) *lateView {
 	if d.Sigma == 0 {
 		return nil
@@ -70,7 +70,7 @@ func meanOf(all []waveform.Delay) *lateView {
 	return v
 }
 
-// entryOf is a station's entry with its delays, as node.yaml has it.
+// entryOf formats a station's entry for node.yaml, with its delays.
 func entryOf(l waveform.Listen, v *delayView) string {
 	channel := fmt.Sprintf("channel: %q", l.Channel)
 	if l.Channel == "" {
@@ -94,7 +94,7 @@ func showDelays(c *ucli.Context, views []*delayView) error {
 			return err
 		}
 	} else {
-		sayDelays(c, views)
+		printDelays(c, views)
 	}
 	if missing {
 		return term.ErrAnswerIsNo
@@ -102,7 +102,7 @@ func showDelays(c *ucli.Context, views []*delayView) error {
 	return nil
 }
 
-func sayDelays(c *ucli.Context, views []*delayView) {
+func printDelays(c *ucli.Context, views []*delayView) {
 	t := term.Table{Head: []string{"STATION", "BLAST", "AWAY", "P LATE", "S LATE"}}
 	entries, problems := "", ""
 	for _, v := range views {

@@ -20,22 +20,22 @@ import (
 	"truceline/treaty"
 )
 
-// sensorFile is an input file of one of the formats that nodes read.
+// sensorFile is a file, folder or pipe with sensor data in a format that nodes read.
 type sensorFile struct {
 	path    string
 	format  string
 	folder  bool
-	capture bool   // of a network: pcap or pcapng
-	port    uint16 // of a capture, only what was sent there; 0: all
+	capture bool   // a packet capture: pcap or pcapng
+	port    uint16 // in a capture, read only datagrams to this port; 0 reads all
 	reading sources.OpenFormat
-	at      treaty.Time // when the file was written, for formats whose times have no date
-	total   int64       // bytes, for progress; 0: not known
+	at      treaty.Time // the file's modification time, for formats without dates
+	total   int64       // size in bytes, for the progress bar; 0 if unknown
 	stdin   io.Reader   // for "-" and named pipes
 	passed  unusedMessages
-	undated error // why the start of a recording is not known
+	undated error // why a recording's start time is unknown, if it is
 }
 
-// formatFlags choose how a file is read.
+// formatFlags returns the flags that control how a sensor file is read.
 func formatFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("format", "auto", "the format's `NAME` (see truceline sensor sources), or auto to detect it"),
@@ -45,17 +45,17 @@ func formatFlags() []ucli.Flag {
 	}
 }
 
-// openSensorFile finds out how a file is read; "-" is standard input.
+// openSensorFile examines a file and selects its format. The name "-" means standard input.
 func openSensorFile(c *ucli.Context, name string) (*sensorFile, error) {
-	f, head, err := lookAtFile(c, name)
+	f, head, err := probeFile(c, name)
 	if err != nil {
 		return nil, err
 	}
 	return f, f.chooseFormat(c, head)
 }
 
-// lookAtFile finds out what a file is, and what it begins with.
-func lookAtFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err error) {
+// probeFile determines whether name is a file, folder, pipe or packet capture, and returns its first bytes.
+func probeFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err error) {
 	f = &sensorFile{path: name}
 	if name == "-" {
 		head = f.readAhead(c.App.Reader)
@@ -66,7 +66,7 @@ func lookAtFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err e
 		}
 		f.at = treaty.TimeOf(info.ModTime())
 		f.folder = info.IsDir()
-		if !f.folder && !info.Mode().IsRegular() { // a pipe: what was read once does not come again
+		if !f.folder && !info.Mode().IsRegular() { // a pipe, which can be read only once
 			in, err := os.Open(name)
 			if err != nil {
 				return nil, nil, term.BadInput(err)
@@ -90,16 +90,17 @@ func lookAtFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err e
 	return f, head, nil
 }
 
-// readAhead looks at what comes first out of a pipe; waiting for more could be for ever.
+// readAhead returns the bytes that a pipe delivers first, without consuming them. It does not wait for more, because
+// that could block forever.
 func (f *sensorFile) readAhead(in io.Reader) (head []byte) {
 	br := bufio.NewReaderSize(in, 64<<10)
-	_, _ = br.Peek(1) // a reader's error comes again
+	_, _ = br.Peek(1) // the next read returns any error again
 	head, _ = br.Peek(min(br.Buffered(), sources.SniffBytes))
 	f.stdin = br
 	return head
 }
 
-// chooseFormat sets up what the flags say, or the file.
+// chooseFormat sets up the decoder for --format, or for the format detected from head.
 func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 	list := sources.Builtin()
 	switch f.format = c.String("format"); {
@@ -150,7 +151,7 @@ func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 	return nil
 }
 
-// fileHead is what a file begins with.
+// fileHead returns the first bytes of a file, for format detection.
 func fileHead(name string) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {
@@ -165,7 +166,7 @@ func fileHead(name string) ([]byte, error) {
 	return head[:n], err
 }
 
-// open opens what is not a folder; standard input cannot be read again.
+// open opens the file or pipe. A pipe can be read only once.
 func (f *sensorFile) open() (io.ReadCloser, error) {
 	if f.stdin != nil {
 		return io.NopCloser(f.stdin), nil
@@ -177,7 +178,7 @@ func (f *sensorFile) open() (io.ReadCloser, error) {
 	return file, nil
 }
 
-// cut cuts what is not a folder.
+// cut returns a Cutter that splits the content of a file or pipe into messages.
 func (f *sensorFile) cut(r io.Reader) sensorio.Cutter {
 	if f.capture {
 		return pcap.Cut(r, f.port)
@@ -185,22 +186,22 @@ func (f *sensorFile) cut(r io.Reader) sensorio.Cutter {
 	return f.reading.Cut(r)
 }
 
-// item is one detection of a file, or what is wrong at that place.
+// item is one detection read from a file, or the error at that position.
 type item struct {
-	line int   // from 1, or the packet of a capture; 0 for forms without lines
+	line int   // line, or packet of a capture, from 1; 0 if the format has no lines
 	read int64 // bytes read so far
 	d    *treaty.Detection
 	err  error
 }
 
-// A file none of whose first messages can be read is of another format, or misses an option: the rest would say the
-// same. So would the rest of one in which that goes on for ten times as many.
+// triedMessages is the number of unreadable messages at the start of a file after which reading stops: the format or an
+// option must be wrong. Once a message has been read, the limit is ten times as many in a row.
 const triedMessages = 10_000
 
 var errNoneReadable = errors.New("too many consecutive messages are unreadable, so the rest was skipped")
 
-// each calls do for every detection and every problem, in the file's order. It returns what keeps the file from being
-// read.
+// each calls do for every detection and every problem, in file order. It returns do's error, or an error that prevents
+// further reading.
 func (f *sensorFile) each(do func(item) error) error {
 	bad, most := 0, triedMessages
 	err := f.all(func(it item) error {
@@ -237,7 +238,7 @@ func (f *sensorFile) all(do func(item) error) error {
 	next := func() (sensorio.Piece, error) { return cut.Next() }
 	if f.capture && f.reading.Wrap != nil {
 		var err error
-		if next, err = joined(cut, f.reading.Wrap); err != nil {
+		if next, err = reassemble(cut, f.reading.Wrap); err != nil {
 			return term.BadInput(err)
 		}
 	}
@@ -291,7 +292,7 @@ func (f *sensorFile) decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	return sensorio.Read(f.reading.Decoder, raw)
 }
 
-// datagrams are a capture's as a source, for formats whose messages need what came before.
+// datagrams adapts a capture to sensorio.Source, for formats that reassemble messages from several datagrams.
 type datagrams struct {
 	cut  sensorio.Cutter
 	last sensorio.Piece
@@ -306,8 +307,9 @@ func (d *datagrams) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return sensorio.Raw{Recv: d.last.Time, Bytes: d.last.Bytes}, nil, err
 }
 
-// joined cuts a capture as wrap does with what a node receives. A message stands where its last datagram does.
-func joined(
+// reassemble returns a function that reads a capture's messages, reassembled by wrap as on a node. Each message gets
+// the position and time of its last datagram.
+func reassemble(
 	cut sensorio.Cutter, wrap func(sensorio.Source) (sensorio.Source, error),
 ) (func() (sensorio.Piece, error), error) {
 	in := &datagrams{cut: cut}

@@ -9,10 +9,10 @@ import (
 	"truceline/sensorio"
 )
 
-// Would catch a capture whose datagrams do not go through what a node puts before the decoder, or one that never ends.
+// Would catch a capture whose datagrams are not reassembled as on a node, or whose reading never ends.
 func TestJoinedCapture(t *testing.T) {
 	before := ""
-	next, err := joined(sensorio.NewLineCutter(strings.NewReader("a\nb\nc\n"), sensorio.LineCutter{Limit: 10}),
+	next, err := reassemble(sensorio.NewLineCutter(strings.NewReader("a\nb\nc\n"), sensorio.LineCutter{Limit: 10}),
 		func(s sensorio.Source) (sensorio.Source, error) {
 			return sensorio.Rewrite(s, func(b []byte) []byte { before += string(b); return []byte(before) }), nil
 		})
@@ -27,7 +27,9 @@ func TestJoinedCapture(t *testing.T) {
 	if _, err := next(); !errors.Is(err, io.EOF) {
 		t.Errorf("at the end: %v", err)
 	}
-	if _, err := joined(nil, func(sensorio.Source) (sensorio.Source, error) { return nil, io.ErrNoProgress }); !errors.Is(err, io.ErrNoProgress) {
+	if _, err := reassemble(nil, func(sensorio.Source) (sensorio.Source, error) {
+		return nil, io.ErrNoProgress
+	}); !errors.Is(err, io.ErrNoProgress) {
 		t.Error(err)
 	}
 }

@@ -17,7 +17,7 @@ func sensorInspect(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one file, folder or -"); err != nil {
 		return err
 	}
-	f, head, err := lookAtFile(c, c.Args().First())
+	f, head, err := probeFile(c, c.Args().First())
 	if err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func sensorInspect(c *ucli.Context) error {
 	}
 	limit, shown, bad := c.Int("limit"), 0, 0
 	list := jsonList{to: c.App.Writer}
-	var same alike
+	var same similarProblems
 	err = f.each(func(it item) error {
 		if limit > 0 && shown >= limit {
 			return errEnough
@@ -85,10 +85,10 @@ func sensorInspect(c *ucli.Context) error {
 	return nil
 }
 
-// errEnough ends reading a file early.
+// errEnough stops reading a file once --limit is reached.
 var errEnough = fmt.Errorf("enough")
 
-// jsonList writes a list of any length as JSON, one value on each line.
+// jsonList streams a JSON array, with one element per line.
 type jsonList struct {
 	to    io.Writer
 	begun bool
@@ -103,7 +103,7 @@ func (l *jsonList) add(v any) error {
 	if !l.begun {
 		before, l.begun = "[\n", true
 	}
-	// Every newline is one between values: within a text it is escaped.
+	// Collapse the element to one line. This is safe, because newlines inside JSON strings are escaped.
 	_, err = io.WriteString(l.to, before+strings.ReplaceAll(strings.ReplaceAll(term.Escaped(b), ",\n", ", "), "\n", ""))
 	return err
 }

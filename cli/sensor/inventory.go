@@ -23,7 +23,7 @@ import (
 	"truceline/treaty"
 )
 
-// inventoryFileName is what an inventory is called where nobody says otherwise.
+// inventoryFileName is the conventional name of a sensor inventory.
 const inventoryFileName = "sensors.yaml"
 
 func inventoryCommand() *ucli.Command {
@@ -40,14 +40,15 @@ func inventoryCommand() *ucli.Command {
 	}
 }
 
-// isInventory reports whether a YAML file is an inventory: it has sensors, and nothing of a configuration.
+// isInventory reports whether a YAML file is a sensor inventory: it has the key "sensors", and no keys of a node.yaml.
 func isInventory(b []byte) bool {
 	var fields map[string]any
 	return yamltext.Keys(b) == nil && yaml.Unmarshal(b, &fields) == nil && fields["sensors"] != nil &&
 		fields["sources"] == nil && fields["nation"] == nil
 }
 
-// openInventory reads an inventory, or that of a configuration; net is nil where no accord is known.
+// openInventory reads an inventory file, or the inventory that a node.yaml names. net is nil if no founding document is
+// available.
 func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, err error) {
 	file, is := configuration(name)
 	if !is {
@@ -73,7 +74,7 @@ func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, 
 	}
 	if list.Node != nil {
 		net, _, err = nodedir.Founding(filepath.Dir(file), list.Node)
-		if errors.Is(err, fs.ErrNotExist) { // a configuration may be looked at without the rest of its node
+		if errors.Is(err, fs.ErrNotExist) { // a node.yaml may be inspected without its founding document
 			err = nil
 		}
 	}
@@ -147,12 +148,12 @@ func dayOf(t treaty.Time) string {
 	return t.Std().Format(time.DateOnly)
 }
 
-// tooFar is how far from the line a fixed sensor may stand, metres. Infrasound arrays hear explosions over some 200 km;
-// what is farther off than this was typed wrong.
-const tooFar = 500_000
+// maxSensorDistanceM is the greatest plausible distance of a fixed sensor from the line. Infrasound arrays detect
+// explosions at about 200 km, so a position beyond this limit is a typing error.
+const maxSensorDistanceM = 500_000
 
-// misplaced are the fixed sensors that stand too far from every line of the accord.
-func misplaced(inv *inventory.Inventory, net *treaty.Network) error {
+// checkPositions returns an error that lists the fixed sensors that are too far from every line of the accord.
+func checkPositions(inv *inventory.Inventory, net *treaty.Network) error {
 	var errs []error
 	for i := range inv.Sensors {
 		s := &inv.Sensors[i]
@@ -160,14 +161,14 @@ func misplaced(inv *inventory.Inventory, net *treaty.Network) error {
 		for _, l := range net.Accord.Lines {
 			for k, v := range l.Vertices {
 				near = min(near, inventory.Apart(s.Pose.Position, v))
-				if k > 0 { // a long straight stretch has its middle too
+				if k > 0 { // also test the midpoint, because a segment may be long
 					a := l.Vertices[k-1]
 					near = min(near, inventory.Apart(s.Pose.Position,
 						treaty.Position{LatE7: (a.LatE7 + v.LatE7) / 2, LonE7: (a.LonE7 + v.LonE7) / 2}))
 				}
 			}
 		}
-		if !s.Mobile && near > tooFar {
+		if !s.Mobile && near > maxSensorDistanceM {
 			errs = append(errs, fmt.Errorf("inventory: sensor %q stands %.0f km from the contact line, at %s: are latitude and longitude swapped?",
 				s.ID, near/1000, s.Pose.Position))
 		}

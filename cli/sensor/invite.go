@@ -58,7 +58,7 @@ func sensorInvite(c *ucli.Context) error {
 	}
 	at := c.String("address")
 	if at == "" {
-		at = phonesReach(made.Listener)
+		at = reachableAddress(made.Listener)
 	}
 	if made.TLS && !strings.Contains(at, "://") {
 		at = "https://" + at
@@ -86,16 +86,16 @@ func sensorInvite(c *ucli.Context) error {
 	return nil
 }
 
-// phonesReach is an address to type for a listener: one on all addresses is reached at the first that is not the
-// machine's own.
-func phonesReach(listener string) string {
+// reachableAddress returns the address at which phones can reach a listener. For a listener on all interfaces, that is
+// the first global unicast address.
+func reachableAddress(listener string) string {
 	host, port, err := net.SplitHostPort(listener)
 	a, bad := netip.ParseAddr(host)
 	if err != nil || bad != nil || !a.IsUnspecified() {
 		return listener
 	}
 	found := "127.0.0.1"
-	list, _ := net.InterfaceAddrs() // without them it is this machine alone
+	list, _ := net.InterfaceAddrs() // on error, fall back to the loopback address
 	for _, i := range list {
 		if n, ok := i.(*net.IPNet); ok && n.IP.IsGlobalUnicast() && (n.IP.To4() != nil || a.Is6()) {
 			found = n.IP.String()

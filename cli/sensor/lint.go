@@ -22,7 +22,7 @@ import (
 	"truceline/treaty"
 )
 
-// lintView is lint's answer.
+// lintView is the result of `sensor lint`.
 type lintView struct {
 	File     string         `json:"file"`
 	Format   string         `json:"format"`
@@ -31,11 +31,11 @@ type lintView struct {
 	Kinds    map[string]int `json:"kinds"`
 	Modes    map[string]int `json:"modes"`
 	Problems []lintProblem  `json:"problems"`
-	// PassedOver are messages that report nothing here.
+	// PassedOver counts the valid messages that yield no detection, by reason.
 	PassedOver []passedFor `json:"passed_over,omitempty"`
-	// Unused names the parts of the other messages that the decoder does not use.
+	// Unused names the fields that the decoder ignored in messages that did yield detections.
 	Unused []string `json:"unused,omitempty"`
-	// Warnings are about valid input that will not count.
+	// Warnings describe valid input that will not count as evidence.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -44,7 +44,7 @@ type lintProblem struct {
 	Reason string `json:"reason"`
 }
 
-// maxProblems bounds the problems that one answer lists; all are counted.
+// maxProblems limits the problems that a result lists. All are counted.
 const maxProblems = 1000
 
 func sensorLint(c *ucli.Context) error {
@@ -64,7 +64,7 @@ func sensorLint(c *ucli.Context) error {
 	}
 	disp := term.NewDisplay(c.App.ErrWriter)
 	n := 0
-	var same alike
+	var same similarProblems
 	rounds := newRoundCheck()
 	err = f.each(func(it item) error {
 		if n++; disp.Live() && n%4096 == 0 {
@@ -124,7 +124,7 @@ func printWarnings(c *ucli.Context, file string, warnings []string) {
 	}
 }
 
-// plainReason is a decoder's error on one line, without the sentinel that only programs need.
+// plainReason formats a decoder's error on one line, without the prefix of treaty.ErrMalformed.
 func plainReason(err error) string {
 	return strings.ReplaceAll(strings.TrimPrefix(err.Error(), treaty.ErrMalformed.Error()+": "), "\n", "; ")
 }
@@ -191,7 +191,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 	return nil
 }
 
-// buildOnly makes the sources of a configuration and drops them. It returns how many there are.
+// buildOnly constructs the sources of a configuration to check them, without starting any. It returns their number.
 func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string, err error) {
 	list, err := nodefile.Sources(b)
 	n = len(list.Sources)
@@ -208,7 +208,7 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 	})
 	for _, s := range built {
 		warnings = append(warnings, weaponRadarWarnings(&s)...)
-		// the node starts without it, and hears nothing from there
+		// Report a missing helper program: the node would start anyway, but get no input from this source.
 		if p, ok := s.Source.(interface{ Missing() error }); ok {
 			if missing := p.Missing(); missing != nil {
 				err = errors.Join(err, fmt.Errorf("source %s: its program cannot be started: %w: correct command", s.ID,
@@ -217,8 +217,9 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 		}
 	}
 	if list.Node != nil && inv != nil {
-		if net, _, unread := nodedir.Founding(dir, list.Node); unread == nil { // node run says what is wrong with it
-			err = errors.Join(err, misplaced(inv, net))
+		// node run reports an unreadable founding document
+		if net, _, unread := nodedir.Founding(dir, list.Node); unread == nil {
+			err = errors.Join(err, checkPositions(inv, net))
 		}
 	}
 	return n, warnings, err

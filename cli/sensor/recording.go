@@ -17,7 +17,7 @@ import (
 	"truceline/treaty"
 )
 
-// channelView is what a recording holds of one channel.
+// channelView summarises one channel of a miniSEED recording.
 type channelView struct {
 	Channel  string      `json:"channel"` // an FDSN source identifier
 	Version  uint8       `json:"version"` // of miniSEED
@@ -27,22 +27,22 @@ type channelView struct {
 	Samples  int64       `json:"samples"`
 	First    treaty.Time `json:"first"`
 	End      treaty.Time `json:"end"`
-	// Gaps is how often a record does not begin where the one before it ended, to half a sample.
+	// Gaps counts the records that begin more than half a sample away from the end of the previous one.
 	Gaps int `json:"gaps"`
 }
 
 // isRecording reports whether a file begins with a miniSEED record.
 func isRecording(head []byte) bool { return miniseed.Begins(head) }
 
-// passedOver counts the records that are not waveforms, or not quite right, and says what the first of each kind is.
-type passedOver struct {
+// recordDefects counts the records that are skipped or defective, and keeps the first warning and the first error.
+type recordDefects struct {
 	text, blank, odd, bad int
 	warning               string
 	err                   error
 }
 
-// note counts what a reader returns, and says whether it is a record of samples.
-func (o *passedOver) note(rec *miniseed.Record, err error) bool {
+// note counts the result of reading one record, and reports whether that record has samples.
+func (o *recordDefects) note(rec *miniseed.Record, err error) bool {
 	switch {
 	case errors.Is(err, miniseed.ErrBlank):
 		o.blank++
@@ -62,8 +62,8 @@ func (o *passedOver) note(rec *miniseed.Record, err error) bool {
 	return false
 }
 
-// surveyRecording counts what a file of miniSEED records holds.
-func surveyRecording(file string, in io.Reader) (out []*channelView, over passedOver, err error) {
+// surveyRecording summarises the channels in a miniSEED file.
+func surveyRecording(file string, in io.Reader) (out []*channelView, over recordDefects, err error) {
 	channels := map[string]*channelView{}
 	for r := miniseed.NewReader(in); ; {
 		rec, err := r.Next()
@@ -105,8 +105,8 @@ func surveyRecording(file string, in io.Reader) (out []*channelView, over passed
 	return out, over, nil
 }
 
-// inspectRecording says which channels a recording holds. What they mean takes an inventory, which says where they
-// stand.
+// inspectRecording lists the channels of a miniSEED recording. It detects no events, because that needs the stations'
+// positions.
 func inspectRecording(c *ucli.Context, f *sensorFile) error {
 	in, err := f.open()
 	if err != nil {

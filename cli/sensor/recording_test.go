@@ -9,8 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a recording whose channels are mixed up, whose gap is not seen, and one that is cut off and passes for
-// whole.
+// Would catch channels that are mixed up, a gap that is missed, and a truncated recording that is reported as complete.
 func TestSurveyRecording(t *testing.T) {
 	start := treaty.TimeOf(time.Date(2026, 6, 24, 22, 0, 0, 0, time.UTC))
 	var b []byte
@@ -36,7 +35,7 @@ func TestSurveyRecording(t *testing.T) {
 		t.Error("miniSEED is not told from other files")
 	}
 	got, over, err := surveyRecording("x", bytes.NewReader(b))
-	if err != nil || over != (passedOver{}) || len(got) != 2 {
+	if err != nil || over != (recordDefects{}) || len(got) != 2 {
 		t.Fatalf("%+v, %+v, %v", got, over, err)
 	}
 	if a := got[0]; a.Records != 3 || a.Samples != 300 || a.Gaps != 1 || a.First != start || a.End != start.Add(6*time.Second) || a.Rate != 100 {

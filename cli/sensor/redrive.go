@@ -26,14 +26,14 @@ func sensorRedrive(c *ucli.Context) error {
 		if e.Again {
 			became = "is decoded again"
 		}
-		sayLetter(c, &e.DeadLetter, became)
+		printLetter(c, &e.DeadLetter, became)
 	}
 	term.Printf(c, "%d dead letters: %d are decoded again, %d still cannot be\n", done.Letters, done.Again,
 		done.Letters-done.Again)
 	return nil
 }
 
-// redrive asks the running node, or does it itself where none runs.
+// redrive has the running node decode its dead letters again. If the node is stopped, it decodes them in this process.
 func redrive(c *ucli.Context) (done sensorio.Redriven, err error) {
 	if dir := c.String("dir"); stopped(c, dir) {
 		return redriveStopped(c, dir)
@@ -56,7 +56,7 @@ func redriveStopped(c *ucli.Context, dir string) (done sensorio.Redriven, err er
 		return done, err
 	}
 	log := slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	data, unlock, err := lockTaken(dir, f, log)
+	data, unlock, err := lockStoppedNode(dir, f, log)
 	if err != nil {
 		return done, err
 	}

@@ -20,10 +20,10 @@ import (
 	"truceline/treaty"
 )
 
-// maxReplay bounds the detections of one replay, whose times are held in memory to put them in order.
+// maxReplay limits the detections of one replay, because their times are sorted in memory.
 const maxReplay = 1_000_000
 
-// replay plays detections to one node.
+// replay sends recorded detections to one node.
 type replay struct {
 	client *client.Client
 	disp   *term.Display
@@ -68,7 +68,7 @@ func sensorReplay(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	defer lines.file.Close()
-	err = atOnce(c.Context, func() error {
+	err = untilCancelled(c.Context, func() error {
 		f, err := openSensorFile(c, c.Args().First())
 		if err == nil {
 			err = f.load(lines, mode, func(it item) {
@@ -107,7 +107,7 @@ func sensorReplay(c *ucli.Context) error {
 	return nil
 }
 
-// timeFlag reads a time; 0: not given.
+// timeFlag parses a flag as a time, or as "now". It returns 0 if the flag is not set.
 func timeFlag(c *ucli.Context, name string) (t treaty.Time, err error) {
 	s := c.String(name)
 	switch s {
@@ -122,8 +122,9 @@ func timeFlag(c *ucli.Context, name string) (t treaty.Time, err error) {
 	return t, nil
 }
 
-// load reads a whole file for a replay. It refuses a file with problems, which lint explains, and REAL detections: what
-// was once real is not real a second time. A capture whose last packet is cut off is played, and torn told of it.
+// load reads a whole file onto the tape for a replay. It rejects a file with problems, and REAL detections, because a
+// replay must not pass for a live event. If a capture's last packet is truncated, it calls torn and keeps the other
+// packets.
 func (f *sensorFile) load(to *tape, mode treaty.Mode, torn func(item)) error {
 	err := f.each(func(it item) error {
 		switch {
@@ -165,7 +166,8 @@ func move(d *treaty.Detection, by time.Duration) {
 	}
 }
 
-// One POST gathers what is due within gather, up to these bounds, well below what the node takes.
+// One POST carries the detections that are due within gather, up to maxPost bytes and maxPostLine lines. Both are well
+// below the node's limits.
 const (
 	gather      = 100 * time.Millisecond
 	maxPost     = 1 << 20
@@ -209,10 +211,10 @@ func (r *replay) progress(done int, end time.Time) {
 	r.disp.Progress(b)
 }
 
-// maxBusy is how long in a row a node may say that it is busy.
+// maxBusy is how long post keeps retrying while the node responds with HTTP 503.
 const maxBusy = 2 * time.Minute
 
-// post sends lines until the node has kept them. Sending again is harmless: what was kept is recognised.
+// post sends lines, and retries while the node is busy. Resending is safe, because the node ignores duplicates.
 func (r *replay) post(ctx context.Context, lines []tapeLine) error {
 	body, err := r.tape.read(lines)
 	if err != nil {

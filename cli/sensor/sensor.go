@@ -10,7 +10,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Command is truceline sensor.
+// Command returns the command `truceline sensor`.
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "sensor", Usage: "inspect, check and replay sensor input", Subcommands: []*ucli.Command{
@@ -69,13 +69,13 @@ func Command() *ucli.Command {
 	}
 }
 
-// interruptible is for commands that only read: interrupted, they end at once.
+// interruptible wraps a read-only action so that it returns at once when the command is interrupted.
 func interruptible(do ucli.ActionFunc) ucli.ActionFunc {
-	return func(c *ucli.Context) error { return atOnce(c.Context, func() error { return do(c) }) }
+	return func(c *ucli.Context) error { return untilCancelled(c.Context, func() error { return do(c) }) }
 }
 
-// atOnce no longer waits for do when ctx is done: it may read a pipe or a terminal that has nothing to say.
-func atOnce(ctx context.Context, do func() error) error {
+// untilCancelled runs do, but returns as soon as ctx is done, because do may be blocked reading a pipe or a terminal.
+func untilCancelled(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
 	select {

@@ -1,25 +1,25 @@
 package sensor
 
-// maxAlike is as many rows as anybody reads with one problem; of more only their number is told.
-const maxAlike = 100
+// maxSimilar is the number of similar problems that are shown. Further ones are only counted.
+const maxSimilar = 100
 
-// maxAlikes bounds the problems that are told apart; the others count as one.
-const maxAlikes = 1000
+// maxProblemKinds limits the distinct kinds of problem. All further kinds are counted as one.
+const maxProblemKinds = 1000
 
-// alike counts problems that differ only in numbers and in what was read.
-type alike struct {
-	seen  map[string]int // place in kinds
-	kinds []alikeProblem
+// similarProblems groups problems whose messages differ only in numbers and quoted text.
+type similarProblems struct {
+	seen  map[string]int // index in kinds, by normalized message
+	kinds []problemKind
 	key   []byte
 }
 
-type alikeProblem struct{ line, number int }
+type problemKind struct{ line, number int }
 
-// add reports whether a problem is to be shown.
-func (a *alike) add(line int, reason string) bool {
+// add counts a problem, and reports whether it should be shown.
+func (a *similarProblems) add(line int, reason string) bool {
 	a.key = a.key[:0]
 	quoted := false
-	for i := 0; i < len(reason) && len(a.kinds) < maxAlikes; i++ {
+	for i := 0; i < len(reason) && len(a.kinds) < maxProblemKinds; i++ {
 		c := reason[i]
 		if c == '"' && (i == 0 || reason[i-1] != '\\') {
 			quoted = !quoted
@@ -34,17 +34,17 @@ func (a *alike) add(line int, reason string) bool {
 			a.seen = map[string]int{}
 		}
 		i = len(a.kinds)
-		a.seen[string(a.key)], a.kinds = i, append(a.kinds, alikeProblem{line: line})
+		a.seen[string(a.key)], a.kinds = i, append(a.kinds, problemKind{line: line})
 	}
 	a.kinds[i].number++
-	return a.kinds[i].number <= maxAlike
+	return a.kinds[i].number <= maxSimilar
 }
 
-// rest calls tell for each problem that was not shown every time, with the line where it came first.
-func (a *alike) rest(tell func(line, more int)) {
+// rest calls tell for each kind of problem that had hidden occurrences, with its first line and the number hidden.
+func (a *similarProblems) rest(tell func(line, more int)) {
 	for _, k := range a.kinds {
-		if k.number > maxAlike {
-			tell(k.line, k.number-maxAlike)
+		if k.number > maxSimilar {
+			tell(k.line, k.number-maxSimilar)
 		}
 	}
 }

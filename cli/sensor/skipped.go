@@ -8,11 +8,11 @@ import (
 	"truceline/sensorio"
 )
 
-// unusedMessages counts messages that report nothing, by the reason.
+// unusedMessages counts the valid messages that yield no detection, by reason.
 type unusedMessages struct {
 	Reasons []passedFor
-	others  int                  // for further reasons
-	parts   sensorio.UnusedNames // of the messages that do report something
+	others  int                  // messages with reasons beyond maxReasons
+	parts   sensorio.UnusedNames // ignored fields of messages that did yield detections
 }
 
 type passedFor struct {
@@ -20,7 +20,7 @@ type passedFor struct {
 	Reason   string `json:"reason"`
 }
 
-// maxReasons bounds those that are listed: they may name every client of a server.
+// maxReasons limits the reasons listed, because there may be a different one for each client of a server.
 const maxReasons = 20
 
 func (p *unusedMessages) add(reason string) {
@@ -37,10 +37,10 @@ func (p *unusedMessages) add(reason string) {
 	p.Reasons = append(p.Reasons, passedFor{1, reason})
 }
 
-// noteWidth is the column at which notes are folded.
+// noteWidth is the column at which notes are wrapped.
 const noteWidth = 80
 
-// lines are for people.
+// lines formats the counts, with one line per reason.
 func (p *unusedMessages) lines(path string) (out string) {
 	for _, r := range p.Reasons {
 		out += fmt.Sprintf("%s: %s passed over: %s\n", term.Printable(path), messages(r.Messages),
@@ -52,7 +52,8 @@ func (p *unusedMessages) lines(path string) (out string) {
 	return out
 }
 
-// partsNote names the unused parts. It goes to standard error, because scripts count the lines of the answer.
+// partsNote lists the ignored fields. Callers print it to standard error, because scripts count the lines on standard
+// output.
 func (p *unusedMessages) partsNote(path string) string {
 	if len(p.parts) == 0 {
 		return ""

@@ -9,25 +9,25 @@ import (
 	"truceline/treaty"
 )
 
-// undatedStart stands in for the start of a recording that has no time. It is never shown.
+// undatedStart is the placeholder start time of a recording that has none. It is never shown.
 const undatedStart = treaty.Time(1e18)
 
 const needsChannels = "the microphones' positions and clock are not known: a source needs the options channels and clock"
 
-// unplacedSound reports whether the file is sound whose options name no microphones.
+// unplacedSound reports whether the file is a WAV recording whose options give no microphone positions.
 func (f *sensorFile) unplacedSound() bool {
 	return f.reading.MediaType == wav.MediaType && len(f.reading.Stations) == 0
 }
 
-// isOpenGap reports whether d only announces a gap, which a later detection gives in full.
+// isOpenGap reports whether d only announces the start of a gap. A later detection gives the whole gap.
 func isOpenGap(d *treaty.Detection) bool { return d.Gap != nil && d.Gap.Cause == wav.OpenGapCause }
 
-// soundView is a pulse or a gap in such a file. It has either Time or AfterS.
+// soundView is a pulse or a gap in a WAV recording without microphone positions. It has either Time or AfterS.
 type soundView struct {
 	Sensor    treaty.SensorID `json:"sensor"`
 	Kind      string          `json:"kind"`
 	Time      treaty.Time     `json:"time,omitempty"`
-	AfterS    *float64        `json:"after_s,omitempty"` // since the first sample
+	AfterS    *float64        `json:"after_s,omitempty"` // seconds since the first sample
 	SNRdB     float64         `json:"snr_db,omitempty"`
 	DurationS float64         `json:"duration_s,omitempty"`
 	Cause     string          `json:"cause,omitempty"`
@@ -60,7 +60,8 @@ func (v soundView) String() string {
 	return fmt.Sprintf("%s: pulse at %s, %.1f dB over noise", v.Sensor, when, v.SNRdB)
 }
 
-// soundAdvice says what a source would need to use the file.
+// soundAdvice describes the options that a source in node.yaml needs to use this recording. found is the number of
+// pulses and gaps shown.
 func (f *sensorFile) soundAdvice(found int) string {
 	var lines []string
 	if found == 0 {

@@ -12,7 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 )
 
-// Would catch a recording that cannot be inspected without options, and a made-up time or place in the answer.
+// Would catch a WAV file that cannot be inspected without options, and an invented time or position in the output.
 func TestInspectSoundWithoutOptions(t *testing.T) {
 	file := []byte("RIFF\x00\x00\x00\x00WAVEfmt \x10\x00\x00\x00\x01\x00\x01\x00\x40\x1f\x00\x00\x80\x3e\x00\x00" +
 		"\x02\x00\x10\x00data\x00\x00\x00\x00")

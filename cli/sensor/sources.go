@@ -12,13 +12,13 @@ import (
 	"truceline/sensorio/sources"
 )
 
-// sourceView is one line of sensor sources.
+// sourceView is one format or transport in the output of `sensor sources`.
 type sourceView struct {
 	Kind   string `json:"kind"` // format or transport
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Sample string `json:"sample"` // an entry of sources in node.yaml
-	// Extensions of files, and whether inspect and replay read them; of formats.
+	// Extensions are a format's file extensions. Files reports whether inspect and replay can read it from a file.
 	Extensions []string `json:"extensions,omitempty"`
 	Files      bool     `json:"files"`
 }
@@ -52,7 +52,8 @@ func sensorSources(c *ucli.Context) error {
 	return nil
 }
 
-// configuration reports whether a name is a configuration's: a YAML file, or a node's folder.
+// configuration reports whether name is a configuration, that is, a YAML file or a node's folder, and returns the YAML
+// file's path.
 func configuration(name string) (file string, is bool) {
 	switch strings.ToLower(filepath.Ext(name)) {
 	case ".yaml", ".yml":

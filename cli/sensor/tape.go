@@ -12,18 +12,19 @@ import (
 	"truceline/treaty"
 )
 
-// tape has a replay's detections as canonical lines on disk, so that a file of any size takes little memory.
+// tape stores a replay's detections as canonical NDJSON lines in a temporary file, so that a large replay takes little
+// memory.
 type tape struct {
 	file *os.File
 	out  *bufio.Writer
 	end  int64
-	all  []tapeLine    // by time, after sort
-	by   time.Duration // by which they are moved when they are read
+	all  []tapeLine    // ordered by time once sort has been called
+	by   time.Duration // time shift that read applies to each detection
 }
 
 type tapeLine struct {
 	at    treaty.Time
-	from  int // line of the file
+	from  int // line number in the original file
 	begin int64
 	size  int
 }
@@ -33,7 +34,7 @@ func newTape() (*tape, error) {
 	if err != nil {
 		return nil, fmt.Errorf("a replay needs room for a temporary file: %w", err)
 	}
-	_ = os.Remove(f.Name()) // open, it goes on until it is closed, however this ends
+	_ = os.Remove(f.Name()) // unlink now, so that the file is freed even after a crash
 	return &tape{file: f, out: bufio.NewWriter(f)}, nil
 }
 
@@ -48,13 +49,13 @@ func (t *tape) add(it item) error {
 	return err
 }
 
-// sort ends the writing.
+// sort orders the lines by time, and flushes the file. Call it after the last add.
 func (t *tape) sort() error {
 	slices.SortStableFunc(t.all, func(a, b tapeLine) int { return cmp.Compare(a.at, b.at) })
 	return t.out.Flush()
 }
 
-// read returns lines as they are played.
+// read returns the given lines as NDJSON, with their times shifted.
 func (t *tape) read(lines []tapeLine) (out []byte, err error) {
 	for _, l := range lines {
 		from := len(out)

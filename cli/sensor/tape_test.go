@@ -12,8 +12,7 @@ const heard = `{"sensor":"acoustic:1","modality":"acoustic","mode":"SIMULATED","
 	`"time_sigma_s":0.001,"time_source":"GNSS","lat":48.01,"lon":37.8,"pose_sigma_m":1.5,"class":"SHOT","confidence":0.8,` +
 	`"trust":"channel","native_id":"a,\nb","arrival":{"phase":"muzzle_blast"}}`
 
-// Would catch detections that are played in another order than that of their times, or other than they stand in the
-// file.
+// Would catch detections that are replayed out of time order, or that differ from those in the file.
 func TestTape(t *testing.T) {
 	lines, err := newTape()
 	if err != nil {
@@ -53,20 +52,20 @@ func TestTape(t *testing.T) {
 	}
 }
 
-// Would catch a file whose thousands of rows with one mistake hide another one, or are all printed.
+// Would catch thousands of rows with the same mistake that are all printed, or that hide a different mistake.
 func TestAlike(t *testing.T) {
-	var a alike
+	var a similarProblems
 	shown := 0
-	for i := range 3 * maxAlike {
+	for i := range 3 * maxSimilar {
 		if a.add(i, `report 1: count: "x`+strings.Repeat("y", i)+`\"" is not a count`) {
 			shown++
 		}
 	}
-	if shown != maxAlike || !a.add(1000, "report 1: time: is missing") {
+	if shown != maxSimilar || !a.add(1000, "report 1: time: is missing") {
 		t.Errorf("%d shown", shown)
 	}
 	a.rest(func(line, more int) {
-		if line != 0 || more != 2*maxAlike {
+		if line != 0 || more != 2*maxSimilar {
 			t.Errorf("%d more like line %d", more, line)
 		}
 	})

@@ -14,7 +14,7 @@ import (
 
 const roundsAdvice = "send plots with a track number and a height, or each origin with its predicted impact"
 
-// roundFormats can carry a weapon radar's rounds.
+// roundFormats are the formats that can carry the trajectory of a round tracked by a weapon radar.
 var roundFormats = []string{"asterix", "sapient", "cot", "ndjson", "cbor", "signed"}
 
 // weaponRadarWarnings returns a warning for each weapon radar of a source whose format cannot carry a round.
@@ -33,7 +33,8 @@ func weaponRadarWarnings(s *sensorio.SourceConfig) (warnings []string) {
 	return warnings
 }
 
-// roundCheck joins the reports of a file's weapon radars as a node would.
+// roundCheck finds weapon radars whose reports never yield a complete trajectory. It joins their reports as a node
+// would.
 type roundCheck struct {
 	stream   *thinning.Stream
 	now      treaty.Time
@@ -61,7 +62,7 @@ func (c *roundCheck) add(d treaty.Detection) {
 	c.stream.Add(c.now, &d)
 }
 
-// warnings returns one for each weapon radar whose reports make no round.
+// warnings returns a warning for each weapon radar whose reports yield no complete trajectory.
 func (c *roundCheck) warnings() (warnings []string) {
 	c.stream.Close()
 	for _, id := range slices.Sorted(maps.Keys(c.hasRound)) {

@@ -16,7 +16,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 )
 
-// NewApp completes a program with the version, usage errors and exit codes that all commands share.
+// NewApp configures app with the version, usage errors and exit codes that all commands share, and returns it.
 func NewApp(app *ucli.App) *ucli.App {
 	app.Version, app.HideHelpCommand = release.Version, true
 	app.OnUsageError, app.Action = onUsageError, unknownOrHelp
@@ -25,7 +25,7 @@ func NewApp(app *ucli.App) *ucli.App {
 	return app
 }
 
-// setDefaults gives every command the same usage errors, and makes one without ArgsUsage refuse arguments.
+// setDefaults gives every command the same usage errors, and makes commands without ArgsUsage reject arguments.
 func setDefaults(cs []*ucli.Command) {
 	for _, c := range cs {
 		c.OnUsageError, c.HideHelpCommand = onUsageError, true
@@ -82,7 +82,7 @@ func Main(app *ucli.App) int {
 	go func() {
 		<-signals
 		cancel()
-		// timeout(1) signals both the process and its group. That is one request, and the command must clean up.
+		// timeout(1) signals both the process and its group. Ignore such a duplicate, so that the command can clean up.
 		time.Sleep(200 * time.Millisecond)
 		for len(signals) > 0 {
 			<-signals

@@ -8,7 +8,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Would catch escape codes in logs and pipes, and a log drowned in progress.
+// Would catch escape codes in logs and pipes, and too many progress lines in a log.
 func TestPlainDisplay(t *testing.T) {
 	var b bytes.Buffer
 	d := term.NewDisplay(&b)
@@ -26,7 +26,7 @@ func TestPlainDisplay(t *testing.T) {
 	}
 }
 
-// Would catch columns that drift apart when a cell is painted or holds letters of more than one byte.
+// Would catch columns that are misaligned when a cell has colour codes or multi-byte characters.
 func TestTable(t *testing.T) {
 	table := term.Table{
 		Head: []string{"nation", "connected"},
@@ -43,8 +43,7 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// Would catch a bar that is wider than the terminal, which would scroll it at every drawing, or one that divides by
-// zero.
+// Would catch a bar that is wider than the terminal, which would scroll on every redraw, and a division by zero.
 func TestBar(t *testing.T) {
 	for _, b := range []term.Bar{
 		{Label: "x", Done: 5, Total: 10, Unit: "detections"},

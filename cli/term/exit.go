@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// Exit codes; the comment of package cli says what they mean to scripts.
+// Exit codes. The documentation of package cli defines their meaning.
 const (
 	ExitNo          = 1
 	ExitUsage       = 2
@@ -14,7 +14,7 @@ const (
 	ExitInterrupted = 130
 )
 
-// ExitError is an error that chooses its exit code.
+// ExitError is an error with an exit code.
 type ExitError struct {
 	Code int
 	Err  error
@@ -23,12 +23,12 @@ type ExitError struct {
 func (e *ExitError) Error() string { return e.Err.Error() }
 func (e *ExitError) Unwrap() error { return e.Err }
 
-// Usagef is for what the caller has to do otherwise, before anything was done.
+// Usagef returns a formatted error with exit code 2, for a wrong command line.
 func Usagef(format string, args ...any) error {
 	return &ExitError{ExitUsage, fmt.Errorf(format, args...)}
 }
 
-// BadInput is for files and folders that cannot be used as they are.
+// BadInput wraps err with exit code 2, for an unusable file or folder. It returns nil if err is nil.
 func BadInput(err error) error {
 	if err == nil {
 		return nil
@@ -36,13 +36,13 @@ func BadInput(err error) error {
 	return &ExitError{ExitUsage, err}
 }
 
-// Unreachable is for nodes that do not answer.
+// Unreachable wraps err with exit code 3, for a node that gives no usable response.
 func Unreachable(err error) error { return &ExitError{ExitUnreachable, err} }
 
-// ErrAnswerIsNo ends a command whose output has already said all there is to say.
+// ErrAnswerIsNo ends a command with exit code 1 and no further message, after it has printed a negative result.
 var ErrAnswerIsNo = &ExitError{ExitNo, errors.New("")}
 
-// ExitCode is the exit code of a command that ends with err.
+// ExitCode returns the exit code for a command that ends with err.
 func ExitCode(err error) int {
 	if err == nil {
 		return 0

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Path is the command's full name.
+// Path returns the running command's full name, such as "truceline node run".
 func Path(c *ucli.Context) string {
 	if c.Command == nil || c.Command.HelpName == "" {
 		return c.App.Name
@@ -16,17 +16,17 @@ func Path(c *ucli.Context) string {
 	return c.Command.HelpName
 }
 
-// JSONFlag is on every command that answers something.
+// JSONFlag returns the flag --json, which every command with a result has.
 func JSONFlag() ucli.Flag {
 	return &ucli.BoolFlag{Name: "json", Usage: "answer in JSON"}
 }
 
-// Text makes a flag whose value is one word.
+// Text returns a string flag with the given default value.
 func Text(name, value, usage string) ucli.Flag {
 	return &ucli.StringFlag{Name: name, Value: value, Usage: usage}
 }
 
-// RequireFlags fails where flags are missing, and names them all.
+// RequireFlags returns a usage error that lists those of the named flags that are missing.
 func RequireFlags(c *ucli.Context, names ...string) error {
 	var missing []string
 	for _, n := range names {
@@ -40,7 +40,8 @@ func RequireFlags(c *ucli.Context, names ...string) error {
 	return nil
 }
 
-// ArgCount checks the number of arguments that are not flags; most < 0: any number.
+// ArgCount returns a usage error unless there are between least and most positional arguments. A negative most means no
+// limit. what describes the expected arguments.
 func ArgCount(c *ucli.Context, least, most int, what string) error {
 	n := c.Args().Len()
 	if n < least || most >= 0 && n > most {
@@ -49,7 +50,7 @@ func ArgCount(c *ucli.Context, least, most int, what string) error {
 	return nil
 }
 
-// Nation reads --nation.
+// Nation returns the validated value of --nation.
 func Nation(c *ucli.Context) (treaty.Nation, error) {
 	k := treaty.Nation(c.String("nation"))
 	if !k.Valid() {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Count is a number of things, in the singular for one.
+// Count formats n with the noun what, adding "s" unless n is 1.
 func Count(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
@@ -18,10 +18,10 @@ func Count(n int, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// Percent is a probability as people read it.
+// Percent formats a probability as a percentage.
 func Percent(p treaty.PPM) string { return plain.Percent(p) }
 
-// Finding is a finding in one phrase.
+// Finding formats a finding, with its party and clause, as one phrase.
 func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
 	return plain.Finding(f, p, clause)
 }
@@ -59,10 +59,10 @@ func BasisInWords(v *treaty.Verdict) string {
 // Minute formats a time to the minute, in UTC.
 func Minute(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04") }
 
-// Join lists words of ours, such as nations.
+// Join formats trusted words, such as nation codes, as a list.
 func Join[T ~string](words []T) string { return plain.List(words) }
 
-// ExerciseMark marks what belongs to an exercise.
+// ExerciseMark returns " (EXERCISE)" if yes is true, and "" otherwise.
 func ExerciseMark(yes bool) string {
 	if yes {
 		return " (EXERCISE)"
@@ -70,7 +70,7 @@ func ExerciseMark(yes bool) string {
 	return ""
 }
 
-// NoticeWords is what a notice says.
+// NoticeWords describes a notice in one line.
 func NoticeWords(n *treaty.Notice) string {
 	s := n.Kind.String()
 	if n.Party != "" {
@@ -88,7 +88,7 @@ func NoticeWords(n *treaty.Notice) string {
 	return fmt.Sprintf("%s from %s to %s", s, n.From, n.Until)
 }
 
-// Folded breaks a text into lines of at most width characters, at spaces where it has some.
+// Folded wraps text into printable lines of at most width characters. It breaks at spaces, and splits longer words.
 func Folded(text string, width int) (lines []string) {
 	line := ""
 	for word := range strings.FieldsSeq(Printable(text)) {
@@ -111,7 +111,7 @@ func Folded(text string, width int) (lines []string) {
 	return lines
 }
 
-// Dash is a text that may come from outside, or a dash where there is none.
+// Dash returns Printable(s), or "-" if s is empty.
 func Dash(s string) string {
 	if s == "" {
 		return "-"

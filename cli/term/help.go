@@ -11,7 +11,7 @@ import (
 
 const helpWidth = 80
 
-// The library has one help printer for the whole process.
+// Wrap all help at helpWidth. urfave/cli has one global help printer, so it is set once.
 func init() {
 	ucli.HelpPrinter = func(w io.Writer, template string, data any) {
 		var b strings.Builder
@@ -25,7 +25,7 @@ var (
 	helpRow     = regexp.MustCompile(`^   (\S.*?)(?:  +(.*?))?(?: ?(\(default: "[^"]*"\)))?$`)
 )
 
-// foldHelp fits the library's help into helpWidth columns.
+// foldHelp wraps urfave/cli's help text to helpWidth columns.
 func foldHelp(help string) string {
 	return helpSection.ReplaceAllStringFunc(strings.ReplaceAll(help, " (default: false)", ""), func(section string) string {
 		title, body, _ := strings.Cut(section, "\n")
@@ -54,7 +54,7 @@ func fitsHelp(lines []string) bool {
 	return true
 }
 
-// indented folds a text, with first before its first line and as many spaces before the others.
+// indented wraps text, with the prefix first on its first line, and the other lines indented to match.
 func indented(first, text string) []string {
 	lines := Folded(text, helpWidth-len(first))
 	for i := range lines {
@@ -74,7 +74,8 @@ func foldCommands(lines []string) (out []string) {
 	return out
 }
 
-// foldOptions puts each flag's explanation below it. A default text stays on the flag's line, where scripts read it.
+// foldOptions puts each flag's description on the lines below it. The default value stays on the flag's line, where
+// scripts read it.
 func foldOptions(lines []string) (out []string) {
 	for _, l := range lines {
 		m := helpRow.FindStringSubmatch(l)
@@ -87,7 +88,7 @@ func foldOptions(lines []string) (out []string) {
 	return out
 }
 
-// foldProse folds paragraphs. Lines that are indented further are tables or commands, and stay apart.
+// foldProse wraps paragraphs. It does not join more deeply indented lines, which are tables or commands.
 func foldProse(lines []string) (out []string) {
 	paragraph := ""
 	for _, l := range append(lines, "") {

@@ -1,5 +1,5 @@
-// Package term holds what all commands share: flags, help, output as text and JSON, file access, exit codes and
-// progress displays. It strips control characters from outside text.
+// Package term holds the code that all commands share: flags, help, output as text and JSON, file access, exit codes
+// and progress displays. It strips control characters from untrusted text.
 package term
 
 import (
@@ -21,7 +21,7 @@ import (
 	"truceline/internal/plain"
 )
 
-// PrintJSON is an answer for machines: one indented value.
+// PrintJSON prints v to standard output as one indented JSON value.
 func PrintJSON(c *ucli.Context, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -31,8 +31,8 @@ func PrintJSON(c *ucli.Context, v any) error {
 	return err
 }
 
-// Escaped is the same JSON value without what could move a terminal's cursor or turn its text around: JSON itself
-// demands that of the lower control characters only.
+// Escaped returns the JSON b with all non-printable characters escaped. JSON requires that only below U+0020, but
+// others too can move a terminal's cursor or reverse the text direction.
 func Escaped(b []byte) string {
 	var out strings.Builder
 	for _, r := range string(b) {
@@ -47,20 +47,22 @@ func Escaped(b []byte) string {
 	return out.String()
 }
 
-// Printf writes to the command's answer.
+// Printf prints to standard output, which holds the command's result.
 func Printf(c *ucli.Context, format string, args ...any) {
 	fmt.Fprintf(c.App.Writer, format, args...)
 }
 
-// Note is for people beside the answer.
+// Note prints to standard error, which holds advice and warnings.
 func Note(c *ucli.Context, format string, args ...any) {
 	fmt.Fprintf(c.App.ErrWriter, format, args...)
 }
 
-// Printable is one line of text from outside, without what could move a terminal's cursor or pose as our own output.
+// Printable returns untrusted text as one line without control characters, so that it cannot move the terminal's cursor
+// or imitate this program's output.
 func Printable(s string) string { return plain.Text(s) }
 
-// PrintableLines keeps line breaks, indented so that no line can pose as another message.
+// PrintableLines is like Printable, but keeps line breaks. It indents the later lines, so that none looks like a
+// separate message.
 func PrintableLines(s string) string {
 	lines := strings.Split(strings.TrimRight(s, "\n"), "\n")
 	for i := range lines {
@@ -71,10 +73,10 @@ func PrintableLines(s string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Indent sets every line of a block apart.
+// Indent prefixes every line of block with by.
 func Indent(by, block string) string { return by + strings.ReplaceAll(block, "\n", "\n"+by) }
 
-// ReadFile reads a bounded file; what cannot be read is the caller's to repair, so it exits with 2.
+// ReadFile reads a file of at most limit bytes. Its errors have exit code 2.
 func ReadFile(path string, limit int) ([]byte, error) {
 	b, err := durable.ReadFile(path, limit)
 	if err != nil {
@@ -83,7 +85,7 @@ func ReadFile(path string, limit int) ([]byte, error) {
 	return b, nil
 }
 
-// WriteNew writes a document that must not change under its readers: the same bytes again are fine, others are refused.
+// WriteNew creates a file, and never overwrites one. If the file exists with the same content, it succeeds.
 func WriteNew(c *ucli.Context, path string, b []byte, perm fs.FileMode) error {
 	err := outfile.Create(c.Context, path, b, perm)
 	if !errors.Is(err, durable.ErrExists) {
@@ -95,7 +97,7 @@ func WriteNew(c *ucli.Context, path string, b []byte, perm fs.FileMode) error {
 	return Usagef("%s exists with different content: move it away, or choose another name", path)
 }
 
-// MakeDir makes a folder of the node's own.
+// MakeDir creates a folder and its parents. Its errors have exit code 2.
 func MakeDir(dir string, perm fs.FileMode) error {
 	if err := os.MkdirAll(dir, perm); err != nil {
 		return BadInput(fmt.Errorf("make the folder %s: %w", dir, err))
@@ -103,7 +105,7 @@ func MakeDir(dir string, perm fs.FileMode) error {
 	return nil
 }
 
-// Beside resolves a name in a file against the file's folder.
+// Beside resolves the relative path name against dir. It returns an empty or absolute name unchanged.
 func Beside(dir, name string) string {
 	if name == "" || filepath.IsAbs(name) {
 		return name
@@ -111,7 +113,7 @@ func Beside(dir, name string) string {
 	return filepath.Join(dir, name)
 }
 
-// Columns writes rows in columns, two spaces apart, as wide as they need to be.
+// Columns writes rows as aligned columns, two spaces apart.
 func Columns(w io.Writer, rows [][]string) {
 	for _, l := range (Table{Rows: rows}).Lines(0) {
 		fmt.Fprintln(w, l)

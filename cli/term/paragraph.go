@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Paragraph writes untrusted text without control characters, indented and folded to 80 columns.
+// Paragraph writes untrusted text without control characters, indented and wrapped to 80 columns.
 func Paragraph(w io.Writer, indent, text string) {
 	for line := range strings.SplitSeq(text, "\n") {
 		for _, part := range Folded(Printable(line), 79-len(indent)) {

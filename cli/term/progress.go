@@ -12,8 +12,9 @@ import (
 	"golang.org/x/term"
 )
 
-// Display shows how long work is getting on. On a terminal it keeps a block of lines at the bottom and redraws it at
-// most ten times a second; elsewhere it prints plain lines, few enough for a log. Safe for concurrent use.
+// Display shows the progress of long-running work. On a terminal it keeps a block of lines at the bottom, and redraws
+// it at most ten times a second. Otherwise it prints occasional plain lines, suitable for a log. It is safe for
+// concurrent use.
 type Display struct {
 	mu     sync.Mutex
 	w      io.Writer
@@ -21,16 +22,16 @@ type Display struct {
 	colour bool
 	width  func() int
 
-	drawn   int       // lines of the block on the screen
-	shown   time.Time // when it was drawn last
+	drawn   int       // number of lines of the block on the screen
+	shown   time.Time // when the block was last drawn
 	latest  func(width int) []string
-	percent map[string]int // last tenth printed, of each bar, without a terminal
+	percent map[string]int // without a terminal: the last tenth printed, by bar label
 }
 
-// redraw is the shortest time between two drawings.
+// redraw is the minimum interval between redraws.
 const redraw = 100 * time.Millisecond
 
-// NewDisplay makes a display on w: live when w is a terminal that understands cursor movements.
+// NewDisplay returns a display on w. It is live if w is a terminal that supports cursor movement.
 func NewDisplay(w io.Writer) *Display {
 	d := &Display{w: w, percent: map[string]int{}, width: func() int { return 80 }}
 	f, ok := w.(*os.File)
@@ -47,13 +48,13 @@ func NewDisplay(w io.Writer) *Display {
 	return d
 }
 
-// Live reports whether the display moves.
+// Live reports whether the display redraws in place on a terminal.
 func (d *Display) Live() bool { return d.live }
 
-// Colour is a colour of Paint.
+// Colour is an ANSI SGR code for Paint.
 type Colour string
 
-// The colours, by meaning: breach and failure, doubt, good.
+// The colours: Bad for breaches and failures, Warn for doubt, Good for success, and Dim for details.
 const (
 	Bad  Colour = "31"
 	Warn Colour = "33"
@@ -69,7 +70,7 @@ func (d *Display) Paint(c Colour, s string) string {
 	return "\x1b[" + string(c) + "m" + s + "\x1b[0m"
 }
 
-// Line prints one line that stays, above the block.
+// Line prints a permanent line above the progress block.
 func (d *Display) Line(format string, args ...any) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -78,8 +79,8 @@ func (d *Display) Line(format string, args ...any) {
 	d.draw()
 }
 
-// Show replaces the block. It calls block soon, or when the last drawing is long enough ago, or never, when a newer one
-// comes first or there is no terminal.
+// Show sets the function that renders the progress block. Because redraws are rate-limited, block may be called late,
+// or never if another replaces it first or there is no terminal.
 func (d *Display) Show(block func(width int) []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -90,7 +91,7 @@ func (d *Display) Show(block func(width int) []string) {
 	d.draw()
 }
 
-// Progress shows a bar as the block; without a terminal it prints a line at every tenth.
+// Progress shows b as the progress block. Without a terminal it prints a line at every 10%.
 func (d *Display) Progress(b Bar) {
 	if d.live {
 		d.Show(func(width int) []string { return []string{b.String(width)} })
@@ -106,7 +107,7 @@ func (d *Display) Progress(b Bar) {
 	fmt.Fprintf(d.w, "%s: %s\n", b.Label, b.words())
 }
 
-// Close draws the block for the last time and leaves it on the screen.
+// Close draws the progress block a last time, and leaves it on the screen.
 func (d *Display) Close() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -136,7 +137,7 @@ func (d *Display) draw() {
 	d.drawn, d.shown = len(lines), time.Now()
 }
 
-// clip cuts a line at a number of characters; colours take none.
+// clip truncates s to width visible characters. Colour codes do not count.
 func clip(s string, width int) string {
 	n, escape := 0, false
 	for i, r := range s {
@@ -154,11 +155,11 @@ func clip(s string, width int) string {
 	return s
 }
 
-// Bar is how far one job is.
+// Bar is the state of a progress bar.
 type Bar struct {
 	Label string
 	Done  int64
-	Total int64 // 0: not known
+	Total int64 // 0 if unknown
 	Unit  string
 	// Note is shown at the end, such as the time left.
 	Note string
@@ -193,13 +194,13 @@ func (b Bar) String(width int) string {
 	return b.Label + " [" + strings.Repeat("#", full) + strings.Repeat(".", room-full) + "] " + words
 }
 
-// Table is rows in columns, for a terminal and for plain output alike.
+// Table is a text table with an optional header row.
 type Table struct {
 	Head []string
 	Rows [][]string
 }
 
-// Lines lays the table out; width 0: as wide as it needs to be. Cells may be painted.
+// Lines formats the table, clipping each line to width unless width is 0. Cells may contain colour codes.
 func (t Table) Lines(width int) []string {
 	all := t.Rows
 	if t.Head != nil {
@@ -232,7 +233,7 @@ func (t Table) Lines(width int) []string {
 	return out
 }
 
-// visible is the number of characters that a cell takes on the screen.
+// visible returns the number of characters in s, not counting colour codes.
 func visible(s string) int {
 	n, escape := 0, false
 	for _, r := range s {

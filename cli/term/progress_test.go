@@ -46,7 +46,7 @@ func TestLiveDisplay(t *testing.T) {
 	})
 }
 
-// Would catch text from a node or a file that moves the cursor, colours, or begins a line of its own.
+// Would catch untrusted text that moves the cursor, changes colours, or starts a new line.
 func TestPrintable(t *testing.T) {
 	for in, want := range map[string]string{
 		"Österreich":            "Österreich",

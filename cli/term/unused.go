@@ -8,8 +8,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 )
 
-// watchFlags prepares the command that args name, and returns a function that lists the flags which were given but
-// which its action never read. They are reported, not refused, because scripts of earlier releases may pass them.
+// watchFlags instruments the command that args name. It returns a function that lists the flags that were given but
+// never read by the command. Such flags cause a warning and not an error, because scripts for earlier releases may pass
+// them.
 func watchFlags(commands []*ucli.Command, args []string) (unused func() []string) {
 	var command *ucli.Command
 	for _, word := range args {
@@ -24,7 +25,7 @@ func watchFlags(commands []*ucli.Command, args []string) (unused func() []string
 		w.flags, command.Flags = command.Flags, append(slices.Clip(command.Flags), w)
 		action := command.Action
 		command.Action = func(c *ucli.Context) error {
-			for _, v := range w.values { // the library reads values while it parses
+			for _, v := range w.values { // ignore the reads that urfave/cli made while parsing
 				v.read.Store(false)
 			}
 			w.ran, c.Command.Flags = true, w.flags
@@ -34,7 +35,7 @@ func watchFlags(commands []*ucli.Command, args []string) (unused func() []string
 	return w.unused
 }
 
-// flagWatcher is a flag without a name. It comes last, and wraps the values of the others.
+// flagWatcher is a nameless pseudo-flag. It is applied after the real flags, and wraps their values to record reads.
 type flagWatcher struct {
 	flags  []ucli.Flag
 	values map[string]*watchedValue

@@ -28,7 +28,7 @@ import (
 	"truceline/treaty"
 )
 
-// BenchCommand is truceline bench.
+// BenchCommand returns the command `truceline bench`.
 func BenchCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "bench", Usage: "measure throughput, latency and CPU on this machine",
@@ -50,7 +50,7 @@ func BenchCommand() *ucli.Command {
 	}
 }
 
-// benchAnswer is what --json prints; testnet/peers reads points.
+// benchAnswer is the output of --json. testnet/peers reads its field points.
 type benchAnswer struct {
 	Machine     bench.Machine     `json:"machine"`
 	RecordBytes int               `json:"record_bytes,omitempty"`
@@ -59,12 +59,12 @@ type benchAnswer struct {
 	Idle        *bench.Idle       `json:"idle,omitempty"`
 }
 
-// Bounds of a benchmark: less than leastRecord cannot hold a signed remark, more than mostInFlight is a pool that
-// refuses.
+// Limits of a benchmark. A record below minRecordBytes cannot hold a signed remark, and the record pool refuses more
+// than maxInFlight records.
 const (
-	leastRecord  = 230
-	mostRecord   = 4000
-	mostInFlight = 4096
+	minRecordBytes = 230
+	maxRecordBytes = 4000
+	maxInFlight    = 4096
 )
 
 func runBench(c *ucli.Context) error {
@@ -82,7 +82,7 @@ func runBench(c *ucli.Context) error {
 	if !c.Bool("json") {
 		term.Printf(c, "%d cores, %s, %s, %s; load %s; synced 4 KiB write p50 %s p99 %s\n", machine.Cores, machine.CPU,
 			machine.OS, machine.Go,
-			machine.Load, fine(machine.Sync), fine(machine.SyncP99))
+			machine.Load, formatShortDuration(machine.Sync), formatShortDuration(machine.SyncP99))
 	}
 	special := c.Bool("attribution") || c.Bool("idle")
 	if c.Bool("attribution") {
@@ -135,19 +135,19 @@ func benchConfig(c *ucli.Context) (cfg bench.Config, err error) {
 	}
 	var err1, err2, err3, err4 error
 	cfg.Nations, err1 = numberList("nations", nations, treaty.MinNations, treaty.MaxNations)
-	cfg.InFlight, err2 = numberList("in-flight", flight, 1, mostInFlight)
+	cfg.InFlight, err2 = numberList("in-flight", flight, 1, maxInFlight)
 	if cfg.Duration = length; length < 100*time.Millisecond || length > 10*time.Minute {
 		err3 = fmt.Errorf("--duration %s: give 100ms to 10m", length)
 	}
-	if cfg.RecordBytes = c.Int("bytes"); cfg.RecordBytes < leastRecord || cfg.RecordBytes > mostRecord {
-		err4 = fmt.Errorf("--bytes %d: give %d to %d", cfg.RecordBytes, leastRecord, mostRecord)
+	if cfg.RecordBytes = c.Int("bytes"); cfg.RecordBytes < minRecordBytes || cfg.RecordBytes > maxRecordBytes {
+		err4 = fmt.Errorf("--bytes %d: give %d to %d", cfg.RecordBytes, minRecordBytes, maxRecordBytes)
 	}
-	// Raft's words about peers that begin and end beside it would stand between the figures.
+	// Discard the log: Raft's messages about peers starting and stopping would clutter the results.
 	cfg.Dir, cfg.Log = c.String("dir"), slog.New(slog.DiscardHandler)
 	return cfg, term.BadInput(errors.Join(err1, err2, err3, err4))
 }
 
-// numberList reads a flag such as 4,7,16.
+// numberList parses a flag's comma-separated list of numbers, such as 4,7,16, and drops duplicates.
 func numberList(flag, s string, least, most int) (out []int, err error) {
 	for f := range strings.SplitSeq(s, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(f))
@@ -161,7 +161,7 @@ func numberList(flag, s string, least, most int) (out []int, err error) {
 	return out, nil
 }
 
-// benchPoints measures all points and shows each as it is there.
+// benchPoints measures every combination of network size and load, and prints each result as it arrives.
 func benchPoints(ctx context.Context, d *term.Display, cfg bench.Config) (out []bench.Point, err error) {
 	total := int64(len(cfg.Nations) * len(cfg.InFlight))
 	show := func(note string) {
@@ -183,16 +183,17 @@ func benchTable(ps []bench.Point) term.Table {
 	}}
 	for _, p := range ps {
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(p.Nations), strconv.Itoa(p.InFlight), fmt.Sprintf("%.0f", p.PerSecond), fine(p.P50),
-			fine(p.P99),
-			fine(p.CPU), fine(p.CPUNode), fmt.Sprintf("%.1f", float64(p.Records)/float64(max(1, p.Heights))),
+			strconv.Itoa(p.Nations), strconv.Itoa(p.InFlight), fmt.Sprintf("%.0f", p.PerSecond),
+			formatShortDuration(p.P50), formatShortDuration(p.P99),
+			formatShortDuration(p.CPU), formatShortDuration(p.CPUNode),
+			fmt.Sprintf("%.1f", float64(p.Records)/float64(max(1, p.Heights))),
 		})
 	}
 	return t
 }
 
-// fine is a short time to three digits.
-func fine(d time.Duration) string {
+// formatShortDuration formats a duration in microseconds, milliseconds or seconds.
+func formatShortDuration(d time.Duration) string {
 	switch {
 	case d < time.Millisecond:
 		return fmt.Sprintf("%.0f us", float64(d)/1e3)
@@ -208,15 +209,15 @@ func benchAttribution(c *ucli.Context, d *term.Display) (*accuracy.Solving, erro
 	return &s, err
 }
 
-// How an idle node is watched: after what starting left behind is done, over several leaderships of the finality
-// rounds.
+// The idle benchmark waits idleSettle for start-up work to end. It then measures for idleOver, which spans several
+// leaders of the finality rounds.
 const (
 	idleNations = 7
 	idleSettle  = 10 * time.Second
 	idleOver    = 20 * time.Second
 )
 
-// benchIdle starts a testnet of processes with the times of a real node, leaves it alone, and takes it down again.
+// benchIdle starts a testnet of processes with production timeouts, measures it while idle, and stops it.
 func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, err error) {
 	dir, err := os.MkdirTemp(under, "bench-idle-")
 	if err != nil {
@@ -227,7 +228,7 @@ func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, e
 	if err != nil {
 		return nil, err
 	}
-	// A testnet's own pace is ten heartbeats more a second than a nation's node sends.
+	// Use the production timeouts: a testnet's shorter ones add ten heartbeats per second.
 	defaultPace := func(s testnet.Seat, accord treaty.Hash, _ testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
 		return nodeFileOf(s, accord, testnet.Pace{Timing: raftnet.DefaultTiming(), RoundTimeout: 2 * time.Second},
 			clock)

@@ -49,7 +49,7 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 	}
 }
 
-// campaignLine is a run as --json prints it, one a line.
+// campaignLine is the --json output for one run.
 type campaignLine struct {
 	Seed    uint64      `json:"seed"`
 	Nations int         `json:"nations"`

@@ -21,7 +21,7 @@ import (
 	"truceline/treaty"
 )
 
-// DemoCommand is truceline demo.
+// DemoCommand returns the command `truceline demo`.
 func DemoCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "demo", Usage: "show on a simulated ceasefire what the network does",
@@ -58,7 +58,7 @@ func runDemo(c *ucli.Context) error {
 	if c.String("scenario") == escalation {
 		return demoEscalation(c)
 	}
-	mission := tellsMission(c)
+	mission := playsMission(c)
 	if mission {
 		if err := c.Set("scenario", testnet.MissionScenario); err != nil {
 			return err
@@ -104,10 +104,10 @@ func scenarioOf(c *ucli.Context) (*feed.Scenario, error) {
 	return s, nil
 }
 
-// errTooSlow: the network has decided nothing wrongly, and not everything.
+// errTooSlow means that no verdict was wrong, but some events were still undecided at the end.
 var errTooSlow = errors.New("not everything is decided yet: this computer was too slow, or too few nations are up; try a lower --speed")
 
-// showReport is the end of a demo or run.
+// showReport prints the final report of a demo or testnet run, and returns the command's error.
 func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
 	if c.Bool("json") {
 		if err := term.PrintJSON(c, r); err != nil {
@@ -145,10 +145,10 @@ func reportError(c *ucli.Context, r *testnet.Report) error {
 	return nil
 }
 
-// nightView shows a running night: a table that moves on a terminal, lines elsewhere.
+// nightView shows a scenario while it runs: as a live table on a terminal, and otherwise as one line per verdict.
 type nightView struct {
 	d     *term.Display
-	lines int // verdicts printed, without a terminal
+	lines int // number of verdicts handled so far
 }
 
 func newNightView(d *term.Display) *nightView { return &nightView{d: d} }
@@ -163,7 +163,7 @@ func (v *nightView) watch() testnet.Watch {
 			}
 		},
 		Step: func(label string, done, total int64, unit, note string) {
-			if label == "starting" && !v.d.Live() { // it takes seconds
+			if label == "starting" && !v.d.Live() { // too brief for a log
 				return
 			}
 			v.d.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: unit, Note: note})
@@ -172,7 +172,7 @@ func (v *nightView) watch() testnet.Watch {
 	}
 }
 
-// tableRows is how many incidents the moving table shows.
+// tableRows is the number of incidents in the live table.
 const tableRows = 14
 
 func (v *nightView) live(now treaty.Time, done, total int64, cases []testnet.Case, verdicts []testnet.Sighting) {
@@ -210,7 +210,7 @@ func caseRow(d *term.Display, k testnet.Case) []string {
 	}
 }
 
-// caseColour is for a table of many: a breach stands out.
+// caseColour returns the colour of a finding in the live table.
 func caseColour(f treaty.Finding) term.Colour {
 	switch f {
 	case treaty.Breach:
@@ -252,7 +252,7 @@ func verdictLine(s testnet.Sighting) string {
 	return line
 }
 
-// verdictNote says why a verdict on a flight or on air defence names a party, or names nobody.
+// verdictNote explains why a verdict on a flight or on air defence does or does not name a party.
 func verdictNote(v *treaty.Verdict) string {
 	defence := slices.Contains(v.Reasons, treaty.ReasonAirDefence)
 	switch f := v.Flight; {

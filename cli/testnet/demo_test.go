@@ -8,7 +8,7 @@ import (
 	"truceline/testnet/feed"
 )
 
-// It would catch a conclusion that hides a wrong accusation or a missed breach.
+// Would catch a conclusion that hides a wrong accusation or a missed breach.
 func TestConclusion(t *testing.T) {
 	for result, want := range map[feed.Result]string{
 		feed.ResultRight:  "1 of 1 cases right. Nobody was wrongly accused.",

@@ -46,7 +46,7 @@ func printReport(c *ucli.Context, d *term.Display, r *testnet.Report) {
 	term.Printf(c, "\n%s\n", strings.Join(term.Folded(conclusion(r), 80), "\n"))
 }
 
-// hostileLines says who attacked the network, and is therefore not judged.
+// hostileLines lists the hostile nations, whose results the report does not check.
 func hostileLines(d *term.Display, all []testnet.HostileNation) (text string) {
 	for _, h := range all {
 		for _, line := range term.Folded(fmt.Sprintf("hostile, not judged: %s: %s", h.Nation, h.Does), 80) {
@@ -75,7 +75,7 @@ func reportRow(r *feed.Row) []string {
 	return cells
 }
 
-// conclusion says in words how the network did.
+// conclusion summarises the network's results in a few sentences.
 func conclusion(r *testnet.Report) string {
 	n := r.Table.Count
 	right := n[feed.ResultRight] + n[feed.ResultQuiet]

@@ -17,7 +17,7 @@ import (
 	"truceline/testnet/sim"
 )
 
-// escalation is the scenario that goes on for two weeks: it is played in virtual time, in a process of its own.
+// escalation is the name of the two-week scenario, which runs in virtual time in a child process.
 const escalation = "escalation"
 
 func demoEscalation(c *ucli.Context) error {
@@ -69,7 +69,7 @@ func watchEscalation(ctx context.Context, me string, d *term.Display) (list []vi
 	for lines.Scan() {
 		var l sim.ToldLine
 		switch err := json.Unmarshal(lines.Bytes(), &l); {
-		case err != nil: // what the harness says of a failure
+		case err != nil: // not JSON: the test harness's report of a failure
 			said = append(append(said, lines.Bytes()...), '\n')
 		case l.Say != "":
 			d.Line("%s", term.Printable(l.Say))

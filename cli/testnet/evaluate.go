@@ -13,7 +13,7 @@ import (
 	"truceline/testnet/accuracy"
 )
 
-// EvaluateCommand is truceline evaluate.
+// EvaluateCommand returns the command `truceline evaluate`.
 func EvaluateCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "evaluate", Usage: "measure the accuracy of attribution",
@@ -42,7 +42,7 @@ func EvaluateCommand() *ucli.Command {
 	}
 }
 
-// evaluation is what --json prints.
+// evaluation is the output of --json.
 type evaluation struct {
 	OK   bool           `json:"ok"`
 	Rows []accuracy.Row `json:"rows"`
@@ -73,7 +73,7 @@ func runEvaluate(c *ucli.Context) error {
 	cfg.Progress = func(group string, done, total int) {
 		d.Progress(term.Bar{Label: group, Done: int64(done), Total: int64(total), Unit: "parts"})
 	}
-	// settle takes the progress off the screen, so that what follows it stands alone.
+	// settle clears the progress bar, so that it does not mix with the next output.
 	settle := func() {
 		d.Show(func(int) []string { return nil })
 		d.Close()

@@ -14,9 +14,9 @@ import (
 	"truceline/testnet/feed"
 )
 
-// tellsMission reports whether demo plays the mission. The flags that vary a night select the default night unless a
-// scenario is named, because the mission's steps need not happen with other sensors.
-func tellsMission(c *ucli.Context) bool {
+// playsMission reports whether demo plays the scenario "mission". Without --scenario, the flags --nations, --seed and
+// --speed select the default scenario instead, because the mission's steps depend on its own sensor layout.
+func playsMission(c *ucli.Context) bool {
 	if c.IsSet("scenario") {
 		return c.String("scenario") == testnet.MissionScenario
 	}
@@ -33,7 +33,7 @@ func demoMission(c *ucli.Context, cfg testnet.DemoConfig) error {
 	say := func(text string) { d.Line("%s", strings.Join(term.Folded(text, 80), "\n")) }
 	finished := false
 	cfg.Watch = testnet.Watch{Say: say, Step: func(label string, done, total int64, unit, note string) {
-		if d.Live() && !finished { // in a log, the steps show the progress
+		if d.Live() && !finished { // in a log, the printed steps already show the progress
 			d.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: unit, Note: note})
 		}
 	}}

@@ -15,11 +15,11 @@ import (
 	"truceline/testnet/sim"
 )
 
-// inProcess returns a program whose commands run in this process, several at once.
+// inProcess returns a sim.Program that runs commands in this process. It is safe for concurrent use.
 func inProcess(newApp func() *ucli.App) sim.Program {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		app := newApp()
-		// The library's flags for help and version are global, and it writes to them in every run.
+		// Disable urfave/cli's help and version flags: they are global, and every run writes to them.
 		app.HideHelp, app.HideVersion = true, true
 		hideHelp(app.Commands)
 		return term.Run(ctx, app, args, strings.NewReader(""), stdout, stderr)
@@ -33,11 +33,11 @@ func hideHelp(commands []*ucli.Command) {
 	}
 }
 
-// violationsShown is the number of a promise's violations that one run prints. Its log has all.
+// violationsShown is the number of violations that one run prints per promise. The run's log has all of them.
 const violationsShown = 3
 
-// printStory prints a rehearsal's violations. Before them it prints the whole story if asked, and otherwise the story
-// up to the first violation that no known fault excuses.
+// printStory prints a rehearsal's timeline, and then its violations. Unless whole is true, the timeline stops at the
+// first violation that is not a known fault.
 func printStory(d *term.Display, r sim.Result, whole bool) {
 	var failures, known []string
 	until := ""
@@ -72,7 +72,7 @@ type promiseRow struct {
 	Promise    string `json:"promise"`
 	Checks     int    `json:"checks"`
 	CloseCalls int    `json:"close_calls,omitempty"`
-	// Known and Broken are the seeds with a known fault, and those with another violation.
+	// Known lists the seeds of runs that hit only a known fault, and Broken those with any other violation.
 	Known  []uint64 `json:"known,omitempty"`
 	Broken []uint64 `json:"broken,omitempty"`
 }

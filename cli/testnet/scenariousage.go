@@ -7,8 +7,8 @@ import (
 	"truceline/testnet/scenarios"
 )
 
-// scenarioUsage lists the built-in scenarios. They form groups, because help wraps a longer list inside a name. Scripts
-// read the first group, so no name may leave it.
+// scenarioUsage lists the built-in scenarios in several groups, because the help would wrap one long list in the middle
+// of a name. Scripts parse the first group, so no name may be removed from it.
 func scenarioUsage() string {
 	further := []string{"peace", "shelling"}
 	inquiries := []string{"deep-strike", "false-flag", "howitzers", "mission"}

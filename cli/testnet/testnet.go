@@ -22,7 +22,8 @@ import (
 	"truceline/treaty"
 )
 
-// Command is truceline testnet. newApp returns the whole program, whose commands the people of a rehearsal use.
+// Command returns the command `truceline testnet`. newApp returns the whole program, whose commands a rehearsal's
+// simulated users run.
 func Command(newApp func() *ucli.App) *ucli.Command {
 	dir := term.Text("dir", "testnet", "the testnet's folder")
 	one := func(name, usage string, do func(context.Context, *testnet.Processes, testnet.Seat) error) *ucli.Command {
@@ -126,7 +127,7 @@ func Command(newApp func() *ucli.App) *ucli.Command {
 	}
 }
 
-// nodeFileOf is node.yaml of a seat, as truceline node run reads it.
+// nodeFileOf returns the node.yaml for one nation's seat in a testnet.
 func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
 	f := &nodefile.File{
 		Nation: s.Nation, Accord: accord.String(), Founding: testnet.FoundingName, Keys: testnet.KeysName,
@@ -203,7 +204,7 @@ func testnetUp(c *ucli.Context) error {
 	return nil
 }
 
-// runningOf is what a program needs of a testnet: addresses, and the folders with the operators' tokens.
+// runningOf returns the --json output of testnet up: each node's addresses, and its folder with the operator's token.
 func runningOf(p *testnet.Processes) map[string]any {
 	nations := []map[string]any{}
 	for _, s := range p.Seats {
@@ -287,7 +288,7 @@ func testnetRun(c *ucli.Context) error {
 	return showReport(c, d, r)
 }
 
-// showFire prints what became of recordings.
+// showFire prints the results of playing live-fire recordings to a network.
 func showFire(c *ucli.Context, d *term.Display, rs []*testnet.FireReport, shots bool) error {
 	if len(rs) > 1 {
 		rs = append(rs, testnet.Total("all", rs))
@@ -350,20 +351,20 @@ type seatStatus struct {
 	Nation   treaty.Nation `json:"nation"`
 	Name     string        `json:"name"`
 	Running  bool          `json:"running"`
-	Nodes    int           `json:"nodes"` // that run: two of a cloner
+	Nodes    int           `json:"nodes"` // running processes; 2 for a nation that clones its node
 	Observe  string        `json:"observe"`
 	Operator string        `json:"operator"`
 	Leader   string        `json:"leader,omitempty"`
 	Final    uint64        `json:"final_size"`
 	Margin   int           `json:"margin"`
 	Problem  string        `json:"problem,omitempty"`
-	Hostile  string        `json:"hostile,omitempty"` // what its node does to the others
+	Hostile  string        `json:"hostile,omitempty"` // the nation's hostile behaviours
 }
 
-// statusWithin is how long a node may take to say how it is.
+// statusWithin is the timeout for one node's status request.
 const statusWithin = 10 * time.Second
 
-// seatStatuses asks all nodes side by side: one that is held still must not use up the others' time.
+// seatStatuses queries all nodes concurrently, so that a paused node does not delay the others.
 func seatStatuses(ctx context.Context, p *testnet.Processes) []seatStatus {
 	s := p.Session(testnet.Watch{})
 	defer s.Close()
@@ -402,7 +403,7 @@ func testnetStatus(c *ucli.Context) error {
 		return err
 	}
 	all := seatStatuses(c.Context, p)
-	// Nothing is asked of the hostile.
+	// Problems of hostile nations do not affect the exit code.
 	troubled := slices.ContainsFunc(all, func(st seatStatus) bool { return st.Problem != "" && st.Hostile == "" })
 	if c.Bool("json") {
 		err = term.PrintJSON(c, all)
@@ -454,7 +455,7 @@ func eachSeat(c *ucli.Context, do func(context.Context, *testnet.Processes, test
 	return nil
 }
 
-// testnetRestart starts those that are named, or all that are down.
+// testnetRestart restarts the named nodes, or all that are down.
 func testnetRestart(c *ucli.Context) error {
 	restart := func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error { return p.Restart(ctx, s) }
 	if c.Args().Present() {
@@ -464,7 +465,7 @@ func testnetRestart(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	// Each is tried: one with a damaged store must not keep the others down.
+	// Try every node, so that one with a damaged store does not keep the others down.
 	var errs []error
 	for _, s := range p.Seats {
 		if p.Running(s) {

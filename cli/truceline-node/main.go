@@ -45,7 +45,7 @@ func app() *ucli.App {
 			"truceline-node run --dir /var/lib/truceline\n" +
 			"Use truceline to set the node up and to operate it.",
 		Commands: append(commands(), version.Command(), term.LicencesCommand(licences.Truceline),
-			// A script can replace truceline by this program, and keep its arguments.
+			// Also accept "node run", so that a script can replace truceline with this program and keep its arguments.
 			&ucli.Command{Name: "node", Hidden: true, Subcommands: commands()}),
 	})
 }

@@ -15,8 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// anchorOf returns the encoded proof of a verdict under the newest accord that has anchored the verdict's own, or nil
-// if none has, and the anchor's post-quantum proof, if it exists. cl reads the verdict's accord.
+// anchorOf returns the encoded anchor proof of a verdict under the newest accord that has anchored the verdict's
+// accord, and the anchor's post-quantum proof. Either is nil if it does not exist. cl is a client of the verdict's
+// accord.
 func anchorOf(
 	c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte,
 ) (anchor, postQuantum []byte, err error) {
@@ -39,7 +40,7 @@ func anchorOf(
 		return nil, nil, term.Unreachable(
 			fmt.Errorf("the node's anchor does not prove the verdict; ask another node: %w", err))
 	}
-	_, by, _, _ := treaty.PeekAnchored(p.Entry) // proveAnchored has read it
+	_, by, _, _ := treaty.PeekAnchored(p.Entry) // proveAnchored has parsed it already
 	postQuantum, protection := newest.Under(c.Context, by).ProtectEntry(c.Context, nil, p.Entry)
 	if postQuantum == nil && !c.Bool("json") {
 		term.Note(c, "The anchor has no post-quantum proof: %s.\n", term.Printable(protection.Reason))

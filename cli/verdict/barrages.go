@@ -16,10 +16,10 @@ import (
 	"truceline/treaty"
 )
 
-// barrageLimit is how many verdicts are grouped unless told otherwise.
+// barrageLimit is the default of --limit with --barrages.
 const barrageLimit = 2000
 
-// verdictBarrages groups a node's newest verdicts, or those in files, for people to read.
+// verdictBarrages groups a node's newest verdicts, or those in files, into barrages, and prints them.
 func verdictBarrages(c *ucli.Context, limit int) error {
 	out := view.BarrageList{Note: barrage.Note}
 	var js []barrage.Judged
@@ -33,7 +33,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 			return err
 		}
 		term.Note(c, "The files were not checked here: truceline verdict verify does that.\n")
-		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // one accord, so all of them are or none
+		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // all are of one accord
 		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Matches(j.Verdict) })
 	} else {
 		cl, err := client.New(c.String("from"))
@@ -118,7 +118,7 @@ func showBarrages(c *ucli.Context, l *view.BarrageList, blasts map[treaty.Hash]b
 	term.Printf(c, "%s\n", l.Note)
 }
 
-// judgements counts a barrage's verdicts by what they are; only breaches name anybody.
+// judgements counts a barrage's verdicts by outcome. Only breaches name a party.
 func judgements(d *term.Display, b *barrage.Barrage) string {
 	var out []string
 	if b.Breaches > 0 {
@@ -148,7 +148,7 @@ func landings(b *barrage.Barrage) string {
 	return strings.Join(out, ", ")
 }
 
-// either is numbers in words: 1, 2 or 3.
+// either formats numbers as alternatives, such as "1, 2 or 3".
 func either(ns []int) string {
 	s := fmt.Sprint(ns[0])
 	for i, n := range ns[1:] {

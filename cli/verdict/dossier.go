@@ -78,7 +78,7 @@ func verdictDossier(c *ucli.Context) error {
 		if err := cl.Read(c.Context, next, &page); err != nil {
 			return err
 		}
-		// The first is the incident, unless the log is public. A full page has more in either case.
+		// A page with fewer than two records is the last: the first is the incident itself, except in a public log.
 		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, "/v1/incidents/") {
 			next = ""
 		}
@@ -108,7 +108,7 @@ func verdictDossier(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	b = []byte(strings.Map(harmless, string(b)))
+	b = []byte(strings.Map(replaceControl, string(b)))
 	if at := c.String("out"); at != "" {
 		if err := outfile.Write(c.Context, at, b, 0o644); err != nil {
 			return term.BadInput(err)
@@ -130,7 +130,7 @@ func verifyProtection(ctx context.Context, cl *client.Client, net *treaty.Networ
 	keys, _ := postquantum.NewLog(net) // nil under an accord with too few keys
 	var covered uint64
 	if keys != nil {
-		// A missing proof fails the verification.
+		// Ignore the error: a missing proof fails the verification below.
 		proof, _ := cl.Get(ctx, "/v1/post-quantum/proof/"+v.ID.String(), postquantum.MaxProof)
 		if note, _, err := keys.VerifyEntry(entry, proof); err == nil {
 			covered = note.Size
@@ -139,7 +139,8 @@ func verifyProtection(ctx context.Context, cl *client.Client, net *treaty.Networ
 	v.SetProtection(keys != nil, covered)
 }
 
-// networkOf is the network that a node's accord makes. Its fingerprint tells whether it is the right one.
+// networkOf fetches the node's accord, and returns its network. The accord is unverified, so the user must compare its
+// fingerprint.
 func networkOf(c *ucli.Context, cl *client.Client) (*treaty.Network, error) {
 	b, err := cl.Get(c.Context, "/v1/accord", 4*treaty.MaxAccord)
 	if err != nil {

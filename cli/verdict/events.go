@@ -82,7 +82,7 @@ func showEvents(c *ucli.Context, list []view.Event) {
 			basis, bases[e.Basis] = e.Basis.String(), true
 		}
 		class := e.Class.String()
-		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() { // a node may send anything
+		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() { // the node is untrusted
 			class, blasts = blast, true
 		}
 		t.Rows = append(t.Rows, []string{

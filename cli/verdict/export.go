@@ -20,7 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// verdictExport writes nothing that does not verify: a file on disk will be believed.
+// verdictExport saves a verdict with its proofs. It writes nothing unless they verify, because readers trust a saved
+// file.
 func verdictExport(c *ucli.Context) error {
 	if c.IsSet("out") && c.IsSet("dir") {
 		return term.Usagef("give --out for one file or --dir for three, not both")
@@ -73,7 +74,7 @@ func verdictExport(c *ucli.Context) error {
 	for i := range files {
 		files[i] = filepath.Join(dir, files[i])
 	}
-	// The policy first: if one of another network lies there already, nothing else is written beside it.
+	// Write the policy first, so that nothing is written if the folder holds another network's policy.
 	if err := term.WriteNew(c, files[2], policy, 0o644); err != nil {
 		return err
 	}
@@ -85,18 +86,19 @@ func verdictExport(c *ucli.Context) error {
 	}
 	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "verified": v}
 	if file := filepath.Join(dir, id.String()+".anchor"); anchor != nil {
-		// An anchor under a newer accord takes the place of an older one.
+		// Overwrite any anchor under an older accord.
 		if err := outfile.Write(c.Context, file, anchor, 0o644); err != nil {
 			return term.BadInput(err)
 		}
 		files, written["anchor"] = append(files, file), file
-		if anchorProof == nil { // that of an older anchor would not fit
+		if anchorProof == nil { // remove the proof of an older anchor
 			if err := os.Remove(file + offline.PostQuantumSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return term.BadInput(err)
 			}
 		}
 	}
-	// Scripts pass the listed files to older programs, so the proofs are not among them. verify finds them by name.
+	// Do not list the post-quantum proofs in files: scripts pass that list to older programs. verdict verify finds them
+	// by name.
 	for key, proof := range map[string][]byte{"entry": ownProof, "anchor": anchorProof} {
 		if proof == nil {
 			continue
@@ -107,7 +109,7 @@ func verdictExport(c *ucli.Context) error {
 		}
 		written[key+"_post_quantum"] = file
 	}
-	hintLater(c, cl, id)
+	noteLaterVerdicts(c, cl, id)
 	if c.Bool("json") {
 		return term.PrintJSON(c, written)
 	}
@@ -130,7 +132,7 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 	if err := term.WriteNew(c, file, packed, 0o644); err != nil {
 		return err
 	}
-	hintLater(c, cl, v.ID)
+	noteLaterVerdicts(c, cl, v.ID)
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"file": file, "verified": v})
 	}
@@ -142,7 +144,7 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 	return nil
 }
 
-// entryOf fetches the ledger entry that an id is the hash of.
+// entryOf fetches a verdict's ledger entry, and checks that its hash is id.
 func entryOf(c *ucli.Context, cl *client.Client, id treaty.Hash) ([]byte, error) {
 	entry, err := cl.Locate(c.Context, "/v1/verdicts/"+id.String()+"/entry", treaty.MaxRecord)
 	if err != nil {
@@ -154,8 +156,8 @@ func entryOf(c *ucli.Context, cl *client.Client, id treaty.Hash) ([]byte, error)
 	return entry, nil
 }
 
-// writeProof writes a proof. One of an earlier, smaller checkpoint may lie there: it is as good, and stays when it
-// holds.
+// writeProof writes an inclusion proof. If the file already holds a valid proof under an earlier checkpoint, it keeps
+// that one.
 func writeProof(c *ucli.Context, file string, proof, entry, policy []byte) error {
 	err := outfile.Create(c.Context, file, proof, 0o644)
 	if !errors.Is(err, durable.ErrExists) {

@@ -87,8 +87,8 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 	return nil
 }
 
-// isWide reports whether to print whole ids. Without a terminal the list of verdicts does, since scripts use the ids
-// as file names and in routes.
+// isWide reports whether to print the wide table, with whole ids. That is the default if the output is not a terminal,
+// because scripts use the ids in file names and URLs.
 func isWide(c *ucli.Context) bool {
 	if c.IsSet("wide") || c.Bool("events") {
 		return c.Bool("wide")
@@ -103,7 +103,7 @@ func listedID(c *ucli.Context, id treaty.Hash) string {
 	return id.Short()
 }
 
-// printVerdicts prints a table that fits 100 columns, unless it is wide.
+// printVerdicts prints a table of verdicts. Unless isWide is true, it fits 100 columns.
 func printVerdicts(c *ucli.Context, list []view.Verdict) {
 	d, bases := term.NewDisplay(c.App.Writer), map[treaty.Basis]bool{}
 	t := term.Table{Head: []string{"time", "finding", "basis", "class", "status", "id"}}
@@ -147,14 +147,14 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 	}
 }
 
-// blast replaces the class of an act that is not shown to be fire.
+// blast is shown in place of the class of an act that is not proven to be weapon fire.
 const blast = "BLAST"
 
 func explainBlast(c *ucli.Context) {
 	term.Note(c, "%s: its cause is not established, and it may not have been fire\n", blast)
 }
 
-// explainBases explains the bases that a table has shown.
+// explainBases prints a legend for the bases (measured, presumed, inquiry) that appear in a table.
 func explainBases(c *ucli.Context, shown map[treaty.Basis]bool) {
 	for _, basis := range slices.Sorted(maps.Keys(shown)) {
 		term.Note(c, "%s\n", events.ExplainBasis(basis))

@@ -62,7 +62,7 @@ type matcher struct {
 	client   *client.Client
 	net      *treaty.Network
 	standing []report.Judged
-	end      treaty.Time                           // of the ledger
+	end      treaty.Time                           // the time up to which the ledger is complete
 	coverage map[treaty.Time][]report.CoveredClass // by day
 	places   *gazetteer.List
 	rules    *match.Matcher
@@ -114,7 +114,7 @@ var answerColumns = []string{
 	"note",
 }
 
-// The results of rows that are not compared with the ledger.
+// Results for rows that are not compared with the ledger.
 const unreadable, outOfScope = "unreadable", "out of scope"
 
 func (m *matcher) answerAll(list *allegation.Reader) error {
@@ -125,9 +125,9 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 		cells := append(slices.Clone(row), make([]string, max(0, len(list.Header)-len(row)))...)
 		cells = slices.Concat(cells[:len(list.Header)], answer, make([]string, len(answerColumns)-len(answer)))
 		for i, cell := range cells {
-			cells[i] = report.Cell(strings.Map(harmless, cell))
+			cells[i] = report.Cell(strings.Map(replaceControl, cell))
 		}
-		_ = out.Write(cells) // a buffer takes everything
+		_ = out.Write(cells) // writing to a buffer cannot fail
 	}
 	write(list.Header, answerColumns)
 	counts := map[string]int{}

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// readAllegations reads the list as the flags describe it.
+// readAllegations reads the list of allegations that the argument names, with the options that the flags give.
 func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, error) {
 	zone, errZone := localtime.Read("", c.String("zone"))
 	columns, errColumns := columnFlags(c)
@@ -93,7 +93,7 @@ func placesFlag(c *ucli.Context) (*gazetteer.List, error) {
 	return list, nil
 }
 
-// explainList says how the list was understood, so that the user can correct a wrong guess.
+// explainList prints how the list's columns were interpreted, so that the user can correct a wrong guess.
 func explainList(c *ucli.Context, list *allegation.Reader) {
 	lines := list.Explain()
 	if list.Skipped != nil {

@@ -16,7 +16,7 @@ import (
 	"truceline/node/observe/report"
 )
 
-// ReportCommand is truceline report.
+// ReportCommand returns the command `truceline report`.
 func ReportCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "report", Usage: "print a day's report",
@@ -72,7 +72,7 @@ func reportDay(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	b = []byte(strings.Map(harmless, string(b)))
+	b = []byte(strings.Map(replaceControl, string(b)))
 	if at := c.String("out"); at != "" {
 		return term.BadInput(outfile.Write(c.Context, at, b, 0o644))
 	}
@@ -80,8 +80,9 @@ func reportDay(c *ucli.Context) error {
 	return err
 }
 
-// harmless takes out what could move a terminal's cursor. The byte order mark is for spreadsheets.
-func harmless(r rune) rune {
+// replaceControl replaces a character that could move a terminal's cursor. It keeps line breaks, and the byte order
+// mark that spreadsheets need.
+func replaceControl(r rune) rune {
 	if r == '\n' || r == '\r' || r == '\ufeff' || unicode.IsGraphic(r) {
 		return r
 	}

@@ -32,7 +32,7 @@ func verdictShow(c *ucli.Context) error {
 	if v.Verdict == nil || v.ID != id {
 		return term.Unreachable(fmt.Errorf("the node answers with another verdict: ask another node"))
 	}
-	// What is shown under an id is what the id names, whatever the node says beside it.
+	// Show the entry that hashes to the id, not the node's description, which could be of another verdict.
 	entry, err := entryOf(c, cl, id)
 	if err != nil {
 		return err
@@ -77,7 +77,8 @@ func verdictShow(c *ucli.Context) error {
 	return nil
 }
 
-// lateAnswers are what nations have said that had not answered yet when a verdict was reached, as the node tells it.
+// lateAnswers returns the assessments that the verdict's missing nations attested after it was reached. They are not
+// verified.
 func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[treaty.Nation]*treaty.Assessment, error) {
 	late := map[treaty.Nation]*treaty.Assessment{}
 	// Attestations answer the incident, not a withdrawal or an inquiry.
@@ -101,10 +102,10 @@ func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[tre
 	return late, nil
 }
 
-// maxIncidentPages bounds what is read about an incident: a lying node could go on for ever.
+// maxIncidentPages limits the pages read about an incident, because a lying node could serve them endlessly.
 const maxIncidentPages = 20
 
-// showVerdict shows a verdict, and beside it what nations said later.
+// showVerdict prints a verdict, with the late attestations of its missing nations.
 func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*treaty.Assessment) {
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not a real event\n")
@@ -203,8 +204,9 @@ func outcomeColour(f treaty.Finding) term.Colour {
 	return term.Good
 }
 
-// hintLater says what the node knows and no proof can: whether this is still the last word on the event.
-func hintLater(c *ucli.Context, cl *client.Client, id treaty.Hash) {
+// noteLaterVerdicts warns if the node reports that another verdict supersedes this one, or stands in its place. A
+// verdict's own proof cannot show that.
+func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)
 	switch {

@@ -10,7 +10,7 @@ import (
 	"truceline/cli/term"
 )
 
-// Command is truceline verdict.
+// Command returns the command `truceline verdict`.
 func Command() *ucli.Command {
 	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{

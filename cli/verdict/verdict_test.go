@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// It would catch a list that calls an INCONCLUSIVE almost certain.
+// Would catch a list that shows a likelihood, such as "almost certain", for an INCONCLUSIVE verdict.
 func TestLikelihoodIsOfAFinding(t *testing.T) {
 	for found, want := range map[treaty.Finding]string{
 		treaty.Breach:   "almost certain",

@@ -21,8 +21,8 @@ import (
 	"truceline/treaty"
 )
 
-// wholeList reads a node's whole ledger and proves it against a policy: what it lists is all that was final when the
-// checkpoint was signed. The node can be silent, or old, and no more.
+// wholeList reads a node's whole ledger and verifies it against --policy, so that the list has every matching verdict
+// that was FINAL at the checkpoint. A lying node can only refuse to answer, or serve an old checkpoint.
 func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.VerdictList, error) {
 	ledger, err := wholeLedger(c, cl, chosen, limit)
 	if err != nil {
@@ -51,7 +51,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		return nil, err
 	} else if net != nil {
 		if policy = cl.Log(net).Policy(); cl.Log(net) == net {
-			name = net.Digest // the same file as truceline observe has
+			name = net.Digest // share the checkpoint file with truceline observe
 		}
 	}
 	memory, err := observer.MemoryIn(c, cmp.Or(c.String("checkpoint"), name.Short()+".checkpoint"), cl.Base.String())
@@ -62,7 +62,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		memory.Remember = noteFailure(c, memory.Remember)
 	}
 	checkpoint, err := observer.Follow(c.Context, client.Tiles{Client: cl}, policy, memory)
-	if askedInVain(err) {
+	if isRequestFailure(err) {
 		return nil, err
 	}
 	if err != nil {
@@ -78,10 +78,10 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	}
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
-	found, err := l.Verdicts(counted(bar, l.Tree.N, reader.AllEntries(c.Context, l.Tree, 0)))
+	found, err := l.Verdicts(withProgress(bar, l.Tree.N, reader.AllEntries(c.Context, l.Tree, 0)))
 	if failed := errors.Join(reader.Err(), c.Context.Err()); failed != nil {
 		err = fmt.Errorf("the node does not show the ledger that the nations signed: ask another node: %w", failed)
-		if askedInVain(failed) || c.Context.Err() != nil {
+		if isRequestFailure(failed) || c.Context.Err() != nil {
 			return nil, term.Unreachable(err)
 		}
 	}
@@ -91,7 +91,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	bar.Close()
 	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}}
 	for _, f := range slices.Backward(found) {
-		all.Exercise = f.Verdict.Exercise // offline.Ledger has held each to the ledger's name
+		all.Exercise = f.Verdict.Exercise // Ledger.Verdicts has checked that all agree
 		if !chosen.Matches(f.Verdict) {
 			continue
 		}
@@ -115,15 +115,16 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	return &verifiedLedger{all, signed}, nil
 }
 
-// askedInVain tells a node that does not answer from one that answers what is not so.
-func askedInVain(err error) bool {
+// isRequestFailure reports whether err means that the node did not answer, as opposed to an answer that failed
+// verification.
+func isRequestFailure(err error) bool {
 	_, silent := errors.AsType[*term.ExitError](err)
 	_, refuses := errors.AsType[*client.Status](err)
 	return silent || refuses
 }
 
-// counted shows how far the reading has got.
-func counted(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) iter.Seq2[int64, []byte] {
+// withProgress yields the entries, and updates a progress bar.
+func withProgress(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
 		for i, e := range entries {
 			if d.Live() && i%torchwood.TileWidth == 0 {
@@ -136,8 +137,8 @@ func counted(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) iter.
 	}
 }
 
-// noteFailure turns a failure to save the checkpoint into a note: the list is verified all the same, and nobody asked
-// for the file.
+// noteFailure wraps remember so that a failure to save the checkpoint is only a warning. The user did not ask for that
+// file, and the list is verified without it.
 func noteFailure(c *ucli.Context, remember func([]byte, bool) error) func([]byte, bool) error {
 	return func(checkpoint []byte, other bool) error {
 		if err := remember(checkpoint, other); err != nil {

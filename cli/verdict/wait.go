@@ -28,8 +28,8 @@ func waitCommand(from ucli.Flag) *ucli.Command {
 	}
 }
 
-// lookEvery is how often a node is asked while we wait: it allows 50 requests a second.
-const lookEvery = 200 * time.Millisecond
+// pollInterval is the time between requests while waiting. A node allows 50 requests per second.
+const pollInterval = 200 * time.Millisecond
 
 func verdictWait(c *ucli.Context) error {
 	if c.Duration("timeout") <= 0 {
@@ -69,13 +69,13 @@ func verdictWait(c *ucli.Context) error {
 				c.Duration("timeout"), unsettled(open), c.String("from"))
 			return &term.ExitError{Code: term.ExitNo, Err: err}
 		}
-		if !sleep.For(c.Context, lookEvery) {
+		if !sleep.For(c.Context, pollInterval) {
 			return c.Context.Err()
 		}
 	}
 }
 
-// someVerdicts is among how many of the newest it looks.
+// someVerdicts is the number of newest verdicts that each poll fetches.
 const someVerdicts = 200
 
 func unsettled(n int) string {

@@ -16,17 +16,18 @@ var (
 	ErrWrongIdentity = errors.New("the file is not encrypted to this identity")
 )
 
-// Magic begins an encrypted file that is not armored.
+// Magic is the prefix of a binary (not ASCII-armored) age file.
 const Magic = "age-encryption.org/"
 
 func encrypted(start []byte) bool {
 	return bytes.HasPrefix(start, []byte(Magic)) || bytes.HasPrefix(start, []byte(armor.Header))
 }
 
-// Open returns the plaintext of a file that may be encrypted. Reading it fails if the ciphertext was altered or cut.
+// Open returns the plaintext of a file that may be encrypted. Reading the plaintext fails if the ciphertext was altered
+// or truncated.
 func Open(file io.Reader, identities []age.Identity) (plaintext io.Reader, wasEncrypted bool, err error) {
 	buffered := bufio.NewReader(file)
-	start, _ := buffered.Peek(len(armor.Header)) // the next read repeats an error
+	start, _ := buffered.Peek(len(armor.Header)) // the next read returns any error again
 	ciphertext := io.Reader(buffered)
 	switch {
 	case !encrypted(start):

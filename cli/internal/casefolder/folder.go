@@ -194,7 +194,8 @@ func (r *folderReader) pair(name, ending string) offline.Proven {
 	}
 }
 
-// withDamage adds to the error of a failed check the first file in dir that was damaged on its way, if there is one.
+// withDamage adds to the verification error failed the name of the first file in dir that was altered in transit, for
+// example by a mail program. It returns failed if there is none.
 func withDamage(failed error, dir string) error {
 	named := failed
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // unreadable files were reported before
@@ -212,7 +213,8 @@ func withDamage(failed error, dir string) error {
 	return named
 }
 
-// pairs reads the entries with an ending in a subfolder, sorted by name. The subfolder may be absent.
+// pairs reads the entries in a subfolder whose names have the given ending, each with its proof, sorted by name. The
+// subfolder may be absent.
 func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.Proven) {
 	if !r.has(dir) {
 		return nil, nil
@@ -221,14 +223,15 @@ func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.
 	r.err = term.BadInput(err)
 	for _, f := range files {
 		name, is := strings.CutSuffix(f.Name(), ending)
-		if is && !strings.HasPrefix(name, ".") { // desktops leave hidden files in folders
+		if is && !strings.HasPrefix(name, ".") { // file managers leave hidden files in folders
 			names, out = append(names, name), append(out, r.pair(filepath.Join(dir, name), ending))
 		}
 	}
 	return names, out
 }
 
-// bundle reads entries. A bundle that is cut short yields fewer or shorter ones, which do not verify.
+// bundle reads a file of length-prefixed entries. A truncated bundle yields fewer or shorter entries, which later fail
+// verification.
 func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
 	name = filepath.Join(dir, name)
 	if !r.has(name) { // some mail programs drop empty files

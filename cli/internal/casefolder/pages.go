@@ -18,9 +18,9 @@ import (
 	"truceline/treaty"
 )
 
-// A folder has two pages. People read BriefingName. PageName is the page that versions 1.0.0 and 1.1.0 compare with
-// their own rendering before they sign an answer, so it has the format of the oldest release that knows the accord's
-// rules. Later versions skip a page whose format they do not know.
+// A case folder has two HTML pages. BriefingName is for people. PageName is for versions 1.0.0 and 1.1.0, which compare
+// it with their own rendering before they sign an answer, so it has the format of the oldest release that supports the
+// accord's rules. Later versions skip a page whose format they do not know.
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
 const maxPage = 64 << 20
@@ -70,8 +70,8 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	return page
 }
 
-// periodOf returns the period of a consultation together with that of the one it continues. It returns nil unless both
-// are proven without a gap, since a part could omit the breaches of either party.
+// periodOf returns a consultation's period, joined to the period of the consultation that it continues. It returns nil
+// unless both are proven without a gap, because a partial period could omit either party's breaches.
 func periodOf(done *offline.Consulted) *casepage.Period {
 	if done.Period == nil {
 		return nil
@@ -92,7 +92,8 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 // Pages are the rendered pages of a folder.
 type Pages struct {
 	briefing, page []byte // page is nil if no single page satisfies all releases
-	// periodDir is the subfolder for both parties' verdicts. Only those in periodDir appear on the page.
+	// periodDir is the subfolder for both parties' verdicts: the constant periodDir if case.html shows them, or else
+	// eventsDir.
 	periodDir string
 }
 
@@ -122,8 +123,8 @@ func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	return p, err
 }
 
-// format4Misleads reports whether format 4 would count victims twice, or give more breaches to the party that fired
-// less. It counts events without their sizes, and harm for each verdict.
+// format4Misleads reports whether a page of format 4 would count victims twice, or show more breaches for the party
+// that fired less. That format ignores the size of an event, and counts harm per verdict.
 func format4Misleads(c *casepage.Case) bool {
 	then := events.Count(c.Net.Accord, c.Events(casepage.Format4))
 	now := events.Measure(c.Net.Accord, c.Events(casepage.Current))
@@ -131,14 +132,14 @@ func format4Misleads(c *casepage.Case) bool {
 	return then.Harm != now.Harm || cmp.Compare(a.Breaches(), b.Breaches())*cmp.Compare(a.Acts(), b.Acts()) < 0
 }
 
-// checkPages compares the pages in dir with those that the dossier yields. It adds the pages that it cannot judge to
-// v.NotChecked.
+// checkPages compares the pages in dir with pages rendered from the verified dossier. It adds those that it cannot
+// check to v.NotChecked.
 func (v *Result) checkPages(dir string) error {
 	hadPage := false
 	for _, name := range []string{PageName, BriefingName} {
 		stored, err := term.ReadFile(filepath.Join(dir, name), maxPage)
 		if errors.Is(err, os.ErrNotExist) {
-			continue // the first versions wrote none, and an office may delete the one that it does not need
+			continue // the first versions wrote no page, and a user may have deleted one
 		}
 		if err != nil {
 			return err
@@ -152,8 +153,8 @@ func (v *Result) checkPages(dir string) error {
 			v.NotChecked = append(v.NotChecked, fmt.Sprintf("%s is not verified by this version: it has format %d, "+
 				"and this program knows formats up to %d. Compare its question and counts with those above, which "+
 				"come from the signed files.", name, format, casepage.Current))
-		case (name == PageName || format >= casepage.Format5) && v.yields(stored, format, dir):
-		case name == PageName && !v.Complete && v.yields(stored, casepage.Format1, dir):
+		case (name == PageName || format >= casepage.Format5) && v.matchesRendering(stored, format, dir):
+		case name == PageName && !v.Complete && v.matchesRendering(stored, casepage.Format1, dir):
 			v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+name+
 				". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
 		case name == BriefingName && !hadPage && !v.Complete && v.Net.Accord.Policy.CountsHourly():
@@ -169,8 +170,8 @@ func (v *Result) checkPages(dir string) error {
 	return nil
 }
 
-// yields reports whether the dossier in dir yields a page in a format.
-func (v *Result) yields(stored []byte, format casepage.Format, dir string) bool {
+// matchesRendering reports whether stored equals the page rendered in the given format from the dossier in dir.
+func (v *Result) matchesRendering(stored []byte, format casepage.Format, dir string) bool {
 	if format >= casepage.Format5 {
 		return isPage(stored, Page(v.Consulted), format)
 	}
@@ -186,7 +187,7 @@ func (v *Result) yields(stored []byte, format casepage.Format, dir string) bool 
 
 var languageTag = regexp.MustCompile(`<html lang="(\w+)"`)
 
-// isPage reports whether a case yields the page in its language, apart from line ends and a byte-order mark.
+// isPage reports whether page equals c rendered in the page's language, ignoring line endings and a byte-order mark.
 func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
 	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
 		return false // no release wrote such a page, and format 1 would hide the basis of a breach

@@ -19,7 +19,8 @@ type Result struct {
 	NotChecked []string       `json:"not_checked,omitempty"`
 }
 
-// NewResult returns the result for a verified dossier, with the checks that it has no proofs for.
+// NewResult returns the result for a verified dossier. It lists in NotChecked the checks for which the dossier lacks
+// proofs.
 func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done}
 	if page := Page(done); page.Period != nil {
@@ -37,7 +38,7 @@ func NewResult(done *offline.Consulted) *Result {
 	return v
 }
 
-// Verify checks the dossier that was read from dir, and that the pages in dir are those that the dossier yields.
+// Verify verifies the dossier d, which was read from dir, and checks that the pages in dir were rendered from it.
 func Verify(dir string, d *offline.Dossier) (*Result, error) {
 	done, err := offline.VerifyConsultation(d)
 	if err != nil {

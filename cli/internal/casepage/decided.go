@@ -23,7 +23,7 @@ type Determination struct {
 	*treaty.Determination
 }
 
-// reasonsAtOnce is the number of the majority's different reasons that the page shows before it folds the rest.
+// reasonsAtOnce is the number of the majority's distinct reasons that the page shows; the rest are collapsed.
 const reasonsAtOnce = 3
 
 // decidedInquiry is an inquiry on the page. Nations that gave the same reasons share a card.

@@ -16,7 +16,8 @@ type shot struct {
 	from, to treaty.Position
 }
 
-// drawEvents returns the map of format 5. It counts the acts of each breach where they hit, or else at their origin.
+// drawEvents returns the map of format 5. It draws each breach's number of acts at the point of impact if that is
+// known, or else at the origin.
 func (p *page) drawEvents(breaches []events.Event) string {
 	slices.SortStableFunc(breaches, func(a, b events.Event) int { return events.ByGravity(&a, &b) })
 	var clusters []cluster

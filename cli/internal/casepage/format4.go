@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// shownAtOnce is the number of a party's events that the page shows before it folds the rest.
+// shownAtOnce is the number of a party's events that the page shows; the rest are collapsed.
 const shownAtOnce = 8
 
 // comparison is the part of format 4 that shows both parties' events of the period.
@@ -27,18 +27,18 @@ type comparison struct {
 type side struct {
 	events.PartyTotals
 	Name        string
-	Triggering  int // events
-	Verdicts    int // of breach; they tell a long barrage from a single shot
+	Triggering  int // number of events that met a trigger
+	Verdicts    int // number of BREACH verdicts, which shows how long the events lasted
 	First, Rest []card
 }
 
-// card is an event, a reply or an inquiry.
+// card is a box on the page that shows an event, a reply or an inquiry.
 type card struct {
 	Title, Quote string
 	Tags         []string
 	Trigger      string // the tag of an event that met a trigger
 	Lines        []string
-	Harm         string // from format 5
+	Harm         string // set only in format 5 and later
 	Note         string
 }
 
@@ -138,7 +138,7 @@ func (p *page) eventCard(e *events.Event) card {
 	return k
 }
 
-// Toll states the harm of an event or a period. It returns "" if there is none.
+// Toll returns the casualties and damage of an event or a period as text, or "" if there are none.
 func (p *page) Toll(h *events.Harm) string {
 	if h == nil {
 		return ""
@@ -197,5 +197,5 @@ func (p *page) inquiryCard(q *treaty.Inquiry) card {
 	}
 }
 
-// Folded reports whether a table is so long that format 4 folds it.
+// Folded reports whether the section's table is long enough for format 4 to collapse it.
 func (s section) Folded() bool { return len(s.Rows) > 40 }

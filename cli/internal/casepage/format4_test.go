@@ -77,7 +77,7 @@ func addPeriod(c *Case, seed uint64) {
 	c.Period = p
 }
 
-// Would catch a change to format 4, also by way of package events, after which exported folders no longer verify.
+// Would catch any change to format 4, including one in package events, after which exported folders no longer verify.
 // Never change the digest: keep the old code for this format.
 func TestFormat4(t *testing.T) {
 	t.Parallel()

@@ -52,7 +52,7 @@ func (p *page) brief() {
 	p.Briefing.Decided = p.decidedInquiries()
 }
 
-// cause states why the governments are asked.
+// cause returns the sentence that explains why the consultation opened.
 func (p *page) cause() string {
 	triggers := p.Net.Accord.Triggers
 	i := slices.IndexFunc(triggers, func(t treaty.Trigger) bool {
@@ -143,7 +143,8 @@ func (p *page) compareSizes() *comparison {
 	return c
 }
 
-// gravest returns the gravest event, or nil if that would single out one party for an act that the other has equalled.
+// gravest returns the gravest event. If that event has no confirmed harm and the other party has a breach at least as
+// large, it returns nil, so that the page does not single out one party.
 func (p *page) gravest() *events.Event {
 	e := events.Gravest(p.events)
 	if e == nil || e.Harm != nil && e.Harm.Confirmed != (events.Toll{}) {
@@ -182,7 +183,7 @@ func (p *page) sizedCard(e *events.Event) card {
 	return k
 }
 
-// ends states where an event hit and on whose ground, and where it came from.
+// ends returns the lines that describe where an event hit, on whose territory, and where it came from.
 func (p *page) ends(e *events.Event) (lines []string) {
 	place := func(key string, end *events.End) string {
 		if end.Likely {
@@ -208,7 +209,7 @@ func (p *page) ends(e *events.Event) (lines []string) {
 	return lines
 }
 
-// sureness states a verdict's likelihood, if it was measured, its confidence and its agreement.
+// sureness describes a verdict's confidence, how many nations agreed, and, for a measured verdict, its likelihood.
 func (p *page) sureness(v *treaty.Verdict) string {
 	text := p.Text("event.confidence", "word", p.Text("confidence."+v.Confidence.String())) + " " + p.agreement(v)
 	if v.Basis == treaty.BasisMeasured {
@@ -217,7 +218,7 @@ func (p *page) sureness(v *treaty.Verdict) string {
 	return text
 }
 
-// SizeText states a size, such as "9 rounds, 1 strike".
+// SizeText formats an event's size, such as "9 rounds, 1 strike".
 func (p *page) SizeText(s events.Size) string {
 	var parts []string
 	for i, n := range []int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
@@ -228,7 +229,7 @@ func (p *page) SizeText(s events.Size) string {
 	return strings.Join(parts, ", ")
 }
 
-// countedWithEvents returns the verdicts whose harm the page states for their whole event.
+// countedWithEvents returns the verdicts whose harm the page reports once for their whole event, and not per verdict.
 func (p *page) countedWithEvents() map[treaty.Hash]bool {
 	counted := map[treaty.Hash]bool{}
 	for _, e := range p.events {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a message that a language lacks, and people's texts that become markup.
+// Would catch a message that is missing in a language, and user text that is not HTML-escaped.
 func TestFormat5(t *testing.T) {
 	t.Parallel()
 	unresolved := regexp.MustCompile(`<b>(school|returned)|\{\w+\}|` +
@@ -29,7 +29,8 @@ func TestFormat5(t *testing.T) {
 	}
 }
 
-// A deadly blast sounds like a gun, and nothing shows a round. Would catch a page that calls it fire.
+// Would catch a page that calls a deadly blast weapon fire, although it only sounds like a gun and no round was
+// tracked.
 func TestBlastIsNotCalledFire(t *testing.T) {
 	t.Parallel()
 	c := sampleCase()

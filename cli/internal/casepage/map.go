@@ -21,7 +21,7 @@ type cluster struct {
 	town         *gazetteer.Town // may be nil
 	name         string
 	lat, lon     float64
-	hollow       bool // from format 5: the circle is not at a target
+	hollow       bool // format 5 and later: drawn hollow, because no impact is known
 }
 
 // clusters groups breaches by party and town, the largest group first.
@@ -30,7 +30,7 @@ func (p *page) clusters(breaches []*treaty.Verdict) (all []cluster) {
 		party := p.Net.Accord.Party(v.Party)
 		town, _, _ := nearestTown(v.Position)
 		i := slices.IndexFunc(all, func(c cluster) bool { return c.party == party && c.town == town })
-		if i < 0 || p.Format >= Format4 { // the mean of a gun and a strike can lie on the wrong side of the line
+		if i < 0 || p.Format >= Format4 { // no averaging: a gun and its target lie on opposite sides
 			i, all = len(all), append(all, cluster{party: party, town: town})
 		}
 		c := &all[i]
@@ -180,7 +180,8 @@ func (d *drawing) partyNames(line []treaty.Position) {
 	}
 }
 
-// circles draws the clusters. It merges a party's overlapping circles, so that the visible counts add up.
+// circles draws the clusters as numbered circles. It merges a party's overlapping circles, so that the visible counts
+// add up to the total.
 func (d *drawing) circles(clusters []cluster) {
 	type circle struct {
 		cluster
@@ -222,7 +223,7 @@ func (d *drawing) circles(clusters []cluster) {
 		if c.name != "" {
 			x, y := d.Point(svgmap.Degrees(c.town.Lat, c.town.Lon))
 			d.label("named", c.name, x, y, 0)
-			d.label("named", c.name, c.x, c.y, radius(c)) // if the town's dot had no room
+			d.label("named", c.name, c.x, c.y, radius(c)) // fallback if there was no room at the town's dot
 		}
 		hollow := ""
 		if c.hollow {
@@ -233,7 +234,8 @@ func (d *drawing) circles(clusters []cluster) {
 	}
 }
 
-// nearestFree moves a circle a little, so that one party's count does not hide the other's.
+// nearestFree returns the nearest position to (x, y) that free accepts, so that one party's circle does not hide the
+// other's.
 func nearestFree(x, y float64, free func(x, y float64) bool) (float64, float64) {
 	for step := 0.0; step <= 56; step += 4 {
 		for _, by := range [][2]float64{{step, 0}, {-step, 0}, {0, step}, {0, -step}} {
@@ -256,7 +258,7 @@ func (d *drawing) label(class, name string, x, y, radius float64) bool {
 		return false
 	}
 	dot, anchor := "", ""
-	if d.Format >= Format4 && dx < 0 && math.Abs(dy) < 6 { // a wider font then grows away from the circle
+	if d.Format >= Format4 && dx < 0 && math.Abs(dy) < 6 { // right-align, so that a wide font cannot cover the circle
 		dx, anchor = -radius-5, ` text-anchor="end"`
 	}
 	if radius == 0 {

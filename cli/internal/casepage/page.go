@@ -1,8 +1,8 @@
 // Package casepage renders the pages of an exported consultation.
 //
-// A folder verifies only with the exact page that its proofs yield, so the bytes of a released format never change.
-// The package therefore has its own template, styles, messages and rules for place names. It shares only geometry, the
-// built-in map data and package events with other pages, and its tests pin all three.
+// A verifier renders the page again from the folder's proofs and compares the bytes, so the output of a released format
+// must never change. The package therefore has its own template, styles, messages and rules for place names. It shares
+// only geometry, the built-in map data and package events with other pages, and its tests pin all three.
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
 // from format N on. A new language needs a new format too. Pin a format at its release, as TestFormat4 does.
@@ -26,7 +26,7 @@ import (
 // Format is a version of the page.
 type Format int
 
-// The formats.
+// The page formats, oldest first.
 const (
 	Format1 Format = iota + 1 // release 0.3
 	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
@@ -65,13 +65,14 @@ type Case struct {
 	Complete bool
 	// Period is nil if the folder has only the breaches that met a trigger.
 	Period *Period
-	// Grounds are those of the last trigger that was met, or nil. Other is nil if the folder has no such consultation.
+	// Grounds are those of the last trigger that was met, or nil. Other is the latest consultation about the other
+	// party, or nil.
 	Grounds *treaty.Grounds
 	Other   *OtherConsultation
 	Decided []Decided
 }
 
-// Breach is a breach behind a consultation.
+// Breach is a breach that met one of a consultation's triggers, with its current status.
 type Breach struct {
 	ID      treaty.Hash
 	Verdict *treaty.Verdict
@@ -88,8 +89,8 @@ type Answer struct {
 	Nation   treaty.Nation
 	Answer   treaty.Answer
 	Received treaty.Time // ledger time
-	Late     bool        // no round was open
-	// Current reports whether it is the government's latest answer, and no later round has asked again.
+	Late     bool        // received while no round was open
+	// Current reports whether this is the government's latest answer, and no new round has begun since.
 	Current bool
 }
 

@@ -58,8 +58,8 @@ func TestFormat1(t *testing.T) {
 	}
 }
 
-// Would catch a page that omits an answer, the count or the basis of a breach, or turns a government's text into
-// markup.
+// Would catch a page that omits an answer, the count of answers or a breach's basis, or does not escape a government's
+// text.
 func TestCurrentFormat(t *testing.T) {
 	t.Parallel()
 	c := sampleCase()

@@ -16,8 +16,8 @@ type Period struct {
 	Replies   []treaty.Reply
 }
 
-// periodEnd returns the end of the day on which the consultation ended, or the time of the checkpoint if that is
-// earlier. ended reports whether it is the former.
+// periodEnd returns the end of the period: the checkpoint's time or, if it is earlier, the end of the day on which the
+// consultation ended. ended is true in the second case.
 func (c *Case) periodEnd() (end treaty.Time, ended bool) {
 	signed := c.Last.LedgerTime
 	if t, err := time.Parse(time.RFC3339, c.Signed); err == nil {
@@ -31,8 +31,8 @@ func (c *Case) periodEnd() (end treaty.Time, ended bool) {
 	return signed, false
 }
 
-// Events returns the events with an act in the period as a format shows them, newest first. A breach that an inquiry
-// has found counts when it does for triggers. c.Period must not be nil.
+// Events returns the events that have an act in the period, newest first, joined as the given format joins them. A
+// breach found by an inquiry is dated as it is for triggers (Verdict.TriggerTime). c.Period must not be nil.
 func (c *Case) Events(format Format) []events.Event {
 	end, ended := c.periodEnd()
 	inPeriod := func(m events.Member) bool {

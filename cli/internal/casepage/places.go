@@ -12,7 +12,8 @@ import (
 // builtInTowns is nil, which selects the gazetteer's built-in list.
 var builtInTowns *gazetteer.List
 
-// localName chooses between a Latin and a Ukrainian name. It ignores any other name that the gazetteer has.
+// localName returns the Ukrainian name on Ukrainian and Russian pages, and the Latin name otherwise. It ignores the
+// gazetteer's other names.
 func (p *page) localName(latin string, local gazetteer.Names) string {
 	if p.Language == "uk" || p.Language == "ru" {
 		return cmp.Or(local["uk"], latin)
@@ -57,7 +58,7 @@ func (p *page) shortPlace(at treaty.Position) string {
 	return name
 }
 
-// place is like shortPlace, with the town's raion.
+// place is like shortPlace, but adds the town's raion (district).
 func (p *page) place(at treaty.Position) string {
 	name := p.shortPlace(at)
 	t, _, _ := nearestTown(at)

@@ -48,7 +48,8 @@ func (c *Case) countAnswers() consult.Counted {
 	return consult.Count(stances, c.Last.LedgerTime)
 }
 
-// progress states the count of the answers and the deadlines. leavingKey names the message for retracted affirmations.
+// progress returns the section with the counts of answers and the deadlines. leavingKey names the message for retracted
+// affirmations.
 func (p *page) progress(n consult.Counted, affirmed int, leavingKey string) section {
 	counts := []string{p.Text("consultation.needed", "a", affirmed, "needed", p.Net.ToAffirm())}
 	add := func(key string, n int) {
@@ -125,7 +126,7 @@ func (p *page) finding(v *treaty.Verdict) string {
 	return p.Text("outcome." + v.Outcome.String())
 }
 
-// likelihood truncates to tenths of a percent, as the signed summary does.
+// likelihood formats a verdict's likelihood, truncated to tenths of a percent as in the signed summary.
 func (p *page) likelihood(v *treaty.Verdict) string {
 	if v.Outcome == treaty.Inconclusive {
 		return ""

@@ -24,7 +24,7 @@ type Files struct {
 	CA string
 }
 
-// Server returns the configuration of a Listener.
+// Server loads the files, and returns a server configuration that reloads them when they change.
 func Server(f Files, log *slog.Logger) (*tls.Config, error) {
 	l, err := Load(f, log)
 	if err != nil {
@@ -33,7 +33,7 @@ func Server(f Files, log *slog.Logger) (*tls.Config, error) {
 	return l.Config(), nil
 }
 
-// version returns a value that changes with the content of the files.
+// version returns the hashes of the files, so that a Listener can detect a change.
 func (f Files) version() (sums [3][sha256.Size]byte) {
 	for i, name := range []string{f.Cert, f.Key, f.CA} {
 		b, _ := readPEM(name) // serverConfig reports the error

@@ -97,7 +97,8 @@ func TestClientCertificates(t *testing.T) {
 	}
 }
 
-// Would catch a renewal that needs a restart, or that breaks the listener between the two files.
+// Would catch a certificate renewal that needs a restart, or that breaks the listener while only one of the two files
+// is replaced.
 func TestRenewal(t *testing.T) {
 	t.Parallel()
 	files, renewed := issue(t, nil, x509.ExtKeyUsageAny, time.Hour), issue(t, nil, x509.ExtKeyUsageAny, time.Hour)
@@ -110,7 +111,8 @@ func TestRenewal(t *testing.T) {
 	}
 }
 
-// Would catch an alarm that outlasts a renewal, or that ends although the listener cannot use the new files.
+// Would catch an expiry alarm that continues after a renewal, or that ends although the listener cannot use the new
+// files.
 func TestCertificatesInUse(t *testing.T) {
 	authority := issue(t, nil, x509.ExtKeyUsageAny, 9*time.Hour)
 	files := issue(t, &authority, x509.ExtKeyUsageServerAuth, time.Hour)

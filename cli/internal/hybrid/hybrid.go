@@ -1,6 +1,7 @@
-// Package hybrid defines a government's key for confidential measures: an age identity of the hybrid kind (ML-KEM-768
-// with X25519), and the signed file with its public half. The accord cannot list that key, because released programs
-// refuse an accord with an unknown kind of key. A government key that the accord does list signs it instead.
+// Package hybrid defines a government's post-quantum key for confidential measures: a hybrid age identity (ML-KEM-768
+// with X25519), and the recipient file with its public key. The accord cannot list this key, because released programs
+// refuse an accord with an unknown kind of key. Instead, a government key that the accord does list signs the recipient
+// file.
 package hybrid
 
 import (
@@ -25,7 +26,7 @@ const MaxRecipient = 8 << 10
 // RecipientFileName returns the name of a government's recipient file.
 func RecipientFileName(nation treaty.Nation) string { return string(nation) + ".recipient" }
 
-// EncodeKey returns the file of a private key, which the age program reads too.
+// EncodeKey returns the content of a private key's file. The age program can read it too.
 func EncodeKey(nation treaty.Nation, key *age.HybridIdentity) []byte {
 	return fmt.Appendf(nil, "# Truceline private key. Secret: it opens confidential measures.\n# nation: %s\n%s\n",
 		nation, key)
@@ -46,7 +47,7 @@ func signedText(nation treaty.Nation, recipient string) []byte {
 	return fmt.Appendf(nil, "truceline/confidential-recipient/v1\n%s\n%s\n", nation, recipient)
 }
 
-// SignRecipient returns a government's recipient file, which the age program reads too.
+// SignRecipient returns a recipient file for r, signed with the government's key. The age program can read it too.
 func SignRecipient(government *treaty.KeyFile, r *age.HybridRecipient) []byte {
 	sig := ed25519.Sign(government.Private, signedText(government.Nation, r.String()))
 	return fmt.Appendf(nil, "# Truceline: a government's public key for confidential measures.\n"+

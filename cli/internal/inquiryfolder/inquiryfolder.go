@@ -4,7 +4,7 @@
 //	entries/N.cbor        entry N of the members' ledger
 //	entries/N.tlog-proof  its C2SP proof
 //	files/HASH-NAME       the exhibits' files; any may be absent
-//	summary.txt           the exporting node's account and arithmetic, which nobody signed
+//	summary.txt           the exporting node's description and calculations, unsigned
 //	checkpoint.post-quantum  ties the proofs' checkpoint to ML-DSA-44 cosignatures, if they exist
 package inquiryfolder
 
@@ -22,7 +22,7 @@ import (
 	"truceline/treaty"
 )
 
-// The names in a case folder.
+// Names of the files and subfolders in a case folder.
 const (
 	Founding    = "founding.cbor"
 	Entries     = "entries"
@@ -35,7 +35,8 @@ const (
 // maxNameRunes keeps a file name below 255 bytes.
 const maxNameRunes = 56
 
-// FileName returns a name for an exhibit's file that is safe on every system. Another nation chose the original.
+// FileName returns a name for an exhibit's file that is safe on every operating system. The original name is untrusted,
+// because another nation chose it.
 func FileName(x *treaty.InquiryExhibit) string {
 	name := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '.' || r == '-' {

@@ -85,10 +85,10 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	return r, r.checkFiles(dir)
 }
 
-// protect checks the folder's post-quantum proof, for the entries below the index end of each checkpoint.
+// protect checks that the folder's post-quantum proof covers the entries below index end under each of the checkpoints.
 func protect(dir string, net *treaty.Network, checkpoints []string, end uint64) (p *offline.Protection, err error) {
 	proof, err := offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
-	for _, checkpoint := range checkpoints { // an export has one
+	for _, checkpoint := range checkpoints { // an unmodified export has only one
 		if err == nil && (p == nil || p.Protected) {
 			p, err = offline.ProtectTree(net, []byte(checkpoint), end, proof)
 		}
@@ -105,7 +105,7 @@ func readEntries(dir string, policy []byte) (entries map[uint64][]byte, checkpoi
 	entries = map[uint64][]byte{}
 	for _, file := range list {
 		name, isEntry := strings.CutSuffix(file.Name(), EntrySuffix)
-		if !isEntry || strings.HasPrefix(name, ".") { // macOS adds such files on a memory stick
+		if !isEntry || strings.HasPrefix(name, ".") { // macOS adds hidden files on USB drives
 			continue
 		}
 		path := filepath.Join(dir, Entries, name)
@@ -124,7 +124,7 @@ func readEntries(dir string, policy []byte) (entries map[uint64][]byte, checkpoi
 	return entries, checkpoints, nil
 }
 
-// add takes the next entry in ledger order.
+// add parses an entry and adds it to r. Entries must be added in ledger order.
 func (r *Result) add(net *treaty.Network, entry []byte) error {
 	switch {
 	case treaty.IsInquiry(entry):

@@ -11,10 +11,10 @@ import (
 	"truceline/cli/term"
 )
 
-// codeBorder is the white border that a reader of QR codes needs, in modules.
+// codeBorder is the width of the white border (quiet zone) that a QR scanner needs, in modules.
 const codeBorder = 4
 
-// codeText draws a QR code with two rows of modules a line.
+// codeText draws a QR code in block characters, with two rows of modules per line of text.
 func codeText(d *term.Display, c *qr.Code) string {
 	var b strings.Builder
 	for y := -codeBorder; y < c.Size+codeBorder; y += 2 {

@@ -10,7 +10,8 @@ import (
 const commandsIntro = "# Commands\n\n`truceline COMMAND --help` explains each flag and gives an example, and " +
 	"`truceline man` prints all help as a manual page. Flags may precede or follow the arguments.\n\n"
 
-// commandsPage lists the single commands in one table, and then each group in its own.
+// commandsPage returns the page that lists the commands: one table of those without subcommands, and one for each
+// group.
 func commandsPage(app *ucli.App) string {
 	const header = "\n| command | purpose | flags |\n|---|---|---|\n"
 	var single, groups strings.Builder

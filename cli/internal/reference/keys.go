@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// scalars describes the values of each Go type that gets no table of its own.
+// scalars maps each Go type that has no table of its own to the description of its values.
 var scalars = map[string]string{
 	"string": "text", "bool": "`true`, `false`", "uint32": "number", "float64": "number",
 	"Duration": "duration", "Time": "time", "Level": "`DEBUG`, `INFO`, `WARN`, `ERROR`", "Node": "GeoJSON",
@@ -75,7 +75,7 @@ func keyTables(root, typeName string, packages ...string) (string, error) {
 	return w.out.String(), errors.Join(w.errs...)
 }
 
-// parse collects the structs of a package. Of two with the same name, the first counts.
+// parse collects the struct types of the package in dir. If two have the same name, it keeps the first.
 func (w *keyWriter) parse(dir string) error {
 	paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil {

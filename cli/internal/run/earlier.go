@@ -14,10 +14,10 @@ import (
 	"truceline/node/changeover"
 )
 
-// Earlier accords may be in a folder of their own. node.yaml names that folder under "before", and that folder's
-// node.yaml may name another.
+// A node's earlier accords may be in a separate folder, which node.yaml names under "before". That folder's node.yaml
+// may name another, and so on.
 
-// addEarlier puts the accords of all earlier folders in front of c.Accords. accords are those of f itself.
+// addEarlier prepends the accords of all earlier folders to c.Accords. accords are the accords of f itself.
 func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) error {
 	for dir := f.dir; accords[0].File.Before != ""; {
 		earlier := term.Beside(dir, accords[0].File.Before)
@@ -36,8 +36,8 @@ func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) er
 	return nil
 }
 
-// addFolder locks the folder dir, puts its accords in front of c.Accords and returns them. laterDir is the folder that
-// names dir, and later are its accords.
+// addFolder locks the folder dir, prepends its accords to c.Accords, and returns them. laterDir is the folder whose
+// node.yaml names dir, and later holds laterDir's accords.
 func (f *folder) addFolder(
 	c *changeover.Contents, dir, laterDir string, later []nodedir.Accord,
 ) ([]nodedir.Accord, error) {

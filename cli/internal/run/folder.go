@@ -20,7 +20,7 @@ type folder struct {
 	dir       string
 	adversary Adversary
 	log       *slog.Logger
-	joined    string // nodedir.Joined at the last Load
+	joined    string // the result of nodedir.Joined at the last Load
 	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
@@ -64,7 +64,8 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	return c, nil
 }
 
-// openAccess opens the officers and the audit log, and takes over those of the predecessor's folder, if there is one.
+// openAccess opens the list of officers and the audit log. If before names the predecessor's folder, it merges in those
+// of that folder.
 func (f *folder) openAccess(before string) (err error) {
 	if f.access == nil {
 		f.access, err = node.OpenAccess(f.dir)
@@ -124,13 +125,13 @@ type accordPart struct {
 	watchdog   *watchdog
 	access     *node.Access
 	processLog *slog.Logger
-	log        *slog.Logger // names the accord
+	log        *slog.Logger // processLog with the accord as an attribute
 	keysAt     func() string
 	// lastOfEarlier is true for the last accord of an earlier folder: once it has ended, that folder is obsolete.
 	lastOfEarlier bool
 }
 
-// newPart returns an accord of this folder, or of an earlier one.
+// newPart returns the changeover.Part for accord a, which is stored in folder: f's own or an earlier one.
 func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
@@ -140,7 +141,7 @@ func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	}
 }
 
-// describe returns the accord as package changeover sees it.
+// describe returns p as a changeover.Accord.
 func (p *accordPart) describe() changeover.Accord {
 	link, err := nodedir.HandoverLink(&p.Accord)
 	if err != nil {
@@ -152,7 +153,7 @@ func (p *accordPart) describe() changeover.Accord {
 func (p *accordPart) dataDir() string { return term.Beside(p.folder, p.File.Data) }
 
 func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
-	// The first accord of a folder has no part until it becomes a standby.
+	// The first accord in a folder gets its subfolder only when it becomes a standby.
 	if err := os.MkdirAll(nodedir.PartDir(p.folder, p.Net.Digest), 0o700); err != nil {
 		return cfg, nil, err
 	}

@@ -55,8 +55,8 @@ func nodeHealth(c *ucli.Context) error {
 
 var errHung = errors.New("the node is hung")
 
-// checkHeartbeat returns the time of the last heartbeat, or errHung. After an old heartbeat it waits for the next one,
-// because the clock may have jumped or the machine been suspended.
+// checkHeartbeat returns the time of the last heartbeat, or errHung. If the last heartbeat is old, it first waits for
+// another, because the clock may have jumped or the machine may have been suspended.
 func checkHeartbeat(ctx context.Context, file string) (time.Time, error) {
 	for waited := time.Duration(0); ; waited += time.Second {
 		info, err := os.Stat(file)
@@ -76,8 +76,8 @@ func checkHeartbeat(ctx context.Context, file string) (time.Time, error) {
 	}
 }
 
-// abort sends SIGABRT to a node. The process must run this program, or a Truceline program in the same folder:
-// outside the node's container the same number names an unrelated process.
+// abort sends SIGABRT to process pid, but only if it runs this program or a Truceline program in the same folder. If
+// the node runs in a container, its PID may belong to an unrelated process outside.
 func abort(pid int) error {
 	target, errTarget := os.Stat(fmt.Sprintf("/proc/%d/exe", pid))
 	self, errSelf := os.Executable()

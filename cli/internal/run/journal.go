@@ -26,7 +26,7 @@ func withPriorities(w io.Writer) io.Writer {
 	return journalWriter{w}
 }
 
-// journalWriter takes one line of slog in each Write.
+// journalWriter prefixes each slog line with its syslog priority. Each Write must hold exactly one line.
 type journalWriter struct{ io.Writer }
 
 var (

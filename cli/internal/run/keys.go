@@ -20,7 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// loadKeys returns the keys that a node runs with. It runs without its ML-DSA-44 key too: finality does not need it.
+// loadKeys loads a node's keys and checks them against the accord. A missing ML-DSA-44 key gives only a warning,
+// because finality does not need it.
 func loadKeys(place string, net *treaty.Network, nation treaty.Nation, log *slog.Logger) (node.Keys, error) {
 	listed := keys.Listed(net.Accord, nation)
 	k, err := keys.LoadListed(place, nation, listed, keyagent.ForNode)
@@ -60,8 +61,9 @@ func CheckKeys(net *treaty.Network, nation treaty.Nation, keys node.Keys) error 
 	return errors.Join(errs...)
 }
 
-// keysLeft returns a function that finds the keys of an ended accord, so that the operator can destroy them. It returns
-// their folder, or "" if the folder now holds other keys or none. An agent is never asked, as it may prompt a person.
+// keysLeft returns a function that locates the keys of an ended accord, so that the operator can destroy them. That
+// function returns their folder, or "" if the folder now holds other keys or none. It never queries a key agent, which
+// might prompt a person.
 func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() string {
 	belongToAccord := sync.OnceValue(func() bool {
 		k, err := keys.Load(place, nation)
@@ -80,7 +82,8 @@ func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() st
 // KeyFiles are the files of a node's three Ed25519 keys.
 var KeyFiles = []string{"treaty.key", "cosign.key", "node.key"}
 
-// KeysPresent returns a function that reports whether a folder has a node's key files. An agent is never asked.
+// KeysPresent returns a function that reports whether the folder place holds a node's key files. For a key agent it
+// reports true without querying the agent.
 func KeysPresent(place string) func() bool {
 	return func() bool {
 		return strings.HasPrefix(place, keyagent.Prefix) || !slices.ContainsFunc(KeyFiles, func(name string) bool {

@@ -25,7 +25,8 @@ import (
 	"truceline/treaty"
 )
 
-// An Adversary returns the hostile behaviour that node.yaml's setting adversary names, or refuses that setting.
+// An Adversary returns the hostile behaviour selected by the "adversary" setting in node.yaml, or an error if the
+// program does not support that setting.
 type Adversary func(f *nodefile.File, dir string, net *treaty.Network, keys node.Keys) (node.Tamper, error)
 
 // Command returns the command that runs a node.

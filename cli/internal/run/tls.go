@@ -47,7 +47,7 @@ func certificatesOf(setting string, l *httptls.Listener) (all []node.Certificate
 	}
 	chain, authorities := l.Certificates()
 	for i, c := range chain {
-		add("cert", c, i == 0) // clients may have another path than the one through an expired intermediate
+		add("cert", c, i == 0) // only the leaf is vital: clients may bypass an expired intermediate
 	}
 	for _, c := range authorities {
 		outlasts := func(other *x509.Certificate) bool { return other.NotAfter.After(c.NotAfter) }

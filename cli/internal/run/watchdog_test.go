@@ -31,7 +31,7 @@ func TestWatchdog(t *testing.T) {
 				t.Errorf("%s: got %v, want %v", state, err, want)
 			}
 		}
-		expect("the clock has jumped", 0, nil) // the file has the real time
+		expect("the clock has jumped", 0, nil) // the file's time is real, the test's is fake
 		expect("opening", 2*hungAfter, nil)
 		var checks atomic.Uint64
 		w.watch(func() uint64 { return checks.Add(1) })

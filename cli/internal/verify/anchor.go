@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// splitAnchor finds an anchor proof among files: in a packed verdict, or in a file of its own, which is taken out.
+// splitAnchor finds an anchor proof in the files at paths, either inside a packed verdict or as a separate file. It
+// returns the paths without the separate file.
 func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err error) {
 	for _, path := range paths {
 		b, err := term.ReadFile(path, maxProofFile)
@@ -29,8 +30,8 @@ func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err
 	return rest, anchor, nil
 }
 
-// verifyAnchored checks a verdict by its anchor, if the trusted accord is later than the verdict's. done is false if it
-// is not: the verdict's own proof applies then.
+// verifyAnchored verifies a verdict from an earlier accord than the trusted one, using its anchor proof. If the trusted
+// accord is not later than the verdict's, done is false, and the caller must use the verdict's own proof.
 func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files [][]byte) (done bool, err error) {
 	var trusted *treaty.Network
 	for i, b := range files {
@@ -60,7 +61,8 @@ func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files 
 	return true, nil
 }
 
-// followAnchor follows links from the trusted accord to that of the anchor, and checks the verdict there.
+// followAnchor follows links from the trusted accord to the accord that made the anchor, and verifies the verdict under
+// that accord.
 func followAnchor(
 	entry []byte, anchor *treaty.AnchorProof, trusted *treaty.Network, links []*treaty.Link,
 ) (v *offline.Verified, history *offline.History, err error) {

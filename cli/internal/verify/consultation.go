@@ -94,7 +94,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	}
 	if v.Before != nil {
 		if v.Triggers == 0 && v.NotRecounted == "" {
-			rows = nil // its breaches are all the predecessor's
+			rows = nil // all its breaches belong to the consultation that it continues
 		}
 		rows = append(rows, []string{"continues", fmt.Sprintf("consultation %s under accord %s", v.Before.ID.Short(),
 			v.Before.Accord.Short())})

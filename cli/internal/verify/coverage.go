@@ -112,7 +112,7 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		"The absence of a verdict does not prove that nobody fired.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
-// runs describes each run of pieces of the line that have the same number of hours, unless it is 0.
+// runs formats each run of consecutive pieces of the line that have the same, nonzero number of hours.
 func runs(hours []int) (out []string) {
 	km := int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for i := 0; i < len(hours); {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Would catch pieces that are told at the wrong kilometre, and a hole that passes for a claim.
+// Would catch coverage that is reported at the wrong kilometres, and an uncovered piece that is shown as covered.
 func TestPieces(t *testing.T) {
 	for want, hours := range map[string][]int{
 		"no claim": {0, 0, 0},

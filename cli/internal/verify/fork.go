@@ -125,7 +125,7 @@ func showFork(c *ucli.Context, f *treaty.Fork) error {
 		return term.PrintJSON(c, map[string]any{
 			"proven": f.Conflict, "consistent": f.Consistent, "reason": reason, "origin": f.Origin, "sizes": f.Sizes,
 			"roots": f.Roots, "signed_both": both, "at_least": f.Least,
-			"founded": c.String("accord") != "", // the keys are those of the accord, and not what a policy says
+			"founded": c.String("accord") != "", // true if the keys come from the accord, not from a policy
 		})
 	}
 	colour := term.Good

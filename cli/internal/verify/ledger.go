@@ -144,8 +144,8 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 	return nil
 }
 
-// TrustedAccord returns the network that --policy or --fingerprint names, and its founding document. If the reader gave
-// no founding document, the one that founding returns is used, provided that it is of the same accord.
+// TrustedAccord returns the network that --policy or --fingerprint identifies, and its founding document. Unless
+// --policy is itself a founding document, it calls founding to obtain one, and checks that it is of that accord.
 func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, []byte, error) {
 	file, typed := c.String("policy"), document.OnlyLetters(c.String("fingerprint"))
 	if (file == "") == (typed == "") {

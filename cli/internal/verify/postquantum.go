@@ -22,7 +22,7 @@ func PostQuantumFlag() ucli.Flag {
 	return &ucli.BoolFlag{Name: postQuantum, Usage: "fail if anything in the result rests on Ed25519 alone"}
 }
 
-// Demand returns an error if --post-quantum is set and a result is not protected.
+// Demand returns an error if --post-quantum is set and p reports that the result lacks a post-quantum proof.
 func Demand(c *ucli.Context, p *offline.Protection) error {
 	if c.Bool(postQuantum) {
 		return p.Err()
@@ -30,12 +30,12 @@ func Demand(c *ucli.Context, p *offline.Protection) error {
 	return nil
 }
 
-// ProtectionRow returns the labelled line on a result's protection.
+// ProtectionRow returns the table row that describes a result's post-quantum protection.
 func ProtectionRow(p *offline.Protection) []string {
 	return []string{postQuantum, term.Printable(p.String())}
 }
 
-// NoteProtection tells the user of an export whether it has its post-quantum proof.
+// NoteProtection prints whether an export has its post-quantum proof.
 func NoteProtection(c *ucli.Context, p *offline.Protection) {
 	term.Note(c, "%s\n", strings.Join(term.Folded("Post-quantum proof: "+term.Printable(p.String())+".", 78), "\n  "))
 }
@@ -46,15 +46,15 @@ type Proofs struct {
 	files [][]byte
 }
 
-// Add adds a proof from a source with a name, unless it is nil.
+// Add adds a proof, unless it is nil or a duplicate. name identifies its source in error messages.
 func (p *Proofs) Add(name string, proof []byte) {
 	if proof != nil && !slices.ContainsFunc(p.files, func(b []byte) bool { return bytes.Equal(b, proof) }) {
 		p.names, p.files = append(p.names, name), append(p.files, proof)
 	}
 }
 
-// SplitProofs returns the post-quantum proofs that are among the files, inside them or beside them, and the names of
-// the other files.
+// SplitProofs collects the post-quantum proofs that are among the files at paths, packed inside them, or stored beside
+// them. It also returns the paths that are not themselves such proofs.
 func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 	proofs = new(Proofs)
 	for _, path := range paths {
@@ -80,7 +80,7 @@ func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 	return rest, proofs, nil
 }
 
-// checkAbout returns an error for a proof that is about none of the entries and links: one of the files is forged or
+// checkAbout returns an error if a proof matches none of the entries and links, which means that a file is forged or
 // damaged.
 func (p *Proofs) checkAbout(links []*treaty.Link, entries ...[]byte) error {
 	for _, l := range links {
@@ -101,15 +101,16 @@ func (p *Proofs) ProtectHistory(c *ucli.Context, h *offline.History, links []*tr
 	return cmp.Or(err, p.checkAbout(links), Demand(c, cmp.Or(gap, &offline.Protection{Protected: true})))
 }
 
-// verdictFiles are the parts of a verdict's export that post-quantum proofs can be about.
+// verdictFiles holds the parts of an exported verdict, and their post-quantum proofs.
 type verdictFiles struct {
 	entry  []byte
-	anchor *treaty.AnchorProof // or nil
+	anchor *treaty.AnchorProof // nil if the export has none
 	links  []*treaty.Link
 	proofs *Proofs
 }
 
-// protect sets v.PostQuantum. trusted is nil without a founding document, and history without links.
+// protect verifies the post-quantum proofs and sets v.PostQuantum. trusted is nil if no founding document was given,
+// and history is nil if no links were.
 func (f verdictFiles) protect(
 	c *ucli.Context, v *offline.Verified, trusted *treaty.Network, history *offline.History,
 ) (err error) {

@@ -12,11 +12,11 @@ import (
 	"truceline/treaty"
 )
 
-// maxGenerations bounds how far back a node's accords are followed.
+// maxGenerations limits how many predecessors of a node's accord IfSuperseded examines.
 const maxGenerations = 256
 
-// IfSuperseded returns an error that says what to do if a node's accord descends from the one that --policy or
-// --fingerprint names, and nil otherwise. Nothing verifies then, although nobody has lied. address is the node's.
+// IfSuperseded returns an error with advice if the accord of the node at address descends from the one that --policy or
+// --fingerprint names. Verification would then fail even though the node is honest. In all other cases it returns nil.
 func IfSuperseded(c *ucli.Context, from archive.Source, address string) error {
 	policy, typed := []byte(nil), document.OnlyLetters(c.String("fingerprint"))
 	if file := c.String("policy"); file != "" {

@@ -30,7 +30,8 @@ func checkFingerprint(c *ucli.Context, policy []byte) error {
 		"Its fingerprint is\n%s", digest.Fingerprint())
 }
 
-// noteUntrusted warns if the result rests only on the folder's own policy.
+// noteUntrusted warns if the user gave neither --fingerprint nor --policy, so that the result depends on the folder's
+// own, untrusted policy.
 func noteUntrusted(c *ucli.Context) {
 	if document.OnlyLetters(c.String("fingerprint")) == "" && c.String("policy") == "" {
 		term.Note(c, "This result is valid only if the policy is the network's: anybody can write one. "+

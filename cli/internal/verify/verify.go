@@ -14,7 +14,7 @@ import (
 	"truceline/internal/licences"
 )
 
-// Connect returns the files that the node or web server at an address serves.
+// A Connect returns a source of the files that the node or web server at address serves.
 type Connect func(address string) (archive.Source, error)
 
 // App returns the program truceline-verify.

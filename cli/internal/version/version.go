@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Command returns the command version.
+// Command returns the command `truceline version`.
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "version", Usage: "print the program's version", Flags: []ucli.Flag{term.JSONFlag()},
@@ -32,9 +32,9 @@ func Command() *ucli.Command {
 type build struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision"`
-	Modified bool   `json:"modified,omitempty"` // built from a tree with changes
+	Modified bool   `json:"modified,omitempty"` // built from a tree with uncommitted changes
 	Go       string `json:"go"`
-	// Page is the SHA-256 of the observers' page as one file.
+	// Page is the SHA-256 of the single-file observers' page.
 	Page treaty.Hash `json:"observer_page"`
 }
 

@@ -1,5 +1,5 @@
-// Package edge makes a contact line of a map of held land. Such maps are polygons, whose edge is partly the front and
-// partly a state border or a coast.
+// Package edge derives a contact line from a map of the land that one party holds. Such a map consists of polygons,
+// whose boundary (the edge) is partly the front and partly a state border or a coast.
 package edge
 
 import (
@@ -12,13 +12,13 @@ import (
 // Point is a longitude and a latitude, in degrees.
 type Point [2]float64
 
-// Ring is the outer edge of a polygon, or of a hole in one. Its last point is not its first.
+// Ring is the outer edge of a polygon, or of a hole in one. The first point is not repeated at the end.
 type Ring struct {
 	Points []Point
 	Hole   bool
 }
 
-// Area is a part of the map that a line cannot express.
+// Area is a part of the map that a single contact line cannot represent, such as an enclave.
 type Area struct {
 	Kind   string  `json:"kind"` // held land, hole, or loop of the edge
 	Middle Point   `json:"lon_lat"`
@@ -27,11 +27,11 @@ type Area struct {
 	LineKm float64 `json:"km_from_line"`
 }
 
-// Line is a part of an edge.
+// Line is a contact line: the part of the held land's edge between two points.
 type Line struct {
 	Points []Point `json:"-"`
 	Km     float64 `json:"km"`
-	// OffKm is the distance of each end from the point that was asked for.
+	// OffKm is the distance of each end of the line from the requested end point.
 	OffKm [2]float64 `json:"ends_off_km"`
 	// RestKm is the length of the rest of the edge.
 	RestKm float64 `json:"rest_of_edge_km"`
@@ -40,14 +40,15 @@ type Line struct {
 	LeftOut  []Area `json:"left_out"` // the nearest first
 }
 
-// An end may be maxOffKm from the point that was asked for. Beyond NearKm it deserves a warning.
+// NearKm is the distance from a requested end point beyond which the end of a line deserves a warning. Beyond maxOffKm
+// it is an error.
 const NearKm, maxOffKm = 5, 50
 
 // ringWithEnds returns the index of the outer ring that is nearest to both ends.
 func ringWithEnds(rings []Ring, from, to Point) (int, error) {
 	const islandKm2 = 100
 	best, bestKm := -1, [2]float64{math.Inf(1), math.Inf(1)}
-	anyKm := bestKm // from each end to any ring that is no island
+	anyKm := bestKm // distance from each end to the nearest ring larger than an island
 	for i, r := range rings {
 		if r.Hole {
 			continue
@@ -71,8 +72,8 @@ func ringWithEnds(rings []Ring, from, to Point) (int, error) {
 	return best, nil
 }
 
-// Between returns the edge of held land from its vertex nearest to from, to the one nearest to to. Of the two ways
-// round it takes the one nearer to via, or the shorter if via is nil.
+// Between returns the part of the held land's edge between the vertices nearest to from and to. Of the two paths around
+// the ring it takes the one that passes nearer to via, or the shorter if via is nil.
 func Between(rings []Ring, from, to Point, via *Point) (*Line, error) {
 	best, err := ringWithEnds(rings, from, to)
 	if err != nil {
@@ -125,7 +126,8 @@ func (l *Line) leaveOut(kind string, ring []Point) {
 	l.LeftOut = append(l.LeftOut, a)
 }
 
-// withoutLoops cuts out the parts of a line between two legs that cross or touch: the sides are undefined there.
+// withoutLoops removes the loops that form where two segments of a line cross or touch, because left and right are
+// undefined there.
 func withoutLoops(ps []Point) (line []Point, loops [][]Point) {
 	for _, p := range ps {
 		if i := slices.Index(line, p); i >= 0 && i+1 < len(line) {

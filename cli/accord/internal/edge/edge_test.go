@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// Would catch a line that goes the wrong way round, gives the land to the wrong side, or hides a pocket.
+// Would catch a line that follows the wrong path around the polygon, gives the land to the wrong side, or hides an
+// enclave.
 func TestBetween(t *testing.T) {
 	for _, file := range []string{
 		`{"type":"Feature","geometry":{"type":"MultiPolygon","coordinates":[
@@ -129,7 +130,7 @@ func TestMergeKeepsTheLand(t *testing.T) {
 				wrong++
 			}
 		}
-		if err != nil || wrong > 1 { // a point may lie in a closed gap
+		if err != nil || wrong > 1 { // one test point may fall in a gap that Merge has closed
 			t.Errorf("seed %d: %d points differ, %v", seed, wrong, err)
 		}
 	}
@@ -151,7 +152,7 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// Would catch a missing coordinate that is read as 0, and a wrapped map that seems to be empty.
+// Would catch a missing coordinate that is read as 0, and a map inside a JSON wrapper that is read as empty.
 func TestReadGeoJSON(t *testing.T) {
 	polygon := func(corner string) string {
 		return `{"type":"Polygon","coordinates":[[[10,50],` + corner + `,[11,49],[10,50]]]}`

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Kind is the polygons of a map that have the same name, style and other properties.
+// Kind is a group of polygons that have the same name, style and other properties.
 type Kind struct {
 	Name     string  `json:"name"`
 	Polygons int     `json:"polygons"`
@@ -20,18 +20,19 @@ type Kind struct {
 }
 
 var (
-	// bookkeeping matches the properties that differ between polygons of one kind.
+	// bookkeeping matches the properties, such as IDs and areas, that differ even between polygons of one kind.
 	bookkeeping = regexp.MustCompile(`(?i)^(?:(?:f|g|object|global|osm_|ogc_f)?id|shape_.*|area.*|perimeter|` +
 		`style(?:map)?hash|.*-opacity|stroke-width|(?:creation|edit)date)$`)
-	// DeepState's names are "UKRAINIAN /// ENGLISH /// geoJSON.KEY".
+	// deepStateKey extracts KEY from a name in the DeepState war map: "UKRAINIAN /// ENGLISH /// geoJSON.KEY".
 	deepStateKey = regexp.MustCompile(`/// ?geoJSON\.([\w.-]+)`)
-	// deepStateOccupied are its keys for occupied land in Ukraine. It also shows territories elsewhere in their colour.
+	// deepStateOccupied lists DeepState's keys for occupied land in Ukraine. Colour is not enough, because that map
+	// draws territories in other countries in the same colour.
 	deepStateOccupied = []string{"status.occupied", "territories.ordlo", "territories.crimea", "territories.tuzla"}
 )
 
-// Select returns the polygons of held land, and all kinds in the map, the largest first. A pattern is a
-// property's value or KEY=VALUE, and * stands for any text. Without patterns the map must be DeepState's, or have one
-// kind only. The kinds are valid with an error too.
+// Select returns the polygons that match the patterns (the held land), and all kinds in the map, the largest first. A
+// pattern is a property's value or KEY=VALUE, and * matches any text. Without patterns the map must be DeepState's, or
+// have only one kind. kinds is valid even if err is not nil.
 func (m *Map) Select(patterns []string) (held []Polygon, kinds []Kind, err error) {
 	names := m.kindNames()
 	uniform := len(slices.Compact(slices.Clone(names))) == 1

@@ -23,7 +23,7 @@ func snap(p Point) Point { return Point{math.Round(p[0]*1e7) / 1e7, math.Round(p
 
 func comparePoints(a, b Point) int { return slices.Compare(a[:], b[:]) }
 
-// segment runs from west to east.
+// segment is a straight piece of a polygon's edge, with a as its western end.
 type segment struct {
 	a, b    Point
 	polygon int
@@ -82,7 +82,8 @@ func meanWidthM(cycle []Point) float64 {
 	return 1000 * twiceArea * kmPerDegree * kmPerDegree * math.Cos(cycle[0][1]*math.Pi/180) / perimeterKm
 }
 
-// eachNearPair sorts the segments, and visits both orders of each pair whose boxes are at most margin degrees apart.
+// eachNearPair sorts the segments, and calls visit(s, t) and visit(t, s) for each pair whose bounding boxes are at most
+// margin degrees apart.
 func eachNearPair(segments []segment, margin float64, visit func(s, t segment)) {
 	slices.SortFunc(segments, func(s, t segment) int { return comparePoints(s.a, t.a) })
 	for i, s := range segments {
@@ -99,7 +100,8 @@ func eachNearPair(segments []segment, margin float64, visit func(s, t segment)) 
 	}
 }
 
-// bridges returns a segment from each vertex across a gap to each other polygon. They turn the gaps into holes.
+// bridges returns a segment from each vertex to each other polygon within GapM. These segments close the gaps between
+// polygons, which become thin holes.
 func bridges(segments []segment) (out []segment) {
 	type key struct {
 		vertex  Point
@@ -123,7 +125,8 @@ func bridges(segments []segment) (out []segment) {
 	return out
 }
 
-// splitAtCrossings splits segments until they meet only at their ends. Rounding a crossing can cause another.
+// splitAtCrossings splits segments until they meet only at their ends. It iterates, because rounding a crossing to the
+// grid can create a new crossing.
 func splitAtCrossings(segments []segment) ([]segment, error) {
 	for range 50 {
 		cuts, count := map[segment][]Point{}, 0
@@ -168,7 +171,8 @@ func endsOn(s, t segment) (ends []Point) {
 	return ends
 }
 
-// cutsBy returns the ends of t on s, or else their crossing. Where an end bends either one, the crossing may vanish.
+// cutsBy returns the points at which t cuts s: the ends of t that lie on s, or else their crossing. If an end of either
+// lies on the other, it omits the crossing, which may vanish after that cut.
 func cutsBy(s, t segment) []Point {
 	if ends := endsOn(s, t); ends != nil || endsOn(t, s) != nil {
 		return ends
@@ -182,7 +186,7 @@ func cutsBy(s, t segment) []Point {
 
 // faces returns the cycles of a planar graph, each with its face on the left.
 func faces(segments []segment) (cycles [][]Point) {
-	neighbours := map[Point][]Point{} // anticlockwise
+	neighbours := map[Point][]Point{} // sorted anticlockwise around each vertex
 	for _, s := range segments {
 		if !slices.Contains(neighbours[s.a], s.b) {
 			neighbours[s.a], neighbours[s.b] = append(neighbours[s.a], s.b), append(neighbours[s.b], s.a)
@@ -210,14 +214,15 @@ func faces(segments []segment) (cycles [][]Point) {
 	return cycles
 }
 
-// pointInFace returns a point just left of a cycle's longest segment that does not border a hairline.
+// pointInFace returns a point in the face to the left of cycle. It lies beside the longest segment at which the face is
+// wider than a hairline.
 func pointInFace(cycle []Point, anticlockwise bool) (point Point) {
 	outline, longest := []Polygon{{Rings: [][]Point{cycle}}}, 0.0
 	for i, a := range cycle {
 		b := cycle[(i+1)%len(cycle)]
 		dx, dy := b[0]-a[0], b[1]-a[1]
 		size := math.Hypot(dx, dy)
-		const along, aside = 0.382, 20 * grid // other edges of a regular shape meet at the middle
+		const along, aside = 0.382, 20 * grid // off-centre, where a regular shape is unlikely to have a vertex
 		p := Point{a[0] + dx*along - dy/size*aside, a[1] + dy*along + dx/size*aside}
 		if size > longest && Contains(outline, p) == anticlockwise {
 			point, longest = p, size

@@ -19,10 +19,10 @@ import (
 	"truceline/internal/geojson"
 )
 
-// MaxFile bounds a map, and maxPoints the points of its polygons, which are compared with each other.
+// MaxFile is the maximum size of a map in bytes. maxPoints limits its points, because they are compared pairwise.
 const MaxFile, maxPoints = 32 << 20, 100_000
 
-// Map is the content of a file.
+// Map holds the polygons of a GeoJSON or KML file.
 type Map struct {
 	Polygons []Polygon
 	Others   int // points, lines and links, which are not used
@@ -30,7 +30,7 @@ type Map struct {
 	points int
 }
 
-// Polygon is an outer ring and its holes. A ring's last point is not its first.
+// Polygon is an outer ring and its holes. A ring's first point is not repeated at its end.
 type Polygon struct {
 	Rings      [][]Point
 	Properties properties
@@ -60,7 +60,7 @@ func Read(b []byte) (m *Map, err error) {
 	return m, err
 }
 
-// add keeps a polygon, with its points rounded as in an accord.
+// add stores a polygon, with its points rounded to the precision of an accord.
 func (m *Map) add(rings [][]Point, props properties) error {
 	polygon := Polygon{Properties: props}
 	for _, ring := range rings {

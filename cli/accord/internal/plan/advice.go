@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	// pieceKm is about how long a piece of the line is that gets more microphones.
+	// pieceKm is the approximate length of a piece: the part of the line in which more microphones are tried.
 	pieceKm = 10
-	// weakPieces is how many pieces are replayed.
+	// weakPieces is the number of weakest pieces that are simulated again with more microphones.
 	weakPieces = 8
-	// leastNations is how many nations a finding needs where the accord names no watchers: 2e+2 for e = 1.
-	leastNations = 4
+	// minNations is the number of nations that a finding needs where the accord names no watchers: 2e+2 for e = 1.
+	minNations = 4
 )
 
 // Advice holds the measured effect of added microphones in one piece of the line.
@@ -32,14 +32,14 @@ type Advice struct {
 	After  trial.Count `json:"after"`
 }
 
-// Site is where a nation would put a sensor, in degrees.
+// Site is a proposed position for a nation's sensor, in degrees.
 type Site struct {
 	Nation treaty.Nation `json:"nation"`
 	Lat    float64       `json:"lat"`
 	Lon    float64       `json:"lon"`
 }
 
-// gain is how much the share of right verdicts grows.
+// gain returns the increase in the share of correct verdicts that the added microphones give.
 func (a *Advice) gain() float64 { return rightShare(a.After) - rightShare(a.Before) }
 
 func rightShare(c trial.Count) float64 { return float64(c.Right) / float64(max(1, c.Shots)) }
@@ -72,8 +72,8 @@ func (r *Report) pieces() (all []piece) {
 	return all
 }
 
-// advise tries more microphones in the weakest pieces, and returns those where they help, the best first. The replay
-// uses new shots, because the first ones of a piece that looks weak were also unlucky.
+// advise tries more microphones in the weakest pieces, and returns the pieces that improve, by descending gain. It
+// draws new shots to avoid selection bias: a piece may have looked weak only because its first shots were unlucky.
 func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 	f := r.field
 	weak := slices.DeleteFunc(r.pieces(), func(p piece) bool { return p.all.Right == p.all.Shots })
@@ -88,7 +88,7 @@ func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 			lat, lon := m.At.Degrees()
 			advice[i].Add = append(advice[i].Add, Site{m.Nation, lat, lon})
 		}
-		for _, before := range f.drawShots(i, p.fromKm, p.toKm, (cmp.Or(f.Shots, leastShots)+1)/2) {
+		for _, before := range f.drawShots(i, p.fromKm, p.toKm, (cmp.Or(f.Shots, minShots)+1)/2) {
 			after := before
 			after.added = added
 			shots = append(shots, before, after)
@@ -110,7 +110,7 @@ func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 }
 
 // moreMicrophones spreads Config.Add microphones over both sides of a piece. Each goes to the nation that has the
-// fewest there, because a finding must stand without the nations that have the most.
+// fewest there, because a finding must hold even without the nations that have the most.
 func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
 	f := r.field
 	have := map[treaty.Nation]int{}
@@ -121,12 +121,12 @@ func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
 	if len(owners) == 0 {
 		owners = slices.Clone(f.net.Nations())
 		slices.SortStableFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[b], have[a]) })
-		owners = owners[:max(leastNations, len(have))]
+		owners = owners[:max(minNations, len(have))]
 	}
 	for i := range f.Add {
 		owner := slices.MinFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[a], have[b]) })
 		have[owner]++
-		// Multiples of irrational numbers spread any run of consecutive microphones evenly, and so each owner's.
+		// A low-discrepancy sequence: any run of consecutive microphones is spread evenly, and so are each owner's.
 		_, along := math.Modf(0.5 + float64(i)*math.Phi)
 		_, across := math.Modf(0.25 + float64(i)*math.Sqrt2)
 		leftM := math.Copysign(600+math.Abs(across-0.5)*2*1900, across-0.5)

@@ -19,13 +19,14 @@ import (
 	"truceline/treaty"
 )
 
-// earshotM is how far from a shot microphones take part in judging it. The judge itself asks those within 15 km.
+// earshotM is the radius around a shot within which microphones are simulated. The judge uses those within 15 km.
 const earshotM = 18_000
 
-// recorderFalsePerHour is how many false picks a microphone without a classifier makes, as in the reference night.
+// recorderFalsePerHour is the false-alarm rate of a microphone without a classifier, as in the reference night
+// (docs/public/accuracy.md).
 const recorderFalsePerHour = 100
 
-// field is an accord's line with the microphones on it and its judge.
+// field is the simulated deployment: an accord's contact line, the sensors along it, and a judge.
 type field struct {
 	Config
 	net         *treaty.Network
@@ -71,7 +72,8 @@ func newField(c Config) (*field, error) {
 	return f, nil
 }
 
-// standIns returns members for a template: all nations that it or the list names. Nothing is signed with their keys.
+// standIns returns placeholder members for a template: every nation that the template or the sensor list names. Nothing
+// is signed with their keys.
 func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	var nations []treaty.Nation
 	for _, m := range sensors.Microphones {
@@ -99,18 +101,18 @@ func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	return members
 }
 
-// shot is one round and, once it is played, its result.
+// shot is one simulated round. Its count is filled in by playOne.
 type shot struct {
 	feed.Shot
 	stretch, weapon int // indices in Report.Stretches and trial.Weapons
 	km              float64
 	seed            uint64
-	added           []feed.Microphone // listen to this shot besides the field's
+	added           []feed.Microphone // extra microphones for this shot only
 	addedRadars     []feed.Radar
 	count           trial.Count
 }
 
-// beside returns the place so far along the line and so many metres to its left.
+// beside returns the position km along the line and leftM metres to its left.
 func (f *field) beside(km, leftM float64) treaty.Position {
 	i := min(int(km), len(f.stops)-1)
 	stop, aheadKm := f.stops[i], km-float64(i)-0.5
@@ -134,9 +136,10 @@ func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots [
 	return shots
 }
 
-// drawShot draws a shot within some kilometres of the line. One that the accord allows, such as one in an exercise zone,
-// is drawn again a few times and then left out. Where air defence is excepted, so is a rifle's, since no sensors can
-// attribute it. There, and where nobody may hear the weapon itself, its round lands beyond the line.
+// drawShot draws a random shot in the lengthKm of the line that begin at fromKm. If the accord allows the shot, as in
+// an exercise zone, it draws again, and gives up after a few tries. Where the accord excepts air defence, it also
+// rejects rifle shots, which no sensor can attribute. The round lands beyond the line if air defence is excepted, if
+// there are radars, or if the weapon may be out of earshot.
 func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok bool) {
 	const tries = 8
 	for range tries {
@@ -158,7 +161,8 @@ func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok b
 	return s, false
 }
 
-// breaches returns the party that breaks a clause by firing a weapon at a place, in air defence or not.
+// breaches returns the party, if any, that breaks a clause by firing w from the given position. airDefence marks the
+// shot as air defence.
 func (f *field) breaches(at treaty.Position, w trial.Weapon, airDefence bool) (treaty.Party, bool) {
 	const sure = treaty.Whole / 100 * 99
 	did := treaty.Conduct{
@@ -176,7 +180,7 @@ func (f *field) breaches(at treaty.Position, w trial.Weapon, airDefence bool) (t
 	return "", false
 }
 
-// play has all shots judged, on all processors.
+// play simulates and judges all shots in parallel.
 func (f *field) play(ctx context.Context, step string, shots []shot) error {
 	var workers errgroup.Group
 	workers.SetLimit(runtime.GOMAXPROCS(0))
@@ -209,7 +213,8 @@ func (f *field) playOne(s *shot) {
 			}
 		}
 	}
-	night := world.PlayShot(s.Shot, append(microphones, s.added...), within(slices.Concat(f.radars, s.addedRadars), s.At)...)
+	night := world.PlayShot(s.Shot, append(microphones, s.added...),
+		radarsInRange(slices.Concat(f.radars, s.addedRadars), s.At)...)
 	ev := trial.Evidence(f.net, night)
 	for _, e := range ev {
 		e.Detection.Mode = treaty.ModeReal // a real accord counts nothing else
@@ -231,8 +236,8 @@ func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone
 	return near
 }
 
-// within returns the radars that may see a round from a place.
-func within(radars []feed.Radar, at treaty.Position) []feed.Radar {
+// radarsInRange filters radars, in place, to those that may detect a round fired from at.
+func radarsInRange(radars []feed.Radar, at treaty.Position) []feed.Radar {
 	const reachM = 50_000
 	return slices.DeleteFunc(radars, func(r feed.Radar) bool {
 		east, north, _ := attribution.Offset(at, r.At)

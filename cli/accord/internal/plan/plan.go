@@ -1,8 +1,9 @@
-// Package plan predicts what a layout of microphones and weapon radars gives under an accord, before anything is deployed. It plays
-// single shots along the line through the nodes' own search, each in its own weather and with only the sensors near it.
+// Package plan predicts how well a layout of microphones and weapon radars attributes fire under an accord, before
+// anything is deployed. It simulates ("plays") single shots along the line, each in its own weather and with only the
+// nearby sensors, and judges them with the same search that the nodes use.
 //
-// The same accord, list and seed give the same report on any number of processors. The ground is level and open, the
-// sensors are those of testnet/feed, and all nations are honest.
+// The same accord, sensor list and seed give the same report on any number of processors. The model assumes level, open
+// ground, the sensors of testnet/feed, and honest nations.
 package plan
 
 import (
@@ -18,14 +19,14 @@ import (
 
 // Config holds the accord, the sensor layout and the options of a plan.
 type Config struct {
-	// Accord may be a template without members. They are then the watchers and the nations in Sensors.
+	// Accord may be a template without members. Its watchers and the nations in Sensors then stand in as members.
 	Accord  *treaty.Accord
 	Sensors *Sensors
 	// At is when the shots are fired, which selects the lines and clauses in force.
 	At treaty.Time
-	// Shots is how many each weapon fires in each stretch; 0: one a kilometre, and at least leastShots.
+	// Shots is the number of shots per weapon and stretch. Zero means one per kilometre, and at least minShots.
 	Shots int
-	// Add is how many more microphones to try in each weak piece of the line; 0 tries none.
+	// Add is the number of extra microphones to try in each weak piece of the line. Zero tries none.
 	Add  int
 	Seed uint64
 	// Progress is called from any goroutine, and may be nil.
@@ -42,7 +43,7 @@ type Report struct {
 	Weapons []WeaponCount `json:"weapons"`
 	Advice  []Advice      `json:"advice"`
 	Reach   []Reach       `json:"reach"`
-	// AddRadars are the weapon radars with which the far shots were played again.
+	// AddRadars are the proposed extra weapon radars, with which the long-range shots were simulated again.
 	AddRadars []Site   `json:"add_radars"`
 	Warnings  []string `json:"warnings"`
 
@@ -57,7 +58,7 @@ type Stretch struct {
 	ToKm   float64 `json:"to_km"`
 	// Watchers is empty where the accord names none.
 	Watchers []treaty.Nation `json:"watchers"`
-	// Microphones counts those whose evidence the judge uses, by nation.
+	// Microphones counts, by nation, the microphones whose evidence the judge uses.
 	Microphones map[treaty.Nation]int `json:"microphones"`
 	// Trust is nil where the accord names no watchers.
 	Trust   *Trust        `json:"trust"`
@@ -66,8 +67,8 @@ type Stretch struct {
 	watch treaty.Watch
 }
 
-// Trust is a stretch's e, and the fewest nations that together can invent or hide a breach there. Hide is 0 where
-// too few watchers have microphones for any finding.
+// Trust holds a stretch's local fault bound e (Resilience), and the fewest nations that together can invent or hide a
+// breach there. Hide is 0 where too few watchers have microphones for any finding.
 type Trust struct {
 	Resilience int `json:"resilience"`
 	Invent     int `json:"invent"`
@@ -87,13 +88,13 @@ func newWeaponCounts() (all []WeaponCount) {
 	return all
 }
 
-// leastShots gives a share to within 18 points, 19 times in 20.
-const leastShots = 30
+// minShots is the smallest sample of shots. It estimates a share to within 18 percentage points at 95% confidence.
+const minShots = 30
 
-// ErrLayout marks an accord and a list that do not fit together.
+// ErrLayout is wrapped by Run's error if the sensor list does not fit the accord.
 var ErrLayout = errors.New("cannot plan")
 
-// Run plays the shots, and then replays the weakest pieces of the line with more microphones.
+// Run simulates the shots, and then simulates the weakest pieces of the line again with more microphones.
 func Run(ctx context.Context, c Config) (*Report, error) {
 	f, err := newField(c)
 	if err != nil {
@@ -107,7 +108,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		return nil, fmt.Errorf("%w: %w", ErrLayout, err)
 	}
 	for i, s := range r.Stretches {
-		count := cmp.Or(c.Shots, max(leastShots, int(s.ToKm-s.FromKm)))
+		count := cmp.Or(c.Shots, max(minShots, int(s.ToKm-s.FromKm)))
 		r.shots = append(r.shots, f.drawShots(i, s.FromKm, s.ToKm, count)...)
 	}
 	if len(r.shots) == 0 {
@@ -129,10 +130,10 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	return r, r.measureReach(ctx)
 }
 
-// unnamedKm is the length into which the line is cut where the accord has no stretches.
+// unnamedKm is the length of the sections into which the report divides the line outside the accord's stretches.
 const unnamedKm = 50
 
-// stretches returns the accord's stretches as far as the line reaches, and the parts between them.
+// stretches returns the accord's stretches, clipped to the line, and unnamed sections for the gaps between them.
 func (f *field) stretches() (all []Stretch) {
 	a, at := f.net.Accord, 0.0
 	end := min(float64(a.LineLength(f.At))/1e6, float64(len(f.stops))+0.5)

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// reachShots is how many shots are fired from each distance, all along the line.
+	// reachShots is the number of shots fired from each distance, spread along the whole line.
 	reachShots = 20
-	// attributed is the share of right verdicts from which on a weapon counts as attributed.
-	attributed = 0.85
-	// radarKm is how much of the line each nation's weapon radar covers in the advice.
+	// minAttributedShare is the share of correct verdicts that a weapon needs to count as attributed.
+	minAttributedShare = 0.85
+	// radarKm is the length of line that one nation's proposed weapon radar covers.
 	radarKm = 10
 )
 
@@ -32,16 +32,16 @@ var reachTrials = []struct {
 	{trial.Rifles, []float64{0.5, 1, 2}},
 }
 
-// Reach says how far behind the line one kind of weapon is attributed.
+// Reach holds the distance behind the line up to which one kind of weapon is attributed.
 type Reach struct {
 	Weapon string `json:"weapon"`
 	// Km is the largest of Distances up to which 85 % of the shots get the right verdict; 0 if there is none.
 	Km float64 `json:"km"`
-	// KmWithRadars is the same with Report.AddRadars. It is nil if they were not tried for this weapon.
+	// KmWithRadars is Km with the extra radars of Report.AddRadars. It is nil if they were not tried for this weapon.
 	KmWithRadars *float64 `json:"km_with_radars"`
-	// Distances are those at which the accord forbids the weapon to fire, ascending.
+	// Distances holds the results at each distance at which the accord forbids the weapon to fire, in ascending order.
 	Distances []Distance `json:"distances"`
-	// DistancesWithRadars are the same shots with Report.AddRadars.
+	// DistancesWithRadars holds the results of the same shots with the extra radars of Report.AddRadars.
 	DistancesWithRadars []Distance `json:"distances_with_radars,omitempty"`
 }
 
@@ -54,7 +54,7 @@ type Distance struct {
 // reachOf returns the largest distance up to which a weapon is attributed.
 func reachOf(distances []Distance) (km float64) {
 	for _, d := range distances {
-		if rightShare(d.Count) < attributed {
+		if rightShare(d.Count) < minAttributedShare {
 			break
 		}
 		km = d.Km
@@ -62,8 +62,8 @@ func reachOf(distances []Distance) (km float64) {
 	return km
 }
 
-// measureReach fills in Reach. If guns or rockets are not attributed as far as they are forbidden, it plays them again
-// with more weapon radars.
+// measureReach fills in r.Reach. If guns or rockets are not attributed out to the greatest distance at which they are
+// forbidden, it simulates the same shots again with more weapon radars.
 func (r *Report) measureReach(ctx context.Context) error {
 	f := r.field
 	count, length := cmp.Or(f.Shots, reachShots), r.Stretches[len(r.Stretches)-1].ToKm
@@ -102,7 +102,7 @@ func (r *Report) measureReach(ctx context.Context) error {
 	return nil
 }
 
-// playDistances plays shots whose stretch is an index into km, and counts them by distance.
+// playDistances simulates the shots and counts their results by distance. Here shot.stretch is an index into km.
 func (f *field) playDistances(ctx context.Context, step string, shots []shot, km []float64) ([]Distance, error) {
 	if err := f.play(ctx, step, shots); err != nil {
 		return nil, err
@@ -115,8 +115,8 @@ func (f *field) playDistances(ctx context.Context, step string, shots []shot, km
 	return slices.DeleteFunc(distances, func(d Distance) bool { return d.Shots == 0 }), nil
 }
 
-// moreRadars returns the weapon radars that give e+2 watchers of each stretch one for every radarKm. Then e of them may
-// lie or fail, and one may miss the round. Watchers that have radars there already go first.
+// moreRadars returns the extra weapon radars with which e+2 watchers of each stretch have one every radarKm. Then e
+// watchers may lie or fail, and one more may miss the round. Watchers that already have radars there are preferred.
 func (r *Report) moreRadars() (added []feed.Radar) {
 	const behindM = 6000
 	f := r.field

@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	// MaxFile bounds a list of sensors: maxSensors rows of 300 bytes.
+	// MaxFile is the maximum size in bytes of a sensor list: enough for maxSensors rows of 300 bytes.
 	MaxFile    = 16 << 20
 	maxSensors = 50_000
-	// maxProblems is how many bad rows an error lists.
+	// maxProblems is the maximum number of bad rows that an error lists.
 	maxProblems = 10
 )
 
-// Sensors is a planner's list.
+// Sensors is a planned sensor layout, as read from a CSV file.
 type Sensors struct {
 	Microphones []feed.Microphone
-	// Radars are the weapon radars. The list does not say where they face.
+	// Radars are the weapon radars. The file does not give their direction, so newField points them at the line.
 	Radars []feed.Radar
 	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
@@ -95,10 +95,10 @@ func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	if err := textio.Foreign(b); err != nil || bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		return nil, errors.New("this is not a text file: open it in a spreadsheet program and save the sheet as CSV")
 	}
-	var headerErr error // of the line that looks most like a header
+	var headerErr error // the error of the row that most resembles a header
 	mostKnown := 0
 	rows := textio.NewTable(bytes.NewReader(b), textio.Table{
-		// The cells that count are ASCII, so a wrong guess at the code page can only garble ignored ones.
+		// The columns that are used are ASCII, so a wrong guess at the code page can garble only ignored columns.
 		Limit: table.MaxRow, CodePage: "windows-1252",
 		Header: func(cells []string) (int, error) {
 			at, err := findColumns(cells)
@@ -227,7 +227,7 @@ func degrees(column, cell, positive, negative string, limit int64) (int64, error
 		s = strings.Trim(s, positive)
 	}
 	v, err := table.Decimal(s, 7)
-	// Without its signs, 48° 1.5 would read as 481.5, and 4° 1.5 as 41.5.
+	// Reject degrees and minutes: with the symbols stripped, 48° 1.5 would read as 481.5, and 4° 1.5 as 41.5.
 	if err != nil || max(v, -v) > limit*1e7 || numbersIn(cell) > 1 {
 		return 0, fmt.Errorf("%s %q: write decimal degrees from -%d to %d, such as 48.0123", column, cell, limit, limit)
 	}

@@ -18,7 +18,7 @@ func asUTF16(s string) string {
 	return string(b)
 }
 
-// Would catch a file from a spreadsheet that is refused, or read as another place.
+// Would catch a spreadsheet's CSV that is rejected, or whose coordinates are misread.
 func TestReadSensors(t *testing.T) {
 	for name, file := range map[string]string{
 		"plain":          "nation,lat,lon\nPOL,48.25,-37.5\n",
@@ -41,7 +41,7 @@ func TestReadSensors(t *testing.T) {
 	}
 }
 
-// Would catch a bad file that is planned with, or an error that names neither the line nor the remedy.
+// Would catch an invalid file that is accepted, or an error that names neither the line nor the remedy.
 func TestReadSensorsRefuses(t *testing.T) {
 	const head = "nation,lat,lon\n"
 	for file, want := range map[string]string{
@@ -68,7 +68,7 @@ func TestReadSensorsRefuses(t *testing.T) {
 	}
 }
 
-// Would catch a file that breaks the reader, or gives a place that is not on the earth.
+// Would catch a file that crashes the reader, or yields coordinates out of range.
 func FuzzReadSensors(f *testing.F) {
 	f.Add([]byte("nation;lat;lon;kind\r\nPOL;48,25 N;37,5;array\r\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -84,7 +84,7 @@ func FuzzReadSensors(f *testing.F) {
 	})
 }
 
-// Would catch a plan that counts a broken microphone without saying that it did not read the column.
+// Would catch a column that is ignored without a warning, such as one that marks a microphone as broken.
 func TestIgnoredColumnsAreReported(t *testing.T) {
 	list, err := ReadSensors([]byte("nation,Lat (deg),lon,status\nAUT,48,38,broken\n"), nil)
 	if err != nil || len(list.Ignored) != 1 || list.Ignored[0] != `column "status"` {

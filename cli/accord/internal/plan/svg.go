@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// The page, in pixels.
+// The layout of the SVG page, in pixels.
 const (
 	pageWidth, margin = 1200.0, 40.0
 	mapTop, mapHeight = 100.0, 640.0
@@ -34,7 +34,8 @@ func (d *drawing) text(x, y float64, attributes, text string) {
 	d.printf(`<text x="%.1f" y="%.1f" %s>%s</text>`, x, y, attributes, svgmap.Escape(text))
 }
 
-// projection shows the line and everything within earshot. A line from west to east gets a lower map.
+// projection returns a map projection that fits the line and a border of 10 km. The map's height shrinks to fit a line
+// that runs from west to east.
 func projection(stops []treaty.Stop) svgmap.Projection {
 	const borderM = 10_000
 	var shown []treaty.Position
@@ -107,7 +108,7 @@ func (r *Report) drawMap(c *svgmap.Canvas) {
 	}
 	drawShots(colourUndecided, func(c trial.Count) bool { return c.Undecided > 0 })
 	drawShots(colourMissed, func(c trial.Count) bool { return c.Missed+c.Wrong > 0 })
-	labelM := 7500 + 18/perKm*1000 // beyond the shots
+	labelM := 7500 + 18/perKm*1000 // outside the band in which shots are drawn
 	for _, s := range r.Stretches {
 		x1, y1 := c.Point(f.beside(s.FromKm, labelM))
 		x2, y2 := c.Point(f.beside(s.FromKm, -7500))
@@ -136,7 +137,7 @@ func roundBelow(v float64) float64 {
 	return unit
 }
 
-// drawStrips draws, for each weapon and piece of the line, the shares of its results on top of each other.
+// drawStrips draws one strip per weapon, with a stacked bar of the results in each piece of the line.
 func (r *Report) drawStrips(d *drawing, top float64) {
 	length := r.Stretches[len(r.Stretches)-1].ToKm
 	at := func(km float64) float64 { return stripLeft + km/length*(pageWidth-margin-stripLeft) }

@@ -13,8 +13,8 @@ import (
 // farMm is the distance from the line beyond which a microphone hears none of the shots.
 const farMm = 25_000_000
 
-// countMicrophones fills in whose microphones stand in each stretch and what follows from that, and warns of those
-// that the judge will not use. It fails if none stands near the line.
+// countMicrophones counts each nation's microphones in each stretch, fills in the stretches' Trust, and warns of
+// sensors that the judge will ignore. It fails if no microphone is near the line.
 func (r *Report) countMicrophones() error {
 	f, a := r.field, r.field.net.Accord
 	var far, foreign []treaty.SensorID
@@ -58,7 +58,7 @@ func (r *Report) countMicrophones() error {
 	}
 	r.warnOfRows(unused, "The judge ignores weapon radars at a stretch that their nation does not watch")
 	for i := range r.Stretches {
-		r.weigh(&r.Stretches[i])
+		r.assessTrust(&r.Stretches[i])
 	}
 	if slices.ContainsFunc(r.Stretches, func(s Stretch) bool { return !s.watch.Named() }) {
 		r.warn("Where the accord names no watchers, any member can claim sensors, and so raise e or invent shots. " +
@@ -67,9 +67,9 @@ func (r *Report) countMicrophones() error {
 	return nil
 }
 
-// weigh fills in how many nations can invent or hide a breach in a stretch. It asks lint about the stretch without the
-// watchers that have no microphone there, since these are silent already.
-func (r *Report) weigh(s *Stretch) {
+// assessTrust fills in s.Trust: how many nations can invent or hide a breach in the stretch. Watchers without a
+// microphone there are left out, because they contribute no evidence.
+func (r *Report) assessTrust(s *Stretch) {
 	if !s.watch.Named() {
 		return
 	}
@@ -85,7 +85,7 @@ func (r *Report) weigh(s *Stretch) {
 		r.warn("Stretch %s has watchers without a microphone there: %s.", s.ID, join(absent))
 	}
 	if len(present) == 0 {
-		present = s.Watchers[:1] // one finds nothing either, and none would mean that every nation counts
+		present = s.Watchers[:1] // an empty list would mean that every nation counts
 	}
 	deployed := treaty.Stretch{Watchers: treaty.ListOf(present...), Resilience: uint32(s.watch.Resilience)}
 	x := lint.Exposures(&treaty.Accord{Policy: r.field.Accord.Policy, Stretches: []treaty.Stretch{deployed}})[0]

@@ -38,7 +38,8 @@ func describe(list string, chosen map[string]string) string {
 	return b.String() + strings.Join(append(table.Explain(), table.Skipped...), "\n")
 }
 
-// Would catch a victim that is taken for the accused, and a column about another column that is taken for it.
+// Would catch a victim's column that is read as the accused, and a metadata column that is read as the column it
+// describes.
 func TestHeadings(t *testing.T) {
 	t.Parallel()
 	for want, headings := range map[string]string{
@@ -111,7 +112,7 @@ var lists = [][2]string{
 	{"date,place\n05/07/2027,Bakhmut\n25/08/2027,Bakhmut\n08/25/2027,Bakhmut", "the day or the month first"},
 }
 
-// Would catch a zone, a weapon, a party or a limit of precision that is dropped in silence.
+// Would catch a time zone, weapon, party or limit of precision that is silently dropped.
 func TestLists(t *testing.T) {
 	t.Parallel()
 	for _, c := range lists {
@@ -130,7 +131,8 @@ func TestLists(t *testing.T) {
 	}
 }
 
-// Would catch a merged cell that accuses only in its first row, and a date of eight digits that is taken for a serial.
+// Would catch a merged cell that applies only to its first row, and an eight-digit date that is read as an Excel serial
+// number.
 func TestWorkbook(t *testing.T) {
 	t.Parallel()
 	f := excelize.NewFile()

@@ -47,8 +47,8 @@ var specificWords = byWord(map[string]string{
 		"victime touchée opfer betroffene ofiara poszkodowana",
 })
 
-// genericWords decide only in a heading without a specific word: "side" is the accused, but "side affected" is not.
-// Those without a role never decide.
+// genericWords maps words that decide a role only in a heading without a specific word: "side" is the accused, but
+// "side affected" is not. Words mapped to "" are filler.
 var genericWords = byWord(map[string]string{
 	"kind":    "kind type вид тип art rodzaj",
 	"accused": "party side by actor сторона partie partei seite strona",
@@ -110,17 +110,18 @@ func roleOf(heading string) (role string, score int) {
 	return "", 0
 }
 
-// combinedRoles gives the role of a heading with words of several roles, in alphabetical order.
+// combinedRoles gives the role of a heading that has words of several roles. Each key lists those roles in alphabetical
+// order.
 var combinedRoles = map[string]string{
 	"date time": "time", "date end": "end-date", "end time": "end-time", "end": "end-time", "date end time": "end-time",
 	"lat lon": "place", "lat lon place": "place", "place victim": "place", "time zone": "zone",
 	"lat place": "lat", "lon place": "lon",
 }
 
-// Columns is the meaning of a table's columns.
+// Columns maps a table's columns to their roles.
 type Columns struct {
 	Header    []string
-	publisher *publisher     // nil for other lists
+	publisher *publisher     // nil unless the list is a known dataset's export
 	byRole    map[string]int // indexes into Header
 	byHeading map[string]int // by normalized heading
 }
@@ -128,7 +129,8 @@ type Columns struct {
 var errNoHeader = errors.New("the header needs the columns time and place (or lat and lon); " +
 	"name other headings with --column, such as --column place=HEADING")
 
-// columnsOf interprets a header. chosen maps roles to the headings that the user names; "" switches a role off.
+// columnsOf assigns roles to a header's columns. chosen maps roles to the headings that the user gave with --column; an
+// empty heading disables the role.
 func columnsOf(header []string, chosen map[string]string) (*Columns, error) {
 	c := &Columns{Header: header, byRole: map[string]int{}, byHeading: map[string]int{}}
 	for i, heading := range slices.Backward(header) {
@@ -170,7 +172,7 @@ func (c *Columns) guess() {
 		}
 	}
 	if c.has("date") && normalize(c.cell(c.Header, "time")) == "timestamp" {
-		delete(c.byRole, "time") // when the row was entered
+		delete(c.byRole, "time") // it is the time of data entry, not of the event
 	}
 }
 
@@ -197,7 +199,7 @@ func cellAt(row []string, index map[string]int, key string) string {
 
 func (c *Columns) cell(row []string, role string) string { return cellAt(row, c.byRole, role) }
 
-// Explain returns lines that say how each column is understood, and which columns are ignored.
+// Explain returns lines that give each column's role, and list the ignored columns.
 func (c *Columns) Explain() (lines []string) {
 	if c.publisher != nil {
 		lines = append(lines, c.publisher.about)

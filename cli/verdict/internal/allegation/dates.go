@@ -8,7 +8,7 @@ import (
 // DateOrder is the order of day and month in a date such as 05/12/2026.
 type DateOrder uint8
 
-// The orders. A list that has dates in both has their union.
+// The date orders, as bits. A list with dates in both orders has both bits set.
 const (
 	DayFirst DateOrder = 1 << iota
 	MonthFirst
@@ -16,17 +16,17 @@ const (
 
 var timeRoles = []string{"date", "time", "end-date", "end-time"}
 
-// dateHabits are the conventions that only a whole list reveals.
-type dateHabits struct {
-	// orders holds the orders that the unambiguous dates show, by separator: a spreadsheet rewrites only the dates that
-	// it understands, with its own separator.
+// dateConventions are a list's date conventions, which can be inferred only from all its rows together.
+type dateConventions struct {
+	// orders holds the date orders that the unambiguous dates show, by separator. They may differ, because a
+	// spreadsheet program rewrites only the dates that it understands, with its own separator.
 	orders map[string]DateOrder
-	// dayOnly holds the columns of times in which every row has midnight.
+	// dayOnly marks the time columns in which every row has midnight, and which therefore give only a day.
 	dayOnly map[string]bool
 }
 
 var (
-	// midnight matches the time with which databases export a day, and any zone after it.
+	// midnight matches the time 00:00 that databases append to a date, and any time zone after it.
 	midnight = regexp.MustCompile(`(?i)(?:^|[T ]|, )(?:0?0:00(?::00(?:\.0+)?)?|12:00(?::00(?:\.0+)?)? ?AM)` +
 		` ?(Z|UTC|\+\d\d(?::?\d\d)?)?$`)
 
@@ -34,12 +34,12 @@ var (
 		"use 2026-12-20, or --dates day-first or month-first")
 )
 
-// habits examines the list's dates once.
-func (r *Reader) habits() *dateHabits {
+// conventions returns the list's date conventions, which it infers on the first call.
+func (r *Reader) conventions() *dateConventions {
 	if r.dates != nil {
 		return r.dates
 	}
-	r.dates = &dateHabits{orders: map[string]DateOrder{}, dayOnly: map[string]bool{}}
+	r.dates = &dateConventions{orders: map[string]DateOrder{}, dayOnly: map[string]bool{}}
 	for _, role := range timeRoles {
 		midnights, others := 0, 0
 		for _, row := range r.Rows {
@@ -79,7 +79,7 @@ func (r *Reader) dayAndMonth(first, second int, separator string) (day, month in
 		order = orderOf(first, second)
 	}
 	if order == 0 {
-		order = r.habits().orders[separator]
+		order = r.conventions().orders[separator]
 	}
 	switch {
 	case order == MonthFirst:

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// publisher describes the export of a public dataset, whose headings would mislead a guess. Headings are normalized.
+// publisher describes the export format of a public dataset, for which guessing roles from the headings would fail. All
+// headings are normalized.
 type publisher struct {
 	about     string
 	signature []string          // the headings that identify it; "|" separates alternatives
@@ -116,13 +117,13 @@ var viina = &publisher{
 	},
 }
 
-// VIINA's labels for events that are neither fire nor a strike, and for harm that an unnamed weapon may have caused.
+// VIINA's labels for events that are neither fire nor a strike, and for harm by an unspecified weapon.
 var (
 	viinaOtherActs = []string{"t airalert", "t arrest", "t cyber", "t san", "t occupy", "t retreat", "t control"}
 	viinaHarms     = []string{"t property", "t hospital", "t civcas", "t milcas"}
 )
 
-// isSet reads a label, also as R and pandas save it after a join.
+// isSet reports whether a VIINA label is true. It also accepts the forms that R and pandas write, such as 1.0.
 func isSet(label string) bool {
 	return slices.Contains([]string{"1", "1.0", "1,0", "true"}, strings.ToLower(label))
 }

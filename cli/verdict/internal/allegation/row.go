@@ -22,23 +22,23 @@ type Reader struct {
 	*Table
 	Accord  *treaty.Accord
 	Places  *gazetteer.List         // nil for the built-in names
-	Zone    localtime.Zone          // of times for which the list states none
+	Zone    localtime.Zone          // the default time zone, where the list states none
 	Aliases map[string]treaty.Party // further names of the parties
-	Order   DateOrder               // 0 lets the list's dates decide
+	Order   DateOrder               // 0 infers it from the list's dates
 
-	dates    *dateHabits
+	dates    *dateConventions
 	parties  map[string]treaty.Party
 	resolved map[addressOnDay]resolution
 	zones    map[string]localtime.Zone
 }
 
-// Errors of well-formed rows that cannot be compared with verdicts.
+// Errors for well-formed rows that cannot be compared with verdicts.
 var (
 	ErrRegionOnly = errors.New("the list knows only the region, and its coordinates stand for all of it")
 	ErrOutOfScope = errors.New("the event is neither fire nor a strike")
 )
 
-// fields is a row's text by role, with what its publisher's conventions add.
+// fields holds a row's text by role, and the adjustments that its publisher's conventions require.
 type fields struct {
 	text                   map[string]string
 	regionOnly, outOfScope bool
@@ -49,7 +49,7 @@ type fields struct {
 
 func (f *fields) note(text string) { f.notes = append(f.notes, text) }
 
-// Allegation reads a row. The notes say what was assumed or not used.
+// Allegation parses a row. notes describes any assumptions made, and any text that was not used.
 func (r *Reader) Allegation(row Row) (a *match.Allegation, notes []string, err error) {
 	f := &fields{text: map[string]string{}}
 	for role := range r.byRole {
@@ -129,8 +129,8 @@ func (r *Reader) accused(f *fields) (treaty.Party, error) {
 
 var (
 	unknownActor = regexp.MustCompile(`^(?:$|n ?a$|unknown|unidentified|невідом|неизвест|inconnu|unbekannt|nieznan)`)
-	// stateOrgan matches the words around a state's name that still mean the state. A name that merely contains the
-	// state's, such as "Freedom of Northland Legion", may mean its enemy.
+	// stateOrgan matches words such as "army of" around a state's name, with which it still means the state. Other
+	// words are not stripped: "Freedom of Northland Legion" may be Northland's enemy.
 	stateOrgan = regexp.MustCompile(`^(?:(?:(?:military|armed|police) )?forces|army|government) of (?:the )?|` +
 		` (?:(?:armed )?forces|army|military|government)$`)
 	// regimeYears matches the years and the unit that ACLED appends to a state's forces.

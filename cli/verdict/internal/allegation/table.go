@@ -19,10 +19,10 @@ import (
 // and twice that as a sheet.
 const MaxFile = 1 << 30
 
-// maxTitleLines bounds the lines above a header.
+// maxTitleLines is the maximum number of lines above the header row.
 const maxTitleLines = 20
 
-// Table is a list as it was written.
+// Table holds a list's rows as unparsed cells, and the roles of its columns.
 type Table struct {
 	*Columns
 	Rows  []Row
@@ -100,7 +100,7 @@ func readRows(text string, comma rune, columns int) (rows []Row) {
 	return rows
 }
 
-// nextRow reads a record of RFC 4180. After a stray quotation mark it takes the first line alone, so that the mark
+// nextRow reads one RFC 4180 record. If a quotation mark is unbalanced, it reads only the first line, so that the mark
 // cannot swallow later rows.
 func nextRow(text string, comma rune) (row Row, rest string) {
 	read := func(text string, lazy bool) ([]string, int64, error) {
@@ -111,7 +111,7 @@ func nextRow(text string, comma rune) (row Row, rest string) {
 	}
 	text = strings.TrimLeft(text, "\n")
 	line, rest, _ := strings.Cut(text, "\n")
-	if !strings.Contains(line, `"`) { // the cells share the text's memory
+	if !strings.Contains(line, `"`) { // fast path, which does not copy the cells
 		row.Cells = strings.Split(line, string(comma))
 		for i := 0; i < len(row.Cells) && comma != '\t'; i++ {
 			row.Cells[i] = strings.TrimLeftFunc(row.Cells[i], unicode.IsSpace)

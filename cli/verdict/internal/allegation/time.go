@@ -33,7 +33,7 @@ func number(s string) int {
 // period returns the first and the last moment that a row may mean.
 func (r *Reader) period(f *fields) (from, until treaty.Time, err error) {
 	for _, role := range []string{"time", "end-time"} {
-		if (f.midnightIsUnknown || r.habits().dayOnly[role]) && midnight.MatchString(f.text[role]) {
+		if (f.midnightIsUnknown || r.conventions().dayOnly[role]) && midnight.MatchString(f.text[role]) {
 			f.text[role] = strings.TrimSpace(midnight.ReplaceAllString(f.text[role], " $1"))
 			f.note("midnight was read as an unknown time, so the whole day was compared")
 		}
@@ -56,7 +56,8 @@ func (r *Reader) period(f *fields) (from, until treaty.Time, err error) {
 	return from, until, err
 }
 
-// joinDateTime joins two cells. Midnight in a column of dates is no time: databases export days that way.
+// joinDateTime joins a date cell and a time cell. It drops a time of midnight from the date, because databases export
+// plain dates that way.
 func (r *Reader) joinDateTime(date, timeOfDay string) string {
 	if _, _, err := r.parseDate(timeOfDay); err == nil {
 		return timeOfDay

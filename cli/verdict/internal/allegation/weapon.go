@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// weapons lists the beginnings of words for each set of kinds. The first entry that matches a phrase counts, so
-// "mortar shelling" is a mortar. "_" stands for a space.
+// weapons maps word stems to kinds of weapon. The first entry that matches a phrase wins, so "mortar shelling" is a
+// mortar. "_" stands for a space.
 var weapons = []struct{ kinds, stems string }{
 	{"drone", "dron fpv uav uas shahed geran lancet loiter бпла дрон фпв безпілот беспилот шахед геран ланцет drohne " +
 		"bezzałog"},
@@ -25,7 +25,7 @@ var weapons = []struct{ kinds, stems string }{
 
 var (
 	weaponSeparator = regexp.MustCompile(`(?i)[,;/+&]| (?:and|or|та|і|и|або|или|et|und|i) `)
-	// misleading matches words that contain the name of another weapon than they mean.
+	// misleading matches phrases such as "anti tank", which contain the name of a weapon that they do not mean.
 	misleading = regexp.MustCompile(`anti (?:tank|aircraft|air|drone)|rocket propelled|air defen[cs]e`)
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// readWorkbook reads the one sheet that has the columns.
+// readWorkbook reads an XLSX workbook. Exactly one of its sheets must have the required columns.
 func readWorkbook(b []byte, chosen map[string]string) (t *Table, err error) {
 	defer func() {
 		if p := recover(); p != nil { // excelize panics on some inconsistent sheets
@@ -60,7 +60,8 @@ func readWorkbook(b []byte, chosen map[string]string) (t *Table, err error) {
 	return t, nil
 }
 
-// sheetRows returns the raw values of the rows that are not blank. A merged cell counts in each of its rows.
+// sheetRows returns the raw values of the rows that are not blank. It repeats a merged cell's value in each of its
+// rows.
 func sheetRows(f *excelize.File, sheet string, hasMerges bool) ([][]string, error) {
 	rows, err := f.GetRows(sheet, excelize.Options{RawCellValue: true})
 	if err != nil {
@@ -86,8 +87,8 @@ func sheetRows(f *excelize.File, sheet string, hasMerges bool) ([][]string, erro
 	return slices.DeleteFunc(rows, isBlank), err
 }
 
-// hasMergedCells reports whether a workbook may merge cells. Asking excelize builds a model of the whole sheet, which
-// takes gigabytes for a large export.
+// hasMergedCells reports whether a workbook may have merged cells. It scans the XML itself, because excelize would load
+// the whole sheet, which takes gigabytes for a large export.
 func hasMergedCells(workbook []byte) bool {
 	archive, err := zip.NewReader(bytes.NewReader(workbook), int64(len(workbook)))
 	if err != nil {
@@ -131,7 +132,7 @@ func tableOf(rows [][]string, chosen map[string]string) (*Table, error) {
 	return t, err
 }
 
-// formatDates replaces the serial numbers in the columns of dates and times with text.
+// formatDates replaces Excel's serial date numbers in the date and time columns with text.
 func (t *Table) formatDates(from1904 bool) {
 	for _, role := range timeRoles {
 		for _, row := range t.Rows {

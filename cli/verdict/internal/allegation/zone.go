@@ -10,7 +10,7 @@ import (
 	"truceline/internal/localtime"
 )
 
-// ErrNoZone is returned for a time whose zone neither the list nor the reader states.
+// ErrNoZone is returned for a time whose zone is given neither in the list nor by Reader.Zone.
 var ErrNoZone = errors.New("the times state no time zone")
 
 var (
@@ -32,7 +32,7 @@ func (c *Columns) HeadingZone() string {
 	return cmp.Or(zoneNames.FindString(headings), zoneNames.FindString(strings.ReplaceAll(headings, "_", " ")))
 }
 
-// zone returns the zone that a row states, or else that of the heading, or else the reader's.
+// zone returns the time zone that a row states, or else the one in the column's heading, or else r.Zone.
 func (r *Reader) zone(stated string) (zone localtime.Zone, err error) {
 	if cached, ok := r.zones[stated]; ok {
 		return cached, nil
