@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// radar is a sensor as a nation would configure it.
+// radar returns a typical configuration of a radar.
 func radar(sac, sic uint8) Sensor {
 	return Sensor{
 		Source: Source{sac, sic}, ID: "radar:1", Modality: treaty.ModalityRadar, Mode: treaty.ModeReal,
@@ -20,7 +20,7 @@ func radar(sac, sic uint8) Sensor {
 	}
 }
 
-// cpu is the processor time that this process has used, so that a figure holds on a busy machine too.
+// cpu returns the processor time used by this process, which is independent of other load on the machine.
 func cpu(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
@@ -29,8 +29,7 @@ func cpu(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkDecode reads what real radars sent, from datagrams to detections. It tells reports a second of one
-// core.
+// BenchmarkDecode converts recorded datagrams of real radars to detections. It measures reports per second on one core.
 func BenchmarkDecode(b *testing.B) {
 	in := recording(b, "cat_034_048.pcap")
 	records := map[Source]bool{}
@@ -66,7 +65,7 @@ func BenchmarkDecode(b *testing.B) {
 	b.ReportMetric(float64(reports*b.N)/(cpu(b)-begin).Seconds(), "reports/core-s")
 }
 
-// BenchmarkParse reads the same without asking what it means.
+// BenchmarkParse parses the same recordings as BenchmarkDecode, without interpreting them.
 func BenchmarkParse(b *testing.B) {
 	in := recording(b, "cat_034_048.pcap")
 	b.ReportAllocs()

@@ -1,85 +1,93 @@
 package asterix
 
-// cat015 is INCS Target Reports, edition 1.2 of 1 May 2024: radars of any kind, passive radar, cameras.
+// cat015 returns the items of INCS Target Reports, edition 1.2 of 1 May 2024. They come from independent
+// non-cooperative sensors: radars of any kind, passive radars and cameras.
 func cat015() []item {
 	return []item{
-		one("010", "SAC:8 SIC:8"),
-		one("000", "MT:7 RG"),
-		one("015", ":8"),
-		more("020", "MOMU:2 TTAX:2 SCD:2 _"),
-		chain("030", ":7"),
-		one("145", ":24"), // s/128 since midnight
-		one("161", ":16"),
-		more("170", "BIZ BAZ TUR _ CSTP CSTH CNF"),
-		one("050", "_:2 UPD:14"),
-		parts("270", one("LEN", ":16"), one("WDT", ":16"), one("HGT", ":16"), one("ORT", ":16")),
-		many("300", "CLS:9 PRB:7"),
-		one("400", "PID:16 ON:24"),
-		parts(
+		fixedItem("010", "SAC:8 SIC:8"),
+		fixedItem("000", "MT:7 RG"),
+		fixedItem("015", ":8"),
+		extendedItem("020", "MOMU:2 TTAX:2 SCD:2 _"),
+		repetitiveFXItem("030", ":7"),
+		fixedItem("145", ":24"), // time of day in units of 1/128 s
+		fixedItem("161", ":16"),
+		extendedItem("170", "BIZ BAZ TUR _ CSTP CSTH CNF"),
+		fixedItem("050", "_:2 UPD:14"),
+		compoundItem("270", fixedItem("LEN", ":16"), fixedItem("WDT", ":16"), fixedItem("HGT", ":16"),
+			fixedItem("ORT", ":16")),
+		repetitiveItem("300", "CLS:9 PRB:7"),
+		fixedItem("400", "PID:16 ON:24"),
+		compoundItem(
 			"600",
-			one("P84", "LATITUDE:32s LONGITUDE:32s"), // 180/2^31 degree
-			one("HPR", "RSHPX:16 RSHPY:16 CORSHPXY:8s"), // 1/2 m
-			one("HPP", "SDHPX:16 SDHPY:16 COSDHPXY:8s"), // 1/4 m, 1/128
+			fixedItem("P84", "LATITUDE:32s LONGITUDE:32s"),    // units of 180/2^31 degree
+			fixedItem("HPR", "RSHPX:16 RSHPY:16 CORSHPXY:8s"), // units of 0.5 m
+			fixedItem("HPP", "SDHPX:16 SDHPY:16 COSDHPXY:8s"), // deviations in 0.25 m, correlation in 1/128
 		),
-		parts(
+		compoundItem(
 			"601",
-			one("GH", ":24s"), // cm above the ellipsoid
-			one("RSGH", ":24"), one("SDGH", ":24"), one("CI6", "UCI6:12 LCI6:12"), one("CI9", "UCI9:12 LCI9:12"),
-			one("COGHHP", "X:8s Y:8s"), one("COGHHV", "X:8s Y:8s"), one("COGHHA", "X:8s Y:8s"),
+			fixedItem("GH", ":24s"), // geometric height in cm above the ellipsoid
+			fixedItem("RSGH", ":24"), fixedItem("SDGH", ":24"), fixedItem("CI6", "UCI6:12 LCI6:12"),
+			fixedItem("CI9", "UCI9:12 LCI9:12"),
+			fixedItem("COGHHP", "X:8s Y:8s"), fixedItem("COGHHV", "X:8s Y:8s"), fixedItem("COGHHA", "X:8s Y:8s"),
 		),
-		parts(
+		compoundItem(
 			"602",
-			one("HV", "X:20s Y:20s"), one("RSHV", "X:16 Y:16 CORSHVXY:8s"), one("SDHV", "X:16 Y:16 COHVXY:8s"),
-			one("COHVHP", "COHVXHPX:8s COHVXHPY:8s COHVYHPX:8s COHVYHPY:8s"),
+			fixedItem("HV", "X:20s Y:20s"), fixedItem("RSHV", "X:16 Y:16 CORSHVXY:8s"),
+			fixedItem("SDHV", "X:16 Y:16 COHVXY:8s"),
+			fixedItem("COHVHP", "COHVXHPX:8s COHVXHPY:8s COHVYHPX:8s COHVYHPY:8s"),
 		),
-		parts(
+		compoundItem(
 			"603",
-			one("HA", "X:12s Y:12s"), one("SDHA", "X:12 Y:12 COHAXY:8s"),
-			one("COHAHP", "COHAXHPX:8s COHAXHPY:8s COHAYHPX:8s COHAYHPY:8s"),
-			one("COHAHV", "COHAXHVX:8s COHAXHVY:8s COHAYHVX:8s COHAYHVY:8s"),
+			fixedItem("HA", "X:12s Y:12s"), fixedItem("SDHA", "X:12 Y:12 COHAXY:8s"),
+			fixedItem("COHAHP", "COHAXHPX:8s COHAXHPY:8s COHAYHPX:8s COHAYHPY:8s"),
+			fixedItem("COHAHV", "COHAXHVX:8s COHAXHVY:8s COHAYHVX:8s COHAYHVY:8s"),
 		),
-		parts(
+		compoundItem(
 			"604",
-			one("VV", ":24s"), one("RSVV", ":16"), one("SDVV", "SDVV:16 COVVGH:8s"), one("COVVHP", "X:8s Y:8s"),
-			one("COVVHV", "X:8s Y:8s"),
-			one("COVVHA", "X:8s Y:8s"),
+			fixedItem("VV", ":24s"), fixedItem("RSVV", ":16"), fixedItem("SDVV", "SDVV:16 COVVGH:8s"),
+			fixedItem("COVVHP", "X:8s Y:8s"),
+			fixedItem("COVVHV", "X:8s Y:8s"),
+			fixedItem("COVVHA", "X:8s Y:8s"),
 		),
-		parts(
+		compoundItem(
 			"605",
-			one("VA", ":16s"), one("RSVA", "SDVA:16 COVAGH:8s COVAVV:8s"), one("COVAHP", "X:8s Y:8s"),
-			one("COVAHV", "X:8s Y:8s"),
-			one("COVAHA", "X:8s Y:8s"),
+			fixedItem("VA", ":16s"), fixedItem("RSVA", "SDVA:16 COVAGH:8s COVAVV:8s"), fixedItem("COVAHP", "X:8s Y:8s"),
+			fixedItem("COVAHV", "X:8s Y:8s"),
+			fixedItem("COVAHA", "X:8s Y:8s"),
 		),
-		many("480", ":40"),
-		parts(
+		repetitiveItem("480", ":40"),
+		compoundItem(
 			"625",
-			one("R", ":24s"), // 0.1 m
-			one("RSR", ":24"), one("SDR", ":24"), one("RR", ":24s"), one("RSRR", ":24"),
-			one("SDRR", "SDRR:24 CORRR:8s"), one("RA", ":16s"),
-			one("SDRA", "SDRA:16 CORAR:8s CORARR:8s"),
+			fixedItem("R", ":24s"), // range in units of 0.1 m
+			fixedItem("RSR", ":24"), fixedItem("SDR", ":24"), fixedItem("RR", ":24s"), fixedItem("RSRR", ":24"),
+			fixedItem("SDRR", "SDRR:24 CORRR:8s"), fixedItem("RA", ":16s"),
+			fixedItem("SDRA", "SDRA:16 CORAR:8s CORARR:8s"),
 		),
-		parts(
+		compoundItem(
 			"626",
-			one("DV", ":24s"), one("SDDV", ":16"), one("DA", ":16s"), one("SDDA", "SDDA:16 CODADV:8s"),
-			one("CODVR", ":8s"), one("CODVRR", ":8s"),
-			one("CODVRA", ":8s"), one("CODAR", ":8s"), one("CODARR", ":8s"), one("CODARA", ":8s"),
+			fixedItem("DV", ":24s"), fixedItem("SDDV", ":16"), fixedItem("DA", ":16s"),
+			fixedItem("SDDA", "SDDA:16 CODADV:8s"),
+			fixedItem("CODVR", ":8s"), fixedItem("CODVRR", ":8s"),
+			fixedItem("CODVRA", ":8s"), fixedItem("CODAR", ":8s"), fixedItem("CODARR", ":8s"),
+			fixedItem("CODARA", ":8s"),
 		),
-		parts(
+		compoundItem(
 			"627",
-			one("AZ", ":16"), // 360/2^16 degree from true north
-			one("RSAZ", ":16"),
-			one("SDAZ", ":16"), // 45/2^16 degree
-			one("AZR", ":16s"), one("SDAZR", "SDAZR:16 COAZRAZ:8s"), one("AZEX", "S:16 E:16"),
+			fixedItem("AZ", ":16"), // azimuth from true north in units of 360/2^16 degree
+			fixedItem("RSAZ", ":16"),
+			fixedItem("SDAZ", ":16"), // standard deviation in units of 45/2^16 degree
+			fixedItem("AZR", ":16s"), fixedItem("SDAZR", "SDAZR:16 COAZRAZ:8s"), fixedItem("AZEX", "S:16 E:16"),
 		),
-		parts(
+		compoundItem(
 			"628",
-			one("EL", ":16s"), // 180/2^16 degree
-			one("RSEL", ":16"),
-			one("SDEL", ":16"), // 45/2^16 degree
-			one("ER", ":16s"), one("SDER", "SDELR:16 COELREL:8s"), one("ELEX", "S:16s E:16s"),
+			fixedItem("EL", ":16s"), // elevation in units of 180/2^16 degree
+			fixedItem("RSEL", ":16"),
+			fixedItem("SDEL", ":16"), // standard deviation in units of 45/2^16 degree
+			fixedItem("ER", ":16s"), fixedItem("SDER", "SDELR:16 COELREL:8s"), fixedItem("ELEX", "S:16s E:16s"),
 		),
-		parts("630", one("DPP", ":8s"), one("DPS", ":8s"), one("RPP", "_:7 RPP:9s"), one("RPS", ":8s")),
-		many("631", "AZCON:16 ELCON:16s RGCONSTOP:16 RGCONSTART:16"),
-		open("SP"),
+		compoundItem("630", fixedItem("DPP", ":8s"), fixedItem("DPS", ":8s"), fixedItem("RPP", "_:7 RPP:9s"),
+			fixedItem("RPS", ":8s")),
+		repetitiveItem("631", "AZCON:16 ELCON:16s RGCONSTOP:16 RGCONSTART:16"),
+		explicitItem("SP"),
 	}
 }

@@ -1,29 +1,29 @@
 package asterix
 
-// cat205 is Radio Direction Finder Reports, edition 1.0 of 17 March 2020.
+// cat205 returns the items of Radio Direction Finder Reports, edition 1.0 of 17 March 2020.
 func cat205() []item {
 	return []item{
-		one("010", "SAC:8 SIC:8"),
-		one("015", ":8"),
-		one("000", ":8"),
-		one("030", ":24"), // s/128 since midnight
-		one("040", ":8"),
-		one("090", ":56"),
-		one("050", "LAT:32s LON:32s"), // 180/2^25 degree
-		one("060", "X:24s Y:24s"),
-		one("070", ":16"), // 0.01 degree from true north
-		one("080", ":16"),
-		one("100", ":8"),
-		one("110", ":8"), // 100 m
-		many("120", ":8"),
-		one("130", "LAT:32s LON:32s"),
-		one("140", "X:24s Y:24s"),
-		one("150", ":8"),
-		one("160", ":16"),
-		one("170", ":8"),
-		one("180", ":16s"),
-		one("190", ":8"),
-		one("200", ":16s"), // 0.01 degree
-		open("SP"),
+		fixedItem("010", "SAC:8 SIC:8"),
+		fixedItem("015", ":8"),
+		fixedItem("000", ":8"),
+		fixedItem("030", ":24"), // time of day in units of 1/128 s
+		fixedItem("040", ":8"),
+		fixedItem("090", ":56"),
+		fixedItem("050", "LAT:32s LON:32s"), // units of 180/2^25 degree
+		fixedItem("060", "X:24s Y:24s"),
+		fixedItem("070", ":16"), // bearing from true north in units of 0.01 degree
+		fixedItem("080", ":16"),
+		fixedItem("100", ":8"),
+		fixedItem("110", ":8"), // uncertainty radius in units of 100 m
+		repetitiveItem("120", ":8"),
+		fixedItem("130", "LAT:32s LON:32s"),
+		fixedItem("140", "X:24s Y:24s"),
+		fixedItem("150", ":8"),
+		fixedItem("160", ":16"),
+		fixedItem("170", ":8"),
+		fixedItem("180", ":16s"),
+		fixedItem("190", ":8"),
+		fixedItem("200", ":16s"), // elevation in units of 0.01 degree
+		explicitItem("SP"),
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"truceline/treaty"
 )
 
-// random makes a record of some of a category's items.
+// random returns a record with a random subset of a category's items.
 func random(r *rand.Rand, c *category) (out []Value) {
 	for len(out) == 0 {
 		out = randomItems(r, c.items, 0.3)
@@ -32,19 +32,19 @@ func randomItems(r *rand.Rand, items []item, share float64) (out []Value) {
 			continue
 		}
 		if it.form == compound {
-			out = append(out, randomItems(r, it.parts, share)...)
+			out = append(out, randomItems(r, it.subfields, share)...)
 			continue
 		}
 		groups, octets := 1, it.octets
 		switch it.form {
-		case listed, chained, explicit:
+		case repetitive, repetitiveFX, explicit:
 			groups = 1 + r.IntN(4)
 		case extended:
 			octets = 1 + r.IntN(octets)
 		}
 		for range groups {
 			for _, f := range it.fields {
-				if f.at+f.bits > octets*8 {
+				if f.firstBit+f.bits > octets*8 {
 					break
 				}
 				n := int64(r.Uint64()) << (64 - f.bits) >> (64 - f.bits)
@@ -58,7 +58,7 @@ func randomItems(r *rand.Rand, items []item, share float64) (out []Value) {
 	return out
 }
 
-// Would catch an element that is written or read at another place than the other does it.
+// Would catch an element that the encoder and the parser place at different bits.
 func TestRoundTrip(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
@@ -92,8 +92,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch an item that lies elsewhere, or means another number, than in the reference decode of real radars'
-// reports.
+// Would catch an item whose position or value differs from the reference decoding of real radar reports.
 func TestExpected(t *testing.T) {
 	text := recordings.Read(t, "wire_samples/cat_034_048.expected.txt")
 	var records []Record
@@ -113,7 +112,7 @@ func TestExpected(t *testing.T) {
 		if fmt.Sprintf("[ % X ]", c.bytes) != octets {
 			t.Errorf("record %d, item %s: % X, want %s", at, c.item.name, c.bytes, octets)
 		}
-		if c.item.name == "250" { // what is in its registers is not ASTERIX
+		if c.item.name == "250" { // the content of Mode S registers is not ASTERIX
 			return
 		}
 		var got []string
@@ -156,7 +155,7 @@ func TestExpected(t *testing.T) {
 	t.Logf("%d records, %d elements", len(records), compared)
 }
 
-// inWords writes a value as the reference decode does.
+// inWords formats a value as the reference decoding does.
 func inWords(v Value) string {
 	switch v.Name {
 	case "070/MODE3A":
@@ -177,8 +176,7 @@ func inWords(v Value) string {
 	return strconv.FormatInt(v.Number, 10)
 }
 
-// Would catch a message that is read beyond its end or beyond what its category has, and a reason that does not say
-// where.
+// Would catch reading past the end of a message or past the category's items, and an error without a position.
 func TestStructure(t *testing.T) {
 	for _, c := range []struct{ name, hex, want string }{
 		{"one plot", "30 0006 80 19c9", ""},
@@ -225,7 +223,7 @@ func TestStructure(t *testing.T) {
 	}
 }
 
-// Would catch a value that is written as another, or left out without a word.
+// Would catch a value that Encode silently changes or drops.
 func TestEncodeRefusals(t *testing.T) {
 	for _, c := range []struct {
 		category uint8
@@ -256,7 +254,7 @@ func TestEncodeRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a stream that is cut at another place than between data blocks.
+// Would catch a stream that is split anywhere but between data blocks.
 func TestCut(t *testing.T) {
 	a, b := []byte{48, 0, 6, 0x80, 1, 2}, []byte{34, 0, 6, 0x80, 3, 4}
 	c := Cut(bytes.NewReader(append(slices.Clone(a), b...)))
@@ -280,8 +278,7 @@ func TestCut(t *testing.T) {
 	}
 }
 
-// Would catch a recording whose frames are taken for data blocks, and one that is damaged and read on as if nothing
-// were.
+// Would catch FINAL records that are mistaken for data blocks, and damage to a recording that goes unreported.
 func TestCutFinal(t *testing.T) {
 	one, two := []byte{48, 0, 6, 0x80, 1, 2}, []byte{34, 0, 6, 0x80, 3, 4, 34, 0, 5, 0x80, 5}
 	frame := func(b []byte) []byte {
@@ -316,8 +313,7 @@ func TestCutFinal(t *testing.T) {
 	}
 }
 
-// Would catch input that brings the decoder down, costs more than it is long, or reads as something that cannot be
-// written.
+// Would catch input that crashes the decoder, takes work out of proportion to its size, or cannot be encoded again.
 func FuzzDecode(f *testing.F) {
 	r := rand.New(rand.NewPCG(7, 7))
 	for _, c := range categories() {
@@ -346,7 +342,7 @@ func FuzzDecode(f *testing.F) {
 		for i := range records {
 			v := records[i].Values()
 			if len(v) == 0 {
-				continue // groups that come no time
+				continue // repetitive items with a count of zero
 			}
 			again, err := Encode(records[i].Category(), v)
 			if err != nil {
@@ -368,11 +364,11 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// Would catch a stream that never ends, or takes more memory than it is long.
+// Would catch a Cutter that never ends, or that uses more memory than the input's size.
 func FuzzCut(f *testing.F) {
 	f.Add([]byte{48, 0, 6, 0x80, 1, 2, 34, 0, 6, 0x80, 3, 4})
 	f.Add([]byte{48, 0xff, 0xff, 0})
-	f.Add([]byte{5}) // too short to say what it is
+	f.Add([]byte{5}) // too short to identify the format
 	f.Add(append([]byte{0, 18, 0, 3, 1, 0, 0, 0, 48, 0, 6, 0x80, 1, 2}, finalEnd...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		Sniff(b)
@@ -382,7 +378,7 @@ func FuzzCut(f *testing.F) {
 			if err != nil {
 				return
 			}
-			if n += len(p.Bytes); len(p.Bytes) <= blockHead || int64(n) > p.Read || p.Read > int64(len(b)) {
+			if n += len(p.Bytes); len(p.Bytes) <= blockHeaderSize || int64(n) > p.Read || p.Read > int64(len(b)) {
 				t.Fatalf("%d bytes of %d", n, len(b))
 			}
 		}

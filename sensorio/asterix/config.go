@@ -10,65 +10,68 @@ import (
 	"truceline/treaty"
 )
 
-// Source is who made a record: system area and system identification code (item 010). Lists of the codes are kept, and
-// not always followed: where two senders have the same, give each a source of its own.
+// Source identifies the sender of a record by its system area code and system identification code (item 010). The codes
+// are not always unique in practice: if two senders share them, configure a separate input source for each.
 type Source struct{ SAC, SIC uint8 }
 
-// String is SAC/SIC.
+// String returns the codes as "SAC/SIC".
 func (s Source) String() string { return fmt.Sprintf("%d/%d", s.SAC, s.SIC) }
 
-// Sensor is what a nation knows of one radar, tracker or direction finder: ASTERIX does not say it.
+// A Sensor describes a radar, tracker or direction finder. It holds the facts that ASTERIX does not transmit.
 type Sensor struct {
 	Source Source
-	// Unit is one finder of a system of direction finders, as I205/170 names it; nil: all that has no entry of its own.
+	// Unit selects one direction finder of a system by its number in I205/170. If nil, the entry covers every unit that
+	// has no entry of its own.
 	Unit *uint8
 
 	ID         treaty.SensorID
 	Modality   treaty.Modality
-	Mode       treaty.Mode // of reports that do not say that they are simulated or a test
+	Mode       treaty.Mode // applies unless a report is marked as simulated or as a test
 	Trust      treaty.Trust
 	TimeSource treaty.TimeSource
-	// TimeSigmaNs is the 1-sigma error of its clock, ns.
+	// TimeSigmaNs is the 1-sigma error of the sensor's clock.
 	TimeSigmaNs int64
 	// Pose is the point that ranges and azimuths are measured from.
 	Pose treaty.Pose
 
-	// NorthDeg is where the sensor's north lies, degrees clockwise from true north, and RangeBiasM what it measures too
-	// much: the calibration of its site.
+	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the sensor's north, clockwise from true north. RangeBiasM
+	// is subtracted from each measured range.
 	NorthDeg, RangeBiasM float64
-	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM stand in for errors that a report leaves out, as all of category 048
-	// do; 0: such a report is refused.
+	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default errors for reports that state none, such as all of
+	// category 048. If a needed default is 0, the report is rejected.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
-	// ReachM is how far it sees a small drone, in all directions; 0: not stated, and it does not count as watching the
-	// line for flights.
+	// ReachM is the range at which the sensor detects a small drone in any direction. If it is 0, the sensor does not
+	// count as watching the line for flights.
 	ReachM float64
-	// Confidence is that of its detections: ASTERIX has no word for it.
+	// Confidence is the confidence of the sensor's detections. ASTERIX has no field for it.
 	Confidence treaty.PPM
-	// Class is that of targets that have none of their own, and Classes docks the classes of I015/300, which each maker
-	// numbers as he likes.
+	// Class is the default class of targets. Classes maps the vendor-specific class numbers of I015/300 to event
+	// classes.
 	Class   treaty.EventClass
 	Classes map[int64]treaty.EventClass
-	// Aircraft: also report what tells by radio who it is. It has not fired, and most of it is civil traffic.
+	// Aircraft enables detections of targets that identify themselves by radio. They are skipped by default, because
+	// most are civil traffic.
 	Aircraft bool
 }
 
-// Config is what a Decoder needs.
+// Config configures a Decoder.
 type Config struct {
 	Sensors []Sensor
-	// IgnoreCategories and IgnoreSources are passed over: a feed often carries more than concerns us.
+	// IgnoreCategories and IgnoreSources list the categories and senders to skip, since a feed often carries unrelated
+	// data.
 	IgnoreCategories []uint8
 	IgnoreSources    []Source
-	// Received stands in for the time of reception: for recordings that do not have it. 0: Raw.Recv.
+	// Received overrides the time of reception, for recordings that lack it. If it is 0, Raw.Recv is used.
 	Received treaty.Time
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c *Config) Validate() error {
 	var errs []error
 	if len(c.Sensors) == 0 {
 		errs = append(errs, errors.New("sensors: list the sensors that may report, with their places"))
 	}
-	seen := map[key]bool{}
+	seen := map[sensorKey]bool{}
 	for i := range c.Sensors {
 		s := &c.Sensors[i]
 		if err := s.check(); err != nil {
@@ -82,7 +85,7 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// check reports whether reports of the sensor can become detections at all: it tries a status.
+// check returns the errors in the sensor's configuration. It builds a sample status to test the common fields.
 func (s *Sensor) check() error {
 	d := s.detection()
 	d.Time.Value, d.Status = 1, &treaty.SensorStatus{System: "OK"}
@@ -110,9 +113,10 @@ func (s *Sensor) check() error {
 	return errors.Join(errs...)
 }
 
-// detection is what is the same in every detection of the sensor. Times of day come in steps of 1/128 s.
+// detection returns a detection with the fields that all detections of the sensor share. Its time sigma includes the
+// quantization of ASTERIX times to 1/128 s.
 func (s *Sensor) detection() treaty.Detection {
-	const step = 1e9 / 128 / 3.4641016 // one sigma of a uniform distribution is its width through the root of 12
+	const step = 1e9 / 128 / 3.4641016 // the sigma of a uniform distribution is its width / sqrt(12)
 	return treaty.Detection{
 		Sensor: s.ID, Modality: s.Modality, Mode: s.Mode, TimeSource: s.TimeSource, Pose: s.Pose, Class: s.Class,
 		Confidence: s.Confidence, Trust: s.Trust,
@@ -120,73 +124,74 @@ func (s *Sensor) detection() treaty.Detection {
 	}
 }
 
-// key finds a sensor.
-type key struct {
+// A sensorKey identifies a configured sensor.
+type sensorKey struct {
 	Source
-	unit int64 // -1: any
+	unit int64 // the direction finder's number, or -1 for any
 }
 
-func (s *Sensor) key() key {
+func (s *Sensor) key() sensorKey {
 	if s.Unit == nil {
-		return key{s.Source, -1}
+		return sensorKey{s.Source, -1}
 	}
-	return key{s.Source, int64(*s.Unit)}
+	return sensorKey{s.Source, int64(*s.Unit)}
 }
 
-// Decoder turns records into detections: a pure function of the message, its time of reception and the configuration.
+// A Decoder converts records to detections. Its result depends only on the message, the time of reception and the
+// configuration.
 type Decoder struct {
-	all      []Sensor
-	sensors  map[key]*Sensor
-	skip     [256]bool
-	others   map[Source]bool
-	received treaty.Time
+	all               []Sensor
+	sensors           map[sensorKey]*Sensor
+	ignoredCategories [256]bool
+	ignoredSources    map[Source]bool
+	received          treaty.Time
 }
 
-// NewDecoder makes one; it reports all problems.
+// NewDecoder returns a Decoder for c, or all errors in c.
 func NewDecoder(c Config) (*Decoder, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
 	d := &Decoder{
-		all: slices.Clone(c.Sensors), sensors: map[key]*Sensor{}, others: map[Source]bool{},
+		all: slices.Clone(c.Sensors), sensors: map[sensorKey]*Sensor{}, ignoredSources: map[Source]bool{},
 		received: c.Received,
 	}
 	for i := range d.all {
 		d.sensors[d.all[i].key()] = &d.all[i]
 	}
 	for _, n := range c.IgnoreCategories {
-		d.skip[n] = true
+		d.ignoredCategories[n] = true
 	}
 	for _, s := range c.IgnoreSources {
-		d.others[s] = true
+		d.ignoredSources[s] = true
 	}
 	return d, nil
 }
 
-// source is item 010, which all categories have.
+// source returns the record's SAC and SIC from item 010, which every category defines.
 func (r *Record) source() (Source, bool) {
 	sac, _ := r.Get("010/SAC")
 	sic, ok := r.Get("010/SIC")
 	return Source{uint8(sac), uint8(sic)}, ok
 }
 
-// sensor finds who made a record; nil: one to be passed over.
+// sensor returns the configured sensor that sent r, or nil if the sender is to be ignored.
 func (d *Decoder) sensor(r *Record) (*Sensor, error) {
 	from, ok := r.source()
 	if !ok {
 		return nil, errors.New("/010 is missing: the record has no source")
 	}
-	if d.others[from] {
+	if d.ignoredSources[from] {
 		return nil, nil
 	}
 	if r.Category() == 205 {
 		if unit, ok := r.Get("170"); ok {
-			if s := d.sensors[key{from, unit}]; s != nil {
+			if s := d.sensors[sensorKey{from, unit}]; s != nil {
 				return s, nil
 			}
 		}
 	}
-	if s := d.sensors[key{from, -1}]; s != nil {
+	if s := d.sensors[sensorKey{from, -1}]; s != nil {
 		return s, nil
 	}
 	return nil, fmt.Errorf("/010: %w: SAC/SIC %s is not configured: add it with its place, or list it under ignore",

@@ -10,23 +10,23 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks a message of data blocks.
+// MediaType is the media type of a message that consists of ASTERIX data blocks.
 const MediaType = "application/x-asterix"
 
 type cutter struct {
-	r      *bufio.Reader
-	read   int64
-	final  bool // it is a recording in the FINAL format
-	faults faultTracker
+	r           *bufio.Reader
+	read        int64
+	finalFormat bool // the input is a recording in EUROCONTROL's FINAL format
+	faults      faultTracker
 }
 
-// Cut cuts a stream into data blocks, one a message, and a recording in EUROCONTROL's FINAL format into what its
-// records hold. A length that cannot be ends it: what follows cannot be found.
+// Cut returns a Cutter that yields one message for each data block of a stream, or for each record of a recording in
+// EUROCONTROL's FINAL format. An invalid length ends the input, because the next block cannot be located.
 func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{r: bufio.NewReaderSize(r, maxMessage+1), faults: faultTracker{}}
 }
 
-// Next returns the next data block, or record.
+// Next returns the next data block, or the payload of the next FINAL record.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	p, err := c.next()
 	p.MediaType = c.faults.next(p.Bytes, "", nil)
@@ -35,16 +35,17 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 
 func (c *cutter) next() (sensorio.Piece, error) {
 	if c.read == 0 {
-		head, _ := c.r.Peek(blockHead)
-		if len(head) == blockHead && mayBeFinal(head) { // no more is waited for than a live stream is sure to bring
+		head, _ := c.r.Peek(blockHeaderSize)
+		// Peek further only if this may be a FINAL recording: on a live stream, Peek would block.
+		if len(head) == blockHeaderSize && mayBeFinal(head) {
 			head, _ = c.r.Peek(int(head[0])<<8 | int(head[1]))
 		}
-		c.final = isFinal(head)
+		c.finalFormat = isFinal(head)
 	}
-	if c.final {
-		return c.record()
+	if c.finalFormat {
+		return c.nextFinalRecord()
 	}
-	head, err := c.r.Peek(blockHead)
+	head, err := c.r.Peek(blockHeaderSize)
 	if errors.Is(err, io.EOF) && len(head) > 0 {
 		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last data block is truncated",
 			treaty.ErrMalformed, c.read)
@@ -53,7 +54,7 @@ func (c *cutter) next() (sensorio.Piece, error) {
 		return sensorio.Piece{}, err
 	}
 	n := int(head[1])<<8 | int(head[2])
-	if n <= blockHead {
+	if n <= blockHeaderSize {
 		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a data block of %d bytes: this is not ASTERIX, "+
 			"or earlier data was lost", treaty.ErrMalformed, c.read, n)
 	}
@@ -67,8 +68,7 @@ func (c *cutter) next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: b, Read: c.read}, nil
 }
 
-// Sniff reports whether a file begins with a data block of a category that is known here, with records as it may have, or
-// is a recording of such.
+// Sniff reports whether a file begins with a valid data block of a supported category, or with a FINAL record.
 func Sniff(head []byte) bool {
 	if isFinal(head) {
 		return true

@@ -13,19 +13,20 @@ import (
 	"truceline/treaty"
 )
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (*Decoder) Name() string { return "asterix/3" }
 
-// Decode reads one message, of any number of data blocks. The detections of good records go on beside bad ones.
+// Decode decodes a message of one or more data blocks. It returns the detections of the valid records together with the
+// errors of the invalid ones.
 func (d *Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	if raw.MediaType == MediaSilence {
-		return d.silence(raw)
+		return d.decodeSilence(raw)
 	}
 	p, err := d.read(raw)
 	return p.out, err
 }
 
-// PassedOver returns why the records of a message give no detection.
+// PassedOver returns the reasons why the records of a message yield no detection.
 func (d *Decoder) PassedOver(raw sensorio.Raw) string {
 	p, _ := d.read(raw)
 	if len(p.skipped) == 0 {
@@ -35,13 +36,13 @@ func (d *Decoder) PassedOver(raw sensorio.Raw) string {
 }
 
 func (d *Decoder) read(raw sensorio.Raw) (*report, error) {
-	records, err := Parse(raw.Bytes, func(category uint8) bool { return d.skip[category] })
-	errs, told := []error{err}, map[string]bool{}
+	records, err := Parse(raw.Bytes, func(category uint8) bool { return d.ignoredCategories[category] })
+	errs, seen := []error{err}, map[string]bool{}
 	p := report{
 		out:    make([]treaty.Detection, 0, len(records)),
 		digest: treaty.HashOf(raw.Bytes), received: raw.Recv,
 	}
-	if !d.skip[34] {
+	if !d.ignoredCategories[34] {
 		p.faults = faultsIn(raw.MediaType)
 	}
 	if d.received != 0 {
@@ -52,9 +53,9 @@ func (d *Decoder) read(raw sensorio.Raw) (*report, error) {
 		p.Record = &records[i]
 		if err := d.record(&p); err != nil {
 			p.out = p.out[:good]
-			// The same of many records is told once: a feed may bring hundreds of a sender that nobody has configured.
-			if text := err.Error(); !told[text] && len(told) < maxErrors {
-				told[text] = true
+			// Report each distinct error once: a feed may carry hundreds of records from an unconfigured sender.
+			if text := err.Error(); !seen[text] && len(seen) < maxErrors {
+				seen[text] = true
 				errs = append(errs, fmt.Errorf("byte %d: I%s%w", p.offset, p.category, err))
 			}
 		}
@@ -65,88 +66,88 @@ func (d *Decoder) read(raw sensorio.Raw) (*report, error) {
 	return &p, errors.Join(errs...)
 }
 
-// report is one record on its way to detections.
+// A report holds the state of decoding one message: the current record, and the results so far.
 type report struct {
 	*Record
-	s *Sensor
-	d treaty.Detection // filled in but for the measurement
+	sensor *Sensor
+	d      treaty.Detection // the detection being built from the current record
 
 	digest   treaty.Hash
 	received treaty.Time
 	out      []treaty.Detection
-	faults   map[Source]faults // of each radar, up to this record
-	used     []*Record         // the records that gave detections
-	skipped  []string          // why others gave none
-	unused   []string          // codes and classes without a meaning here
+	faults   map[Source]faults // each radar's faults, as of the current record
+	used     []*Record         // the records that yielded detections
+	skipped  []string          // the reasons why other records yielded none
+	unused   []string          // codes and classes that the decoder does not interpret
 }
 
-// pass notes why a record brings nothing.
-func (p *report) pass(why string) error {
+// skip records the reason why the current record yields no detection. It always returns nil.
+func (p *report) skip(why string) error {
 	if !slices.Contains(p.skipped, why) {
 		p.skipped = append(p.skipped, why)
 	}
 	return nil
 }
 
-// meaning is where a category's time of day is, "" for a choice of several, and who reads its reports. What reports
-// nothing that happened adds nothing.
-type meaning struct {
-	time string
-	read func(*report) error
+// An interpreter converts the records of one category. timeItem names the item with the time of day, and is "" if the
+// category has several. read adds the record's detections, if any, to the report.
+type interpreter struct {
+	timeItem string
+	read     func(*report) error
 }
 
-func meaningOf(category uint8) meaning {
+func interpreterOf(category uint8) interpreter {
 	switch category {
 	case 15:
-		return meaning{"145", (*report).incs}
+		return interpreter{"145", (*report).incs}
 	case 21:
-		return meaning{"", (*report).adsb}
+		return interpreter{"", (*report).adsb}
 	case 34:
-		return meaning{"030", (*report).radarStatus}
+		return interpreter{"030", (*report).radarStatus}
 	case 48:
-		return meaning{"140", (*report).plot}
+		return interpreter{"140", (*report).plot}
 	case 62:
-		return meaning{"070", (*report).track}
+		return interpreter{"070", (*report).track}
 	case 65:
-		return meaning{"030", (*report).centreStatus}
+		return interpreter{"030", (*report).sdpsStatus}
 	case 129:
-		return meaning{"070", (*report).drone}
+		return interpreter{"070", (*report).drone}
 	}
-	return meaning{"030", (*report).finder}
+	return interpreter{"030", (*report).directionFinder}
 }
 
 func (d *Decoder) record(p *report) (err error) {
-	p.s, err = d.sensor(p.Record)
+	p.sensor, err = d.sensor(p.Record)
 	if err != nil {
 		return err
 	}
-	if p.s == nil {
-		return p.pass("its sender is ignored")
+	if p.sensor == nil {
+		return p.skip("its sender is ignored")
 	}
-	m := meaningOf(p.Category())
-	if m.time == "" {
-		m.time = adsbTime(p.Record)
+	m := interpreterOf(p.Category())
+	if m.timeItem == "" {
+		m.timeItem = adsbTime(p.Record)
 	}
-	tod, ok := p.Get(m.time)
+	tod, ok := p.Get(m.timeItem)
 	if !ok {
-		return fmt.Errorf("/%s is missing: the record has no time", m.time)
+		return fmt.Errorf("/%s is missing: the record has no time", m.timeItem)
 	}
-	p.d = p.s.detection()
+	p.d = p.sensor.detection()
 	p.d.Raw = p.digest
-	if p.d.Time.Value, err = resolve(tod, p.received); err != nil {
-		return fmt.Errorf("/%s: %w", m.time, err)
+	if p.d.Time.Value, err = resolveTimeOfDay(tod, p.received); err != nil {
+		return fmt.Errorf("/%s: %w", m.timeItem, err)
 	}
-	switch f := p.faults[p.s.Source]; {
+	switch f := p.faults[p.sensor.Source]; {
 	case p.Category() == 34:
 	case f&inhibited != 0:
-		return p.pass("the radar is not released for operational use (NOGO)")
+		return p.skip("the radar is not released for operational use (NOGO)")
 	case f&clockInvalid != 0:
 		p.d.TimeSource, p.d.Time.SigmaNs = treaty.TimeUnknown, max(p.d.Time.SigmaNs, int64(time.Second))
 	}
 	return m.read(p)
 }
 
-// add adds the detection as it is filled in, if nothing was wrong with it.
+// add validates the current detection and appends it to the results. If err is not nil, it returns err instead.
 func (p *report) add(err error) error {
 	if err != nil {
 		return err
@@ -154,26 +155,26 @@ func (p *report) add(err error) error {
 	if err := p.d.Check(); err != nil {
 		return fmt.Errorf(": %w", err)
 	}
-	if len(p.out) == MaxRecords { // a record may have two
+	if len(p.out) == MaxRecords { // a record can yield two detections, so Parse's limit is not enough
 		return fmt.Errorf(": %w: more than %d detections in one message: send fewer", treaty.ErrTooLarge, MaxRecords)
 	}
 	p.out = append(p.out, p.d)
 	return nil
 }
 
-// maxApart is how far a report's time may lie from its reception. Further away the day is a guess, and noon and
-// midnight are taken for one another.
-const maxApart = 6 * time.Hour
+// maxReceptionOffset is the greatest allowed difference between a report's time of day and its reception. Beyond it the
+// date is uncertain: a clock that is 12 hours off could move the report to another day.
+const maxReceptionOffset = 6 * time.Hour
 
-// resolve puts a time of day, s/128, on the day that brings it next to the moment of reception.
-func resolve(tod int64, received treaty.Time) (treaty.Time, error) {
+// resolveTimeOfDay converts tod, in 1/128 s since midnight, to the absolute time that is nearest to the reception.
+func resolveTimeOfDay(tod int64, received treaty.Time) (treaty.Time, error) {
 	const day = 24 * time.Hour
 	since := time.Duration(tod) * (time.Second / 128)
 	if since >= day {
 		return 0, fmt.Errorf("%s since midnight: a day has 24 hours", since)
 	}
 	if received <= 0 {
-		return 0, errors.New("a time of day without a day: for a recording set received")
+		return 0, errors.New("the record has a time of day but no date: for a recording set received")
 	}
 	midnight := received - received%treaty.Time(day)
 	at := midnight.Add(since)
@@ -183,15 +184,15 @@ func resolve(tod int64, received treaty.Time) (treaty.Time, error) {
 	case apart < -day/2:
 		at = at.Add(day)
 	}
-	if apart := at.Sub(received); apart > maxApart || apart < -maxApart {
+	if apart := at.Sub(received); apart > maxReceptionOffset || apart < -maxReceptionOffset {
 		return 0, fmt.Errorf("%s since midnight is %s from its reception, so its day is not certain: set the sensor's clock, "+
 			"or for a recording set received", since, apart.Abs().Round(time.Second))
 	}
 	return at, nil
 }
 
-// flag reports whether any of some elements is 1.
-func (r *Record) flag(names ...string) bool {
+// anySet reports whether any of the named elements is 1.
+func (r *Record) anySet(names ...string) bool {
 	for _, n := range names {
 		if v, _ := r.Get(n); v == 1 {
 			return true
@@ -200,17 +201,17 @@ func (r *Record) flag(names ...string) bool {
 	return false
 }
 
-// pretends lowers the mode of a report that is not a real target's. A report can only take REAL away: that is the
-// smallest.
-func (p *report) pretends(is bool, mode treaty.Mode) {
+// downgradeModeIf marks the detection with a mode other than REAL if the condition holds. REAL is the smallest mode, so
+// a report can never make a detection real.
+func (p *report) downgradeModeIf(is bool, mode treaty.Mode) {
 	if is {
 		p.d.Mode = max(p.d.Mode, mode)
 	}
 }
 
-// numbered gives a detection its track. It also names it by track and time, so that the same one over two lines counts
-// once.
-func (p *report) numbered(item string) {
+// setTrackNumber sets the detection's track from the given item. It also derives the native ID from the track and the
+// time, so that a report that arrives over two links counts once.
+func (p *report) setTrackNumber(item string) {
 	if n, ok := p.Get(item); ok {
 		p.d.SetTrack(strconv.FormatInt(n, 10))
 		var b [treaty.MaxName]byte
@@ -219,30 +220,31 @@ func (p *report) numbered(item string) {
 	}
 }
 
-// angle is true azimuth or elevation of a number of degrees, with an error in degrees or else the sensor's own.
+// angle converts an azimuth or elevation and its sigma from degrees. A sigma of 0 selects the sensor's default.
 func (p *report) angle(deg, sigma float64) (treaty.Angle, error) {
 	if sigma == 0 {
-		sigma = p.s.AngleSigmaDeg
+		sigma = p.sensor.AngleSigmaDeg
 	}
 	if sigma == 0 {
-		return treaty.Angle{}, errors.New(": the angle has no error: configure angle_sigma")
+		return treaty.Angle{}, errors.New(": the angle has no error estimate: configure angle_sigma")
 	}
 	const urad = math.Pi / 180 * 1e6
 	return treaty.Angle{Urad: int64(math.Round(deg * urad)), SigmaUrad: int64(math.Ceil(sigma * urad))}, nil
 }
 
-// azimuth is an angle from the sensor's north.
+// azimuth converts an angle from the sensor's north to an angle from true north.
 func (p *report) azimuth(deg, sigma float64) (treaty.Angle, error) {
-	deg = math.Mod(deg+p.s.NorthDeg, 360)
+	deg = math.Mod(deg+p.sensor.NorthDeg, 360)
 	if deg < 0 {
 		deg += 360
 	}
 	return p.angle(deg, sigma)
 }
 
-// north keeps an azimuth that counts from another north than ours: from the datum's, or else from the sensor's.
-func (p *report) north(field string, deg float64, datum string) {
-	if datum == "" && p.s.NorthDeg != 0 {
+// addAzimuthOriginal records the azimuth as sent, unless it was measured from true north. datum names its reference; ""
+// means the sensor's north.
+func (p *report) addAzimuthOriginal(field string, deg float64, datum string) {
+	if datum == "" && p.sensor.NorthDeg != 0 {
 		datum = "north of the sensor"
 	}
 	if datum != "" {
@@ -250,8 +252,9 @@ func (p *report) north(field string, deg float64, datum string) {
 	}
 }
 
-// within keeps the radius, in metres, that a place's error comes from; 0: there is none.
-func (p *report) within(radius float64, statistic string) {
+// addRadiusOriginal records the error radius, in metres, from which the covariance was derived. It ignores a radius of
+// 0.
+func (p *report) addRadiusOriginal(radius float64, statistic string) {
 	if radius > 0 {
 		p.d.AddOriginal(treaty.Original{
 			Field: "location.cov_ee_m2", Value: fmt.Sprintf("%v m", radius),
@@ -260,8 +263,8 @@ func (p *report) within(radius float64, statistic string) {
 	}
 }
 
-// feet is a height in steps of 6.25 ft, in mm.
-func (p *report) feet(item string) int64 {
+// heightMm converts a height item from units of 6.25 ft to millimetres, and records the original value.
+func (p *report) heightMm(item string) int64 {
 	n, _ := p.Get(item)
 	if n != 0 {
 		p.d.AddOriginal(treaty.Original{Field: "location.hae_m", Value: fmt.Sprintf("%v ft", float64(n)*6.25)})
@@ -269,13 +272,14 @@ func (p *report) feet(item string) int64 {
 	return n * 1905
 }
 
-// place is a location with one sigma of each coordinate, metres; 0: the sensor's own.
-func (p *report) place(at treaty.Position, east, north, correlation float64) error {
+// setLocation sets the detection's location. east and north are sigmas in metres; if either is 0, the sensor's default
+// applies.
+func (p *report) setLocation(at treaty.Position, east, north, correlation float64) error {
 	if east == 0 || north == 0 {
-		east, north, correlation = p.s.PlaceSigmaM, p.s.PlaceSigmaM, 0
+		east, north, correlation = p.sensor.PlaceSigmaM, p.sensor.PlaceSigmaM, 0
 	}
 	if east == 0 {
-		return errors.New(": the place has no error: configure place_sigma_m")
+		return errors.New(": the place has no error estimate: configure place_sigma_m")
 	}
 	e, n := math.Ceil(east*1000), math.Ceil(north*1000)
 	p.d.Location = &treaty.Location{
@@ -287,7 +291,7 @@ func (p *report) place(at treaty.Position, east, north, correlation float64) err
 	return nil
 }
 
-// position reads latitude and longitude in parts of 180 degrees: 180/2^bits each.
+// position reads a latitude and a longitude in units of 180/2^bits degree, and reports whether they are present.
 func (p *report) position(lat, lon string, bits int) (treaty.Position, bool) {
 	a, ok := p.Get(lat)
 	o, _ := p.Get(lon)

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// values reads "040/RHO=5 040/THETA=7".
+// values parses a list such as "040/RHO=5 040/THETA=7".
 func values(t testing.TB, text string) (out []Value) {
 	t.Helper()
 	for word := range strings.FieldsSeq(text) {
@@ -30,7 +30,7 @@ func values(t testing.TB, text string) (out []Value) {
 
 const noon = treaty.Time(20_000*86_400+12*3600) * 1e9
 
-// decode encodes one record and reads it as of noon.
+// decode encodes one record, and decodes it as if it were received at noon.
 func decode(t testing.TB, category uint8, text string, change func(*Sensor)) ([]treaty.Detection, error) {
 	t.Helper()
 	b, err := Encode(category, values(t, text))
@@ -54,7 +54,7 @@ func decode(t testing.TB, category uint8, text string, change func(*Sensor)) ([]
 	return ds, err
 }
 
-// who and the times of each category, 12 hours and 1/128 s after midnight.
+// Fragments of records: the sender (who), and each category's time item, set to 1/128 s after noon.
 const (
 	who   = "010/SAC=25 010/SIC=201 "
 	plot  = who + "140=5529601 "
@@ -64,7 +64,8 @@ const (
 	adsb2 = "071=5529601 "
 )
 
-// Would catch a place, a direction or an error that is not the one that was sent. The expected numbers were worked out apart.
+// Would catch a position, bearing or sigma that differs from the one sent. The expected numbers were computed
+// independently.
 func TestMeasurements(t *testing.T) {
 	place := treaty.Position{LatE7: 485000000, LonE7: 372500000}
 	coarse := treaty.Position{LatE7: 484999985, LonE7: 372499985}
@@ -198,30 +199,31 @@ func TestModes(t *testing.T) {
 	}
 }
 
-// Would catch an airliner, a ghost or a guess that comes to stand beside a shot.
+// Would catch an airliner, a false plot or an extrapolation that becomes a detection, and so could witness a shot.
 func TestPassedOver(t *testing.T) {
 	const p105 = " 105/LAT=5 105/LON=5 "
 	for _, c := range []struct {
 		category uint8
 		text     string
-		aircraft bool // reported if the configuration asks for it
+		aircraft bool // the target is reported if Sensor.Aircraft is set
 	}{
 		{48, plot + "020/TYP=0 040/RHO=5000 040/THETA=0", false},               // extrapolated
 		{48, plot + "020/TYP=1 161/TRN=5 170/TRE=1", false},                    // the end of a track
 		{48, plot + "020/TYP=1 040/RHO=5000 040/THETA=0 170/GHO=1", false},     // a reflection
 		{48, plot + "020/TYP=1 040/RHO=5000 040/THETA=0 030=13 030=23", false}, // a wind turbine
-		{48, plot + "020/TYP=1 040/RHO=5000 040/THETA=0 070/MODE3A=7", true},   // it answered a turn before
-		{48, plot + "020/TYP=5 040/RHO=5000 040/THETA=0", true},                // it answered
-		{15, who + "000/MT=5 145=5529601 161=5", false},                        // the end of a track
+		// its transponder replied in an earlier turn
+		{48, plot + "020/TYP=1 040/RHO=5000 040/THETA=0 070/MODE3A=7", true},
+		{48, plot + "020/TYP=5 040/RHO=5000 040/THETA=0", true}, // its transponder replied
+		{15, who + "000/MT=5 145=5529601 161=5", false},         // the end of a track
 		{15, incs + "170/CSTP=1 600/P84/LATITUDE=5 600/P84/LONGITUDE=5", false},
 		{62, track + p105 + "080/CST=1", false},
 		{62, track + p105 + "080/PFT=1", false},
-		{62, track + "080/MON=0", false}, // no place
+		{62, track + "080/MON=0", false}, // no position
 		{62, track + p105 + "060/MODE3A=7 080/MON=0", true},
 		{62, track + p105 + "380/ADR=7 080/MON=0", true},
 		{62, track + p105 + "080/MON=0 390/CS=7", true},
 		{21, who + "040/ATP=0 071=5529601 130/LAT=5 130/LON=5", true},
-		{21, who + "040/CL=1 071=5529601 130/LAT=5 130/LON=5", false}, // the station suspects it
+		{21, who + "040/CL=1 071=5529601 130/LAT=5 130/LON=5", false}, // the ground station marks the report as suspect
 		{129, who + "070=5529601 080/LAT=5 080/LON=5 110=10", true},
 		{205, who + "000=4 030=5529601", false},
 		{34, who + "000=1 030=5529601", false},
@@ -244,7 +246,7 @@ func TestPassedOver(t *testing.T) {
 	}
 }
 
-// Would catch a sensor that is called well when it says that it is not, and a clock that nobody asked.
+// Would catch a sensor that is reported healthy despite its fault, and a clock state that ignores the validity flag.
 func TestStatuses(t *testing.T) {
 	for _, c := range []struct {
 		category          uint8
@@ -271,7 +273,7 @@ func TestStatuses(t *testing.T) {
 	}
 }
 
-// Would catch a report of yesterday that is dated today, and a clock twelve hours off that is believed.
+// Would catch yesterday's report being dated today, and a report being accepted from a clock that is twelve hours off.
 func TestDay(t *testing.T) {
 	at := func(s string) treaty.Time {
 		x, err := time.Parse(time.RFC3339, s)
@@ -296,12 +298,12 @@ func TestDay(t *testing.T) {
 		{"2026-12-17T12:00:00Z", 86_400, ""},
 		{"1970-01-01T00:00:00Z", 0, ""},
 	} {
-		got, err := resolve(c.seconds*128, at(c.received))
+		got, err := resolveTimeOfDay(c.seconds*128, at(c.received))
 		if (err == nil) != (c.want != "") || err == nil && got != at(c.want) {
 			t.Errorf("%+v: %s, %v", c, got, err)
 		}
 	}
-	// A recording without times.
+	// A recording without reception times needs Config.Received.
 	b, err := Encode(34, values(t, who+"000=1 030=0 050/COM/NOGO=0"))
 	if err != nil {
 		t.Fatal(err)
@@ -316,7 +318,7 @@ func TestDay(t *testing.T) {
 	}
 }
 
-// Would catch a report that is believed without what it needs, and a reason that does not say where to look.
+// Would catch a report that is accepted without a required item, and an error that does not name the item.
 func TestRefusals(t *testing.T) {
 	const p105 = " 105/LAT=5 105/LON=5 "
 	for _, c := range []struct {
@@ -367,7 +369,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch one bad record, or one category that concerns nobody, that takes the good ones with it.
+// Would catch valid records being lost because of one invalid record or one ignored category.
 func TestMixedMessage(t *testing.T) {
 	block := func(category uint8, text string) []byte {
 		b, err := Encode(category, values(t, text))
@@ -407,7 +409,7 @@ func TestMixedMessage(t *testing.T) {
 	}
 }
 
-// Would catch a configuration that makes a sensor too sure, or two of one.
+// Would catch a configuration that is accepted although it understates a sensor's errors or lists a sensor twice.
 func TestConfig(t *testing.T) {
 	unit := uint8(3)
 	for _, c := range []struct {
@@ -431,7 +433,7 @@ func TestConfig(t *testing.T) {
 			t.Errorf("%s: %v, want %q", c.name, err, c.want)
 		}
 	}
-	// The finder's own entry has its reports, and the system's entry those of all others.
+	// A direction finder with its own entry gets its reports, and the system's entry gets those of all other units.
 	cfg := Config{Sensors: []Sensor{radar(25, 201), radar(25, 201)}}
 	cfg.Sensors[1].Unit, cfg.Sensors[1].ID = &unit, "rdf:3"
 	d, err := NewDecoder(cfg)

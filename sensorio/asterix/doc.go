@@ -7,6 +7,10 @@
 //	Encode ← Value                    for tests, simulators and other systems
 //	Watch                             reports sensors that have fallen silent
 //
+// A message holds data blocks, a block holds records of one category, and a record holds data items such as I048/040
+// (category 048, item 040). The record's FSPEC is the bitmap of the items that are present. An item consists of bit
+// fields, called elements, or of subfields. FX is the last bit of an octet, and announces another octet.
+//
 // An unknown item is an error that names category, item and offset, and does not affect other data blocks. Work and
 // memory are bounded by the message's length. Self-identifying targets are skipped by default, because an airliner
 // overhead must not count as a witness of a shot.

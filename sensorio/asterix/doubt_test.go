@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an unlikely class or a tentative track that passes for a sure one. The radar itself is 90 % sure.
+// Would catch an unlikely class or a tentative track that keeps its full confidence. The radar's configured confidence
+// is 90 %.
 func TestDoubt(t *testing.T) {
 	const at, followed = " 600/P84/LATITUDE=5 600/P84/LONGITUDE=5", track + "105/LAT=5 105/LON=5 "
 	for _, c := range []struct {

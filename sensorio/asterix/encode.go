@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Encode writes records as one data block. The values of a record come in the order of the wire, as Record.Values lists
-// them; an element that is left out is 0, and so is what is spare. A value that comes again begins the next group of
-// its item.
+// Encode encodes records as one data block of the given category. Each record's values must be in wire order, as
+// Record.Values lists them. Omitted elements and spare bits are 0. A repeated name starts the next group of a
+// repetitive item.
 func Encode(number uint8, records ...[]Value) ([]byte, error) {
 	c := categories()[number]
 	if c == nil {
@@ -22,28 +22,28 @@ func Encode(number uint8, records ...[]Value) ([]byte, error) {
 			w.err = fmt.Errorf("there is no %s, or it is out of order", w.values[0].Name)
 		}
 		if w.err == nil && len(values) == 0 {
-			w.err = errors.New("nothing is in it")
+			w.err = errors.New("nothing is in it: a record needs at least one value")
 		}
 		if w.err != nil {
 			return nil, fmt.Errorf("category %s: record %d: %w", c, i, w.err)
 		}
 	}
-	if len(b) == blockHead || len(b) > maxMessage {
+	if len(b) == blockHeaderSize || len(b) > maxMessage {
 		return nil, fmt.Errorf("category %s: a data block has 1 to %d octets of records, not %d", c,
-			maxMessage-blockHead, len(b)-blockHead)
+			maxMessage-blockHeaderSize, len(b)-blockHeaderSize)
 	}
 	b[1], b[2] = byte(len(b)>>8), byte(len(b))
 	return b, nil
 }
 
-// writer takes values off its list as it comes to their places.
+// A writer encodes one record. It consumes values from the front of its list as it reaches their elements.
 type writer struct {
 	values []Value
 	err    error
 }
 
-// within reports whether the next value belongs to an item.
-func (w *writer) within(path string) bool {
+// nextBelongsTo reports whether the next value belongs to the item or subfield at path.
+func (w *writer) nextBelongsTo(path string) bool {
 	if len(w.values) == 0 {
 		return false
 	}
@@ -51,13 +51,13 @@ func (w *writer) within(path string) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// items writes presence bits, and the items that have values.
+// items appends an FSPEC, followed by the items that have values.
 func (w *writer) items(b []byte, slots []item, above string) []byte {
 	presence, body := []byte{0}, []byte(nil)
 	for i := range slots {
 		it := &slots[i]
 		path := above + it.name
-		if it.form == spare || !w.within(path) {
+		if it.form == spare || !w.nextBelongsTo(path) {
 			continue
 		}
 		for len(presence) <= i/7 {
@@ -66,7 +66,7 @@ func (w *writer) items(b []byte, slots []item, above string) []byte {
 		}
 		presence[i/7] |= 0x80 >> (i % 7)
 		if it.form == compound {
-			body = w.items(body, it.parts, path+"/")
+			body = w.items(body, it.subfields, path+"/")
 		} else {
 			body = w.item(body, it, path)
 		}
@@ -74,27 +74,27 @@ func (w *writer) items(b []byte, slots []item, above string) []byte {
 	return append(append(b, presence...), body...)
 }
 
-// item writes the groups of one item.
+// item appends all groups of one item.
 func (w *writer) item(b []byte, it *item, path string) []byte {
 	begin, count := len(b), 0
-	if it.form == listed || it.form == explicit {
+	if it.form == repetitive || it.form == explicit {
 		b = append(b, 0)
 	}
-	for w.err == nil && w.within(path) {
+	for w.err == nil && w.nextBelongsTo(path) {
 		next, left := w.values[0].Name, len(w.values)
 		g := w.group(it)
 		if w.err == nil && (len(w.values) == left || count > 0 && (it.form == fixed || it.form == extended)) {
 			w.err = fmt.Errorf("%s does not belong there", next)
 		}
-		if count++; count > 1 && it.form == chained {
+		if count++; count > 1 && it.form == repetitiveFX {
 			b[len(b)-1] |= 1
 		}
 		b = append(b, g...)
 	}
 	if it.form == explicit {
-		count++ // the length counts itself
+		count++ // the length octet is included in the length
 	}
-	if it.form == listed || it.form == explicit {
+	if it.form == repetitive || it.form == explicit {
 		if count > 255 {
 			w.err = fmt.Errorf("%s has too many groups: at most 255 octets or groups fit", path)
 		}
@@ -103,7 +103,7 @@ func (w *writer) item(b []byte, it *item, path string) []byte {
 	return b
 }
 
-// group writes the next values into one group.
+// group encodes the next values as one group of an item.
 func (w *writer) group(it *item) []byte {
 	g := make([]byte, it.octets)
 	used := 1
@@ -119,10 +119,10 @@ func (w *writer) group(it *item) []byte {
 		}
 		for k := range f.bits {
 			if uint64(n)>>(f.bits-1-k)&1 != 0 {
-				g[(f.at+k)/8] |= 0x80 >> ((f.at + k) % 8)
+				g[(f.firstBit+k)/8] |= 0x80 >> ((f.firstBit + k) % 8)
 			}
 		}
-		w.values, used = w.values[1:], f.at/8+1
+		w.values, used = w.values[1:], f.firstBit/8+1
 	}
 	if it.form != extended {
 		return g

@@ -22,11 +22,11 @@ const (
 	jammed
 	solarStorm
 
-	// latched faults last until the radar revokes them. The others also end when it stops repeating them.
+	// latched faults last until the radar revokes them. Other faults also expire when the radar stops repeating them.
 	latched = inhibited | primaryOff | secondaryOff | clockInvalid
 )
 
-// faultNames are in the order of the bits. They get signed, as an original of the status.
+// faultNames names the faults in the order of their bits. The names are signed as part of a status: do not reword them.
 var faultNames = [...]string{
 	"NOGO", "primary channel off", "secondary channel off", "invalid time source", "overload", "data reduction",
 	"geographical filter", "jamming", "solar storm",
@@ -53,10 +53,10 @@ const (
 	modeSJammingStrobe
 )
 
-// faultElements lists the elements that state each fault.
+// faultElements lists, for each fault, the elements of category 034 that report it.
 var faultElements = []struct {
 	fault    faults
-	whenZero bool // 0 states the fault; otherwise every other value does
+	whenZero bool // the value 0 reports the fault; if false, any other value does
 	elements []string
 }{
 	{inhibited, false, []string{"050/COM/NOGO"}},
@@ -94,8 +94,8 @@ func (r *Record) statedFaults() (reported, revoked faults) {
 	return reported, revoked &^ reported
 }
 
-// faultParameter is the parameter of a media type that gives the SAC, SIC and faults of one radar before the message.
-// It is stored with the message, so that decoding needs no earlier one.
+// faultParameter is the format of a media type parameter that holds a radar's SAC, SIC and faults before a message. It
+// is stored with the message, so that the message can be decoded on its own.
 const faultParameter = "%d.%d=%d"
 
 // faultsIn returns the faults that a media type carries.
@@ -113,7 +113,7 @@ func faultsIn(mediaType string) map[Source]faults {
 
 const (
 	ticksPerDay = 24 * 60 * 60 * 128
-	// faultLifeTicks is how long a fault outlasts its last report: over two turns of a slow antenna.
+	// faultLifeTicks is how long a fault persists after its last report, in 1/128 s: over two turns of a slow antenna.
 	faultLifeTicks = 30 * 128
 )
 
@@ -142,11 +142,11 @@ func (s *radarFaults) update(r *Record, now int64) {
 	}
 }
 
-// A faultTracker follows the radars of one stream. It holds only those that have a fault.
+// A faultTracker tracks the faults of the radars in one stream. Radars without a fault have no entry.
 type faultTracker map[Source]radarFaults
 
-// next takes the stream's next message, and returns its media type, or "" if none of its radars had a fault.
-// It ignores the records of radars for which the sender may not speak.
+// next updates the tracker with a message. It returns the media type that carries the earlier faults of the message's
+// radars, or "" if they had none. It ignores records of radars for which peer is not authorized.
 func (t faultTracker) next(message []byte, peer string, speaks Speakers) string {
 	// The decoder reports malformed records.
 	records, _ := Parse(message, func(category uint8) bool { return category != 34 && len(t) == 0 })
@@ -155,7 +155,7 @@ func (t faultTracker) next(message []byte, peer string, speaks Speakers) string 
 	for i := range records {
 		r := &records[i]
 		from, named := r.source()
-		now, timed := r.Get(meaningOf(r.Category()).time)
+		now, timed := r.Get(interpreterOf(r.Category()).timeItem)
 		if !named || !timed || !speaks.allow(peer, from) {
 			continue
 		}
@@ -181,12 +181,13 @@ func (t faultTracker) next(message []byte, peer string, speaks Speakers) string 
 	return MediaType + parameters
 }
 
-// Speakers reports whether a peer (Raw.Peer) may speak for a radar. A nil Speakers allows every peer.
+// Speakers reports whether a peer (Raw.Peer) is authorized to send data for a radar. A nil Speakers allows every peer.
 type Speakers func(peer string, radar Source) bool
 
 func (s Speakers) allow(peer string, radar Source) bool { return s == nil || s(peer, radar) }
 
-// Join marks each message of a source with the faults that its radars have reported earlier, as Cut does in a file.
+// Join returns a source that marks each message of s with the faults that its radars reported earlier, as Cut does for
+// a file.
 func Join(s sensorio.Source) sensorio.Source { return JoinFrom(s, nil) }
 
 // JoinFrom is like Join, but only a radar's own peers can report or revoke its faults.

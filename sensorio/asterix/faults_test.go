@@ -37,8 +37,8 @@ func (d *datagrams) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return raw, nil, nil
 }
 
-// Would catch a fault that the next north marker undoes, that never ends, or that spreads to another radar. Each history
-// starts 10 s before midnight.
+// Would catch a fault that the next north marker clears, that never expires, or that spreads to another radar. Each
+// sequence of messages starts 10 s before midnight.
 func TestFaults(t *testing.T) {
 	t.Parallel()
 	ticks := func(s int) int { return (ticksPerDay + (s-10)*128) % ticksPerDay }
@@ -95,7 +95,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// Would catch a car, a broadcast or a flight plan that passes for a drone that a radar has measured.
+// Would catch a car, an ADS-B broadcast or a flight plan being mistaken for a drone that a radar has measured.
 func TestTargetQuality(t *testing.T) {
 	t.Parallel()
 	const (
@@ -160,7 +160,7 @@ func TestTargetQuality(t *testing.T) {
 	}
 }
 
-// Would catch an item, a code or a record that is dropped without a word.
+// Would catch an item, a code or a record that is dropped without being listed by Unused.
 func TestUnused(t *testing.T) {
 	t.Parallel()
 	d, err := NewDecoder(Config{Sensors: []Sensor{radar(25, 201)}})
@@ -175,7 +175,7 @@ func TestUnused(t *testing.T) {
 	}
 }
 
-// Would catch a compound item without subfields that spoils its message, or that makes a drone an aircraft.
+// Would catch an empty compound item that invalidates its message, or that turns a drone into an aircraft.
 func TestEmptyCompoundItems(t *testing.T) {
 	t.Parallel()
 	sensor := radar(25, 201)
@@ -186,7 +186,7 @@ func TestEmptyCompoundItems(t *testing.T) {
 	}
 	// Items 010, 070, 105, an empty 380, 080, and an empty 290 of two octets.
 	const record = "\x99\x16" + "\x19\xc9" + "\x54\x60\x00" + "\x00\x80\x00\x00\x00\x60\x00\x00" + "\x00" + "\x80" + "\x01\x00"
-	message := append([]byte{62, 0, byte(blockHead + 2*len(record))}, record+record...)
+	message := append([]byte{62, 0, byte(blockHeaderSize + 2*len(record))}, record+record...)
 	ds, err := d.Decode(sensorio.Raw{Bytes: message, Recv: noon})
 	if err != nil || len(ds) != 2 || ds[1].Class != treaty.ClassUAV {
 		t.Errorf("%+v, %v", ds, err)

@@ -10,36 +10,37 @@ import (
 	"truceline/treaty"
 )
 
-// A record of the FINAL format, which EUROCONTROL's recorders write: its length in two octets, an error code, the board
-// it came in by, the day since the recording began, the time of day in hundredths of a second (three octets), data
-// blocks, and four octets of padding. Its time has no date, and is that of the recorder: the reports have their own.
+// finalHead is the size of a record's header in the FINAL format, which EUROCONTROL's recorders write. The header holds
+// the record's length (two octets), an error code, the input board, the day of the recording, and the time of day in
+// 1/100 s (three octets). Data blocks and four octets of padding follow. The recorder's time is ignored, because each
+// report has its own.
 const finalHead = 8
 
 var finalEnd = []byte{0xa5, 0xa5, 0xa5, 0xa5}
 
-// mayBeFinal reports whether what begins so is not a data block of a category that is known here: the first is 015, and no
-// datagram that was recorded has 15 times 256 bytes.
+// mayBeFinal reports whether head could begin a FINAL record. A data block begins with its category, which is at least
+// 15. A FINAL record begins with the high octet of its length, and recorded datagrams are shorter than 15*256 bytes.
 func mayBeFinal(head []byte) bool { return len(head) > 0 && head[0] < 15 }
 
-// isFinal reports whether a file begins with such a record.
+// isFinal reports whether a file begins with a FINAL record.
 func isFinal(head []byte) bool {
-	if !mayBeFinal(head) || len(head) < finalHead+blockHead {
+	if !mayBeFinal(head) || len(head) < finalHead+blockHeaderSize {
 		return false
 	}
 	n := int(head[0])<<8 | int(head[1])
 	block := int(head[finalHead+1])<<8 | int(head[finalHead+2])
 	end := n - len(finalEnd)
 	switch {
-	case block <= blockHead || finalHead+block > end:
+	case block <= blockHeaderSize || finalHead+block > end:
 		return false
-	case n > len(head): // of a file that is cut off within its first record the category says it
+	case n > len(head): // the first record is truncated, so judge by the category of its data block
 		return categories()[head[finalHead]] != nil
 	}
 	return bytes.Equal(head[end:n], finalEnd)
 }
 
-// record returns what the next record holds.
-func (c *cutter) record() (sensorio.Piece, error) {
+// nextFinalRecord returns the data blocks of the next FINAL record.
+func (c *cutter) nextFinalRecord() (sensorio.Piece, error) {
 	head, err := c.r.Peek(finalHead)
 	if errors.Is(err, io.EOF) && len(head) == 0 {
 		return sensorio.Piece{}, io.EOF
@@ -54,7 +55,7 @@ func (c *cutter) record() (sensorio.Piece, error) {
 			c.read, err)
 	}
 	body, ok := bytes.CutSuffix(b[finalHead:], finalEnd)
-	if !ok || len(body) <= blockHead {
+	if !ok || len(body) <= blockHeaderSize {
 		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a FINAL record of %d bytes does not end with A5 A5 A5 A5: "+
 			"earlier data was lost", treaty.ErrMalformed, c.read, len(b))
 	}

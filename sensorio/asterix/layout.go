@@ -7,58 +7,58 @@ import (
 	"sync"
 )
 
-// form is how an item lies in a record (ASTERIX part 1, section 5.2).
+// A form is the structure of a data item (ASTERIX part 1, section 5.2).
 type form uint8
 
 const (
-	spare form = iota // no item has this place
-	fixed             // so many octets
-	// octets of seven bits, each followed by FX: there is one more. Editions add some; unknown ones are passed over
+	spare form = iota // an unused position in the FSPEC
+	fixed             // a fixed number of octets
+	// extended items have octets of seven bits, each followed by FX. Octets that later editions add are skipped.
 	extended
-	listed   // the number of groups in one octet, then the groups
-	chained  // groups that each end in FX: there is one more
-	explicit // a length that counts itself, then octets that only their makers know: SP and RE
-	compound // an octet or more that say which parts follow, then the parts
+	repetitive   // a count in one octet, then that many groups
+	repetitiveFX // groups that each end in an FX bit
+	explicit     // a length octet, then opaque data: the SP and RE fields
+	compound     // an FSPEC, then the subfields that it announces
 )
 
-// item is a data item, or a part of a compound one.
+// An item describes a data item, or a subfield of a compound item.
 type item struct {
-	name   string // such as 040, or HPP within 600
-	form   form
-	octets int // of one group; of an extended item: those that are known
-	fields []field
-	parts  []item // of a compound item, by their presence bits
+	name      string // such as 040, or HPP within 600
+	form      form
+	octets    int // the size of one group; for an extended item, the number of known octets
+	fields    []field
+	subfields []item // only for a compound item, in FSPEC order
 }
 
-// field is one element of a group.
+// A field describes one element of an item: a bit field in a group of octets.
 type field struct {
-	name   string // "" for the only one of its item
-	path   string // such as 600/HPP/SDHPX
-	at     int    // its first bit in the group
-	bits   int
-	signed bool // two's complement
+	name     string // "" if it is the item's only element
+	path     string // such as 600/HPP/SDHPX
+	firstBit int    // the offset in bits from the start of the group
+	bits     int
+	signed   bool // two's complement
 }
 
-// category is what a record of one category may hold, in the order of its user application profile.
+// A category describes the items that its records may hold, in the order of its user application profile (UAP).
 type category struct {
 	number  uint8
 	edition string
 	items   []item
-	places  map[string]place // of all items and parts, and of all elements, by their paths
+	byPath  map[string]itemRef // all items, subfields and elements
 }
 
-// place is where something lies in a record.
-type place struct {
-	item  *item  // of the record
-	part  *item  // of a compound item; nil: the item itself
-	field *field // the element of this name; nil: the name is only that of an item or a part
-	whole bool   // the name is that of an item or a part, and perhaps also of its only element
+// An itemRef locates an item, subfield or element within a record.
+type itemRef struct {
+	item     *item  // the top-level item
+	subfield *item  // nil if the path is not inside a compound item
+	field    *field // nil if the path does not name an element
+	whole    bool   // the path names an item or subfield, and possibly also its only element
 }
 
-// String is the category as the standard writes it, such as 048.
+// String returns the category's number in the standard's notation, such as 048.
 func (c *category) String() string { return fmt.Sprintf("%03d", c.number) }
 
-// categories are those that are known, by number.
+// categories returns the supported categories, indexed by number.
 var categories = sync.OnceValue(func() *[256]*category {
 	all := new([256]*category)
 	for _, c := range []category{
@@ -71,17 +71,17 @@ var categories = sync.OnceValue(func() *[256]*category {
 		{number: 129, edition: "1.2", items: cat129()},
 		{number: 205, edition: "1.0", items: cat205()},
 	} {
-		c.places = map[string]place{}
+		c.byPath = map[string]itemRef{}
 		for i := range c.items {
-			c.place(&c.items[i], nil, c.items[i].name)
+			c.indexItem(&c.items[i], nil, c.items[i].name)
 		}
 		all[c.number] = &c
 	}
 	return all
 })
 
-// place gives an item or a part of one its place, and each of its elements a path and a place.
-func (c *category) place(top, part *item, path string) {
+// indexItem adds an item to byPath, with its elements and subfields. If part is not nil, it adds that subfield of top.
+func (c *category) indexItem(top, part *item, path string) {
 	it := top
 	if part != nil {
 		it = part
@@ -89,26 +89,27 @@ func (c *category) place(top, part *item, path string) {
 	if it.form == spare {
 		return
 	}
-	c.places[path] = place{item: top, part: part, whole: true}
+	c.byPath[path] = itemRef{item: top, subfield: part, whole: true}
 	for i := range it.fields {
 		f := &it.fields[i]
 		if f.path = path; f.name != "" {
 			f.path += "/" + f.name
 		}
-		c.places[f.path] = place{item: top, part: part, field: f, whole: f.name == ""}
+		c.byPath[f.path] = itemRef{item: top, subfield: part, field: f, whole: f.name == ""}
 	}
-	for i := range it.parts {
-		c.place(top, &it.parts[i], path+"/"+it.parts[i].name)
+	for i := range it.subfields {
+		c.indexItem(top, &it.subfields[i], path+"/"+it.subfields[i].name)
 	}
 }
 
-// The tables are written in a short form: "RHO:16 X:24s _:4 V" is RHO of 16 bits, X of 24 bits in two's complement, 4
-// spare bits, and the flag V; ":16" is an item's only element. A table that is wrong is our own bug, so these panic.
+// The category tables describe elements in a short notation. "RHO:16 X:24s _:4 V" means RHO of 16 bits, X of 24 bits in
+// two's complement, 4 spare bits, and the flag V. ":16" is an item's only element. An invalid table is a bug in this
+// program, so the functions below panic on one.
 
-func group(name, text string) (it item, bits int) {
+func parseGroup(name, text string) (it item, bits int) {
 	it.name = name
 	for word := range strings.FieldsSeq(text) {
-		f := field{at: bits, bits: 1}
+		f := field{firstBit: bits, bits: 1}
 		n, size, sized := strings.Cut(word, ":")
 		if sized {
 			size, f.signed = strings.CutSuffix(size, "s")
@@ -126,51 +127,53 @@ func group(name, text string) (it item, bits int) {
 	return it, bits
 }
 
-func of(f form, name, text string, last int) item {
-	it, bits := group(name, text)
+func newItem(f form, name, text string, last int) item {
+	it, bits := parseGroup(name, text)
 	if it.form, it.octets = f, (bits+last)/8; (bits+last)%8 != 0 {
 		panic(fmt.Sprintf("item %s has %d bits", name, bits))
 	}
 	return it
 }
 
-func one(name, text string) item   { return of(fixed, name, text, 0) }
-func many(name, text string) item  { return of(listed, name, text, 0) }
-func chain(name, text string) item { return of(chained, name, text, 1) }
+func fixedItem(name, text string) item        { return newItem(fixed, name, text, 0) }
+func repetitiveItem(name, text string) item   { return newItem(repetitive, name, text, 0) }
+func repetitiveFXItem(name, text string) item { return newItem(repetitiveFX, name, text, 1) }
 
-// more is an extended item: every seven bits are followed by FX, which the text leaves out.
-func more(name, text string) item {
-	it, bits := group(name, text)
+// extendedItem returns an item of the extended form. An FX bit follows every seven bits, and text omits it.
+func extendedItem(name, text string) item {
+	it, bits := parseGroup(name, text)
 	if it.form, it.octets = extended, bits/7; bits%7 != 0 {
 		panic(fmt.Sprintf("item %s has %d bits", name, bits))
 	}
 	for i := range it.fields {
 		f := &it.fields[i]
-		if f.at/7 != (f.at+f.bits-1)/7 {
+		if f.firstBit/7 != (f.firstBit+f.bits-1)/7 {
 			panic(fmt.Sprintf("item %s: %s lies across an FX", name, f.name))
 		}
-		f.at = f.at/7*8 + f.at%7
+		f.firstBit = f.firstBit/7*8 + f.firstBit%7
 	}
 	return it
 }
 
-func open(name string) item {
-	it := one(name, ":8")
+func explicitItem(name string) item {
+	it := fixedItem(name, ":8")
 	it.form = explicit
 	return it
 }
 
-func parts(name string, of ...item) item { return item{name: name, form: compound, parts: of} }
+func compoundItem(name string, of ...item) item {
+	return item{name: name, form: compound, subfields: of}
+}
 
-// ages is a compound item whose parts are octets.
-func ages(name, text string) item {
+// octetSubfields returns a compound item whose subfields, named in text, have one octet each.
+func octetSubfields(name, text string) item {
 	it := item{name: name, form: compound}
 	for part := range strings.FieldsSeq(text) {
 		if part == "_" {
-			it.parts = append(it.parts, item{})
+			it.subfields = append(it.subfields, item{})
 			continue
 		}
-		it.parts = append(it.parts, one(part, ":8"))
+		it.subfields = append(it.subfields, fixedItem(part, ":8"))
 	}
 	return it
 }

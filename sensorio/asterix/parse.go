@@ -9,34 +9,34 @@ import (
 )
 
 const (
-	// maxMessage bounds one message: a data block's length has 16 bits, and so has a datagram's.
+	// maxMessage bounds a message in bytes. The lengths of both data blocks and datagrams have 16 bits.
 	maxMessage = 1<<16 - 1
-	// MaxRecords bounds the records of one message, and so its detections; the raw log keeps no more for one message.
+	// MaxRecords bounds the records and the detections of one message. The raw log has the same limit on detections.
 	MaxRecords = 4096
-	// maxErrors is how many problems of one message's data blocks are told, and as many of what they mean.
-	maxErrors = 8
-	blockHead = 3 // category, and length in two octets
+	// maxErrors bounds the syntax errors reported for one message, and separately its errors of interpretation.
+	maxErrors       = 8
+	blockHeaderSize = 3 // one octet of category and two of length
 )
 
-// Record is one record of a data block. It holds on to the bytes that it was read from.
+// A Record is one record of a data block. It refers to the bytes from which it was parsed.
 type Record struct {
 	category *category
-	offset   int // where it begins in the message
-	items    []content
+	offset   int // the record's byte offset in the message
+	items    []itemData
 }
 
-// content is one item of a record, or one part of a compound item, as it was on the wire.
-type content struct {
+// itemData is the encoded form of one data item, or of one subfield of a compound item.
+type itemData struct {
 	item  *item
 	bytes []byte
 }
 
-// Category is the record's category, such as 48.
+// Category returns the record's category, such as 48.
 func (r *Record) Category() uint8 { return r.category.number }
 
-// Parse reads a message: data blocks, one after another. Of a block with a mistake the records before it are returned,
-// for where the next one begins is not known; the blocks after it are read. skip says which categories are passed over;
-// nil: none.
+// Parse parses a message of consecutive data blocks. After an invalid record it skips the rest of that block, because
+// the next record cannot be located, and continues with the next block. It returns the valid records together with the
+// errors. Blocks are ignored if skip, which may be nil, returns true for their category.
 func Parse(b []byte, skip func(category uint8) bool) (out []Record, err error) {
 	if len(b) > maxMessage {
 		return nil, fmt.Errorf("%w: a message of %d bytes, at most %d", treaty.ErrTooLarge, len(b), maxMessage)
@@ -51,7 +51,7 @@ func Parse(b []byte, skip func(category uint8) bool) (out []Record, err error) {
 		switch c := categories()[b[at]]; {
 		case skip != nil && skip(b[at]):
 		case c != nil:
-			out, err = c.records(out, b[:at+size], at+blockHead)
+			out, err = c.records(out, b[:at+size], at+blockHeaderSize)
 		default:
 			err = fmt.Errorf("%w: byte %d: category %03d is not known here: switch it off at the sender, or list it under ignore",
 				treaty.ErrMalformed, at, b[at])
@@ -63,20 +63,20 @@ func Parse(b []byte, skip func(category uint8) bool) (out []Record, err error) {
 	return out, errors.Join(errs...)
 }
 
-// blockSize is the length of the data block that b begins with.
+// blockSize returns the length of the data block at the start of b.
 func blockSize(b []byte) (int, error) {
-	if len(b) < blockHead {
+	if len(b) < blockHeaderSize {
 		return 0, fmt.Errorf("%w: %d bytes are not a data block", treaty.ErrMalformed, len(b))
 	}
 	n := int(b[1])<<8 | int(b[2])
-	if n <= blockHead || n > len(b) {
+	if n <= blockHeaderSize || n > len(b) {
 		return 0, fmt.Errorf("%w: a data block of category %03d says that it has %d bytes, and %d are here",
 			treaty.ErrMalformed, b[0], n, len(b))
 	}
 	return n, nil
 }
 
-// records appends those of one data block, from at to the end of b.
+// records appends to out the records of one data block, which span b[at:].
 func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 	for at < len(b) {
 		if len(out) == MaxRecords {
@@ -85,7 +85,7 @@ func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 		}
 		r := Record{category: c, offset: at}
 		var err error
-		if r.items, at, err = follow(c.items, b, at, true); err != nil {
+		if r.items, at, err = parseFSPEC(c.items, b, at, true); err != nil {
 			return out, fmt.Errorf("%w: I%s%w", treaty.ErrMalformed, c, err)
 		}
 		out = append(out, r)
@@ -93,13 +93,13 @@ func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 	return out, nil
 }
 
-// follow reads presence bits at a place, and the items that they announce, and lists these if asked to. An error goes
-// on with the item's name, after that of what is above it.
-func follow(slots []item, b []byte, at int, list bool) (out []content, end int, err error) {
+// parseFSPEC parses the FSPEC at b[at:] and the items that it announces. It returns the offset after them and, if list
+// is true, the items. An error's text is a suffix for the name of the enclosing category or item.
+func parseFSPEC(slots []item, b []byte, at int, list bool) (out []itemData, end int, err error) {
 	begin, count := at, 0
 	for more := true; more; at++ {
 		if at == len(b) {
-			return nil, 0, fmt.Errorf(": byte %d: it ends within its presence bits", at)
+			return nil, 0, fmt.Errorf(": byte %d: it ends within its presence bits (FSPEC)", at)
 		}
 		more = b[at]&1 != 0
 		for bits := b[at] >> 1; bits != 0; bits &= bits - 1 {
@@ -110,13 +110,13 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 				"the record belongs to a later edition, or to another category", at)
 		}
 	}
-	if count == 0 && list { // trackers send compound items without subfields
+	if count == 0 && list { // only a record must have content: trackers send compound items without subfields
 		return nil, 0, fmt.Errorf(": byte %d: nothing is in it", begin)
 	}
 	if !list {
 		count = 0
 	}
-	out = make([]content, 0, count)
+	out = make([]itemData, 0, count)
 	for i := range (at - begin) * 7 {
 		if b[begin+i/7]&(0x80>>(i%7)) == 0 {
 			continue
@@ -130,7 +130,7 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 			return nil, 0, fmt.Errorf("/%s%w", slots[i].name, err)
 		}
 		if list && !slots[i].isEmpty(b[at:at+n]) {
-			out = append(out, content{&slots[i], b[at : at+n]})
+			out = append(out, itemData{&slots[i], b[at : at+n]})
 		}
 		at += n
 	}
@@ -142,13 +142,13 @@ func (it *item) isEmpty(b []byte) bool {
 	return it.form == compound && !slices.ContainsFunc(b, func(octet byte) bool { return octet > 1 })
 }
 
-// size says how many octets the item takes at a place.
+// size returns the length in octets of the item at b[at:].
 func (it *item) size(b []byte, at int) (n int, err error) {
 	rest := len(b) - at
 	switch it.form {
 	case fixed:
 		n = it.octets
-	case listed:
+	case repetitive:
 		if n = 1; rest > 0 {
 			n += int(b[at]) * it.octets
 		}
@@ -157,9 +157,9 @@ func (it *item) size(b []byte, at int) (n int, err error) {
 			n = int(b[at])
 		}
 		if n == 0 {
-			return 0, fmt.Errorf(": byte %d: a length of 0, and the length counts itself", at)
+			return 0, fmt.Errorf(": byte %d: a length of 0 is invalid: the length includes its own octet", at)
 		}
-	case extended, chained:
+	case extended, repetitiveFX:
 		step := it.octets
 		if it.form == extended {
 			step = 1
@@ -168,7 +168,7 @@ func (it *item) size(b []byte, at int) (n int, err error) {
 			n += step
 		}
 	case compound:
-		_, end, err := follow(it.parts, b, at, false)
+		_, end, err := parseFSPEC(it.subfields, b, at, false)
 		return end - at, err
 	}
 	if n > rest {

@@ -12,34 +12,35 @@ import (
 	"truceline/treaty"
 )
 
-// MediaSilence marks a record of silence.
+// MediaSilence is the media type of a silence record, which states that a sender has timed out.
 const MediaSilence = "application/vnd.truceline.asterix-silence"
 
-// A record of silence says that a sender has not been heard for too long: a Watch writes it, it goes through the raw
-// log like a message, and it decodes to a status that the sensor is down. Nothing on the wire has this form.
-const silenceForm = "%d/%d silent for %d until %d" // SAC, SIC, ns, ns since 1970
+// silenceFormat is the text of a silence record. A Watch writes the record when a sender times out. It passes through
+// the raw log like a message, and decodes to a status that the sensor is down. No ASTERIX message has this form.
+const silenceFormat = "%d/%d silent for %d until %d" // SAC, SIC, timeout in ns, Unix time in ns
 
-// Watch is a source that also reports senders that fall silent.
+// A Watch wraps a source, and inserts a silence record whenever a sender times out.
 type Watch struct {
 	sensorio.Source
 	// Speakers keeps another peer from hiding a radar's silence. Set it before the first Read.
 	Speakers Speakers
 
-	patience time.Duration
-	senders  []sender
-	left     time.Time // when the last Read ended; zero: none has since Connect
+	timeout     time.Duration
+	senders     []sender
+	lastReadEnd time.Time // when the last Read returned; zero if there was none since Connect
 }
 
-// sender is one that is listened for.
+// A sender is the timeout state of one monitored SAC/SIC.
 type sender struct {
-	from Source
-	peer string    // who spoke for it last
-	due  time.Time // when patience ends; zero: it has ended
+	from     Source
+	peer     string    // the peer that last sent its data
+	deadline time.Time // when the sender times out; zero if it already has
 }
 
-// NewWatch listens for all sensors of a configuration in what a source brings.
+// NewWatch returns a Watch that reports each of the sensors once it has sent nothing through s for the duration
+// patience.
 func NewWatch(s sensorio.Source, sensors []Sensor, patience time.Duration) *Watch {
-	w := &Watch{Source: s, patience: patience}
+	w := &Watch{Source: s, timeout: patience}
 	for i := range sensors {
 		if from := sensors[i].Source; !slices.ContainsFunc(w.senders, func(o sender) bool { return o.from == from }) {
 			w.senders = append(w.senders, sender{from: from})
@@ -48,12 +49,12 @@ func NewWatch(s sensorio.Source, sensors []Sensor, patience time.Duration) *Watc
 	return w
 }
 
-// Connect connects the source; from now on everybody is waited for.
+// Connect connects the source and restarts the timeout of every sender.
 func (w *Watch) Connect(ctx context.Context) error {
 	err := w.Source.Connect(ctx)
-	w.left = time.Time{}
+	w.lastReadEnd = time.Time{}
 	for i := range w.senders {
-		w.senders[i].due = time.Now().Add(w.patience)
+		w.senders[i].deadline = time.Now().Add(w.timeout)
 	}
 	return err
 }
@@ -66,68 +67,69 @@ func (w *Watch) Measure(reg prometheus.Registerer, source string) error {
 	return nil
 }
 
-// Read returns the next message, or the record of a silence.
+// Read returns the next message, or a silence record if a sender times out first.
 func (w *Watch) Read(ctx context.Context) (raw sensorio.Raw, ack sensorio.Ack, err error) {
-	if !w.left.IsZero() { // while nobody read, nobody could be heard
+	if !w.lastReadEnd.IsZero() { // time between two calls of Read does not count as silence
 		for i := range w.senders {
-			if s := &w.senders[i]; !s.due.IsZero() {
-				s.due = s.due.Add(time.Since(w.left))
+			if s := &w.senders[i]; !s.deadline.IsZero() {
+				s.deadline = s.deadline.Add(time.Since(w.lastReadEnd))
 			}
 		}
 	}
-	defer func() { w.left = time.Now() }()
-	wait, first := ctx, w.first()
+	defer func() { w.lastReadEnd = time.Now() }()
+	wait, first := ctx, w.nextDue()
 	if first != nil {
 		var stop context.CancelFunc
-		wait, stop = context.WithDeadline(ctx, first.due)
+		wait, stop = context.WithDeadline(ctx, first.deadline)
 		defer stop()
 	}
 	raw, ack, err = w.Source.Read(wait)
 	switch {
 	case err == nil:
-		w.heard(raw)
+		w.resetDeadlines(raw)
 	case wait.Err() != nil && ctx.Err() == nil:
-		return w.silence(first), nil, nil
+		return w.silenceRecord(first), nil, nil
 	}
 	return raw, ack, err
 }
 
-// first is the sender whose patience ends first; nil: all are silent.
-func (w *Watch) first() (out *sender) {
+// nextDue returns the sender with the earliest deadline, or nil if all have timed out.
+func (w *Watch) nextDue() (out *sender) {
 	for i := range w.senders {
-		if s := &w.senders[i]; !s.due.IsZero() && (out == nil || s.due.Before(out.due)) {
+		if s := &w.senders[i]; !s.deadline.IsZero() && (out == nil || s.deadline.Before(out.deadline)) {
 			out = s
 		}
 	}
 	return out
 }
 
-func (w *Watch) heard(raw sensorio.Raw) {
-	records, _ := Parse(raw.Bytes, nil) // the decoder says what is wrong with it
+func (w *Watch) resetDeadlines(raw sensorio.Raw) {
+	records, _ := Parse(raw.Bytes, nil) // the decoder reports malformed messages
 	for i := range records {
 		from, ok := records[i].source()
 		for k := range w.senders {
 			if s := &w.senders[k]; ok && s.from == from && w.Speakers.allow(raw.Peer, from) {
-				s.due, s.peer = time.Now().Add(w.patience), raw.Peer
+				s.deadline, s.peer = time.Now().Add(w.timeout), raw.Peer
 			}
 		}
 	}
 }
 
-func (w *Watch) silence(s *sender) sensorio.Raw {
-	text := fmt.Sprintf(silenceForm, s.from.SAC, s.from.SIC, int64(w.patience), int64(treaty.TimeOf(s.due)))
-	s.due = time.Time{}
+func (w *Watch) silenceRecord(s *sender) sensorio.Raw {
+	text := fmt.Sprintf(silenceFormat, s.from.SAC, s.from.SIC, int64(w.timeout), int64(treaty.TimeOf(s.deadline)))
+	s.deadline = time.Time{}
 	return sensorio.Raw{Peer: s.peer, MediaType: MediaSilence, Bytes: []byte(text)}
 }
 
-// silence reads the record of one: a status for each sensor of the sender. The clock is ours.
-func (d *Decoder) silence(raw sensorio.Raw) (out []treaty.Detection, err error) {
+// decodeSilence converts a silence record to an ERROR status for each sensor of the sender. The time comes from this
+// node's clock.
+func (d *Decoder) decodeSilence(raw sensorio.Raw) (out []treaty.Detection, err error) {
 	var from Source
 	var patience, until int64
 	if len(raw.Bytes) <= 128 {
-		_, err = fmt.Sscanf(string(raw.Bytes), silenceForm, &from.SAC, &from.SIC, &patience, &until)
+		_, err = fmt.Sscanf(string(raw.Bytes), silenceFormat, &from.SAC, &from.SIC, &patience, &until)
 	}
-	if err != nil || fmt.Sprintf(silenceForm, from.SAC, from.SIC, patience, until) != string(raw.Bytes) {
+	if err != nil || fmt.Sprintf(silenceFormat, from.SAC, from.SIC, patience, until) != string(raw.Bytes) {
 		return nil, fmt.Errorf("%w: not a record of silence: only a node writes them", treaty.ErrMalformed)
 	}
 	for i := range d.all {
@@ -135,11 +137,12 @@ func (d *Decoder) silence(raw sensorio.Raw) (out []treaty.Detection, err error) 
 		if s.Source != from {
 			continue
 		}
-		p := report{s: s, d: s.detection()}
+		p := report{sensor: s, d: s.detection()}
 		p.d.Raw, p.d.TimeSource = treaty.HashOf(raw.Bytes), treaty.TimeUnknown
 		p.d.Time = treaty.TimeQuantity{Value: treaty.Time(until), SigmaNs: patience}
 		if raw.Recv != 0 {
-			// two clocks of ours: what is older is certainly not of the future
+			// The deadline and the reception were read from the clock separately: never date the status after its
+			// reception.
 			p.d.Time.Value = min(p.d.Time.Value, raw.Recv)
 		}
 		if err := p.status(statusError); err != nil {
@@ -148,7 +151,7 @@ func (d *Decoder) silence(raw sensorio.Raw) (out []treaty.Detection, err error) 
 		out = append(out, p.out...)
 	}
 	if out == nil {
-		return nil, fmt.Errorf("%w: nobody has configured SAC/SIC %s", sensorio.ErrIdentity, from)
+		return nil, fmt.Errorf("%w: SAC/SIC %s is not configured", sensorio.ErrIdentity, from)
 	}
 	return out, nil
 }

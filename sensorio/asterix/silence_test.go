@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// line is a wire that a test speaks on.
+// line is a source that delivers the messages that a test sends on the channel.
 type line chan []byte
 
 func (line) Connect(context.Context) error { return nil }
@@ -28,8 +28,8 @@ func (l line) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// Would catch a radar that is down and nobody says so, one that is called down while this node was busy, and one that
-// is told down again and again.
+// Would catch a silent radar that is not reported, one that is reported because this node was busy, and one that is
+// reported repeatedly.
 func TestSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, err := Encode(34, values(t, who+"000=2 030=0"))
@@ -48,7 +48,7 @@ func TestSilence(t *testing.T) {
 		if err := w.Connect(ctx); err != nil {
 			t.Fatal(err)
 		}
-		// status reads a silence, or "" for a message.
+		// status reads from the Watch, and returns the sensor of a silence record, or "" for an ordinary message.
 		status := func() (treaty.SensorID, time.Duration) {
 			t.Helper()
 			begin := time.Now()

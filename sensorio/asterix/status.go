@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// The words of treaty.SensorStatus.
+// The values of treaty.SensorStatus.System.
 const (
 	statusOK      = "OK"
 	statusWarning = "WARNING"
@@ -16,15 +16,15 @@ const (
 
 func (p *report) status(system string) error {
 	p.d.Class, p.d.Confidence, p.d.Status = treaty.ClassOther, treaty.Certain,
-		&treaty.SensorStatus{System: system, Clock: p.clock(), RangeM: int64(p.s.ReachM)}
+		&treaty.SensorStatus{System: system, Clock: p.clock(), RangeM: int64(p.sensor.ReachM)}
 	return p.add(nil)
 }
 
-// clock is what the time source validity says, which I034/050 and I065/040 have.
+// clock returns the clock state from the time source validity (TSV) in I034/050 or I065/040, or "" if it is absent.
 func (p *report) clock() string {
 	switch {
-	case p.Record == nil: // a silence
-	case p.flag("050/COM/TSV", "040/TSV"):
+	case p.Record == nil: // a silence record has no ASTERIX record
+	case p.anySet("050/COM/TSV", "040/TSV"):
 		return "UNLOCKED"
 	case p.Has("050/COM"), p.Has("040"):
 		return "LOCKED"
@@ -32,25 +32,25 @@ func (p *report) clock() string {
 	return ""
 }
 
-// radarStatus reads category 034. It gives a status once a turn, and with each report or end of a fault. Only item 050
-// can show that a radar is healthy.
+// radarStatus interprets a record of category 034. It yields a status once per antenna turn, and whenever a fault is
+// reported or ends. Only item 050 can show that a radar is healthy.
 func (p *report) radarStatus() error {
 	typ, ok := p.Get("000")
 	if !ok {
-		return errors.New("/000 is missing: it says what kind of message this is")
+		return errors.New("/000 is missing: the message type is unknown")
 	}
-	before := p.faults[p.s.Source]
+	before := p.faults[p.sensor.Source]
 	reported, revoked := p.statedFaults()
 	now := before&^revoked | reported
-	p.faults[p.s.Source] = now
+	p.faults[p.sensor.Source] = now
 
 	sector, _ := p.Get("020")
 	newTurn := typ == northMarker || typ == sectorCrossing && sector == 0
 	switch {
 	case now == 0 && !p.Has("050/COM"):
-		return p.pass("it does not give the radar's status")
+		return p.skip("it does not give the radar's status")
 	case !newTurn && reported == 0 && now == before:
-		return p.pass("it is the radar's routine status of each turn")
+		return p.skip("it is the radar's routine status of each turn")
 	case now == 0:
 		return p.status(statusOK)
 	}
@@ -61,31 +61,31 @@ func (p *report) radarStatus() error {
 	return p.status(statusWarning)
 }
 
-// services are what I065/050 says of a service, by its number.
-var services = [...]string{
+// serviceStatuses maps each service status report code of I065/050 to a sensor status.
+var serviceStatuses = [...]string{
 	1: statusWarning, 2: statusOK, 3: statusError, 4: statusError, 5: statusError, 6: statusWarning, 7: statusGoodbye,
 	8: statusError,
 	9: statusOK, 10: statusOK, 11: statusWarning, 12: statusError, 13: statusOK, 14: statusWarning, 15: statusOK,
 	16: statusError,
 }
 
-// centreStatus reads category 065.
-func (p *report) centreStatus() error {
+// sdpsStatus interprets a record of category 065, the status of a surveillance data processing system.
+func (p *report) sdpsStatus() error {
 	const system, batch, service = 1, 2, 3
 	typ, _ := p.Get("000")
-	nogo, said := p.Get("040/NOGO")
-	report, told := p.Get("050")
+	nogo, hasNOGO := p.Get("040/NOGO")
+	report, hasReport := p.Get("050")
 	switch {
 	case typ == batch:
-		return p.pass("it is the end of a batch")
-	case typ == system && said:
+		return p.skip("it is the end of a batch")
+	case typ == system && hasNOGO:
 		word := [...]string{statusOK, statusWarning, statusError, statusWarning}[nogo]
-		if word == statusOK && p.flag("040/OVL", "040/TSV") {
+		if word == statusOK && p.anySet("040/OVL", "040/TSV") {
 			word = statusWarning
 		}
 		return p.status(word)
-	case typ == service && told && report > 0 && int(report) < len(services):
-		return p.status(services[report])
+	case typ == service && hasReport && report > 0 && int(report) < len(serviceStatuses):
+		return p.status(serviceStatuses[report])
 	}
 	return errors.New("/000: neither the status of a system with its item 040, the end of a batch, nor a service report with its item 050")
 }

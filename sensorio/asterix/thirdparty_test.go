@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// chars is a text as the number that an element has.
+// chars returns the numeric value of an element that holds the text s.
 func chars(s string) (n int64) {
 	for _, c := range []byte(s) {
 		n = n<<8 | int64(c)
@@ -18,18 +18,18 @@ func chars(s string) (n int64) {
 	return n
 }
 
-// Would catch a table of categories 205 and 129 that only we read so. No recording of either is public, and tshark
-// knows neither; these are records that others put together from the same specifications, for decoders of theirs: of
-// the first they tell the values and the SHA-256 (the project gungnir, testdata/asterix/SOURCE.md), the second is in
-// the tests of its cat129, and of the third the layout (the gateway of DroneScout,
-// test_cat129_layout_from_the_specification).
+// Would catch a table of category 205 or 129 that differs from other implementations. No recording of either category
+// is public, and tshark supports neither, so these records come from the tests of other decoders. The first is
+// published with its values and SHA-256 (the project gungnir, testdata/asterix/SOURCE.md). The second is from that
+// project's tests of cat129. The third follows the layout in the DroneScout gateway's
+// test_cat129_layout_from_the_specification.
 func TestOthersRecords(t *testing.T) {
 	const noonUTC = 43_200 * 128
 	for _, c := range []struct {
 		category     uint8
 		values       []Value
 		octets, hash string
-		means        func(*treaty.Detection) bool // as they say it, in degrees and metres; nil: they do not
+		means        func(*treaty.Detection) bool // checks the published degrees and metres; nil if none
 	}{
 		{
 			205,
@@ -65,7 +65,7 @@ func TestOthersRecords(t *testing.T) {
 			},
 			"810019 87d0 0000 5553 546000 038e38e3 f8e38e39 001388 000c", "",
 			func(d *treaty.Detection) bool {
-				// thousandths
+				// compare in thousandths of a degree
 				return d.Location != nil && (d.Location.Position.LatE7+5000)/1e4 == 10_000 &&
 					(d.Location.Position.LonE7-5000)/1e4 == -20_000
 			},

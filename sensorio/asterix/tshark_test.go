@@ -21,7 +21,7 @@ import (
 	"truceline/internal/recordings"
 )
 
-// datagram is one of a recording.
+// datagram is one UDP datagram of a recording.
 type datagram struct {
 	unixNs  int64
 	payload []byte
@@ -44,7 +44,7 @@ func recording(t testing.TB, name string) (out []datagram) {
 	return out
 }
 
-// capture is a pcap file of datagrams to port 8600.
+// capture returns a pcap file with the payloads as datagrams to port 8600.
 func capture(payloads [][]byte) []byte {
 	le := binary.LittleEndian
 	b := le.AppendUint32(nil, 0xa1b2c3d4)
@@ -67,7 +67,7 @@ type theirs struct {
 	values   []hexValue
 }
 
-// hexValue is an element's number in hexadecimal digits: alone, or in the octets that it lies in.
+// hexValue is an element's value in hexadecimal, either alone or as the whole octets that contain it.
 type hexValue struct {
 	name, hex string
 	alone     bool
@@ -95,7 +95,7 @@ func (f *pdmlField) leaves(to *theirs) {
 	})
 }
 
-// tshark reads a capture; each element is one record.
+// tshark decodes a capture with tshark, and returns its records.
 func tshark(t *testing.T, pcap []byte) (out []theirs) {
 	t.Helper()
 	program, err := exec.LookPath("tshark")
@@ -159,7 +159,7 @@ func attr(s xml.StartElement, name string) string {
 	return ""
 }
 
-// compare reads messages here and in tshark, element by element.
+// compare decodes the payloads with this package and with tshark, and compares them element by element.
 func compare(t *testing.T, payloads [][]byte) {
 	t.Helper()
 	var ours []Record
@@ -193,7 +193,7 @@ func compare(t *testing.T, payloads [][]byte) {
 			}
 			f, ok := all[v.name]
 			if ok && !v.alone {
-				n = n >> (7 - (f.at+f.bits-1)%8) << (64 - f.bits) >> (64 - f.bits)
+				n = n >> (7 - (f.firstBit+f.bits-1)%8) << (64 - f.bits) >> (64 - f.bits)
 			}
 			there = append(there, element{v.name, n, f.bits})
 		}
@@ -213,15 +213,15 @@ type element struct {
 	bits int
 }
 
-// common writes the elements that all editions which a tshark may know have, and as the oldest has them.
+// common formats the elements that exist in every edition that tshark may support, in the form of the oldest edition.
 func common(c *category, es []element) (out []string) {
 	for i, e := range es {
 		item, last := path.Split(e.name)
 		switch {
 		case item == "RE/" || e.name == "RE" || e.name == "SP":
-			continue // makers' own
+			continue // vendor-specific data
 		case e.name == "030" && i > 0 && es[i-1].name == e.name:
-			continue // of a chain, the first is shown alone
+			continue // tshark shows only the first group of a repetitive FX item
 		case last == "EP" || c.number == 62 && (e.name == "080/MLAT" || e.name == "080/M5I"):
 			continue
 		case c.number == 21 && item == "090/VALSTATE/":
@@ -233,7 +233,7 @@ func common(c *category, es []element) (out []string) {
 			return strings.HasPrefix(e.name, "020/"+s)
 		}):
 			continue
-		case last == "VAL" && i > 0: // once one element with EP
+		case last == "VAL" && i > 0: // older editions have EP and VAL as one element
 			e.n |= es[i-1].n << e.bits
 		}
 		out = append(out, fmt.Sprintf("%s=%x", strings.TrimSuffix(e.name, "/VAL"), e.n))
@@ -241,7 +241,7 @@ func common(c *category, es []element) (out []string) {
 	return out
 }
 
-// theirNames are elements that tshark calls otherwise.
+// theirNames maps element names to tshark's, where they differ.
 var theirNames = map[string]string{
 	"015/030/WE": "030", "015/627/SDASZ": "627/SDAZ", "015/603/COHAHP/COAYHPY": "603/COHAHP/COHAYHPY",
 	"021/076/TOMRP": "076/TOMRV", "048/030/CODE": "030", "062/380/MB": "380/BDSDATA",
@@ -252,12 +252,12 @@ func fields(items []item, to map[string]field) map[string]field {
 		for _, f := range it.fields {
 			to[f.path] = f
 		}
-		fields(it.parts, to)
+		fields(it.subfields, to)
 	}
 	return to
 }
 
-// Would catch a table that differs from Wireshark's, in what real radars and trackers sent.
+// Would catch a category table that differs from Wireshark's, on recordings of real radars and trackers.
 func TestTsharkRecordings(t *testing.T) {
 	fullset.InCI(t)
 	for _, name := range []string{"cat_034_048.pcap", "cat_062_065.pcap"} {
@@ -269,7 +269,8 @@ func TestTsharkRecordings(t *testing.T) {
 	}
 }
 
-// Would catch the same in every item that a recording does not have, and an encoder that only our decoder understands.
+// Would catch a difference from Wireshark in the items that the recordings lack, and an encoder that only our decoder
+// understands.
 func TestTsharkRandom(t *testing.T) {
 	fullset.InCI(t)
 	r := rand.New(rand.NewPCG(1, 2))
@@ -277,8 +278,8 @@ func TestTsharkRandom(t *testing.T) {
 	all := fields(categories()[62].items, map[string]field{})
 	for _, number := range []uint8{15, 21, 34, 48, 62, 65} {
 		for range 150 {
-			// What makers put into RE and SP tshark reads as theirs, so rubbish there breaks its record. The second
-			// group of I062/510 it reads a bit too early (4.0.17).
+			// tshark interprets the vendor-specific RE and SP fields, so random data there breaks its record. Version
+			// 4.0.17 also reads the second group of I062/510 one bit too early.
 			values := slices.DeleteFunc(random(r, categories()[number]), func(v Value) bool {
 				return v.Name == "RE" || v.Name == "SP" || strings.HasPrefix(v.Name, "510/")
 			})
@@ -287,7 +288,7 @@ func TestTsharkRandom(t *testing.T) {
 			}
 			for i, v := range values {
 				if bits := all[v.Name].bits; bits > 16 && strings.HasPrefix(v.Name, "390/") {
-					values[i].Number |= 0x40404040404040 >> (56 - bits) // texts with zero octets it does not show
+					values[i].Number |= 0x40404040404040 >> (56 - bits) // tshark does not show texts with zero octets
 				}
 			}
 			b, err := Encode(number, values)

@@ -19,7 +19,8 @@ var usedItems = map[uint8]string{
 	205: "000 010 030 050 070 080 110 130 150 160 170 200",
 }
 
-// Unused names the items, codes and classes that the decoder does not use, and the records that it skips beside others.
+// Unused names the items, codes and classes that the decoder does not use. If the message yields detections, it also
+// names the reasons for which other records were skipped.
 func (d *Decoder) Unused(raw sensorio.Raw) []string {
 	if raw.MediaType == MediaSilence {
 		return nil

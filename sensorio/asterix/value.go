@@ -1,98 +1,99 @@
 package asterix
 
-// Value is one element of a record: its name within the category, such as 040/RHO, 600/HPP/SDHPX, or 140 for an item
-// that is one element, and its number as it was on the wire. Texts are numbers too: their octets, the first one
-// highest.
+// A Value is one element of a record. Name is its path within the category, such as 040/RHO or 600/HPP/SDHPX, or just
+// 140 for an item with a single element. Number is the unscaled value on the wire. A text is represented by its octets
+// as a big-endian number.
 type Value struct {
 	Name   string
 	Number int64
 }
 
-// Has reports whether the record has an item, such as 040, or a part of one, such as 600/HPP.
+// Has reports whether the record contains an item, such as 040, or a subfield, such as 600/HPP.
 func (r *Record) Has(name string) bool {
 	_, ok := r.find(name)
 	return ok
 }
 
-// find looks for an item or a part of one.
-func (r *Record) find(name string) (content, bool) {
-	p := r.category.places[name]
+// find returns the data of the named item or subfield, and reports whether it is present.
+func (r *Record) find(name string) (itemData, bool) {
+	p := r.category.byPath[name]
 	if !p.whole {
-		return content{}, false
+		return itemData{}, false
 	}
-	return r.at(p)
+	return r.lookup(p)
 }
 
-// Get returns an element, the first of several; ok is false where the record has none.
+// Get returns the value of the named element, and reports whether it is present. For a repetitive item it returns the
+// first occurrence.
 func (r *Record) Get(name string) (n int64, ok bool) {
-	p := r.category.places[name]
+	p := r.category.byPath[name]
 	if p.field == nil {
 		return 0, false
 	}
-	c, ok := r.at(p)
+	c, ok := r.lookup(p)
 	if !ok {
 		return 0, false
 	}
 	groups := c.groups()
-	if p.field.at+p.field.bits > len(groups)*8 {
-		return 0, false // an extended item that ends before it, or no group at all
+	if p.field.firstBit+p.field.bits > len(groups)*8 {
+		return 0, false // an extended item ends before the element, or a repetitive item is empty
 	}
 	return p.field.number(groups), true
 }
 
-// at returns the item or part of a place.
-func (r *Record) at(p place) (content, bool) {
+// lookup returns the data of the item or subfield to which p refers.
+func (r *Record) lookup(p itemRef) (itemData, bool) {
 	for i := range r.items {
 		if c := r.items[i]; c.item == p.item {
-			if p.part == nil {
+			if p.subfield == nil {
 				return c, true
 			}
-			return c.part(p.part)
+			return c.subfield(p.subfield)
 		}
 	}
-	return content{}, false
+	return itemData{}, false
 }
 
-// part looks for one part of a compound item, which was read before: nothing can be wrong with it.
-func (c content) part(want *item) (content, bool) {
+// subfield returns one subfield of a compound item. Parse has already validated the item.
+func (c itemData) subfield(want *item) (itemData, bool) {
 	at := 1
 	for c.bytes[at-1]&1 != 0 {
 		at++
 	}
-	for i := range min(at*7, len(c.item.parts)) {
+	for i := range min(at*7, len(c.item.subfields)) {
 		if c.bytes[i/7]&(0x80>>(i%7)) == 0 {
 			continue
 		}
-		p := &c.item.parts[i]
+		p := &c.item.subfields[i]
 		n, _ := p.size(c.bytes, at)
 		if p == want {
-			return content{p, c.bytes[at : at+n]}, true
+			return itemData{p, c.bytes[at : at+n]}, true
 		}
 		at += n
 	}
-	return content{}, false
+	return itemData{}, false
 }
 
-// parts are those of a compound item; none of others.
-func (c content) parts() (out []content) {
+// subfields returns the subfields of a compound item, or nil for any other item.
+func (c itemData) subfields() (out []itemData) {
 	if c.item.form == compound {
-		out, _, _ = follow(c.item.parts, c.bytes, 0, true) // it was read before
+		out, _, _ = parseFSPEC(c.item.subfields, c.bytes, 0, true) // Parse has already validated the item
 	}
 	return out
 }
 
-// groups are the octets that fields lie in.
-func (c content) groups() []byte {
-	if c.item.form == listed || c.item.form == explicit {
+// groups returns the octets that hold the item's elements, without a leading count or length.
+func (c itemData) groups() []byte {
+	if c.item.form == repetitive || c.item.form == explicit {
 		return c.bytes[1:]
 	}
 	return c.bytes
 }
 
-// number reads a field of a group.
+// number extracts the element's value from the group b.
 func (f *field) number(b []byte) int64 {
 	var v uint64
-	for at, left := f.at, f.bits; left > 0; {
+	for at, left := f.firstBit, f.bits; left > 0; {
 		take := min(8-at%8, left)
 		v = v<<take | uint64(b[at/8]>>(8-at%8-take))&(1<<take-1)
 		at, left = at+take, left-take
@@ -103,7 +104,8 @@ func (f *field) number(b []byte) int64 {
 	return int64(v)
 }
 
-// Values lists all elements of the record in the order of the wire. Those of a repeated group come once for each.
+// Values returns all elements of the record in wire order. The elements of a repetitive item appear once for each
+// group.
 func (r *Record) Values() (out []Value) {
 	for _, c := range r.items {
 		out = c.values(out)
@@ -111,9 +113,9 @@ func (r *Record) Values() (out []Value) {
 	return out
 }
 
-func (c content) values(out []Value) []Value {
+func (c itemData) values(out []Value) []Value {
 	if c.item.form == compound {
-		for _, p := range c.parts() {
+		for _, p := range c.subfields() {
 			out = p.values(out)
 		}
 		return out
@@ -125,7 +127,7 @@ func (c content) values(out []Value) []Value {
 	}
 	for ; len(b) > 0; b = b[size:] {
 		for i := range c.item.fields {
-			if f := &c.item.fields[i]; f.at+f.bits <= size*8 {
+			if f := &c.item.fields[i]; f.firstBit+f.bits <= size*8 {
 				out = append(out, Value{f.path, f.number(b)})
 			}
 		}

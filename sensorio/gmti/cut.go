@@ -13,64 +13,67 @@ import (
 	"truceline/treaty"
 )
 
-// maxFlights bounds the missions, and the jobs, that are remembered at once. When there are more, all are forgotten:
-// they come again within minutes.
+// maxFlights bounds the cached mission segments, and separately the cached job definitions. A full cache is cleared,
+// which is harmless because platforms resend both within minutes.
 const maxFlights = 256
 
-// maxRemembered bounds one of their segments in bytes: both kinds have fixed sizes below it.
-const maxRemembered = 128
+// maxCachedSegment bounds a cached segment in bytes. Valid mission segments and job definitions are smaller.
+const maxCachedSegment = 128
 
-// memory holds the latest mission segment of each flight, and the latest definition of each of its jobs, as they came.
-type memory struct{ plans, jobs map[flight][]byte }
+// A segmentCache holds the encoded bytes of each flight's latest mission segment and of each job's latest definition.
+type segmentCache struct{ missions, jobs map[flightKey][]byte }
 
-type flight struct {
+type flightKey struct {
 	platform     [10]byte
 	mission, job uint32
 }
 
-func remember(in *map[flight][]byte, f flight, segment []byte) {
-	if len(segment) > maxRemembered {
-		return // it is malformed, and would be copied before each packet
+func cacheSegment(in *map[flightKey][]byte, f flightKey, segment []byte) {
+	if len(segment) > maxCachedSegment {
+		return // the segment is malformed, and caching it would inflate every later packet
 	}
 	if *in == nil || len(*in) >= maxFlights {
-		*in = map[flight][]byte{}
+		*in = map[flightKey][]byte{}
 	}
 	(*in)[f] = bytes.Clone(segment)
 }
 
-// join puts before a packet what its dwells and statuses need from earlier ones, in a packet of its own. What is
-// malformed is left as it is, for the decoder to say so; and so is what follows the first packet of a message.
-func (m *memory) join(message []byte) []byte {
-	n, err := size(message)
+// join prefixes a message with an extra packet that holds the cached mission segment and job definition, if its dwells
+// or statuses need them. It examines only the first packet. A malformed message is returned unchanged, for the decoder
+// to report.
+func (m *segmentCache) join(message []byte) []byte {
+	n, err := packetSize(message)
 	if err != nil || n > len(message) {
 		return message
 	}
-	f := flight{platform: [10]byte(message[14:24]), mission: binary.BigEndian.Uint32(message[24:])}
+	f := flightKey{platform: [10]byte(message[14:24]), mission: binary.BigEndian.Uint32(message[24:])}
 	job := f
 	job.job = binary.BigEndian.Uint32(message[28:])
-	var needs, plan, task bool // plan and task: it has its own, before what needs them
+	// hasMission and hasJob are set if the packet has its own such segment before the first dwell or status.
+	var needsContext, hasMission, hasJob bool
 	for w := (wire{b: message[headerSize:n]}); len(w.b) > 0; {
 		at := w.b
-		kind, body, err := segment(&w)
+		kind, body, err := nextSegment(&w)
 		if err != nil {
 			return message
 		}
 		switch {
 		case kind == 1:
-			plan = plan || !needs
-			remember(&m.plans, f, at[:segmentHead+len(body)])
+			hasMission = hasMission || !needsContext
+			cacheSegment(&m.missions, f, at[:segmentHeaderSize+len(body)])
 		case kind == 5 && len(body) >= 4:
-			task = task || !needs
-			remember(&m.jobs, flight{f.platform, f.mission, binary.BigEndian.Uint32(body)}, at[:segmentHead+len(body)])
+			hasJob = hasJob || !needsContext
+			cacheSegment(&m.jobs, flightKey{f.platform, f.mission, binary.BigEndian.Uint32(body)},
+				at[:segmentHeaderSize+len(body)])
 		case kind == 2 || kind == 10:
-			needs = true
+			needsContext = true
 		}
 	}
 	var first []byte
-	if needs && !plan {
-		first = append(first, m.plans[f]...)
+	if needsContext && !hasMission {
+		first = append(first, m.missions[f]...)
 	}
-	if needs && !task {
+	if needsContext && !hasJob {
 		first = append(first, m.jobs[job]...)
 	}
 	if first == nil {
@@ -82,13 +85,13 @@ func (m *memory) join(message []byte) []byte {
 }
 
 type cutter struct {
-	r      *bufio.Reader
-	read   int64
-	before memory
+	r     *bufio.Reader
+	read  int64
+	cache segmentCache
 }
 
-// Cut cuts a file or stream into packets, each after what it needs from earlier ones. A header that cannot be ends it:
-// what follows cannot be found.
+// Cut returns a Cutter that yields one message for each packet, prefixed with the mission segment and job definition
+// that it needs. An invalid header ends the input, because the next packet cannot be located.
 func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: bufio.NewReaderSize(r, 64<<10)} }
 
 // Next returns the next message.
@@ -100,7 +103,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return sensorio.Piece{}, err
 	}
-	n, err := size(head)
+	n, err := packetSize(head)
 	if err != nil {
 		return sensorio.Piece{}, fmt.Errorf("at byte %d: %w", c.read, err)
 	}
@@ -111,15 +114,16 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 			err)
 	}
 	c.read += int64(n)
-	return sensorio.Piece{Bytes: c.before.join(b), Read: c.read}, nil
+	return sensorio.Piece{Bytes: c.cache.join(b), Read: c.read}, nil
 }
 
-// Join puts before each packet of a source what it needs from earlier ones, as Cut does; what has it is left as it is.
-func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, new(memory).join) }
+// Join returns a source that prefixes each packet of s with the mission segment and job definition that it lacks, as
+// Cut does for a file.
+func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, new(segmentCache).join) }
 
 // Sniff reports whether a file begins with a packet.
 func Sniff(head []byte) bool {
-	n, err := size(head)
-	return err == nil && n > headerSize+segmentHead && len(head) > headerSize && head[headerSize] > 0 &&
+	n, err := packetSize(head)
+	return err == nil && n > headerSize+segmentHeaderSize && len(head) > headerSize && head[headerSize] > 0 &&
 		head[headerSize] < 103
 }

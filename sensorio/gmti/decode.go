@@ -10,26 +10,26 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks one packet, with those before it that it needs.
+// MediaType is the media type of a STANAG 4607 packet, optionally preceded by a packet with the segments that it needs.
 const MediaType = "application/vnd.nato.stanag-4607"
 
-// Decoder makes detections: a pure function of the message and these settings. The sensor is "gmti:" and the platform's
-// ID; who may speak for it is the source's business.
+// A Decoder converts packets to detections. Its result depends only on the message and these settings. The sensor ID is
+// "gmti:" and the platform's ID. The source's policy, not the decoder, decides which peers may use that ID.
 type Decoder struct {
-	// Mode is that of packets that call themselves real; they can only take REAL away.
+	// Mode applies to packets that are marked as real. A packet can change it only to a mode other than REAL.
 	Mode  treaty.Mode
 	Trust treaty.Trust
-	// TimeSource and TimeSigma are of the platform's clock.
+	// TimeSource and TimeSigma describe the platform's clock.
 	TimeSource treaty.TimeSource
 	TimeSigma  time.Duration
-	// Confidence is that something moves there: the standard has no word for it.
+	// Confidence is the probability that a reported target exists. The standard has no field for it.
 	Confidence treaty.PPM
-	// PoseSigmaM, SlantSigmaM and CrossSigmaDeg stand in for errors that neither dwell nor job definition states: of
-	// the platform's place, and of a target along and across the line of sight.
+	// PoseSigmaM, SlantSigmaM and CrossSigmaDeg are the default errors of the platform's position, and of a target
+	// along and across the line of sight. They apply if neither the dwell nor the job definition states one.
 	PoseSigmaM, SlantSigmaM, CrossSigmaDeg float64
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the settings.
 func (c Decoder) Validate() error {
 	d := c.base(&Header{Platform: "X"}, treaty.Hash{})
 	d.Time.Value, d.Pose.SigmaMm = 1, 1
@@ -46,11 +46,11 @@ func (c Decoder) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "gmti/1" }
 
-// before is what earlier segments have said.
-type before struct {
+// missionState holds the context from the earlier segments of a message.
+type missionState struct {
 	platform string
 	mission  uint32
 	plan     *Mission
@@ -59,7 +59,7 @@ type before struct {
 	targets  int
 }
 
-// PassedOver says why a message brings nothing.
+// PassedOver returns the reason why a message yields no detection.
 func (Decoder) PassedOver(sensorio.Raw) string {
 	return "it has no target that moves on the ground"
 }
@@ -86,20 +86,20 @@ func (Decoder) Unused(r sensorio.Raw) []string {
 	return names
 }
 
-// Decode reads a message. What is wrong with one segment or target does not keep the others.
+// Decode converts a message to detections. An invalid dwell, status or target does not discard the valid ones.
 func (c Decoder) Decode(r sensorio.Raw) (out []treaty.Detection, err error) {
 	var errs []error
-	var was before
+	var state missionState
 	hash := treaty.HashOf(r.Bytes)
 	for b := r.Bytes; ; {
 		p, rest, err := Parse(b)
 		if err != nil {
 			return out, errors.Join(append(errs, err)...)
 		}
-		if was.platform != p.Platform || was.mission != p.Mission {
-			was = before{platform: p.Platform, mission: p.Mission, targets: was.targets}
+		if state.platform != p.Platform || state.mission != p.Mission {
+			state = missionState{platform: p.Platform, mission: p.Mission, targets: state.targets}
 		}
-		ds, err := c.packet(&p, &was, hash)
+		ds, err := c.packet(&p, &state, hash)
 		out, errs = append(out, ds...), append(errs, err)
 		if b = rest; len(b) == 0 {
 			return out, errors.Join(errs...)
@@ -116,37 +116,38 @@ func (c Decoder) base(h *Header, hash treaty.Hash) treaty.Detection {
 	}
 }
 
-func (c Decoder) packet(p *Packet, was *before, hash treaty.Hash) (out []treaty.Detection, err error) {
+func (c Decoder) packet(p *Packet, state *missionState, hash treaty.Hash) (out []treaty.Detection, err error) {
 	mode, err := p.Exercise.Mode()
 	if err != nil {
 		return nil, err
 	}
 	if p.Platform == "" || strings.ContainsFunc(p.Platform, func(r rune) bool { return r < ' ' || r > '~' }) {
-		return nil, bad("the platform's ID %q is empty or not ASCII, so the sensor cannot be identified", p.Platform)
+		return nil, malformed("the platform's ID %q is empty or not ASCII, so the sensor cannot be identified",
+			p.Platform)
 	}
 	base := c.base(&p.Header, hash)
-	base.Mode = max(base.Mode, mode) // REAL is the smallest
+	base.Mode = max(base.Mode, mode) // REAL is the smallest mode, so a packet cannot upgrade itself to REAL
 	var errs []error
 	for _, s := range p.Segments {
 		switch s := s.(type) {
 		case *Mission:
-			was.plan = s
+			state.plan = s
 		case *JobDefinition:
-			was.job = s
+			state.job = s
 		case *PlatformLocation:
-			was.pose = c.pose(s.Lat, s.Lon, s.AltitudeCm, 0)
+			state.pose = c.pose(s.Lat, s.Lon, s.AltitudeCm, 0)
 		case *Dwell:
-			was.pose = c.pose(s.Lat, s.Lon, s.AltitudeCm, max(s.AlongCm, s.CrossCm))
-			ds, err := c.dwell(s, p.Job, base, was)
+			state.pose = c.pose(s.Lat, s.Lon, s.AltitudeCm, max(s.AlongCm, s.CrossCm))
+			ds, err := c.dwell(s, p.Job, base, state)
 			out, errs = append(out, ds...), append(errs, err)
 		case *TestStatus:
-			if was.pose == nil {
-				continue // a status is of a place
+			if state.pose == nil {
+				continue // a status needs the platform's position
 			}
 			d := base
-			d.Pose, d.Class, d.Confidence = *was.pose, treaty.ClassOther, treaty.Certain
+			d.Pose, d.Class, d.Confidence = *state.pose, treaty.ClassOther, treaty.Certain
 			d.Status = &treaty.SensorStatus{System: s.System()}
-			if d.Time.Value, err = was.time(s.TimeMs); err == nil {
+			if d.Time.Value, err = state.time(s.TimeMs); err == nil {
 				err = d.Check()
 			}
 			if err != nil {
@@ -159,7 +160,7 @@ func (c Decoder) packet(p *Packet, was *before, hash treaty.Hash) (out []treaty.
 	return out, errors.Join(errs...)
 }
 
-// System is the word of a sensor's status: ERROR when it cannot measure.
+// System returns the value for treaty.SensorStatus.System. It is ERROR if the radar cannot measure.
 func (t *TestStatus) System() string {
 	switch {
 	case t.Hardware&(FaultAntenna|FaultRF|FaultProcessor) != 0:
@@ -170,11 +171,12 @@ func (t *TestStatus) System() string {
 	return "OK"
 }
 
-func (was *before) time(ms uint32) (treaty.Time, error) {
-	if was.plan == nil {
-		return 0, bad("no mission segment came before this: times are counted from its day. It comes again within minutes")
+func (state *missionState) time(ms uint32) (treaty.Time, error) {
+	if state.plan == nil {
+		return 0,
+			malformed("no mission segment has arrived yet, so the date is unknown: platforms resend it within minutes")
 	}
-	return was.plan.Time(ms)
+	return state.plan.Time(ms)
 }
 
 func (c Decoder) pose(lat SA32, lon BA32, altitudeCm int32, sigmaCm uint32) *treaty.Pose {
@@ -188,21 +190,23 @@ func (c Decoder) pose(lat SA32, lon BA32, altitudeCm int32, sigmaCm uint32) *tre
 	}
 }
 
-// dwell makes a detection of each target. They have no native ID: the intake tells what comes twice by its content, and
-// their own numbers (D32.1) may be left out, and begin again in each dwell.
-func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before) (out []treaty.Detection, err error) {
+// dwell returns a detection for each target of a dwell. The detections have no native ID, because the report index
+// (D32.1) is optional and restarts in each dwell. The intake recognizes duplicates by their content instead.
+func (c Decoder) dwell(
+	s *Dwell, job uint32, base treaty.Detection, state *missionState,
+) (out []treaty.Detection, err error) {
 	if len(s.Targets) == 0 {
 		return nil, nil
 	}
-	if was.targets += len(s.Targets); was.targets > treaty.MaxDetections {
+	if state.targets += len(s.Targets); state.targets > treaty.MaxDetections {
 		return nil, fmt.Errorf("%w: STANAG 4607: more than %d targets in a packet: let the radar filter them",
 			treaty.ErrTooLarge, treaty.MaxDetections)
 	}
-	if base.Time.Value, err = was.time(s.TimeMs); err != nil {
+	if base.Time.Value, err = state.time(s.TimeMs); err != nil {
 		return nil, err
 	}
-	base.Pose = *was.pose
-	nominal := was.job
+	base.Pose = *state.pose
+	nominal := state.job
 	if nominal != nil && nominal.Job != job {
 		nominal = nil
 	}
@@ -215,8 +219,10 @@ func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before)
 		if d.Class = t.class(s.Mask); d.Class == 0 {
 			continue
 		}
-		// VEHICLE covers most classes, so it is likelier than the one that the radar names, unless that is a guess.
-		if s.Mask.Has(TargetClassPercent) && t.named(s.Mask) && (d.Class != treaty.ClassVehicle || t.ClassPercent < 50) {
+		// Scale the confidence by the class probability. VEHICLE covers most of the radar's classes, so it is scaled
+		// only if the probability is under 50 %.
+		if s.Mask.Has(TargetClassPercent) && t.hasClass(s.Mask) &&
+			(d.Class != treaty.ClassVehicle || t.ClassPercent < 50) {
 			d.Confidence = treaty.PPM(int64(d.Confidence) * int64(min(t.ClassPercent, 100)) / 100)
 		}
 		if d.Location, err = c.locate(s, t, nominal, &d.Pose); err == nil {
@@ -231,34 +237,35 @@ func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before)
 	return out, errors.Join(errs...)
 }
 
-// Simulated reports whether a report was made from a simulated object: its class says so, or it names the object.
+// Simulated reports whether the target is simulated, as shown by its class or by a truth tag.
 func (t *Target) Simulated() bool {
 	return t.Class >= 128 || t.TruthApplication != 0 || t.TruthEntity != 0
 }
 
-// named reports whether the radar names a class at all.
-func (t *Target) named(m Mask) bool {
+// hasClass reports whether the radar states a specific class for the target.
+func (t *Target) hasClass(m Mask) bool {
 	return m.Has(TargetClass) && t.Class&0x7f != 0 && t.Class&0x7f != 127
 }
 
-// class is ours of D32.10; 0: nothing that matters here. What moves and is not known better is a vehicle: that is the
-// word for what is there and has not fired, and one that says less (OTHER, UNDETERMINED) could be taken for a witness
-// of fire. A class that is none on the ground holds however little the radar trusts it: a helicopter that passes for a
-// vehicle has crossed the line.
+// class maps the target classification (D32.10) to an event class, or to 0 if the target is irrelevant. An unclassified
+// target becomes VEHICLE, which never counts as evidence of fire, whereas OTHER and UNDETERMINED could. A class that is
+// not a ground target is skipped however low its probability, because a helicopter mistaken for a vehicle would appear
+// to cross the line.
 func (t *Target) class(m Mask) treaty.EventClass {
 	if !m.Has(TargetClass) {
 		return treaty.ClassVehicle
 	}
-	doubted := m.Has(TargetClassPercent) && t.ClassPercent < 50
+	unlikely := m.Has(TargetClassPercent) && t.ClassPercent < 50
 	switch c := t.Class & 0x7f; {
-	case c == 0, c == 1, c == 2, c == 8, c == 10, c == 12, c == 127: // not said, tracked, wheeled, amphibious, any, several, not known
+	// Unstated (0), tracked (1), wheeled (2), amphibious (8), any vehicle (10), several targets (12), unknown (127).
+	case c == 0, c == 1, c == 2, c == 8, c == 10, c == 12, c == 127:
 		return treaty.ClassVehicle
-	case c == 9 && doubted:
+	case c == 9 && unlikely:
 		return treaty.ClassVehicle
 	case c == 9:
 		return treaty.ClassPerson
 	}
-	// Helicopters and aeroplanes (3, 4), antennas that turn (5), ships (6, 13), beacons (7), animals (11), what is none
-	// of all these (126), and numbers that the standard keeps for later.
+	// Skip helicopters and aeroplanes (3, 4), rotating antennas (5), ships (6, 13), beacons (7), animals (11), "other"
+	// (126) and reserved values.
 	return 0
 }

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// flightOf is a radar at 48.0 N 37.0 E, 10 km high, that sees one vehicle 30 km east of it at noon.
+// flightOf returns a packet from a radar at 48.0 N 37.0 E and 10 km altitude, which sees one vehicle 30 km to its east.
 func flightOf() Packet {
 	return Packet{
 		Header{Version: "31", Nationality: "XN", Platform: "GH-07", Mission: 7, Job: 3},
@@ -57,21 +57,22 @@ func TestDetection(t *testing.T) {
 		t.Fatal(got, err)
 	}
 	d := got[0]
-	at := treaty.TimeOf(time.Date(2026, 11, 24, 12, 0, 0, 5e6, time.UTC)) // over midnight
+	at := treaty.TimeOf(time.Date(2026, 11, 24, 12, 0, 0, 5e6, time.UTC)) // the dwell's time is past midnight
 	if d.Sensor != "gmti:GH-07" || d.Mode != treaty.ModeReal || d.Class != treaty.ClassVehicle || d.Time.Value != at ||
 		d.Pose.Position != (treaty.Position{LatE7: 48e7, LonE7: 37e7, HAEmm: 10_000_000}) || d.Pose.SigmaMm != 3000 ||
 		d.Location.Position != (treaty.Position{LatE7: 48e7, LonE7: 374e6, HAEmm: 150_000}) {
 		t.Errorf("%+v %+v", d, d.Location)
 	}
-	// 29.8 km away and 9.8 km below: 10 m of slant range are 10.5 m on the ground, 10 m of height move it by 3.3 m.
+	// The target is 29.8 km away and 9.8 km below. On the ground, 10 m of slant range are 10.5 m, and 10 m of height
+	// are 3.3 m.
 	c := d.Location.Covariance
 	if east, north := math.Sqrt(float64(c.EE)), math.Sqrt(float64(c.NN)); math.Abs(east-11_450) > 100 || math.Abs(north-50_090) > 100 {
 		t.Errorf("sigma %.0f mm east, %.0f mm north", east, north)
 	}
 }
 
-// Would catch an error ellipse that is turned or stretched wrong: a slow twin moves the measurements by their errors
-// and looks where the target comes out.
+// Would catch a wrongly rotated or scaled error ellipse. A slow reference perturbs the measurements by their errors,
+// and computes the resulting positions.
 func TestSpread(t *testing.T) {
 	const seed = 7
 	rng := rand.New(rand.NewPCG(seed, seed))
@@ -82,7 +83,7 @@ func TestSpread(t *testing.T) {
 		q.Lat, q.Lon = Latitude(48e7+rng.Int64N(6e6)-3e6), Longitude(37e7+rng.Int64N(6e6)-3e6)
 		got, err := decode(t, &p)
 		if err != nil {
-			continue // right below
+			continue // the target is directly below the radar
 		}
 		c, pos := got[0].Location.Covariance, got[0].Location.Position
 		e, n, u := wgs84.Offset(pos, got[0].Pose.Position)
@@ -104,7 +105,7 @@ func TestSpread(t *testing.T) {
 	}
 }
 
-// Would catch a target that is put elsewhere when it is sent in steps from the dwell's centre.
+// Would catch a wrong position for a target that is sent as a delta from the dwell's centre.
 func TestDelta(t *testing.T) {
 	p := flightOf()
 	d := dwellOf(&p)
@@ -118,16 +119,16 @@ func TestDelta(t *testing.T) {
 		}
 	}
 	if got, err := decode(t, &p); err == nil || len(got) != 0 {
-		t.Log(got, err) // the last centre is far away: only that it does not fail hard
+		t.Log(got, err) // the last centre is far away, so only check that nothing panics
 	}
 }
 
-// Would catch an exercise or a simulation that is taken for real: a false verdict.
+// Would catch an exercise or a simulation that is treated as real, which could cause a false verdict.
 func TestModes(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(*Packet, *Target)
-		want   treaty.Mode // 0: refused
+		want   treaty.Mode // 0 if the packet must be rejected
 	}{
 		{"real", func(*Packet, *Target) {}, treaty.ModeReal},
 		{"simulated", func(p *Packet, _ *Target) { p.Exercise = OperationSimulated }, treaty.ModeSimulated},
@@ -159,7 +160,8 @@ func TestModes(t *testing.T) {
 	}
 }
 
-// Would catch a passing lorry that witnesses fire, and a helicopter or a ship that crosses the line as a vehicle.
+// Would catch a lorry that counts as evidence of fire, and a helicopter or ship that counts as a vehicle crossing the
+// line.
 func TestClasses(t *testing.T) {
 	classes := map[int]treaty.EventClass{9: treaty.ClassPerson}
 	for _, c := range []int{0, 1, 2, 8, 10, 12, 127} {
@@ -182,8 +184,7 @@ func TestClasses(t *testing.T) {
 	}
 }
 
-// Would catch a few megabytes that become hundreds of thousands: a segment far longer than its kind, copied before each
-// packet.
+// Would catch an amplification attack: an oversized segment that is cached and copied before every packet.
 func TestLongMemory(t *testing.T) {
 	p := flightOf()
 	p.Segments = []Segment{&Other{Kind: 1, Bytes: make([]byte, 1<<16)}}
@@ -254,7 +255,7 @@ func TestRefusals(t *testing.T) {
 	if _, _, bad := Parse(long); err != nil || !errors.Is(bad, treaty.ErrMalformed) {
 		t.Error("too many segments:", err, bad)
 	}
-	// One byte more or less in a segment, and its fields mean something else.
+	// A segment that is one byte too long or too short must be rejected, because its fields would be misread.
 	p := flightOf()
 	b, _ := Append(nil, &p)
 	b[headerSize+4]++
@@ -263,7 +264,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a radar that fails and still counts as watching, and a status without a place.
+// Would catch a failed radar that still counts as watching, and a status without a position.
 func TestHealth(t *testing.T) {
 	for hardware, want := range map[uint8]string{
 		0: "OK", FaultDatalink: "WARNING", FaultAntenna: "ERROR",
@@ -280,8 +281,7 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// Would catch a dwell that gets no date, another flight's, or another job's accuracy, because that came in an earlier
-// packet.
+// Would catch a dwell that gets no date, another flight's date or another job's accuracy from the earlier packets.
 func TestCut(t *testing.T) {
 	var file []byte
 	add := func(p Packet, s ...Segment) {
@@ -333,13 +333,13 @@ func TestCut(t *testing.T) {
 	}
 	check("cut", cut)
 	for rest := file; len(rest) > 0; {
-		n, _ := size(rest)
+		n, _ := packetSize(rest)
 		plain, rest = append(plain, rest[:n]), rest[n:]
 	}
-	var before memory
+	var before segmentCache
 	for i := range plain {
 		plain[i] = before.join(plain[i])
-		if again := new(memory).join(plain[i]); !bytes.Equal(again, plain[i]) {
+		if again := new(segmentCache).join(plain[i]); !bytes.Equal(again, plain[i]) {
 			t.Error("what is joined is joined again")
 		}
 	}
@@ -354,7 +354,7 @@ func TestCut(t *testing.T) {
 	}
 }
 
-// Would catch a class that the radar only guesses and that keeps the radar's full confidence.
+// Would catch a class of low probability that keeps the radar's full confidence.
 func TestClassProbability(t *testing.T) {
 	for _, c := range []struct {
 		class, percent uint8

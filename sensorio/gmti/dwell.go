@@ -1,14 +1,15 @@
 package gmti
 
-// Mask says which fields a dwell and its target reports have (D1): the highest bit is D2, and D32.1 follows D31.
+// A Mask is a dwell's existence mask (D1), with one bit for each field of the dwell and of its target reports. The
+// highest bit stands for field D2, and D32.1 follows D31.
 type Mask uint64
 
-// The fields that the standard sends together or not at all.
+// Groups of fields, which the standard sends together or not at all.
 const (
-	// Mandatory are D2 to D9 and D24 to D27: every dwell has them.
+	// Mandatory is the fields D2 to D9 and D24 to D27, which every dwell has.
 	Mandatory Mask = 0xff<<56 | 0xf<<38
 
-	ScaleFactors        Mask = 0b11 << 54   // D10, D11: with TargetDelta
+	ScaleFactors        Mask = 0b11 << 54   // D10, D11: needed for TargetDelta
 	SensorUncertainty   Mask = 0b111 << 51  // D12 to D14
 	SensorVelocity      Mask = 0b111 << 48  // D15 to D17
 	VelocityUncertainty Mask = 0b111 << 45  // D18 to D20
@@ -30,22 +31,22 @@ const (
 	firstOfTarget            = 33
 )
 
-// Has reports whether all of these fields are there.
+// Has reports whether all the given fields are present.
 func (m Mask) Has(fields Mask) bool { return m&fields == fields }
 
-// Dwell is one look of the radar at an area (D2 to D31).
+// A Dwell is the result of one radar observation of an area (fields D2 to D31), with its target reports.
 type Dwell struct {
 	Mask           Mask
 	Revisit, Index uint16
-	Last           uint8  // 1: no more dwells in this revisit
-	TimeMs         uint32 // of its middle, since the midnight that begins the mission's day
-	Lat            SA32   // of the sensor
+	Last           uint8  // 1 if this is the last dwell of the revisit
+	TimeMs         uint32 // the middle of the dwell, since midnight of the mission's reference day
+	Lat            SA32   // the sensor's position
 	Lon            BA32
 	AltitudeCm     int32 // above the ellipsoid
-	// LatScale and LonScale are what one step of a target's delta is worth.
+	// LatScale and LonScale are the units of a target's DeltaLat and DeltaLon.
 	LatScale SA32
 	LonScale BA32
-	// Standard deviations of the sensor's place.
+	// Standard deviations of the sensor's position: along track, across track and in altitude.
 	AlongCm, CrossCm uint32
 	AltitudeSigmaCm  uint16
 	Track            BA16
@@ -54,49 +55,50 @@ type Dwell struct {
 	TrackSigmaDeg    uint8
 	SpeedSigmaMmS    uint16
 	VerticalSigmaCmS uint16
-	Heading          BA16 // of the platform
+	Heading          BA16 // the platform's heading
 	Pitch, Roll      SA16
-	// The area: its centre, and half its extent in range (1/128 km) and in angle.
+	// The dwell area: its centre, and its half extents in range (in 1/128 km) and in angle.
 	CentreLat               SA32
 	CentreLon               BA32
 	RangeHalf               uint16
 	AngleHalf               BA16
-	SensorHeading           BA16 // to the platform
+	SensorHeading           BA16 // relative to the platform
 	SensorPitch, SensorRoll SA16
-	MDVDmS                  uint8 // the least speed that it detects, dm/s
+	MDVDmS                  uint8 // minimum detectable velocity, dm/s
 	Targets                 []Target
 }
 
-// Target is one report of something that moves (D32.1 to D32.18).
+// A Target is a report of one moving target (fields D32.1 to D32.18).
 type Target struct {
 	Index uint16
-	// Lat and Lon, or the steps from the area's centre: Mask tells which.
+	// The position is either Lat and Lon, or DeltaLat and DeltaLon from the dwell's centre, according to Dwell.Mask.
 	Lat                SA32
 	Lon                BA32
 	DeltaLat, DeltaLon int16
 	HeightM            int16 // above the ellipsoid
-	// VelocityCmS is along the line of sight, away from the sensor; WrapCmS is the speed at which the radar's Doppler
-	// begins again, so that it may be off by a multiple of it.
+	// VelocityCmS is the radial velocity, positive away from the sensor. WrapCmS is the Doppler wrap velocity:
+	// VelocityCmS is ambiguous by multiples of it.
 	VelocityCmS  int16
 	WrapCmS      uint16
 	SNRdB        int8
-	Class        uint8 // 128 and up: simulated
+	Class        uint8 // values from 128 mark simulated targets
 	ClassPercent uint8
-	// Standard deviations: slant range in cm, across it in dm, height in m, speed in cm/s.
+	// Standard deviations: slant range in cm, cross range in dm, height in m, radial velocity in cm/s.
 	SlantCm       uint16
 	CrossDm       uint16
 	HeightSigmaM  uint8
 	VelocitySigma uint16
-	// TruthApplication and TruthEntity name the simulated object that the report was made from.
+	// TruthApplication and TruthEntity identify the simulated object behind the report, if any.
 	TruthApplication uint8
 	TruthEntity      uint32
-	CrossSection     int8 // 1/2 dBsm
+	CrossSection     int8 // radar cross section in units of 0.5 dBsm
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*Dwell) Type() uint8 { return 2 }
 
-// masked goes over the fields whose bits are set, from the highest on.
+// masked reads or writes those of the fields whose bit in m is set. The first field has bit number first, and each
+// later one the next lower bit.
 func (w *wire) masked(m Mask, first int, fields ...any) {
 	for i, f := range fields {
 		if m>>(first-i)&1 == 1 {
@@ -110,12 +112,12 @@ func (d *Dwell) fields(w *wire) error {
 	count := uint16(len(d.Targets))
 	switch {
 	case !d.Mask.Has(Mandatory):
-		return bad("a dwell's existence mask %016x leaves out fields that every dwell has (D2 to D9, D24 to D27)",
+		return malformed("a dwell's existence mask %016x leaves out fields that every dwell has (D2 to D9, D24 to D27)",
 			uint64(d.Mask))
 	case d.Mask&0xffff != 0:
-		return bad("a dwell's existence mask %016x has bits for fields that no edition has", uint64(d.Mask))
+		return malformed("a dwell's existence mask %016x has bits for fields that no edition has", uint64(d.Mask))
 	case len(d.Targets) > 0xffff:
-		return bad("a dwell of %d targets, at most 65535", len(d.Targets))
+		return malformed("a dwell of %d targets, at most 65535", len(d.Targets))
 	}
 	w.masked(d.Mask, firstOfDwell, &d.Revisit, &d.Index, &d.Last, &count, &d.TimeMs, &d.Lat, &d.Lon, &d.AltitudeCm,
 		&d.LatScale, &d.LonScale,
@@ -124,15 +126,15 @@ func (d *Dwell) fields(w *wire) error {
 		&d.VerticalSigmaCmS, &d.Heading, &d.Pitch, &d.Roll, &d.CentreLat, &d.CentreLon, &d.RangeHalf, &d.AngleHalf,
 		&d.SensorHeading, &d.SensorPitch, &d.SensorRoll, &d.MDVDmS)
 	if count == 0 {
-		return nil // the mask may name fields of targets all the same
+		return nil // without targets, the mask's bits for target fields are irrelevant
 	}
 	if at, off := d.Mask.Has(TargetPlace), d.Mask.Has(TargetDelta|ScaleFactors); at == off {
-		return bad("a dwell's targets have no place, or two (existence mask %016x)", uint64(d.Mask))
+		return malformed("a dwell's targets have no place, or two (existence mask %016x)", uint64(d.Mask))
 	}
 	if !w.write {
-		// A report has a place, of 4 bytes at least: more than fit are not made room for.
+		// Each report has at least 4 bytes of position. Check the count against that before allocating.
 		if int(count) > len(w.b)/4 {
-			return bad("a dwell of %d targets in %d bytes", count, len(w.b))
+			return malformed("a dwell of %d targets in %d bytes", count, len(w.b))
 		}
 		d.Targets = make([]Target, count)
 	}
@@ -150,12 +152,12 @@ func (t *Target) fields(w *wire, m Mask) {
 		&t.CrossSection)
 }
 
-// Place is where a target is, in 1e-7 degree.
+// Place returns the position of a target of d, in 1e-7 degree.
 func (d *Dwell) Place(t *Target) (latE7, lonE7 int64) {
 	if d.Mask.Has(TargetPlace) {
 		return t.Lat.E7(), t.Lon.E7()
 	}
-	// Steps of the scale factors from the centre, in the binary angles themselves: longitudes wrap by themselves.
+	// Add the scaled deltas to the centre as binary angles, so that longitudes wrap around by integer overflow.
 	lat := int64(d.CentreLat) + int64(t.DeltaLat)*int64(d.LatScale)
 	lon := uint32(d.CentreLon) + uint32(int32(t.DeltaLon))*uint32(d.LonScale)
 	return shift32(min(max(lat, -1<<31), 1<<31) * 180e7), BA32(lon).E7()

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a layout that is only ours: the bytes are written down by hand from the field tables of the standard, and
-// the heading is the worked example of its annex on types.
+// Would catch a field layout that differs from the standard. The bytes were written by hand from its field tables, and
+// the heading is the worked example in its annex on types.
 func TestLayout(t *testing.T) {
 	text := func(s string) string { return hex.EncodeToString([]byte(s)) }
 	b := unhex(t, text("31")+"00000085"+text("UA")+"05"+text("XX")+"0000 80"+text("GH-07     ")+"00000007 00000003"+
@@ -76,11 +76,11 @@ func fill(rng *rand.Rand, v reflect.Value) {
 	}
 }
 
-// every is all that a dwell may have beside the place of its targets.
+// every is the mask of all dwell fields except the targets' positions.
 const every = Mandatory | SensorUncertainty | SensorVelocity | VelocityUncertainty | PlatformOrientation | SensorOrientation | MinimumVelocity |
 	TargetIndex | TargetHeight | TargetVelocity | TargetSNR | TargetClass | TargetClassPercent | TargetUncertainty | TargetTruthTag | TargetCrossSection
 
-// random is a packet with one segment of each kind.
+// random returns a packet with one random segment of each type.
 func random(rng *rand.Rand, mask Mask) Packet {
 	d := &Dwell{Targets: make([]Target, 1+rng.IntN(4))}
 	p := Packet{Segments: []Segment{
@@ -114,7 +114,7 @@ func TestRoundTrip(t *testing.T) {
 		if err != nil || string(rest) != "x" {
 			t.Fatal(err, rest)
 		}
-		// What the mask leaves out is not sent.
+		// Fields that the mask excludes are not encoded.
 		for k := range p.Segments[2].(*Dwell).Targets {
 			if q := &p.Segments[2].(*Dwell).Targets[k]; i%2 == 0 {
 				q.DeltaLat, q.DeltaLon = 0, 0
@@ -128,7 +128,7 @@ func TestRoundTrip(t *testing.T) {
 		if !reflect.DeepEqual(got, p) {
 			t.Fatalf("packet %d:\n%+v\n%+v", i, got, p)
 		}
-		for n := range min(len(b), 25_000/(i+1)) { // all of the first ones, less and less of the others
+		for n := range min(len(b), 25_000/(i+1)) { // try every truncation of the first packets, and fewer of later ones
 			if _, _, err := Parse(b[:n]); !errors.Is(err, treaty.ErrMalformed) {
 				t.Fatalf("cut to %d of %d bytes: %v", n, len(b), err)
 			}
@@ -154,7 +154,7 @@ func FuzzDecode(f *testing.F) {
 	b, _ = Append(nil, &p)
 	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		var before memory
+		var before segmentCache
 		before.join(b)
 		before.join(b)
 		ds, _ := decoder().Decode(sensorio.Raw{Bytes: b})

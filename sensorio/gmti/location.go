@@ -7,15 +7,16 @@ import (
 	"truceline/treaty"
 )
 
-// groundSigmaM is one sigma of the ground's height where a report does not say it: DTED level 1 is good to 30 m at 90 %
-// (MIL-PRF-89020B, 3.13), which is 18 m.
+// groundSigmaM is the default sigma of a target's height. DTED level 1 terrain data is accurate to 30 m at 90 %
+// (MIL-PRF-89020B, 3.13), which is a sigma of 18 m.
 const groundSigmaM = 18
 
-// maxSigmaM: what is known no better than to 10 km is not a place.
+// maxSigmaM is the largest sigma of a usable position.
 const maxSigmaM = 10_000
 
-// locate is a target's place. Its errors are of three kinds: along the line of sight, which on the ground is longer by
-// 1/cos(grazing angle) and moves with the ground's height by its tangent; across it; and the platform's own.
+// locate returns a target's position and covariance. The covariance has three parts: the error along the line of sight,
+// the error across it, and the error of the platform's position. On the ground, the first is the slant range error
+// divided by the cosine of the grazing angle, combined with the height error times its tangent.
 func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Pose) (*treaty.Location, error) {
 	lat, lon := s.Place(t)
 	at := treaty.Position{LatE7: lat, LonE7: lon}
@@ -23,17 +24,17 @@ func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Po
 		at.HAEmm = int64(t.HeightM) * 1000
 	}
 	e, n, u := wgs84.Offset(at, pose.Position)
-	ground := math.Hypot(e, n)
-	far := math.Hypot(ground, u)
-	if ground < far/20 || far < 1 {
-		return nil, bad("it is right below the radar, where a range gives no position")
+	groundRangeM := math.Hypot(e, n)
+	slantRangeM := math.Hypot(groundRangeM, u)
+	if groundRangeM < slantRangeM/20 || slantRangeM < 1 {
+		return nil, malformed("it is right below the radar, where a range gives no position")
 	}
-	slant, cross := c.SlantSigmaM, c.CrossSigmaDeg*math.Pi/180*far
+	slant, cross := c.SlantSigmaM, c.CrossSigmaDeg*math.Pi/180*slantRangeM
 	if job != nil && job.SlantCm != 0 && job.SlantCm != 0xffff {
 		slant = float64(job.SlantCm) / 100
 	}
-	if job != nil && job.CrossRange != 0 && job.CrossRange < 0x8000 { // half a turn and more: no statement
-		cross = job.CrossRange.Degrees() * math.Pi / 180 * far
+	if job != nil && job.CrossRange != 0 && job.CrossRange < 0x8000 { // 180 degrees or more means "not stated"
+		cross = job.CrossRange.Degrees() * math.Pi / 180 * slantRangeM
 	}
 	if t.SlantCm != 0 {
 		slant = float64(t.SlantCm) / 100
@@ -45,15 +46,15 @@ func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Po
 	if t.HeightSigmaM != 0 {
 		height = float64(t.HeightSigmaM)
 	}
-	along := math.Hypot(slant*far/ground, height*u/ground)
+	along := math.Hypot(slant*slantRangeM/groundRangeM, height*u/groundRangeM)
 	if max(along, cross) > maxSigmaM {
-		return nil, bad("its position is accurate to only %.0f km", max(along, cross)/1000)
+		return nil, malformed("its position is accurate to only %.0f km", max(along, cross)/1000)
 	}
-	own := float64(pose.SigmaMm) * float64(pose.SigmaMm)
-	a, b, sin, cos := along*along*1e6, cross*cross*1e6, e/ground, n/ground
+	poseVariance := float64(pose.SigmaMm) * float64(pose.SigmaMm)
+	a, b, sin, cos := along*along*1e6, cross*cross*1e6, e/groundRangeM, n/groundRangeM
 	return &treaty.Location{Position: at, Covariance: treaty.Covariance{
-		EE: int64(math.Ceil(own + a*sin*sin + b*cos*cos)),
+		EE: int64(math.Ceil(poseVariance + a*sin*sin + b*cos*cos)),
 		EN: int64((a - b) * sin * cos),
-		NN: int64(math.Ceil(own + a*cos*cos + b*sin*sin)),
+		NN: int64(math.Ceil(poseVariance + a*cos*cos + b*sin*sin)),
 	}}, nil
 }

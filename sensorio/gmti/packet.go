@@ -8,22 +8,22 @@ import (
 )
 
 const (
-	// MaxPacket bounds one packet in bytes: 20,000 targets with every field. A message is one and what came before it,
-	// and stays under rawlog.MaxRaw.
-	MaxPacket   = 1<<20 - 1024
-	maxSegments = 1024
-	headerSize  = 32
-	segmentHead = 5
+	// MaxPacket bounds a packet in bytes. It holds 20,000 targets with every field, and leaves room within
+	// rawlog.MaxRaw for the segments that Cut and Join prepend.
+	MaxPacket         = 1<<20 - 1024
+	maxSegments       = 1024
+	headerSize        = 32
+	segmentHeaderSize = 5
 )
 
-// versions are those whose fields lie as they are read here: editions 2 and 3, and 4 (AEDP-4607 edition A).
+// versions lists the supported values of the version field: editions 2, 3 and 4 (AEDP-4607 edition A).
 var versions = []string{"20", "21", "30", "31", "40", "41"}
 
-// Header is a packet's (P1 to P10, without its size).
+// A Header is a packet header: the fields P1 to P10, without the packet size.
 type Header struct {
 	Version     string // P1: edition and version, such as "31"
 	Nationality string // P3: two letters
-	// Classification, System and Codes are the security marks (P4 to P6).
+	// Classification, System and Codes are the security markings (P4 to P6).
 	Classification uint8
 	System         string
 	Codes          uint16
@@ -33,10 +33,10 @@ type Header struct {
 	Job            uint32   // P10
 }
 
-// Exercise is P7: whether an operation or an exercise, and whether the data are real.
+// Exercise is the exercise indicator (P7). It distinguishes operations from exercises, and real from simulated data.
 type Exercise uint8
 
-// The indicators.
+// The values of the exercise indicator.
 const (
 	OperationReal        Exercise = 0
 	OperationSimulated   Exercise = 1
@@ -46,8 +46,7 @@ const (
 	ExerciseSynthesized  Exercise = 130
 )
 
-// Mode is what an indicator says. One that the standard keeps for later is refused: whatever it means, it is not taken
-// for real.
+// Mode returns the mode that the indicator states. A reserved value is an error, so that it is never treated as real.
 func (e Exercise) Mode() (treaty.Mode, error) {
 	switch e {
 	case OperationReal:
@@ -57,17 +56,17 @@ func (e Exercise) Mode() (treaty.Mode, error) {
 	case OperationSimulated, OperationSynthesized, ExerciseSimulated, ExerciseSynthesized:
 		return treaty.ModeSimulated, nil
 	}
-	return 0, bad("exercise indicator %d is not one of 0-2 and 128-130: not treated as real", e)
+	return 0, malformed("exercise indicator %d is not one of 0-2 and 128-130: not treated as real", e)
 }
 
 func (h *Header) fields(w *wire, size *uint32) {
 	e := uint8(h.Exercise)
-	w.all(text{&h.Version, 2}, size, text{&h.Nationality, 2}, &h.Classification, text{&h.System, 2}, &h.Codes, &e,
-		text{&h.Platform, 10}, &h.Mission, &h.Job)
+	w.all(fixedText{&h.Version, 2}, size, fixedText{&h.Nationality, 2}, &h.Classification, fixedText{&h.System, 2},
+		&h.Codes, &e, fixedText{&h.Platform, 10}, &h.Mission, &h.Job)
 	h.Exercise = Exercise(e)
 }
 
-// Packet is one packet.
+// A Packet is a STANAG 4607 packet: a header and its segments.
 type Packet struct {
 	Header
 	Segments []Segment
@@ -75,12 +74,12 @@ type Packet struct {
 
 // Segment is one of *Mission, *Dwell, *JobDefinition, *FreeText, *TestStatus, *PlatformLocation and *Other.
 type Segment interface {
-	// Type is its number.
+	// Type returns the segment type number.
 	Type() uint8
 	fields(*wire) error
 }
 
-// newSegment makes the one that has a number.
+// newSegment returns an empty segment of the given type.
 func newSegment(kind uint8) Segment {
 	switch kind {
 	case 1:
@@ -99,67 +98,68 @@ func newSegment(kind uint8) Segment {
 	return &Other{Kind: kind}
 }
 
-// size is how long the packet is that b begins with, by its header.
-func size(b []byte) (int, error) {
+// packetSize validates the packet header at the start of b, and returns the packet size that it states.
+func packetSize(b []byte) (int, error) {
 	if len(b) < headerSize {
-		return 0, bad("a packet has a header of %d bytes, here are %d", headerSize, len(b))
+		return 0, malformed("a packet has a header of %d bytes, but only %d are present", headerSize, len(b))
 	}
 	if v := string(b[:2]); !slices.Contains(versions, v) {
-		return 0, bad("version %q is not one of %q: it is another format, or an edition that is not read here", v,
+		return 0, malformed("version %q is not one of %q: it is another format, or an edition that is not read here", v,
 			versions)
 	}
 	n := binary.BigEndian.Uint32(b[2:])
 	if n < headerSize || n > MaxPacket {
-		return 0, bad("a packet of %d bytes, must be %d to %d", n, headerSize, MaxPacket)
+		return 0, malformed("a packet of %d bytes, must be %d to %d", n, headerSize, MaxPacket)
 	}
 	return int(n), nil
 }
 
 // Parse reads the packet that b begins with, and returns what follows it.
 func Parse(b []byte) (p Packet, rest []byte, err error) {
-	n, err := size(b)
+	n, err := packetSize(b)
 	if err != nil {
 		return p, nil, err
 	}
 	if n > len(b) {
-		return p, nil, bad("a packet of %d bytes is cut off after %d", n, len(b))
+		return p, nil, malformed("a packet of %d bytes is cut off after %d", n, len(b))
 	}
-	var said uint32
+	var statedSize uint32
 	w := wire{b: b[:n]}
-	p.fields(&w, &said)
+	p.fields(&w, &statedSize)
 	for len(w.b) > 0 {
-		kind, body, err := segment(&w)
+		kind, body, err := nextSegment(&w)
 		if err != nil {
 			return p, nil, err
 		}
 		if len(p.Segments) == maxSegments {
-			return p, nil, bad("a packet of more than %d segments", maxSegments)
+			return p, nil, malformed("a packet of more than %d segments", maxSegments)
 		}
 		s, sw := newSegment(kind), wire{b: body}
 		if err := s.fields(&sw); err != nil {
 			return p, nil, err
 		}
-		if sw.short || len(sw.b) > 0 {
-			return p, nil, bad("segment %d (type %d) of %d bytes does not end with its fields", len(p.Segments)+1, kind,
-				len(body)+segmentHead)
+		if sw.truncated || len(sw.b) > 0 {
+			return p, nil, malformed("segment %d (type %d) of %d bytes does not end with its fields",
+				len(p.Segments)+1, kind, len(body)+segmentHeaderSize)
 		}
 		p.Segments = append(p.Segments, s)
 	}
 	return p, b[n:], nil
 }
 
-// segment takes the next one's type and the bytes after its head.
-func segment(w *wire) (kind uint8, body []byte, err error) {
+// nextSegment consumes one segment from w, and returns its type and its body without the segment header.
+func nextSegment(w *wire) (kind uint8, body []byte, err error) {
 	var n uint32
 	left := len(w.b)
 	w.all(&kind, &n)
-	if w.short || n < segmentHead || int64(n) > int64(left) {
-		return 0, nil, bad("a segment of type %d says that it has %d bytes: %d are left of the packet", kind, n, left)
+	if w.truncated || n < segmentHeaderSize || int64(n) > int64(left) {
+		return 0, nil, malformed("a segment of type %d says that it has %d bytes: %d are left of the packet",
+			kind, n, left)
 	}
-	return kind, w.take(int(n) - segmentHead), nil
+	return kind, w.take(int(n) - segmentHeaderSize), nil
 }
 
-// Append writes a packet after to.
+// Append appends the encoding of p to the slice to.
 func Append(to []byte, p *Packet) ([]byte, error) {
 	var n uint32
 	w := wire{write: true, b: to}
@@ -174,7 +174,7 @@ func Append(to []byte, p *Packet) ([]byte, error) {
 	}
 	total := len(w.b) - len(to)
 	binary.BigEndian.PutUint32(w.b[len(to)+2:], uint32(total))
-	if _, err := size(w.b[len(to):]); err != nil {
+	if _, err := packetSize(w.b[len(to):]); err != nil {
 		return to, err
 	}
 	return w.b, nil

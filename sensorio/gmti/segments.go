@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Mission is the plan of a flight, and the day from which all its times are counted (M1 to M7).
+// A Mission is a mission segment (M1 to M7). It identifies a flight, and gives the reference day for all its times.
 type Mission struct {
 	Plan, FlightPlan string // 12 characters
 	PlatformType     uint8
@@ -15,26 +15,27 @@ type Mission struct {
 	Month, Day       uint8
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*Mission) Type() uint8 { return 1 }
 
 func (m *Mission) fields(w *wire) error {
-	w.all(text{&m.Plan, 12}, text{&m.FlightPlan, 12}, &m.PlatformType, text{&m.PlatformConfig, 10}, &m.Year, &m.Month,
-		&m.Day)
+	w.all(fixedText{&m.Plan, 12}, fixedText{&m.FlightPlan, 12}, &m.PlatformType, fixedText{&m.PlatformConfig, 10},
+		&m.Year, &m.Month, &m.Day)
 	return nil
 }
 
-// Time is ms after the midnight (UTC) that begins the mission's day; a flight over midnight counts on.
+// Time returns the time ms milliseconds after midnight (UTC) of the mission's reference day. ms may exceed one day.
 func (m *Mission) Time(ms uint32) (treaty.Time, error) {
 	day := time.Date(int(m.Year), time.Month(m.Month), int(m.Day), 0, 0, 0, 0, time.UTC)
 	if m.Year < 1990 || m.Year > 2200 || day.Month() != time.Month(m.Month) || day.Day() != int(m.Day) {
-		return 0, bad("the mission's date %d-%d-%d is invalid: correct the platform's mission plan", m.Year, m.Month, m.Day)
+		return 0, malformed("the mission's date %d-%d-%d is invalid: correct the platform's mission plan",
+			m.Year, m.Month, m.Day)
 	}
 	return treaty.TimeOf(day).Add(time.Duration(ms) * time.Millisecond), nil
 }
 
-// JobDefinition is a task of the radar with the accuracy it is meant to have (J1 to J28). A value with all its bits set
-// makes no statement.
+// A JobDefinition describes a radar task and its nominal accuracy (J1 to J28). A value with all bits set means "not
+// stated".
 type JobDefinition struct {
 	Job                 uint32
 	SensorType          uint8
@@ -42,32 +43,32 @@ type JobDefinition struct {
 	Filtering, Priority uint8
 	Area                [4]Corner
 	RadarMode           uint8
-	RevisitDs           uint16 // 1/10 s
-	// The sensor's own place: dm, and degrees and mm/s of its track.
+	RevisitDs           uint16 // the revisit interval in units of 0.1 s
+	// Standard deviations of the sensor's position in dm, of its heading in degrees and of its speed in mm/s.
 	AlongDm, CrossDm, AltitudeDm uint16
 	TrackDeg                     uint8
 	SpeedMmS                     uint16
-	// What it measures: standard deviations of slant range, cross range and speed along the line of sight.
+	// Standard deviations of the measurements: slant range, cross range and radial velocity.
 	SlantCm            uint16
 	CrossRange         BA16
 	VelocityCmS        uint16
-	MDVDmS             uint8 // the least speed that it detects, dm/s
+	MDVDmS             uint8 // minimum detectable velocity, dm/s
 	DetectionPercent   uint8
 	FalseAlarmDensity  uint8
 	Terrain, GeoidUsed uint8
 }
 
-// Corner is one of an area.
+// A Corner is one corner of a job's bounding area.
 type Corner struct {
 	Lat SA32
 	Lon BA32
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*JobDefinition) Type() uint8 { return 5 }
 
 func (j *JobDefinition) fields(w *wire) error {
-	w.all(&j.Job, &j.SensorType, text{&j.SensorModel, 6}, &j.Filtering, &j.Priority)
+	w.all(&j.Job, &j.SensorType, fixedText{&j.SensorModel, 6}, &j.Filtering, &j.Priority)
 	for i := range j.Area {
 		w.all(&j.Area[i].Lat, &j.Area[i].Lon)
 	}
@@ -77,17 +78,17 @@ func (j *JobDefinition) fields(w *wire) error {
 	return nil
 }
 
-// FreeText is a message between people (F1 to F3).
+// A FreeText is a text message between operators (F1 to F3).
 type FreeText struct {
 	Originator, Recipient string // 10 characters
 	Text                  string
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*FreeText) Type() uint8 { return 6 }
 
 func (f *FreeText) fields(w *wire) error {
-	w.all(text{&f.Originator, 10}, text{&f.Recipient, 10})
+	w.all(fixedText{&f.Originator, 10}, fixedText{&f.Recipient, 10})
 	if w.write {
 		w.b = append(w.b, f.Text...)
 		return nil
@@ -96,13 +97,13 @@ func (f *FreeText) fields(w *wire) error {
 	return nil
 }
 
-// TestStatus is the radar's health (T1 to T6).
+// A TestStatus is a Test and Status segment, which reports the radar's health (T1 to T6).
 type TestStatus struct {
 	Job            uint32
 	Revisit, Dwell uint16
 	TimeMs         uint32 // as Dwell.TimeMs
-	Hardware       uint8  // what fails: the Fault bits
-	Limits         uint8  // what is beyond its limits: range 0x80, azimuth 0x40, elevation 0x20, temperature 0x10
+	Hardware       uint8  // the failed components, as Fault bits
+	Limits         uint8  // exceeded limits: range 0x80, azimuth 0x40, elevation 0x20, temperature 0x10
 }
 
 // The bits of TestStatus.Hardware.
@@ -114,7 +115,7 @@ const (
 	FaultCalibration = 0x08
 )
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*TestStatus) Type() uint8 { return 10 }
 
 func (t *TestStatus) fields(w *wire) error {
@@ -122,7 +123,7 @@ func (t *TestStatus) fields(w *wire) error {
 	return nil
 }
 
-// PlatformLocation is where the platform flies while it does not look (L1 to L7).
+// A PlatformLocation is the platform's position while its radar is not collecting data (L1 to L7).
 type PlatformLocation struct {
 	TimeMs      uint32 // as Dwell.TimeMs
 	Lat         SA32
@@ -133,7 +134,7 @@ type PlatformLocation struct {
 	VerticalDmS int8
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (*PlatformLocation) Type() uint8 { return 13 }
 
 func (l *PlatformLocation) fields(w *wire) error {
@@ -141,13 +142,13 @@ func (l *PlatformLocation) fields(w *wire) error {
 	return nil
 }
 
-// Other is a segment that is not read.
+// Other is a segment of an unsupported type, kept as bytes.
 type Other struct {
 	Kind  uint8
 	Bytes []byte
 }
 
-// Type is the segment's number.
+// Type returns the segment type number.
 func (o *Other) Type() uint8 { return o.Kind }
 
 func (o *Other) fields(w *wire) error {

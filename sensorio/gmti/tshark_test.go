@@ -15,8 +15,8 @@ import (
 	"testing"
 )
 
-// shown is one field as tshark sees it: its name without the protocol's, its number or text, and the degrees of a
-// latitude or longitude.
+// shown is one field as tshark shows it: its name without the protocol prefix, its value and, for a latitude or
+// longitude, its degrees.
 type shown struct {
 	name, value string
 	degrees     float64
@@ -24,15 +24,14 @@ type shown struct {
 
 func (s shown) equal(o shown) bool {
 	off := math.Abs(s.degrees - o.degrees)
-	// a longitude may be told from -180 or from 0
+	// A longitude may be shown in [-180, 180) or in [0, 360).
 	return s.name == o.name && s.value == o.value && min(off, math.Abs(off-360)) < 1e-7
 }
 
-// Would catch a field that lies elsewhere than another reader of the standard looks for it, or that means another
-// number: tshark reads files that we wrote, and every field of every segment it knows is compared with what we read
-// from them.
+// Would catch a field whose position or value differs from Wireshark's reading of the standard. tshark reads files that
+// this package wrote, and every field that it shows is compared with our own parse.
 //
-// tshark takes versions 21 and 30, and groups of fields whole, as the masks here have them.
+// tshark supports versions 21 and 30, and only whole groups of fields, so the masks here contain whole groups.
 func TestTshark(t *testing.T) {
 	tshark, err := exec.LookPath("tshark")
 	if err != nil {
@@ -47,7 +46,7 @@ func TestTshark(t *testing.T) {
 		case 1:
 			mask = every | TargetDelta | ScaleFactors
 		case 2:
-			// without an index tshark shows them in another order
+			// Without TargetIndex, tshark shows the targets' fields in another order.
 			mask = Mandatory | TargetIndex | TargetPlace | TargetVelocity
 		}
 		p := random(rng, mask)
@@ -86,7 +85,7 @@ func TestTshark(t *testing.T) {
 	t.Logf("%d fields are the same", len(want))
 }
 
-// fieldsOf are the protocol's fields in the order of the file.
+// fieldsOf returns the STANAG 4607 fields in tshark's PDML output, in file order.
 func fieldsOf(t *testing.T, pdml []byte) (out []shown) {
 	t.Helper()
 	d := xml.NewDecoder(bytes.NewReader(pdml))
@@ -128,7 +127,7 @@ func fieldsOf(t *testing.T, pdml []byte) (out []shown) {
 	}
 }
 
-// seen is what tshark should see of a packet, by its names for the fields.
+// seen returns the fields that tshark should show for p, under tshark's names.
 func seen(p *Packet) (out []shown) {
 	add := func(prefix string, fields ...any) {
 		for i := 0; i < len(fields); i += 2 {

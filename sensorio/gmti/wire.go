@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// The standard's angles (AEDP-7 annex C): fractions of a turn in two's complement (SA, half a turn) or unsigned (BA).
+// The standard's binary angles (AEDP-7 annex C). A signed angle (SA) spans half a turn in two's complement, and an
+// unsigned one (BA) spans a whole turn.
 type (
 	SA16 int16
 	BA16 uint16
@@ -17,49 +18,49 @@ type (
 	BA32 uint32
 )
 
-// Degrees are -90 to under 90.
+// Degrees returns the angle in degrees, in [-90, 90).
 func (a SA16) Degrees() float64 { return float64(a) * 180 / (1 << 16) }
 
-// Degrees are 0 to under 360.
+// Degrees returns the angle in degrees, in [0, 360).
 func (a BA16) Degrees() float64 { return float64(a) * 360 / (1 << 16) }
 
-// E7 is a latitude in 1e-7 degree.
+// E7 returns the angle as a latitude in 1e-7 degree.
 func (a SA32) E7() int64 { return shift32(int64(a) * 180e7) }
 
-// E7 is a longitude in 1e-7 degree, -180 to 180.
+// E7 returns the angle as a longitude in 1e-7 degree, between -180 and 180 degrees.
 func (a BA32) E7() int64 { return shift32(int64(int32(a)) * 360e7) }
 
-// Latitude is the nearest to 1e-7 degree.
+// Latitude returns the binary angle nearest to a latitude in 1e-7 degree.
 func Latitude(e7 int64) SA32 { return SA32(min(math.Round(float64(e7)*(1<<32)/180e7), math.MaxInt32)) }
 
-// Longitude is the nearest to 1e-7 degree.
+// Longitude returns the binary angle nearest to a longitude in 1e-7 degree.
 func Longitude(e7 int64) BA32 { return BA32(int64(math.Round(float64(e7) * (1 << 32) / 360e7))) }
 
 // shift32 divides by 2^32 and rounds.
 func shift32(v int64) int64 { return (v + 1<<31) >> 32 }
 
-func bad(format string, args ...any) error {
+func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: STANAG 4607: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// wire goes over fields in the order of the standard: it reads them from b, or writes them to it. There is one way for
-// both, so that they cannot differ.
+// A wire reads fields from b, or appends them to b if write is set. Each segment lists its fields once for both
+// directions, so that reading and writing cannot disagree.
 type wire struct {
-	b     []byte
-	write bool
-	short bool // a field was read beyond the end
+	b         []byte
+	write     bool
+	truncated bool // a read went past the end of b
 }
 
-// text is a field of fixed length, filled up with spaces.
-type text struct {
+// A fixedText is a text field of n bytes, padded with spaces.
+type fixedText struct {
 	s *string
 	n int
 }
 
-// take is the next n bytes to read; zeros beyond the end.
+// take consumes and returns the next n bytes. If fewer remain, it sets truncated and returns zeros.
 func (w *wire) take(n int) []byte {
 	if len(w.b) < n {
-		w.b, w.short = nil, true
+		w.b, w.truncated = nil, true
 		return make([]byte, n)
 	}
 	b := w.b[:n]
@@ -67,7 +68,7 @@ func (w *wire) take(n int) []byte {
 	return b
 }
 
-// all goes over fields: pointers to numbers, big-endian, or texts.
+// all reads or writes each field. A field is a pointer to an integer, which is encoded big-endian, or a fixedText.
 func (w *wire) all(fields ...any) {
 	for _, f := range fields {
 		w.one(f)
@@ -98,14 +99,14 @@ func (w *wire) one(field any) {
 		num(w, f, 4)
 	case *Mask:
 		num(w, f, 8)
-	case text:
+	case fixedText:
 		if w.write {
 			w.b = append(w.b, (*f.s + strings.Repeat(" ", f.n))[:f.n]...)
 			return
 		}
 		*f.s = strings.TrimRight(string(w.take(f.n)), " \x00")
 	default:
-		panic(fmt.Sprintf("gmti: no field is a %T", field))
+		panic(fmt.Sprintf("gmti: unsupported field type %T", field))
 	}
 }
 

@@ -12,19 +12,19 @@ import (
 	"truceline/treaty"
 )
 
-// memory holds the items that a set may leave out.
-type memory map[Tag]remembered
+// An itemCache holds the latest values of the items that a set may omit.
+type itemCache map[Tag]cachedItem
 
-type remembered struct {
-	value []byte
-	sent  int64 // item 2 of its set, microseconds
+type cachedItem struct {
+	value  []byte
+	sentUs int64 // the time stamp (item 2) of the set that carried the item
 }
 
 var (
-	// lasting items are sent now and then, and hold until they change.
-	lasting = []Tag{OperationalMode, LeapSeconds, CorrectionOffset}
-	// onChange items hold for onChangeUs after they were sent (MISB ST 0107, report on change).
-	onChange = []Tag{
+	// persistentTags are the items that are sent only occasionally, and stay valid until they change.
+	persistentTags = []Tag{OperationalMode, LeapSeconds, CorrectionOffset}
+	// onChangeTags are the items that stay valid for onChangeUs after they were sent (MISB ST 0107, report on change).
+	onChangeTags = []Tag{
 		SensorLatitude, SensorLongitude, SensorAltitude, SensorHeight, SensorHeightHigh, Flags,
 		TargetLatitude, TargetLongitude, TargetElevation, TargetCE90, TargetLE90,
 	}
@@ -32,22 +32,24 @@ var (
 
 const onChangeUs = 30_000_000
 
-// join puts before a set the items that it leaves out. A malformed set is left as it is, for the decoder to report.
-func (m memory) join(set []byte) []byte {
+// join prefixes a set with an extra set that holds the cached items that it omits. A malformed set is returned
+// unchanged, for the decoder to report.
+func (m itemCache) join(set []byte) []byte {
 	s, rest, err := Parse(set)
-	if err != nil || len(rest) > 0 { // or it has one before it already
+	if err != nil || len(rest) > 0 { // a message of two sets has already been joined
 		return set
 	}
-	const most = 8 // bytes of an item: longer ones are malformed, and would be copied before each set
-	now := raw(s.Bytes(TimeStamp), false)
+	// Longer items are malformed, and caching one would inflate every later message.
+	const maxItemSize = 8
+	now := integer(s.Bytes(TimeStamp), false)
 	var before Set
-	for _, t := range slices.Concat(lasting, onChange) {
-		b, last, lasts := s.Bytes(t), m[t], slices.Contains(lasting, t)
+	for _, t := range slices.Concat(persistentTags, onChangeTags) {
+		b, last, lasts := s.Bytes(t), m[t], slices.Contains(persistentTags, t)
 		switch {
-		case len(b) > most:
+		case len(b) > maxItemSize:
 		case b != nil || s.has(t) && !lasts: // an empty item means unknown
-			m[t] = remembered{bytes.Clone(b), now}
-		case last.value != nil && (lasts || now >= last.sent && now-last.sent <= onChangeUs):
+			m[t] = cachedItem{bytes.Clone(b), now}
+		case last.value != nil && (lasts || now >= last.sentUs && now-last.sentUs <= onChangeUs):
 			before = append(before, Item{t, last.value})
 		}
 	}
@@ -57,67 +59,70 @@ func (m memory) join(set []byte) []byte {
 	return append(Append(nil, before), set...)
 }
 
-// Join puts before each set of a source what it needs from earlier ones, as Cut does.
-func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, memory{}.join) }
+// Join returns a source that prefixes each set of s with the items that it omits, as Cut does for a file.
+func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, itemCache{}.join) }
 
-// maxJunk bounds what is passed over in search of a set, or of a packet.
-const maxJunk = 1 << 20
+// maxSkipped bounds the bytes that are skipped in search of the next set or transport packet.
+const maxSkipped = 1 << 20
 
 type cutter struct {
-	file   *counter
-	r      *bufio.Reader // of sets, and perhaps of something between them
-	before memory
+	file  *countingReader
+	r     *bufio.Reader // the KLV stream, which may have other data between its sets
+	cache itemCache
 }
 
-type counter struct {
+type countingReader struct {
 	io.Reader
 	n int64
 }
 
-func (c *counter) Read(p []byte) (int, error) {
+func (c *countingReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	c.n += int64(n)
 	return n, err
 }
 
-// Cut cuts an MPEG transport stream, or a stream of sets alone, into sets.
-func Cut(r io.Reader) sensorio.Cutter { return &cutter{file: &counter{Reader: r}, before: memory{}} }
+// Cut returns a Cutter that yields one message for each set in an MPEG transport stream or a plain KLV stream.
+func Cut(r io.Reader) sensorio.Cutter {
+	return &cutter{file: &countingReader{Reader: r}, cache: itemCache{}}
+}
 
 // Next returns the next set.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	if c.r == nil {
 		c.r = bufio.NewReaderSize(c.file, 64<<10)
 		if head, _ := c.r.Peek(packetSize + 1); isTransport(head) {
-			c.r = bufio.NewReader(&transport{r: c.r, tables: map[uint16][]byte{0: nil}})
+			c.r = bufio.NewReader(&demuxer{r: c.r, tables: map[uint16][]byte{0: nil}})
 		}
 	}
 	for junk := 0; ; junk++ {
-		head, err := c.r.Peek(len(key))
-		if bytes.Equal(head, key) {
+		head, err := c.r.Peek(len(universalKey))
+		if bytes.Equal(head, universalKey) {
 			break
 		}
 		if err != nil {
 			return sensorio.Piece{}, err
 		}
-		if junk == maxJunk {
-			return sensorio.Piece{}, bad("no local set in %d bytes: it is another format", maxJunk)
+		if junk == maxSkipped {
+			return sensorio.Piece{}, malformed("no local set in %d bytes: it is another format", maxSkipped)
 		}
-		_, _ = c.r.Discard(1) // it is there
+		_, _ = c.r.Discard(1) // cannot fail after the Peek
 	}
-	head, err := c.r.Peek(len(key) + 5)
+	head, err := c.r.Peek(len(universalKey) + 5)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return sensorio.Piece{}, err
 	}
-	n, rest, err := berLength(head[len(key):])
+	n, rest, err := berLength(head[len(universalKey):])
 	if err != nil {
-		return sensorio.Piece{}, fmt.Errorf("at byte %d: %w", c.file.n, errors.Join(bad("a set without an end"), err))
+		return sensorio.Piece{}, fmt.Errorf("at byte %d: %w", c.file.n,
+			errors.Join(malformed("a set has an invalid length"), err))
 	}
 	b := make([]byte, len(head)-len(rest)+n)
 	if _, err := io.ReadFull(c.r, b); err != nil {
 		return sensorio.Piece{}, fmt.Errorf("%w: the last set is torn: %w", treaty.ErrMalformed, err)
 	}
-	return sensorio.Piece{Bytes: c.before.join(b), Read: c.file.n}, nil
+	return sensorio.Piece{Bytes: c.cache.join(b), Read: c.file.n}, nil
 }
 
 // Sniff reports whether a file begins with a set or with packets of a transport stream.
-func Sniff(head []byte) bool { return bytes.HasPrefix(head, key) || isTransport(head) }
+func Sniff(head []byte) bool { return bytes.HasPrefix(head, universalKey) || isTransport(head) }

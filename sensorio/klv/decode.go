@@ -12,35 +12,35 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks one local set, with the one before it that it needs.
+// MediaType is the media type of a local set, optionally preceded by a set with the items that it omits.
 const MediaType = "application/vnd.misb.st0601"
 
-// Decoder makes detections of one camera's sets: a pure function of the message and these settings.
+// A Decoder converts the sets of one camera to detections. Its result depends only on the message and these settings.
 type Decoder struct {
 	Sensor treaty.SensorID
-	// Mode is that of sets that do not say it; they can only take REAL away.
+	// Mode applies to sets without an operational mode. A set can change it only to a mode other than REAL.
 	Mode  treaty.Mode
 	Trust treaty.Trust
-	// TimeSource and TimeSigma are of the platform's clock.
+	// TimeSource and TimeSigma describe the platform's clock.
 	TimeSource treaty.TimeSource
 	TimeSigma  time.Duration
-	// Confidence is that there is something where the crew has laid its tracker.
+	// Confidence is the probability that an object exists at the position that the crew is tracking.
 	Confidence treaty.PPM
-	// PoseSigmaM is of the camera's place, TargetSigmaM stands in for a target without CE90. 1 sigma of each
-	// coordinate.
+	// PoseSigmaM is the sigma of each coordinate of the camera's position. TargetSigmaM is the default sigma for a
+	// target without a CE90 (90 % circular error).
 	PoseSigmaM, TargetSigmaM float64
-	// GeoidM is the geoid's height above the ellipsoid where the camera flies: most heights are above the sea.
+	// GeoidM is the geoid's height above the ellipsoid in the area. It converts the heights that refer to sea level.
 	GeoidM float64
 }
 
-// Sets come with every frame. One status in statusEvery and one detection of a target in markEvery carry a native ID of
-// their own; the others have the same, and the intake drops them as repeats.
+// A set arrives with every video frame. To thin them, all statuses within one statusEvery share a native ID, as do all
+// targets within one targetEvery. The intake drops the repeats.
 const (
 	statusEvery = 10 * time.Second
-	markEvery   = time.Second
+	targetEvery = time.Second
 )
 
-// Validate reports all problems.
+// Validate returns all errors in the settings.
 func (c Decoder) Validate() error {
 	d := c.base(1, treaty.Hash{})
 	d.Class, d.Status = treaty.ClassOther, &treaty.SensorStatus{System: "OK"}
@@ -54,10 +54,10 @@ func (c Decoder) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "klv/1" }
 
-// PassedOver says why a message brings nothing.
+// PassedOver returns the reason why a message yields no detection.
 func (Decoder) PassedOver(sensorio.Raw) string {
 	return "the set does not say where the camera is: it is between two fixes, or of items that change rarely"
 }
@@ -80,13 +80,13 @@ func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 			}
 		}
 	}
-	if ds, _ := c.Decode(r); hasTarget && len(ds) == 1 { // the status alone
+	if ds, _ := c.Decode(r); hasTarget && len(ds) == 1 { // the only detection is the status
 		names = append(names, "the target while neither tracker nor laser is on")
 	}
 	return names
 }
 
-// Decode reads a message: the last set is the message, those before it say what it leaves out.
+// Decode converts the last set of a message to detections. The set before it, if any, supplies the items that it omits.
 func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	var before Set
 	for b := r.Bytes; ; {
@@ -98,12 +98,12 @@ func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 			if s, err = s.amended(); err != nil {
 				return nil, err
 			}
-			for _, t := range onChange {
+			for _, t := range onChangeTags {
 				if !s.has(t) && before.has(t) {
 					s = append(s, Item{t, before.Bytes(t)})
 				}
 			}
-			return c.set(s, before, treaty.HashOf(r.Bytes))
+			return c.detections(s, before, treaty.HashOf(r.Bytes))
 		}
 		before, b = s, rest
 	}
@@ -118,23 +118,23 @@ func (c Decoder) base(at treaty.Time, hash treaty.Hash) treaty.Detection {
 	}
 }
 
-func (c Decoder) set(s, before Set, hash treaty.Hash) ([]treaty.Detection, error) {
+func (c Decoder) detections(s, before Set, hash treaty.Hash) ([]treaty.Detection, error) {
 	at, late, err := s.time(before)
 	if err != nil {
 		return nil, err
 	}
-	here, ok := s.place(SensorLatitude, SensorLongitude)
+	here, ok := s.position(SensorLatitude, SensorLongitude)
 	if !ok {
-		return nil, nil // a set between two fixes, or of items that change rarely
+		return nil, nil // the set has no camera position, as between two fixes
 	}
 	d := c.base(at, hash)
 	if late != 0 {
 		d.AddOriginal(treaty.Original{
-			Field: "time", Value: fmt.Sprintf("%d us", raw(s.Bytes(TimeStamp), false)),
+			Field: "time", Value: fmt.Sprintf("%d us", integer(s.Bytes(TimeStamp), false)),
 			Datum: fmt.Sprintf("MISP, %+g s to UTC", late.Seconds()),
 		})
 	}
-	if h, ok := s.high(); ok {
+	if h, ok := s.extendedHeight(); ok {
 		here.HAEmm = int64(h * 1000)
 	} else if h, ok := s.Number(SensorHeight); ok {
 		here.HAEmm = int64(h * 1000)
@@ -153,7 +153,7 @@ func (c Decoder) set(s, before Set, hash treaty.Hash) ([]treaty.Detection, error
 	if flags&ImageInvalid != 0 {
 		status.Status.System = "WARNING"
 	}
-	status.NativeID = slot(status.Status.System, at, statusEvery)
+	status.NativeID = intervalID(status.Status.System, at, statusEvery)
 	out := []treaty.Detection{status}
 
 	if t, ok := s.Target(); ok && flags&(LaserOn|AutoTrackOn) != 0 {
@@ -171,8 +171,8 @@ func (c Decoder) set(s, before Set, hash treaty.Hash) ([]treaty.Detection, error
 		mm := int64(math.Ceil(sigma * 1000))
 		t.Position.HAEmm += int64(c.GeoidM * 1000)
 		d.Location = &treaty.Location{Position: t.Position, Covariance: treaty.Covariance{EE: mm * mm, NN: mm * mm}}
-		// No item tells what it is. VEHICLE is the word for what is there and has not fired.
-		d.NativeID, d.Class = slot("target", at, markEvery), treaty.ClassVehicle
+		// No item classifies the target. VEHICLE stands for an object that is present but has not fired.
+		d.NativeID, d.Class = intervalID("target", at, targetEvery), treaty.ClassVehicle
 		if flags&ImageInvalid != 0 {
 			d.Confidence = min(d.Confidence, belief.Doubtful)
 		}
@@ -186,66 +186,70 @@ func (c Decoder) set(s, before Set, hash treaty.Hash) ([]treaty.Detection, error
 	return out, nil
 }
 
-func slot(what string, at treaty.Time, every time.Duration) string {
+func intervalID(what string, at treaty.Time, every time.Duration) string {
 	return what + "@" + (at - at%treaty.Time(every)).String()
 }
 
-// seaLevel is what most heights count from.
+// seaLevel names the datum of most heights in ST 0601: mean sea level.
 const seaLevel = "MSL"
 
-// time is the set's in UTC, and by how much that is later than item 2. It counts without leap seconds where item 136
-// tells them, and as POSIX does elsewhere; item 137 corrects it where the clock was found wrong after the flight.
+// time returns the set's time in UTC, and the correction that was added to its time stamp (item 2). The correction is
+// the sum of the leap seconds (item 136) and the post-flight clock offset (item 137). Without them, the time stamp is
+// read as POSIX time.
 func (s Set) time(before Set) (at treaty.Time, late time.Duration, err error) {
 	b := s.Bytes(TimeStamp)
 	if b == nil {
-		return 0, 0, bad("item 2 is missing: without a time it is not a measurement")
+		return 0, 0, malformed("item 2 is missing: without a time it is not a measurement")
 	}
 	var leap, off int64
-	if b := s.or(before, LeapSeconds); len(b) <= 4 {
-		leap = raw(b, true)
+	if b := s.bytesOr(before, LeapSeconds); len(b) <= 4 {
+		leap = integer(b, true)
 	}
-	if b := s.or(before, CorrectionOffset); len(b) <= 8 {
-		off = raw(b, true)
+	if b := s.bytesOr(before, CorrectionOffset); len(b) <= 8 {
+		off = integer(b, true)
 	}
-	const most = 1 << 52 // microseconds: the year 2112
-	us := raw(b, false)
-	if us <= 0 || us > most || leap < -100 || leap > 100 || off < -most || off > most || us+off <= 0 || us+off > most {
-		return 0, 0, bad("%d microseconds since 1970, corrected by %d, and %d leap seconds are not a time", us, off, leap)
+	const maxUs = 1 << 52 // the year 2112
+	us := integer(b, false)
+	if us <= 0 || us > maxUs || leap < -100 || leap > 100 || off < -maxUs || off > maxUs || us+off <= 0 ||
+		us+off > maxUs {
+		return 0, 0, malformed("%d microseconds since 1970, corrected by %d, and %d leap seconds are not a time",
+			us, off, leap)
 	}
 	late = time.Duration(leap)*time.Second + time.Duration(off)*time.Microsecond
 	return treaty.Time(us * 1000).Add(late), late, nil
 }
 
-// or is an item of s, or else of the set before it.
-func (s Set) or(before Set, t Tag) []byte {
+// bytesOr returns the value of item t in s or, if s has none, in before.
+func (s Set) bytesOr(before Set, t Tag) []byte {
 	if b := s.Bytes(t); b != nil {
 		return b
 	}
 	return before.Bytes(t)
 }
 
-// mode is what item 77 says; REAL where it says nothing.
+// mode returns the mode that the operational mode (item 77) states, or REAL if the item is absent.
 func (s Set) mode(before Set) treaty.Mode {
-	b := s.or(before, OperationalMode)
+	b := s.bytesOr(before, OperationalMode)
 	switch {
 	case b == nil || b[0] == 1: // operational
 		return treaty.ModeReal
 	case b[0] == 2 || b[0] == 3: // training, exercise
 		return treaty.ModeExercise
 	}
-	return treaty.ModeTest // maintenance, test, and what nobody says to be operational
+	return treaty.ModeTest // maintenance, test, and any other value
 }
 
-// place is a latitude and longitude; false: not there, or the standard's value for an error.
-func (s Set) place(lat, lon Tag) (p treaty.Position, ok bool) {
+// position returns the position in the items lat and lon. ok is false if either is absent or holds the standard's error
+// value.
+func (s Set) position(lat, lon Tag) (p treaty.Position, ok bool) {
 	a, b := s.Bytes(lat), s.Bytes(lon)
-	if a == nil || b == nil || raw(a, true) == math.MinInt32 || raw(b, true) == math.MinInt32 {
+	if a == nil || b == nil || integer(a, true) == math.MinInt32 || integer(b, true) == math.MinInt32 {
 		return p, false
 	}
-	return treaty.Position{LatE7: e7(raw(a, true), 90e7), LonE7: e7(raw(b, true), 180e7)}, true
+	return treaty.Position{LatE7: e7(integer(a, true), 90e7), LonE7: e7(integer(b, true), 180e7)}, true
 }
 
-// e7 is an angle in 1e-7 degree, rounded: steps of which 2^31-1 are span.
+// e7 converts an angle to 1e-7 degree, rounded. The angle is given in steps, of which 2^31-1 make up span.
 func e7(steps, span int64) int64 {
 	half := int64(math.MaxInt32 / 2)
 	if steps < 0 {
@@ -254,21 +258,22 @@ func e7(steps, span int64) int64 {
 	return (steps*span + half) / math.MaxInt32
 }
 
-// Target is where the crosshair lies, with the errors as they were sent: the circle and the height that hold 90 %.
+// A Target is the position under the camera's crosshair, with its 90 % circular and linear errors.
 type Target struct {
-	Position     treaty.Position // its height is above the sea
-	CE90M, LE90M float64         // 0: not said
+	Position     treaty.Position // its height is above sea level, not above the ellipsoid
+	CE90M, LE90M float64         // 0 if not stated
 }
 
-// SigmaM is 1 sigma of each horizontal coordinate: a circle of 2.1460 sigma holds 90 % of a round normal distribution.
+// SigmaM returns the sigma of each horizontal coordinate. A radius of 2.1460 sigma contains 90 % of a circular normal
+// distribution.
 func (t Target) SigmaM() float64 { return t.CE90M / math.Sqrt(2*math.Ln10) }
 
-// HeightSigmaM is 1 sigma of the height: 1.6449 sigma to both sides hold 90 %.
+// HeightSigmaM returns the sigma of the height. An interval of ±1.6449 sigma contains 90 % of a normal distribution.
 func (t Target) HeightSigmaM() float64 { return t.LE90M / 1.6448536 }
 
-// Target is the set's, where it has one.
+// Target returns the set's target, and reports whether the set has one.
 func (s Set) Target() (t Target, ok bool) {
-	t.Position, ok = s.place(TargetLatitude, TargetLongitude)
+	t.Position, ok = s.position(TargetLatitude, TargetLongitude)
 	if h, has := s.Number(TargetElevation); has {
 		t.Position.HAEmm = int64(h * 1000)
 	}

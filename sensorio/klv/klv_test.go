@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// The example packets of MISB ST 0902.8, annex C: with all items, and with those alone that change.
+// The example packets of MISB ST 0902.8, annex C: one with all items, and one with only the dynamic items.
 const (
 	constant = "060e2b34020b01010e0103010100000081d2020800046050584e0180030a4d697373696f6e203132050271c20602fd3d070208b80a085072656461746f72" +
 		"0b07454f204e6f73650c0e47656f6465746963205747533834" +
@@ -35,7 +35,7 @@ func unhex(t testing.TB, s string) []byte {
 	return b
 }
 
-// Would catch a reader that agrees with its own writer only.
+// Would catch a parser that agrees only with this package's own encoder.
 func TestPublished(t *testing.T) {
 	for name, text := range map[string]string{"dynamic and constant": constant, "dynamic": dynamic} {
 		b := unhex(t, text)
@@ -58,7 +58,7 @@ func TestPublished(t *testing.T) {
 				t.Errorf("%s: item %d is %v, want %v", name, tag, v, want)
 			}
 		}
-		for i := range b { // a byte that is lost or changed
+		for i := range b { // losing or changing any one byte must be detected
 			c := bytes.Clone(b)
 			c[i] ^= 0x10
 			if _, _, err := Parse(c); err == nil {
@@ -101,7 +101,7 @@ func TestExamples(t *testing.T) {
 			}
 		}
 		if f.low == -f.high {
-			if v, ok := (Set{whole(tag, -1<<(8*f.size-1))}).Number(tag); ok {
+			if v, ok := (Set{integerItem(tag, -1<<(8*f.size-1))}).Number(tag); ok {
 				t.Errorf("item %d: the value for an error is %v", tag, v)
 			}
 		}
@@ -117,7 +117,7 @@ func TestRoundTrip(t *testing.T) {
 				s = append(s, Item{tag, bytes.Repeat([]byte{byte(rng.Uint32())},
 					rng.IntN(1+rng.IntN(1+rng.IntN(70_000))))})
 			} else {
-				s = append(s, whole(tag, rng.Int64()))
+				s = append(s, integerItem(tag, rng.Int64()))
 			}
 		}
 		b := Append([]byte("x"), s)[1:]
@@ -139,10 +139,10 @@ func decoder() Decoder {
 	}
 }
 
-// look is a camera whose crosshair lies on something.
+// look returns a set from a camera whose crosshair is on a target.
 func look(more ...Item) Set {
 	return append(Set{
-		whole(TimeStamp, 1_795_435_200_500_000), Number(SensorLatitude, 48), Number(SensorLongitude, 37),
+		integerItem(TimeStamp, 1_795_435_200_500_000), Number(SensorLatitude, 48), Number(SensorLongitude, 37),
 		Number(SensorAltitude, 3000),
 		Number(FrameLatitude, 48.1), Number(FrameLongitude, 37.1), Number(TargetLatitude, 48.11),
 		Number(TargetLongitude, 37.11),
@@ -150,19 +150,18 @@ func look(more ...Item) Set {
 	}, more...)
 }
 
-// Would catch a camera that merely looks somewhere and thereby witnesses something, and an error that is taken for one
-// sigma.
+// Would catch a target that is reported although neither tracker nor laser is on, and a CE90 that is used as a sigma.
 func TestDetection(t *testing.T) {
 	for name, c := range map[string]struct {
 		s    Set
 		want int
 	}{
 		"it only looks":         {look(), 1},
-		"flags of other things": {look(whole(Flags, 0x14)), 1},
-		"tracker":               {look(whole(Flags, AutoTrackOn)), 2},
-		"laser":                 {look(whole(Flags, LaserOn)), 2},
+		"flags of other things": {look(integerItem(Flags, 0x14)), 1},
+		"tracker":               {look(integerItem(Flags, AutoTrackOn)), 2},
+		"laser":                 {look(integerItem(Flags, LaserOn)), 2},
 		"no fix":                {look()[:1], 0},
-		"a fix that failed":     {Set{look()[0], whole(SensorLatitude, math.MinInt32), look()[2]}, 0},
+		"a fix that failed":     {Set{look()[0], integerItem(SensorLatitude, math.MinInt32), look()[2]}, 0},
 	} {
 		ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, c.s)})
 		if err != nil || len(ds) != c.want {
@@ -192,7 +191,7 @@ func TestDetection(t *testing.T) {
 	if target, ok := look().Target(); !ok || math.Abs(target.CE90M-21.46) > 0.04 || math.Abs(target.SigmaM()-10) > 0.02 || math.Abs(target.HeightSigmaM()-10) > 0.02 {
 		t.Errorf("%+v", target)
 	}
-	if ds, _ := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(whole(Flags, ImageInvalid)))}); ds[0].Status.System != "WARNING" {
+	if ds, _ := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(integerItem(Flags, ImageInvalid)))}); ds[0].Status.System != "WARNING" {
 		t.Errorf("%+v", ds[0].Status)
 	}
 	if _, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look()[1:])}); !errors.Is(err, treaty.ErrMalformed) {
@@ -200,12 +199,12 @@ func TestDetection(t *testing.T) {
 	}
 }
 
-// Would catch a thousand records a minute of one thing: repeats have the same native ID, what is new has its own.
+// Would catch a flood of detections of one target. Repeats must share a native ID, and new data must get a new one.
 func TestRepeats(t *testing.T) {
 	ids := map[string]bool{}
-	for frame := range 25 * 20 { // 20 s of 25 frames a second
-		s := look(whole(Flags, AutoTrackOn))
-		s[0] = whole(TimeStamp, 1_795_435_200_000_000+int64(frame)*40_000)
+	for frame := range 25 * 20 { // 20 s at 25 frames per second
+		s := look(integerItem(Flags, AutoTrackOn))
+		s[0] = integerItem(TimeStamp, 1_795_435_200_000_000+int64(frame)*40_000)
 		ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, s)})
 		if err != nil {
 			t.Fatal(err)
@@ -219,13 +218,13 @@ func TestRepeats(t *testing.T) {
 	}
 }
 
-// Would catch an exercise that is taken for real, above all in the sets that do not repeat the item.
+// Would catch an exercise that is treated as real, especially in sets that omit the operational mode.
 func TestModes(t *testing.T) {
 	for value, want := range map[int64]treaty.Mode{
 		0: treaty.ModeTest, 1: treaty.ModeReal, 2: treaty.ModeExercise, 3: treaty.ModeExercise, 4: treaty.ModeTest,
 		5: treaty.ModeTest, 6: treaty.ModeTest,
 	} {
-		stream := Append(Append(nil, look(whole(OperationalMode, value), Item{LeapSeconds, []byte{0xe5}})), look())
+		stream := Append(Append(nil, look(integerItem(OperationalMode, value), Item{LeapSeconds, []byte{0xe5}})), look())
 		c := Cut(bytes.NewReader(stream))
 		for i := range 2 {
 			p, err := c.Next()
@@ -244,12 +243,12 @@ func TestModes(t *testing.T) {
 	}
 	c := decoder()
 	c.Mode = treaty.ModeReplay
-	if ds, err := c.Decode(sensorio.Raw{Bytes: Append(nil, look(whole(OperationalMode, 1)))}); err != nil || ds[0].Mode != treaty.ModeReplay {
+	if ds, err := c.Decode(sensorio.Raw{Bytes: Append(nil, look(integerItem(OperationalMode, 1)))}); err != nil || ds[0].Mode != treaty.ModeReplay {
 		t.Errorf("a set made a recording real: %v %v", ds, err)
 	}
 }
 
-// Would catch a camera or a target at the place or time that the flight's own people have since put right.
+// Would catch post-flight corrections of a position or time being ignored.
 func TestCorrections(t *testing.T) {
 	offset := Item{CorrectionOffset, unhex(t, "012b8dc635")} // 5,025.678901 s, the standard's example
 	stream := Append(Append(nil, look(offset)), look(Item{LeapSeconds, []byte{0xe5}}))
@@ -263,10 +262,10 @@ func TestCorrections(t *testing.T) {
 		}
 	}
 
-	inner := func(s Set) []byte { b := Append(nil, s); return b[len(key)+1 : len(b)-4] }
-	better := Set{Number(TargetLatitude, 48.2), whole(TimeStamp, 1_795_435_201_500_000), {TargetCE90, nil}}
+	inner := func(s Set) []byte { b := Append(nil, s); return b[len(universalKey)+1 : len(b)-4] }
+	better := Set{Number(TargetLatitude, 48.2), integerItem(TimeStamp, 1_795_435_201_500_000), {TargetCE90, nil}}
 	ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil,
-		look(whole(Flags, AutoTrackOn), Item{Amendment, inner(better)}))})
+		look(integerItem(Flags, AutoTrackOn), Item{Amendment, inner(better)}))})
 	if err != nil || len(ds) != 2 || ds[0].Time.Value.String() != "2026-11-23T12:00:01.5Z" ||
 		ds[1].Location.Position.LatE7 != 482e6 ||
 		ds[1].Location.Position.LonE7 != 371_100_000 || ds[1].Location.Covariance.EE != 1e10 {
@@ -276,8 +275,8 @@ func TestCorrections(t *testing.T) {
 		t.Errorf("an amendment that is cut off: %v", err)
 	}
 
-	// the standard's example
-	if m, ok := (Set{{SensorHeightHigh, unhex(t, "2f921e")}}).high(); !ok || math.Abs(m-23456.24) > 0.01 {
+	// The value is the example in ST 0601.
+	if m, ok := (Set{{SensorHeightHigh, unhex(t, "2f921e")}}).extendedHeight(); !ok || math.Abs(m-23456.24) > 0.01 {
 		t.Errorf("23,456.24 m is read as %v", m)
 	}
 	ds, err = decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(Item{SensorHeightHigh, unhex(t, "2f921e")}))})
@@ -286,9 +285,9 @@ func TestCorrections(t *testing.T) {
 	}
 }
 
-// Would catch a few megabytes that become many thousands: an item far longer than it may be, copied before each set.
+// Would catch an amplification attack: an oversized item that is cached and copied before every set.
 func TestLongMemory(t *testing.T) {
-	m := memory{}
+	m := itemCache{}
 	for _, tag := range []Tag{LeapSeconds, CorrectionOffset} {
 		m.join(Append(nil, look(Item{tag, make([]byte, 1<<16)})))
 	}
@@ -297,7 +296,7 @@ func TestLongMemory(t *testing.T) {
 	}
 }
 
-// Would catch a set that is read although its items cannot be what they say. All have a right checksum.
+// Would catch a set with invalid items that is accepted. Every set here has a correct checksum.
 func TestRefusals(t *testing.T) {
 	many := make(Set, maxItems+1)
 	for i := range many {
@@ -310,8 +309,8 @@ func TestRefusals(t *testing.T) {
 		"an item twice":         {look(Number(SensorLatitude, 49)), "comes twice"},
 		"a short latitude":      {Set{look()[0], {SensorLatitude, []byte{1, 2}}}, "has 2 bytes"},
 		"too many items":        {many, "more than 1024 items"},
-		"a time before 1970":    {append(Set{whole(TimeStamp, -1)}, look()[1:]...), "are not a time"},
-		"a time far off":        {append(Set{whole(TimeStamp, 1<<53)}, look()[1:]...), "are not a time"},
+		"a time before 1970":    {append(Set{integerItem(TimeStamp, -1)}, look()[1:]...), "are not a time"},
+		"a time far off":        {append(Set{integerItem(TimeStamp, 1<<53)}, look()[1:]...), "are not a time"},
 		"a minute of leap time": {look(Item{LeapSeconds, []byte{0, 200}}), "are not a time"},
 	} {
 		if ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, c.s)}); !errors.Is(err, treaty.ErrMalformed) || !strings.Contains(err.Error(), c.want) {
@@ -323,7 +322,7 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s is a length of %d", length, n)
 		}
 	}
-	if it, _, err := item(unhex(t, "81 81 81 01 00")); err == nil {
+	if it, _, err := parseItem(unhex(t, "81 81 81 01 00")); err == nil {
 		t.Errorf("tag %d", it.Tag)
 	}
 }
@@ -331,10 +330,10 @@ func TestRefusals(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(unhex(f, constant))
 	f.Add(unhex(f, dynamic))
-	f.Add(Append(Append(nil, Set{whole(OperationalMode, 3)}), look(whole(Flags, LaserOn))))
+	f.Add(Append(Append(nil, Set{integerItem(OperationalMode, 3)}), look(integerItem(Flags, LaserOn))))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		for _, b := range [][]byte{b, Append(nil, itemsOf(b))} {
-			ds, _ := decoder().Decode(sensorio.Raw{Bytes: memory{}.join(b)})
+			ds, _ := decoder().Decode(sensorio.Raw{Bytes: itemCache{}.join(b)})
 			for i := range ds {
 				if err := ds[i].Check(); err != nil {
 					t.Fatal(err)
@@ -351,10 +350,10 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// itemsOf makes items of any bytes, so that the fuzzer gets behind the checksum.
+// itemsOf converts arbitrary bytes to items, so that the fuzzer gets past the checksum.
 func itemsOf(b []byte) (s Set) {
 	for len(b) > 0 && len(s) < 100 {
-		it, rest, err := item(b)
+		it, rest, err := parseItem(b)
 		if err != nil {
 			return s
 		}
@@ -374,26 +373,26 @@ func BenchmarkDecode(b *testing.B) {
 	}
 }
 
-// Would catch a target in an invalid image that passes for a sure one.
+// Would catch a target that keeps its full confidence although the image is marked invalid.
 func TestInvalidImage(t *testing.T) {
-	ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(whole(Flags, ImageInvalid|LaserOn)))})
+	ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(integerItem(Flags, ImageInvalid|LaserOn)))})
 	if err != nil || len(ds) != 2 || ds[1].Confidence >= treaty.Certain/2 {
 		t.Errorf("%+v, %v", ds, err)
 	}
 }
 
-// Would catch a target that is lost because unchanged items are left out, or that is kept for ever.
+// Would catch a target that is lost because later sets omit unchanged items, or that never expires.
 func TestReportOnChange(t *testing.T) {
 	const first = 1_795_435_200_500_000
-	m := memory{}
+	m := itemCache{}
 	m.join(Append(nil, look(Item{Flags, []byte{AutoTrackOn}})))
 	for _, c := range []struct {
 		set  Set
 		want int
 	}{
-		{Set{whole(TimeStamp, first+29e6)}, 2},
-		{Set{whole(TimeStamp, first+29.5e6), {TargetLatitude, nil}}, 1},
-		{Set{whole(TimeStamp, first+31e6)}, 0},
+		{Set{integerItem(TimeStamp, first+29e6)}, 2},
+		{Set{integerItem(TimeStamp, first+29.5e6), {TargetLatitude, nil}}, 1},
+		{Set{integerItem(TimeStamp, first+31e6)}, 0},
 	} {
 		if ds, err := decoder().Decode(sensorio.Raw{Bytes: m.join(Append(nil, c.set))}); len(ds) != c.want || err != nil {
 			t.Errorf("%v: %d detections, %v", c.set, len(ds), err)

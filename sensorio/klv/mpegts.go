@@ -10,26 +10,28 @@ import (
 const (
 	packetSize = 188
 	syncByte   = 0x47
-	maxTable   = 1024 // bytes of a section (ISO/IEC 13818-1, 2.4.4)
+	maxTable   = 1024 // bounds a table section in bytes (ISO/IEC 13818-1, 2.4.4)
 )
 
 func isTransport(head []byte) bool {
 	return len(head) > packetSize && head[0] == syncByte && head[packetSize] == syncByte
 }
 
-// transport reads the first KLV stream out of an MPEG transport stream (ISO/IEC 13818-1) as ST 1402 carries it: private
-// data with the registration KLVA, or synchronous metadata. What stands before a set there (the header of its access
-// unit) is left to whoever looks for the sets. The tables' CRC is not checked: sets have a checksum of their own.
-type transport struct {
-	r      *bufio.Reader
-	tables map[uint16][]byte // sections as far as they have come, by PID: 0 lists the programs, and they their streams
-	klv    uint16            // 0: not known yet
-	count  byte              // the latest packet's continuity counter, and 0x80
-	out    []byte
+// A demuxer extracts the first KLV stream from an MPEG transport stream (ISO/IEC 13818-1). ST 1402 carries KLV either
+// as private data registered as KLVA, or as synchronous metadata. The output includes the headers of access units,
+// which the cutter skips. The tables' CRCs are not checked, because each set has its own checksum.
+type demuxer struct {
+	r *bufio.Reader
+	// tables holds the incomplete section of each table, by packet identifier (PID). PID 0 lists the programs, and each
+	// program's table lists its streams.
+	tables     map[uint16][]byte
+	klvPID     uint16 // 0 until a program map table has named the KLV stream
+	continuity byte   // the last KLV packet's continuity counter, with bit 0x80 set
+	out        []byte
 }
 
-// Read returns the next bytes of the stream.
-func (t *transport) Read(p []byte) (int, error) {
+// Read reads the next bytes of the KLV stream.
+func (t *demuxer) Read(p []byte) (int, error) {
 	for len(t.out) == 0 {
 		if err := t.packet(); err != nil {
 			return 0, err
@@ -40,12 +42,12 @@ func (t *transport) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// packet reads the next one (2.4.3.2).
-func (t *transport) packet() error {
+// packet processes the next transport packet (2.4.3.2).
+func (t *demuxer) packet() error {
 	for junk := 0; ; junk++ {
 		b, err := t.r.Peek(1)
-		if err == io.EOF && t.klv == 0 {
-			return bad("the transport stream has no KLV metadata: it is video alone, or not by STANAG 4609")
+		if err == io.EOF && t.klvPID == 0 {
+			return malformed("the transport stream has no KLV metadata: it is video alone, or not by STANAG 4609")
 		}
 		if err != nil {
 			return err
@@ -53,17 +55,17 @@ func (t *transport) packet() error {
 		if b[0] == syncByte {
 			break
 		}
-		if junk == maxJunk {
-			return bad("the transport stream has lost its packets")
+		if junk == maxSkipped {
+			return malformed("the transport stream has lost its packets: no sync byte was found")
 		}
 		_, _ = t.r.Discard(1)
 	}
 	var b [packetSize]byte
 	if _, err := io.ReadFull(t.r, b[:]); err != nil {
-		return io.EOF // the last packet is torn: a recording that was stopped
+		return io.EOF // the last packet is truncated, as when a recording is stopped
 	}
 	pid, starts, data := binary.BigEndian.Uint16(b[1:])&0x1fff, b[1]&0x40 != 0, b[4:]
-	if b[1]&0x80 != 0 || b[3]&0x10 == 0 { // broken on the way, or without data
+	if b[1]&0x80 != 0 || b[3]&0x10 == 0 { // the packet is marked as corrupt, or has no payload
 		return nil
 	}
 	if b[3]&0x20 != 0 { // an adaptation field comes first
@@ -77,11 +79,11 @@ func (t *transport) packet() error {
 		return nil
 	}
 	count := b[3]&0x0f | 0x80
-	if pid != t.klv || pid == 0 || count == t.count { // a packet may be sent twice
+	if pid != t.klvPID || pid == 0 || count == t.continuity { // an unchanged counter marks a duplicate packet
 		return nil
 	}
-	t.count = count
-	if starts { // the head of a PES packet (2.4.3.6): its own size is in byte 8
+	t.continuity = count
+	if starts { // skip the PES header (2.4.3.6), whose byte 8 is its remaining length
 		if len(data) < 9 || len(data) < 9+int(data[8]) {
 			return nil
 		}
@@ -91,8 +93,8 @@ func (t *transport) packet() error {
 	return nil
 }
 
-// section gathers a table's, and reads it when it is whole.
-func (t *transport) section(pid uint16, starts bool, data []byte) {
+// section accumulates the section of a table, and parses it once it is complete.
+func (t *demuxer) section(pid uint16, starts bool, data []byte) {
 	if starts {
 		if len(data) == 0 || int(data[0]) >= len(data) {
 			return
@@ -115,14 +117,14 @@ func (t *transport) section(pid uint16, starts bool, data []byte) {
 		return
 	}
 	switch body := s[8 : n-4]; s[0] {
-	case 0: // programs (2.4.4.3): number and PID
+	case 0: // program association table (2.4.4.3): each program's number and PID
 		for ; len(body) >= 4; body = body[4:] {
 			p := binary.BigEndian.Uint16(body[2:]) & 0x1fff
 			if _, known := t.tables[p]; !known && binary.BigEndian.Uint16(body) != 0 && len(t.tables) < 64 {
 				t.tables[p] = nil
 			}
 		}
-	case 2: // streams (2.4.4.8): after the program's descriptors type, PID and descriptors of each
+	case 2: // program map table (2.4.4.8): descriptors, then each stream's entry
 		skip := 4 + int(binary.BigEndian.Uint16(s[10:])&0x0fff)
 		if skip > len(body) {
 			return
@@ -132,17 +134,17 @@ func (t *transport) section(pid uint16, starts bool, data []byte) {
 			if size > len(body) {
 				return
 			}
-			if t.klv == 0 && isKLV(body[0], body[5:size]) {
-				t.klv = binary.BigEndian.Uint16(body[1:]) & 0x1fff
+			if t.klvPID == 0 && isKLV(body[0], body[5:size]) {
+				t.klvPID = binary.BigEndian.Uint16(body[1:]) & 0x1fff
 			}
 			body = body[size:]
 		}
 	}
 }
 
-// isKLV reports whether a stream of this type and with these descriptors is KLV: metadata in PES packets (0x15), or
-// private data (6) with a registration descriptor (5) of KLVA (ST 1402, 7). Web video has timed ID3 tags in streams of
-// type 0x15.
+// isKLV reports whether a stream of this type and with these descriptors carries KLV (ST 1402, 7). That is metadata in
+// PES packets (type 0x15), or private data (type 6) with a registration descriptor (tag 5) of KLVA. Web video also uses
+// type 0x15 for timed ID3 tags, which are excluded.
 func isKLV(kind byte, descriptors []byte) bool {
 	if kind == 0x15 {
 		return !bytes.Contains(descriptors, []byte("ID3 "))

@@ -14,15 +14,15 @@ import (
 	"truceline/treaty"
 )
 
-// muxer writes transport streams for tests: one program of a video that is noise (PID 0x100) and KLV (0x101).
+// A muxer writes a transport stream with one program: random bytes as video (PID 0x100), and KLV (PID 0x101).
 type muxer struct {
 	out   []byte
 	count map[uint16]byte
-	sync  bool // KLV as synchronous metadata, in access units
+	sync  bool // send KLV as synchronous metadata, in access units
 	pts   uint64
 }
 
-// packets writes data in packets of one PID, filled up by adaptation fields.
+// packets writes data as packets of one PID, padded with adaptation fields.
 func (m *muxer) packets(pid uint16, data []byte) {
 	for first := true; first || len(data) > 0; first = false {
 		n := min(len(data), 184)
@@ -85,10 +85,10 @@ func (m *muxer) set(b []byte) {
 	m.pes(0x101, 0xfc, append([]byte{0, byte(m.pts), 0xdf, byte(len(b) >> 8), byte(len(b))}, b...))
 }
 
-// sets are ten that differ, of lengths around those of packets.
+// sets returns ten different sets, with lengths close to packet boundaries.
 func sets() (out [][]byte) {
 	for i := range 10 {
-		out = append(out, Append(nil, look(whole(OperationalMode, 1),
+		out = append(out, Append(nil, look(integerItem(OperationalMode, 1),
 			Item{MissionID, bytes.Repeat([]byte{'m'}, 1+i*57)})))
 	}
 	return out
@@ -108,7 +108,7 @@ func cutAll(t testing.TB, b []byte) (out [][]byte) {
 	}
 }
 
-// Would catch a set that is lost, cut or mixed with the video on its way out of a transport stream.
+// Would catch a set that demultiplexing loses, truncates or mixes with the video.
 func TestTransport(t *testing.T) {
 	want := sets()
 	for _, sync := range []bool{false, true} {
@@ -127,7 +127,7 @@ func TestTransport(t *testing.T) {
 				t.Errorf("synchronous %v, %s: %d sets, want %d", sync, name, len(got), len(want))
 			}
 		}
-		c := Cut(bytes.NewReader(m.out[:len(m.out)-100])) // a recording that was stopped
+		c := Cut(bytes.NewReader(m.out[:len(m.out)-100])) // a truncated recording
 		for i := range want {
 			if _, err := c.Next(); i < len(want)-1 && err != nil || i == len(want)-1 && !errors.Is(err, treaty.ErrMalformed) {
 				t.Errorf("set %d: %v", i, err)
@@ -143,7 +143,7 @@ func TestTransport(t *testing.T) {
 	m := muxer{count: map[uint16]byte{}}
 	m.pes(0x100, 0xe0, make([]byte, 1000))
 	for name, b := range map[string][]byte{
-		"video alone": m.out, "another file": make([]byte, 2*maxJunk),
+		"video alone": m.out, "another file": make([]byte, 2*maxSkipped),
 		"a torn set": want[0][:80],
 	} {
 		if p, err := Cut(bytes.NewReader(b)).Next(); !errors.Is(err, treaty.ErrMalformed) {
@@ -156,7 +156,7 @@ func equal(a, b [][]byte) bool {
 	return len(a) == len(b) && bytes.Equal(bytes.Join(a, nil), bytes.Join(b, nil))
 }
 
-// Would catch a stream that only we can read or write: ffmpeg takes the KLV out of ours, and we out of its own.
+// Would catch an incompatibility with ffmpeg: it extracts the KLV from our transport stream, and we from its stream.
 func TestFFmpeg(t *testing.T) {
 	ffmpeg, err := exec.LookPath("ffmpeg")
 	if err != nil {

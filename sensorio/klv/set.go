@@ -9,16 +9,16 @@ import (
 	"truceline/treaty"
 )
 
-// Key is the universal label of the UAS Datalink Local Set (ST 0601, 6.2).
-var key = []byte{0x06, 0x0e, 0x2b, 0x34, 0x02, 0x0b, 0x01, 0x01, 0x0e, 0x01, 0x03, 0x01, 0x01, 0, 0, 0}
+// universalKey is the universal label that begins every UAS Datalink Local Set (ST 0601, 6.2).
+var universalKey = []byte{0x06, 0x0e, 0x2b, 0x34, 0x02, 0x0b, 0x01, 0x01, 0x0e, 0x01, 0x03, 0x01, 0x01, 0, 0, 0}
 
 const (
-	// MaxSet bounds one set in bytes: the largest in use carry some hundred targets of VMTI in 20 KiB.
+	// MaxSet bounds a set in bytes. The largest sets in use hold a few hundred moving targets (VMTI) in 20 KiB.
 	MaxSet   = 256 << 10
-	maxItems = 1024 // ST 0601.19 has 142; few may come twice
+	maxItems = 1024 // ST 0601.19 defines 142 items, and only a few may repeat
 )
 
-// Item is one tag and its value as it was sent. An empty value says that it is not known.
+// An Item is a tag with its encoded value. An empty value means unknown.
 type Item struct {
 	Tag   Tag
 	Value []byte
@@ -27,26 +27,27 @@ type Item struct {
 // Set is a local set, without its checksum.
 type Set []Item
 
-func bad(format string, args ...any) error {
+func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: MISB ST 0601: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-var errCut = errors.New("cut off")
+var errTruncated = errors.New("cut off")
 
-// berLength reads a length in BER: up to 127 in one byte, or the number of bytes that follow (SMPTE ST 336).
+// berLength parses a BER length (SMPTE ST 336). A first byte below 128 is the length itself; otherwise its low bits
+// count the bytes of the length, which follow.
 func berLength(b []byte) (n int, rest []byte, err error) {
 	if len(b) == 0 {
-		return 0, nil, errCut
+		return 0, nil, errTruncated
 	}
 	if b[0] < 0x80 {
 		return int(b[0]), b[1:], nil
 	}
 	size := int(b[0] & 0x7f)
 	if size == 0 || size > 4 {
-		return 0, nil, bad("a length of %d bytes", size)
+		return 0, nil, malformed("a length of %d bytes", size)
 	}
 	if len(b) <= size {
-		return 0, nil, errCut
+		return 0, nil, errTruncated
 	}
 	for _, c := range b[1 : 1+size] {
 		n = n<<8 | int(c)
@@ -69,7 +70,7 @@ func appendLength(to []byte, n int) []byte {
 	return append(to, 0x83, byte(n>>16), byte(n>>8), byte(n))
 }
 
-// checksum is the sum of all bytes before it as 16-bit words (ST 0601, item 1).
+// checksum returns the sum of b as big-endian 16-bit words (ST 0601, item 1).
 func checksum(b []byte) (sum uint16) {
 	for i, c := range b {
 		sum += uint16(c) << (8 * ((i + 1) % 2))
@@ -79,50 +80,51 @@ func checksum(b []byte) (sum uint16) {
 
 // Parse reads the set that b begins with, and returns what follows it. Values point into b.
 func Parse(b []byte) (s Set, rest []byte, err error) {
-	if !bytes.HasPrefix(b, key) {
-		return nil, nil, bad("it does not begin with the key of a UAS Datalink Local Set")
+	if !bytes.HasPrefix(b, universalKey) {
+		return nil, nil, malformed("it does not begin with the key of a UAS Datalink Local Set")
 	}
-	n, value, err := berLength(b[len(key):])
+	n, value, err := berLength(b[len(universalKey):])
 	if err != nil || n > len(value) {
-		return nil, nil, errors.Join(bad("the set is cut off"), err)
+		return nil, nil, errors.Join(malformed("the set is cut off"), err)
 	}
 	value, rest = value[:n], value[n:]
 	whole := b[:len(b)-len(rest)]
 	if n < 4 || !bytes.Equal(value[n-4:n-2], []byte{1, 2}) ||
 		checksum(whole[:len(whole)-2]) != binary.BigEndian.Uint16(value[n-2:]) {
-		return nil, nil, bad("the checksum is wrong or not the last item: bytes were lost on the way")
+		return nil, nil, malformed("the checksum is wrong or not the last item: bytes were lost on the way")
 	}
-	s, err = items(value[:n-4])
+	s, err = parseItems(value[:n-4])
 	return s, rest, err
 }
 
-func items(value []byte) (s Set, err error) {
+func parseItems(value []byte) (s Set, err error) {
 	for len(value) > 0 {
 		var it Item
-		if it, value, err = item(value); err != nil {
+		if it, value, err = parseItem(value); err != nil {
 			return nil, err
 		}
 		if f, known := fields[it.Tag]; known && (len(it.Value) != f.size && len(it.Value) != 0 || s.has(it.Tag)) {
-			return nil, bad("item %d has %d bytes, not %d, or comes twice", it.Tag, len(it.Value), f.size)
+			return nil, malformed("item %d has %d bytes, not %d, or comes twice", it.Tag, len(it.Value), f.size)
 		}
 		if len(s) == maxItems {
-			return nil, bad("more than %d items", maxItems)
+			return nil, malformed("more than %d items", maxItems)
 		}
 		s = append(s, it)
 	}
 	return s, nil
 }
 
-// amended is the set with what its amendments correct: their items stand before those that they replace.
+// amended returns s with the items of its amendments (item 101) in front, so that lookups find the corrected values
+// first.
 func (s Set) amended() (Set, error) {
 	var out Set
 	for _, it := range s {
 		if it.Tag == Amendment {
-			better, err := items(it.Value)
+			better, err := parseItems(it.Value)
 			if err != nil {
 				return nil, fmt.Errorf("item %d: %w", Amendment, err)
 			}
-			out = append(better, out...) // the latest first
+			out = append(better, out...) // the latest amendment takes precedence
 		}
 	}
 	if out == nil {
@@ -131,12 +133,12 @@ func (s Set) amended() (Set, error) {
 	return append(out, s...), nil
 }
 
-// item reads a tag (BER-OID: seven bits a byte), a length and a value.
-func item(b []byte) (it Item, rest []byte, err error) {
+// parseItem parses the item at the start of b: a tag in BER-OID (seven bits per byte), a length and a value.
+func parseItem(b []byte) (it Item, rest []byte, err error) {
 	for i, c := range b {
 		it.Tag = it.Tag<<7 | Tag(c&0x7f)
 		if i == 3 {
-			return it, nil, bad("a tag of more than 3 bytes")
+			return it, nil, malformed("a tag of more than 3 bytes")
 		}
 		if c >= 0x80 {
 			continue
@@ -148,10 +150,10 @@ func item(b []byte) (it Item, rest []byte, err error) {
 		}
 		break
 	}
-	return it, nil, bad("item %d is cut off", it.Tag)
+	return it, nil, malformed("item %d is cut off", it.Tag)
 }
 
-// Append writes a set, with its checksum, after to.
+// Append appends the encoding of s, with its checksum, to the slice to.
 func Append(to []byte, s Set) []byte {
 	var value []byte
 	for _, it := range s {
@@ -161,7 +163,7 @@ func Append(to []byte, s Set) []byte {
 		value = append(appendLength(append(value, byte(it.Tag&0x7f)), len(it.Value)), it.Value...)
 	}
 	at := len(to)
-	to = appendLength(append(to, key...), len(value)+4)
+	to = appendLength(append(to, universalKey...), len(value)+4)
 	to = append(append(to, value...), 1, 2)
 	return binary.BigEndian.AppendUint16(to, checksum(to[at:]))
 }
@@ -175,7 +177,7 @@ func (s Set) has(t Tag) bool {
 	return false
 }
 
-// Bytes are an item's value; nil: it is not there, or not known.
+// Bytes returns the value of item t, or nil if the item is absent or empty.
 func (s Set) Bytes(t Tag) []byte {
 	for i := range s {
 		if s[i].Tag != t {

@@ -7,7 +7,7 @@ import (
 // Tag is an item's number in ST 0601.
 type Tag uint32
 
-// The items that are read here. Angles are degrees, lengths metres.
+// The tags that this package knows. Angles are in degrees, and lengths in metres.
 const (
 	Checksum         Tag = 1
 	TimeStamp        Tag = 2 // microseconds since 1970
@@ -22,7 +22,7 @@ const (
 	SensorAltitude   Tag = 15 // above mean sea level
 	HorizontalView   Tag = 16
 	VerticalView     Tag = 17
-	SensorAzimuth    Tag = 18 // to the platform
+	SensorAzimuth    Tag = 18 // relative to the platform
 	SensorElevation  Tag = 19
 	SensorRoll       Tag = 20
 	SlantRange       Tag = 21
@@ -35,16 +35,16 @@ const (
 	TargetCE90       Tag = 45
 	TargetLE90       Tag = 46
 	Flags            Tag = 47
-	Security         Tag = 48 // a set of ST 0102
+	Security         Tag = 48 // a nested set, defined in ST 0102
 	Version          Tag = 65
-	VMTI             Tag = 74 // a set of ST 0903
+	VMTI             Tag = 74 // video moving target indicator: a nested set, defined in ST 0903
 	SensorHeight     Tag = 75 // above the ellipsoid
 	OperationalMode  Tag = 77
-	Amendment        Tag = 101 // items of this set, corrected after the flight (ST 1607)
-	CovarianceMatrix Tag = 102 // a pack of ST 1010
+	Amendment        Tag = 101 // a nested set of post-flight corrections to this set (ST 1607)
+	CovarianceMatrix Tag = 102 // defined in ST 1010
 	SensorHeightHigh Tag = 104 // as SensorHeight, up to 40 km
-	LeapSeconds      Tag = 136 // to be added to TimeStamp for UTC
-	CorrectionOffset Tag = 137 // microseconds to be added to TimeStamp: its clock was found wrong after the flight
+	LeapSeconds      Tag = 136 // added to TimeStamp to get UTC
+	CorrectionOffset Tag = 137 // a post-flight clock correction in microseconds, added to TimeStamp
 )
 
 // The bits of Flags.
@@ -54,14 +54,14 @@ const (
 	ImageInvalid = 0x20
 )
 
-// field is how a number is sent: size bytes, of which all values span low to high. low = -high: signed, and the lowest
-// value says that there is none.
+// A field describes the encoding of a number: an integer of size bytes whose range maps linearly to [low, high]. If low
+// is -high, the integer is signed, and its minimum means "out of range".
 type field struct {
 	size      int
 	low, high float64
 }
 
-// fields are the items of a fixed size (ST 0601.19, section 8). Those without a span are whole numbers or bits.
+// fields describes the items of fixed size (ST 0601.19, section 8). Those without a range are integers or bit flags.
 var fields = map[Tag]field{
 	TimeStamp: {size: 8}, Flags: {size: 1}, OperationalMode: {size: 1},
 	PlatformHeading: {2, 0, 360}, PlatformPitch: {2, -20, 20}, PlatformRoll: {2, -50, 50},
@@ -73,8 +73,8 @@ var fields = map[Tag]field{
 	TargetCE90: {2, 0, 4095}, TargetLE90: {2, 0, 4095}, SensorHeight: {2, -900, 19000},
 }
 
-// raw is a value as a whole number; signed fields are in two's complement.
-func raw(b []byte, signed bool) (v int64) {
+// integer decodes b as a big-endian integer, in two's complement if signed is true.
+func integer(b []byte, signed bool) (v int64) {
 	if signed && len(b) > 0 && b[0] >= 0x80 {
 		v = -1
 	}
@@ -84,8 +84,8 @@ func raw(b []byte, signed bool) (v int64) {
 	return v
 }
 
-// Number is the value of one of fields that has a span; false: it is not there, not known, or out of the sensor's
-// range.
+// Number returns the scaled value of item t. ok is false if the item is absent, empty, marked as out of range, or not a
+// scaled number.
 func (s Set) Number(t Tag) (v float64, ok bool) {
 	f, b := fields[t], s.Bytes(t)
 	if b == nil || f.high == 0 {
@@ -93,23 +93,23 @@ func (s Set) Number(t Tag) (v float64, ok bool) {
 	}
 	steps := float64(int64(1)<<(8*f.size) - 1)
 	if f.low == -f.high {
-		n := raw(b, true)
+		n := integer(b, true)
 		return float64(n) * (f.high - f.low) / (steps - 1), n != -1<<(8*f.size-1)
 	}
-	return f.low + float64(raw(b, false))*(f.high-f.low)/steps, true
+	return f.low + float64(integer(b, false))*(f.high-f.low)/steps, true
 }
 
-// high is item 104: metres above the ellipsoid, as IMAPB(-900, 40000) of ST 1201 has them in as many bytes as were
-// sent. The highest bit stands for no number.
-func (s Set) high() (m float64, ok bool) {
+// extendedHeight returns the sensor's height above the ellipsoid from item 104, in metres. The item has a variable
+// length and the encoding IMAPB(-900, 40000) of ST 1201, in which a set highest bit marks a special value.
+func (s Set) extendedHeight() (m float64, ok bool) {
 	b := s.Bytes(SensorHeightHigh)
 	if len(b) < 2 || len(b) > 8 || b[0] >= 0x80 {
 		return 0, false
 	}
-	return math.Ldexp(float64(raw(b, false)), 17-8*len(b)) - 900, true
+	return math.Ldexp(float64(integer(b, false)), 17-8*len(b)) - 900, true
 }
 
-// Number makes the item of a value, which is held within the item's span.
+// Number returns item t with the value v, clamped to the item's range.
 func Number(t Tag, v float64) Item {
 	f := fields[t]
 	v = min(max(v, f.low), f.high)
@@ -118,11 +118,11 @@ func Number(t Tag, v float64) Item {
 	if f.low == -f.high {
 		n = int64(math.Round(v * (steps - 1) / (f.high - f.low)))
 	}
-	return whole(t, n)
+	return integerItem(t, n)
 }
 
-// whole is the item of a whole number.
-func whole(t Tag, n int64) Item {
+// integerItem returns item t with the unscaled value n.
+func integerItem(t Tag, n int64) Item {
 	b := make([]byte, fields[t].size)
 	for i := range b {
 		b[i] = byte(n >> (8 * (len(b) - 1 - i)))

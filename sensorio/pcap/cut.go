@@ -6,17 +6,17 @@ import (
 	"truceline/sensorio"
 )
 
-// Cutter makes a message of each datagram of a capture. Piece.Line is the number of its packet.
+// A Cutter yields one message for each UDP datagram in a capture. Piece.Line is the packet's number.
 type Cutter struct {
 	r    io.Reader
 	open *Reader
 	port uint16
 }
 
-// Cut cuts a capture. port is the one that datagrams must be sent to; 0: any.
+// Cut returns a Cutter for the datagrams that were sent to port, or for all datagrams if port is 0.
 func Cut(r io.Reader, port uint16) *Cutter { return &Cutter{r: r, port: port} }
 
-// Next is the next datagram's payload. After a *PacketError there may be more.
+// Next returns the next datagram's payload. Reading can continue after a *PacketError.
 func (c *Cutter) Next() (sensorio.Piece, error) {
 	if c.open == nil {
 		var err error

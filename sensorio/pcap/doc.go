@@ -3,5 +3,6 @@
 // Memory is bounded. A fragment or a truncated packet is reported by its number, and reading continues. Other protocols
 // are counted and skipped. Checksums are not verified, because a capture on the sender's machine has none yet.
 //
-// gopacket's pcapgo would link 177,000 lines for these six headers. The tests compare the results with tshark.
+// The package parses these few headers itself, because gopacket's pcapgo would link 177,000 lines. The tests compare
+// the results with tshark.
 package pcap

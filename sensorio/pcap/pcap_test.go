@@ -33,7 +33,7 @@ func be(v ...any) (b []byte) {
 	return b
 }
 
-// udp is a datagram from port 7 to port 9.
+// udp returns a UDP datagram from port 7 to port 9.
 func udp(payload string) []byte {
 	return be(uint16(7), uint16(9), uint16(8+len(payload)), uint16(0), payload)
 }
@@ -59,10 +59,10 @@ type packet struct {
 	b    []byte
 }
 
-// at is when the packets were captured.
+// at is the capture time of all test packets.
 const at = treaty.Time(1_462_433_756_508_910_123)
 
-// file writes packets of one link as pcap.
+// file returns a pcap file with the packets, which must share a link type.
 func file(order binary.ByteOrder, nano bool, packets ...packet) []byte {
 	magic, frac := uint32(0xa1b2c3d4), uint32(at%1e9/1000)
 	if nano {
@@ -78,7 +78,7 @@ func file(order binary.ByteOrder, nano bool, packets ...packet) []byte {
 	return out.Bytes()
 }
 
-// fileNG writes packets as pcapng, each with an interface of its own; odd ones count 2^-20 s.
+// fileNG returns a pcapng file with a separate interface for each packet. Odd interfaces count time in 2^-20 s.
 func fileNG(order binary.ByteOrder, packets ...packet) []byte {
 	var out bytes.Buffer
 	block := func(kind uint32, v ...any) {
@@ -106,7 +106,7 @@ func fileNG(order binary.ByteOrder, packets ...packet) []byte {
 	return out.Bytes()
 }
 
-// read is what a capture holds, as text.
+// read returns the datagrams and errors of a capture as text.
 func read(t testing.TB, b []byte) (out []string) {
 	t.Helper()
 	r, err := NewReader(bytes.NewReader(b))
@@ -141,7 +141,7 @@ var good = []packet{
 	{linkNull, be(uint32(2), ip4(0, 17, udp("loop")))},
 }
 
-// Would catch a datagram that is read wrongly below any of the headers, from either form of file in either byte order.
+// Would catch a datagram that is misread under any link type, in either file format and either byte order.
 func TestLinks(t *testing.T) {
 	want := []string{
 		"192.0.2.1:7>239.1.2.3:9 plain", "[2001:db8::1]:7>[ff05::7]:9 two tags", "192.0.2.1:7>239.1.2.3:9 cooked",
@@ -164,7 +164,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// Would catch times in another unit, which would put sensors without a date of their own on another day.
+// Would catch a timestamp in the wrong unit, which would give the wrong date to formats that carry only a time of day.
 func TestTimes(t *testing.T) {
 	for i, b := range [][]byte{
 		file(binary.LittleEndian, true, good[0]), file(binary.BigEndian, false, good[0]),
@@ -195,8 +195,7 @@ func TestTimes(t *testing.T) {
 	}
 }
 
-// Would catch a fragment or half a datagram that passes for a whole one, and a packet that keeps the others from being
-// read.
+// Would catch a fragment or a truncated datagram that is accepted as whole, and a bad packet that stops the reading.
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct {
 		packet packet
@@ -235,12 +234,12 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a capture of which nothing is shown because tcpdump was ended while it wrote the last packet, and one
-// whose loss nobody hears of: wherever the file ends, all whole packets come, and then a word about the rest.
+// Would catch a truncated capture that yields nothing, or whose truncation goes unreported. Wherever the file ends, all
+// whole packets must come first, followed by an error.
 func TestTorn(t *testing.T) {
 	for name, f := range map[string]struct {
 		one, two []byte
-		between  int // whole blocks without a packet: a file that ends there has lost nothing
+		between  int // the number of blocks without a packet, after which the file may end cleanly
 	}{
 		"pcap":   {file(binary.LittleEndian, false, good[0]), file(binary.LittleEndian, false, good[0], good[0]), 0},
 		"pcapng": {fileNG(binary.BigEndian, good[0]), fileNG(binary.BigEndian, good[0], good[1]), 1},
@@ -263,8 +262,8 @@ func TestTorn(t *testing.T) {
 	}
 }
 
-// Would catch a real capture that is read in part: one hundred radar datagrams to 14 groups, of ASTERIX blocks that say
-// their own length.
+// Would catch a real capture that is read only in part. It has 100 radar datagrams to 14 multicast groups, whose
+// ASTERIX blocks state their own lengths.
 func TestRecording(t *testing.T) {
 	r, err := NewReader(bytes.NewReader(recordings.Read(t, "wire_samples/cat_034_048.pcap")))
 	if err != nil {
@@ -355,7 +354,7 @@ func FuzzReader(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for range len(b) + 1 { // each packet takes some of the file
+		for range len(b) + 1 { // each packet consumes at least one byte, which bounds the loop
 			d, err := r.Next()
 			if _, goOn := errors.AsType[*PacketError](err); err != nil && !goOn {
 				if r.Read() > int64(len(b)) || cap(r.frames.buf) > maxBlock {

@@ -10,15 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// Datagram is one of UDP.
+// A Datagram is a captured UDP datagram.
 type Datagram struct {
-	Number   int         // of its packet in the file, from 1
-	Time     treaty.Time // when it was captured; 0: the file does not say
+	Number   int         // the packet's number in the file, from 1
+	Time     treaty.Time // the capture time, or 0 if the file gives none
 	From, To netip.AddrPort
-	Payload  []byte // valid until the next one is read
+	Payload  []byte // valid until the next datagram is read
 }
 
-// PacketError is why one packet is not a datagram; the next may be one.
+// A PacketError reports why one packet could not be read as a datagram. Reading can continue with the next packet.
 type PacketError struct {
 	Number int
 	err    error
@@ -28,28 +28,28 @@ func (e *PacketError) Error() string { return fmt.Sprintf("packet %d: %v", e.Num
 func (e *PacketError) Unwrap() error { return e.err }
 
 var (
-	// ErrFragment: part of a datagram that was sent in several packets.
+	// ErrFragment is returned for an IP fragment of a datagram.
 	ErrFragment = fmt.Errorf("%w: a fragment of a datagram: fragments are not reassembled; "+
 		"let the sensor send smaller ones", treaty.ErrMalformed)
-	// ErrCut: not all of it is in the file.
+	// ErrCut is returned for a packet that the capture's snapshot length has truncated.
 	ErrCut = fmt.Errorf("%w: it was cut off when it was captured: capture whole packets (tcpdump -s 0)",
 		treaty.ErrMalformed)
 
-	// ErrTorn: the file ends within its last packet, as tcpdump leaves it when a signal ends it. All before it is
-	// whole.
+	// ErrTorn is returned if the file ends inside its last packet, as when a signal stops tcpdump. All earlier packets
+	// are intact.
 	ErrTorn = fmt.Errorf("%w: the last packet is cut off: the capture was stopped while it was written, or is a copy of one that still runs",
 		treaty.ErrMalformed)
 
-	errOther = errors.New("not UDP")
+	errNotUDP = errors.New("not UDP")
 )
 
 // Reader reads a capture's datagrams.
 type Reader struct {
-	frames *frames
+	frames *frameReader
 	other  int
 }
 
-// NewReader reads the head of a capture.
+// NewReader reads the file header of a capture, and returns a Reader for its datagrams.
 func NewReader(r io.Reader) (*Reader, error) {
 	f, err := openFrames(r)
 	if err != nil {
@@ -58,25 +58,26 @@ func NewReader(r io.Reader) (*Reader, error) {
 	return &Reader{frames: f}, nil
 }
 
-// Other is how many packets so far had something else in them.
+// Other returns the number of packets skipped so far because they were not UDP.
 func (r *Reader) Other() int { return r.other }
 
-// Read is how many bytes of the file are read so far.
+// Read returns the number of bytes consumed so far.
 func (r *Reader) Read() int64 { return r.frames.read }
 
-// Next is the next datagram. Errors: io.EOF; a *PacketError, after which there may be more; any other ends the file.
+// Next returns the next datagram, or io.EOF at the end. Reading can continue after a *PacketError, but not after any
+// other error.
 func (r *Reader) Next() (Datagram, error) {
 	for {
 		f, err := r.frames.next()
 		if errors.Is(err, ErrTorn) {
-			return Datagram{}, &PacketError{r.frames.n + 1, err}
+			return Datagram{}, &PacketError{r.frames.packets + 1, err}
 		}
 		if err != nil {
 			return Datagram{}, err
 		}
 		d, err := f.datagram()
 		switch {
-		case errors.Is(err, errOther):
+		case errors.Is(err, errNotUDP):
 			r.other++
 			continue
 		case err != nil:
@@ -86,47 +87,48 @@ func (r *Reader) Next() (Datagram, error) {
 	}
 }
 
-// The link types that are read, and what follows them (IEEE 802 numbers).
+// The supported link types (LINKTYPE values), and the EtherTypes of IP and of VLAN tags.
 const (
 	linkNull, linkEthernet, linkRawBSD, linkRaw, linkLoop   = 0, 1, 12, 101, 108
 	linkCooked, linkIPv4, linkIPv6, linkCooked2             = 113, 228, 229, 276
 	typeIPv4, typeIPv6, typeVLAN, typeService, typeOldStack = 0x0800, 0x86dd, 0x8100, 0x88a8, 0x9100
 )
 
-// datagram looks into a packet.
+// datagram extracts the UDP datagram from a packet, or returns errNotUDP.
 func (f Frame) datagram() (Datagram, error) {
-	b, skip, kind := f.Bytes, 0, 0
+	b, headerSize, etherTypeAt := f.Bytes, 0, 0
 	switch f.Link {
 	case linkEthernet:
-		skip, kind = 14, 12
+		headerSize, etherTypeAt = 14, 12
 	case linkCooked:
-		skip, kind = 16, 14
+		headerSize, etherTypeAt = 16, 14
 	case linkCooked2:
-		skip, kind = 20, 0
+		headerSize, etherTypeAt = 20, 0
 	case linkNull, linkLoop:
-		skip, kind = 4, -1
+		headerSize, etherTypeAt = 4, -1
 	case linkRaw, linkRawBSD, linkIPv4, linkIPv6:
-		kind = -1
+		etherTypeAt = -1
 	default:
 		return Datagram{}, fmt.Errorf("%w: link type %d is not read here: capture on an Ethernet interface, or on any",
 			treaty.ErrMalformed, f.Link)
 	}
-	if len(b) < skip {
-		return Datagram{}, f.short()
+	if len(b) < headerSize {
+		return Datagram{}, f.truncationError()
 	}
-	if kind >= 0 {
-		is := binary.BigEndian.Uint16(b[kind:])
-		for b = b[skip:]; is == typeVLAN || is == typeService || is == typeOldStack; b = b[4:] {
+	if etherTypeAt >= 0 {
+		etherType := binary.BigEndian.Uint16(b[etherTypeAt:])
+		for b = b[headerSize:]; etherType == typeVLAN || etherType == typeService ||
+			etherType == typeOldStack; b = b[4:] {
 			if len(b) < 4 {
-				return Datagram{}, f.short()
+				return Datagram{}, f.truncationError()
 			}
-			is = binary.BigEndian.Uint16(b[2:])
+			etherType = binary.BigEndian.Uint16(b[2:])
 		}
-		if is != typeIPv4 && is != typeIPv6 {
-			return Datagram{}, errOther
+		if etherType != typeIPv4 && etherType != typeIPv6 {
+			return Datagram{}, errNotUDP
 		}
 	} else {
-		b = b[skip:]
+		b = b[headerSize:]
 	}
 	from, to, b, err := f.ip(b)
 	if err != nil {
@@ -146,15 +148,15 @@ func (f Frame) datagram() (Datagram, error) {
 	}, nil
 }
 
-// short says why bytes are missing: because of the capture, or of the sender.
-func (f Frame) short() error {
+// truncationError returns the error for a packet with missing bytes. It is ErrCut if the capture truncated the packet.
+func (f Frame) truncationError() error {
 	if len(f.Bytes) < f.Whole {
 		return ErrCut
 	}
 	return fmt.Errorf("%w: it is shorter than its headers say", treaty.ErrMalformed)
 }
 
-// ip reads an IP header of either version, and returns what UDP there is (RFC 791, 8200).
+// ip parses an IPv4 or IPv6 header (RFC 791, 8200), and returns the addresses and the UDP header with its payload.
 func (f Frame) ip(b []byte) (from, to netip.Addr, udp []byte, err error) {
 	const udpProtocol = 17
 	switch {
@@ -162,31 +164,32 @@ func (f Frame) ip(b []byte) (from, to netip.Addr, udp []byte, err error) {
 		head, size := int(b[0]&15)*4, int(binary.BigEndian.Uint16(b[2:]))
 		switch {
 		case b[9] != udpProtocol:
-			return from, to, nil, errOther
-		case binary.BigEndian.Uint16(b[6:])&0x3fff != 0: // more to come, or not the first
+			return from, to, nil, errNotUDP
+		case binary.BigEndian.Uint16(b[6:])&0x3fff != 0: // "more fragments" is set, or the offset is not 0
 			return from, to, nil, ErrFragment
 		case size > len(b):
-			return from, to, nil, f.short()
+			return from, to, nil, f.truncationError()
 		case head < 20 || size < head:
-			return from, to, nil, fmt.Errorf("%w: IPv4 of %d bytes with a head of %d", treaty.ErrMalformed, size, head)
+			return from, to, nil, fmt.Errorf("%w: IPv4 of %d bytes with a header of %d", treaty.ErrMalformed, size, head)
 		}
 		return netip.AddrFrom4([4]byte(b[12:16])), netip.AddrFrom4([4]byte(b[16:20])), b[head:size], nil
 	case len(b) >= 40 && b[0]>>4 == 6:
 		from, to = netip.AddrFrom16([16]byte(b[8:24])), netip.AddrFrom16([16]byte(b[24:40]))
 		next, size := b[6], int(binary.BigEndian.Uint16(b[4:]))
 		if b = b[40:]; size > len(b) {
-			return from, to, nil, f.short()
+			return from, to, nil, f.truncationError()
 		}
-		udp, err = extensions(next, b[:size])
+		udp, err = skipExtensionHeaders(next, b[:size])
 		return from, to, udp, err
 	case len(b) == 0 || b[0]>>4 == 4 || b[0]>>4 == 6:
-		return from, to, nil, f.short()
+		return from, to, nil, f.truncationError()
 	}
-	return from, to, nil, errOther
+	return from, to, nil, errNotUDP
 }
 
-// extensions passes over IPv6's extension headers; each is at least 8 bytes long, so this ends.
-func extensions(next byte, b []byte) ([]byte, error) {
+// skipExtensionHeaders returns the UDP data after the IPv6 extension headers. The loop ends because each header
+// consumes at least 8 bytes.
+func skipExtensionHeaders(next byte, b []byte) ([]byte, error) {
 	for {
 		size := 0
 		switch next {
@@ -196,15 +199,15 @@ func extensions(next byte, b []byte) ([]byte, error) {
 			if len(b) >= 8 {
 				size = 8 + 8*int(b[1])
 			}
-		case 44: // fragment; one that is whole is not a fragment (RFC 6946)
+		case 44: // fragment header; an atomic fragment is a whole datagram (RFC 6946)
 			if size = 8; len(b) >= 8 && binary.BigEndian.Uint16(b[2:])&^6 != 0 {
 				if b[0] != 17 {
-					return nil, errOther
+					return nil, errNotUDP
 				}
 				return nil, ErrFragment
 			}
 		default:
-			return nil, errOther
+			return nil, errNotUDP
 		}
 		if size == 0 || size > len(b) {
 			return nil, fmt.Errorf("%w: an IPv6 extension header that is longer than its packet", treaty.ErrMalformed)
