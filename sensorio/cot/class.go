@@ -8,15 +8,15 @@ import (
 	"truceline/treaty"
 )
 
-// kind is what an event type means here.
+// A kind is the interpretation of a CoT event type. A zero class means that the type is not evidence.
 type kind struct {
 	class    treaty.EventClass
 	modality treaty.Modality
 }
 
-// kinds are the branches of the type tree (CoTtypes.xml, MITRE public release) that report what happened, or what is
-// there; the longest that fits decides, and no class means that it is not evidence. In a pattern, * stands for one atom,
-// and lower case is another atom than upper case. A weapon on the ground is NotFiring.
+// kinds maps branches of the CoT type tree (CoTtypes.xml, MITRE public release) to their interpretation. The longest
+// matching pattern wins. A type consists of case-sensitive atoms separated by hyphens, and * matches any one atom. The
+// decoder marks a weapon on the ground as NotFiring.
 var kinds = []struct {
 	pattern string
 	kind
@@ -30,8 +30,8 @@ var kinds = []struct {
 	{"b-d-l", kind{treaty.ClassLaunch, 0}},
 	{"b-d-l-b", kind{treaty.ClassShot, 0}},
 	{"b-d-i", kind{treaty.ClassImpact, 0}},
-	{"b-d-m", kind{}}, // motion, of whatever
-	{"b-d-c", kind{}}, // a substance: b-d-c-e is an explosive that was found, and has not exploded
+	{"b-d-m", kind{}}, // motion of any kind
+	{"b-d-c", kind{}}, // a chemical detection: b-d-c-e is an explosive that was found, not an explosion
 	{"b-d-n", kind{}}, // radioactive material, and radiation
 	{"b-d-r", kind{}},
 	{"a-*-G-E-V", kind{treaty.ClassVehicle, 0}},
@@ -46,7 +46,7 @@ var kinds = []struct {
 	{"a-*-G-U-C-F-H", kind{treaty.ClassArtillery, 0}}, // units of field artillery
 	{"a-*-G-U-C-F-M", kind{treaty.ClassMortar, 0}},
 	{"a-*-G-U-C-F-R", kind{treaty.ClassRocketArtillery, 0}},
-	{"a-*-A", kind{treaty.ClassUndetermined, 0}}, // an air track that nobody has classified
+	{"a-*-A", kind{treaty.ClassUndetermined, 0}}, // an unclassified air track
 	{"a-*-A-C", kind{}},                          // civil traffic
 	{"a-*-A-W", kind{treaty.ClassProjectile, 0}},
 	{"a-*-A-W-M", kind{treaty.ClassMissile, 0}},
@@ -55,12 +55,13 @@ var kinds = []struct {
 	{"a-*-A-M", kind{treaty.ClassAircraft, 0}},
 	{"a-*-A-M-F-Q", kind{treaty.ClassUAV, 0}},
 	{"a-*-A-M-H-Q", kind{treaty.ClassUAV, 0}},
-	{"a-*-A-C-F-q", kind{treaty.ClassUAV, 0}}, // civil ones: the list has those with wings; others write helicopters alike
+	// Civil drones. The type tree lists only fixed-wing ones, but senders write rotary-wing ones in the same way.
+	{"a-*-A-C-F-q", kind{treaty.ClassUAV, 0}},
 	{"a-*-A-C-H-q", kind{treaty.ClassUAV, 0}},
 }
 
-// kindOf finds the meaning of a type; ok is false for what reports nothing that happened: chat, routes, and the
-// sender's own (a-f, a-a: friend and assumed friend): a patrol that shows where its car is accuses nobody.
+// kindOf returns the interpretation of a type, and reports whether the type is evidence. Chat and routes are not. Nor
+// are the sender's own forces (a-f, a-a: friend and assumed friend), because a patrol's position is no accusation.
 func kindOf(typ string) (k kind, ok bool) {
 	atoms, best := strings.Split(typ, "-"), 0
 	if len(atoms) > 1 && atoms[0] == "a" && (atoms[1] == "f" || atoms[1] == "a") {
@@ -82,12 +83,12 @@ func kindOf(typ string) (k kind, ok bool) {
 	return k, k.class != 0
 }
 
-// modeOf is the mode that an event claims by its opex, how, type and detail; 0 when it says nothing of it. ok is false
-// for an opex that nobody has defined: whatever it means, it is not taken for real.
+// modeOf returns the mode that an event claims in its opex, how, type and detail, or 0 if it claims none. ok is false
+// for an undefined opex, which must not be treated as real.
 //
-// In types, x-... is the exercise branch, and the affiliations j and k (joker, faker) are parts played in an exercise.
-// An s elsewhere is not a simulation: a-s is suspect, b-d-s seismic.
-func modeOf(e *Event, f facts) (m treaty.Mode, ok bool) {
+// In types, x-... is the exercise branch, and the affiliations j and k (joker, faker) are roles in an exercise. The
+// atom s does not mean a simulation: a-s is suspect, and b-d-s is seismic.
+func modeOf(e *Event, f detailFields) (m treaty.Mode, ok bool) {
 	opex, _, _ := strings.Cut(e.Opex, "-")
 	switch opex {
 	case "", "o":
@@ -103,27 +104,28 @@ func modeOf(e *Event, f facts) (m treaty.Mode, ok bool) {
 			m = max(m, treaty.ModeExercise)
 		}
 	}
-	if e.made("m-s") {
+	if e.howIs("m-s") {
 		m = treaty.ModeSimulated
 	}
 	return max(m, f.mode), true
 }
 
-// made reports whether the event's how is a branch, or lies below it.
-func (e *Event) made(branch string) bool { return strings.HasPrefix(e.How+"-", branch+"-") }
+// howIs reports whether the event's how attribute equals branch or lies below it.
+func (e *Event) howIs(branch string) bool { return strings.HasPrefix(e.How+"-", branch+"-") }
 
-// maxAhead is how long after an event was written it may start: more than a sender's rounding is a prediction.
+// maxAhead is how far an event's start may follow its time before the event counts as a prediction. It allows for
+// rounding by the sender.
 const maxAhead = 2 * time.Second
 
-func (e *Event) predicted() bool { return e.made("m-p") || e.Start.Sub(e.Time) > maxAhead }
+func (e *Event) predicted() bool { return e.howIs("m-p") || e.Start.Sub(e.Time) > maxAhead }
 
-// unobserved returns why an event is not its sender's own observation, or "" if it is. A weapon radar extrapolates
-// both ends of a round, so those may be predictions.
-func unobserved(e *Event, f facts, endOfRound bool) string {
+// unobserved returns the reason why an event is not its sender's own observation, or "" if it is. endOfRound marks a
+// launch or impact from a weapon radar. These are always extrapolated, so predictions are accepted for them.
+func unobserved(e *Event, f detailFields, endOfRound bool) string {
 	switch {
 	case e.predicted() && !endOfRound:
 		return "it is a prediction (how is m-p, or start is after time)"
-	case e.made("h-t"):
+	case e.howIs("h-t"):
 		return "it is second-hand (how is h-t, transcribed)"
 	case belief.StanceOf(f.remarks) >= belief.Hearsay:
 		return "its remarks say that it is second-hand or taken back"

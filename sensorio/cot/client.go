@@ -16,31 +16,31 @@ import (
 	"truceline/sensorio"
 )
 
-// ClientConfig says which server.
+// ClientConfig configures a Client.
 type ClientConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS with our client certificate and whom we trust; without it Plaintext must be set.
+	// TLS holds the client certificate and the trusted authorities. If it is nil, Plaintext must be set.
 	TLS       *tls.Config
 	Plaintext bool
-	// Name is what people at the server see; empty: Truceline.
+	// Name is the callsign that other users of the server see. The default is Truceline.
 	Name string
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c ClientConfig) Validate() error {
 	errs := tlslink.CheckClient("server", c.Addr, c.TLS, c.Plaintext)
 	if len(c.Name) > maxText || strings.ContainsFunc(c.Name, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		errs = append(errs, fmt.Errorf("name: at most %d characters that can be printed", maxText))
+		errs = append(errs, fmt.Errorf("name: at most %d printable characters", maxText))
 	}
-	return problems(errs)
+	return joinConfigErrors(errs)
 }
 
-// Client is a source that connects to a TAK server. One goroutine calls Connect, Read and Close; Send may be called
-// from any.
+// A Client is a source that connects to a TAK server. Connect, Read and Close must be called from one goroutine. Send
+// is safe for concurrent use.
 type Client struct {
 	cfg ClientConfig
-	uid string // no other client of the server has it
+	uid string // random, so that it is unique among the server's clients
 
 	mu   sync.Mutex
 	link *link
@@ -49,7 +49,7 @@ type Client struct {
 	stop chan struct{} // closed by Close
 }
 
-// NewClient makes one that is not connected yet.
+// NewClient returns a Client that is not connected yet.
 func NewClient(cfg ClientConfig) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	return &Client{cfg: cfg, uid: "truceline-" + strings.ToLower(rand.Text()[:12])}, nil
 }
 
-// Connect dials and says who we are.
+// Connect dials the server and announces the client's identity.
 func (c *Client) Connect(ctx context.Context) error {
 	if err := c.Close(); err != nil {
 		return err
@@ -89,12 +89,12 @@ func (c *Client) Connect(ctx context.Context) error {
 		_ = k.conn.Close()
 	}()
 	go func() {
-		t := time.NewTicker(idle / 4)
+		t := time.NewTicker(idleTimeout / 4)
 		defer t.Stop()
 		for {
 			select {
 			case <-t.C:
-				_ = k.introduce(c.uid, c.cfg.Name) // a dead stream is noticed by its reader
+				_ = k.introduce(c.uid, c.cfg.Name) // the reading goroutine detects a broken stream
 				_ = k.ping()
 			case <-done:
 				return
@@ -119,7 +119,7 @@ func (c *Client) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// Send writes one event.
+// Send sends one event to the server.
 func (c *Client) Send(e *Event) error {
 	c.mu.Lock()
 	k := c.link
@@ -130,7 +130,7 @@ func (c *Client) Send(e *Event) error {
 	return k.send(e)
 }
 
-// Close hangs up and waits for the reader.
+// Close closes the connection and waits for the reading goroutine.
 func (c *Client) Close() error {
 	c.mu.Lock()
 	k, done, stop := c.link, c.done, c.stop
@@ -140,7 +140,7 @@ func (c *Client) Close() error {
 		return nil
 	}
 	close(stop)
-	_ = k.conn.Close() // the stream may have ended by itself
+	_ = k.conn.Close() // the stream may already be closed
 	<-done
 	return nil
 }

@@ -84,8 +84,8 @@ func TestXML(t *testing.T) {
 	}
 }
 
-// Would catch protobuf that nobody else writes: the bytes are from a writer of ten lines in another language, by the
-// field numbers of TAK protocol 1.
+// Would catch a protobuf encoding that differs from other implementations. The bytes come from an independent ten-line
+// writer in another language, using the field numbers of TAK protocol 1.
 func TestGoldenProto(t *testing.T) {
 	want := Event{
 		UID: "u", Type: "b-d", How: "m-g", Time: 1e18, Start: 1e18, Stale: 2e18,
@@ -109,13 +109,13 @@ func TestGoldenProto(t *testing.T) {
 	}
 }
 
-// Would catch a form that loses or changes something: all forms of one event read the same.
+// Would catch an encoding that loses or changes a field: all encodings of one event must parse to the same value.
 func TestRoundTrip(t *testing.T) {
 	want := shotEvent()
 	want.Opex, want.QoS, want.Access = "e-NAME", "1-r-c", "Unclassified"
 	for name, b := range map[string][]byte{
 		"xml": AppendXML(nil, &want), "stream": AppendFrame(nil, &want), "datagram": AppendDatagram(nil, &want),
-		"xml datagram": AppendXML([]byte{start, 0, start}, &want),
+		"xml datagram": AppendXML([]byte{takMagic, 0, takMagic}, &want),
 	} {
 		got, err := Parse(b)
 		if err != nil || got != want {
@@ -140,11 +140,11 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch an exercise that is taken for real: a false verdict.
+// Would catch an exercise that is treated as real, which could cause a false verdict.
 func TestModes(t *testing.T) {
 	for _, c := range []struct {
 		name, old, new string
-		want           treaty.Mode // 0: refused
+		want           treaty.Mode // 0 if the event must be rejected
 	}{
 		{"nothing said", "", "", treaty.ModeReal},
 		{"operation", `how=`, `opex="o-WATCH" how=`, treaty.ModeReal},
@@ -234,7 +234,7 @@ func TestKinds(t *testing.T) {
 			t.Errorf("%s: %v %v, want %v", typ, got, ok, want)
 		}
 	}
-	// An explosive that was found, motion, voices, engines and radiation would each be one more witness of fire.
+	// These types must be skipped: a found explosive, motion, voices, engines and radiation are not evidence of fire.
 	for _, typ := range []string{
 		"b-d-c-e", "b-d-c-e-d", "b-d-c-n-n-b", "b-d-m", "b-d-a-v", "b-d-a-c", "b-d-r", "b-d-n",
 		"a-u-A-C-F", "a-f-A-M-H-Q", "b", "u-d-f",
@@ -245,7 +245,8 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// FuzzParse: any bytes are an event or an error, and an event reads the same from all forms it is written in.
+// FuzzParse checks that any input yields an event or an error, and that an event survives a round trip in each
+// encoding.
 func FuzzParse(f *testing.F) {
 	e := shotEvent()
 	f.Add([]byte(shot))
@@ -278,7 +279,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// FuzzFrame: a stream of any bytes ends, and what it is cut into is no longer than an event.
+// FuzzFrame checks that ReadFrame terminates on any input, and returns no frame larger than an event.
 func FuzzFrame(f *testing.F) {
 	e := shotEvent()
 	f.Add(AppendXML(AppendFrame(nil, &e), &e))
@@ -309,8 +310,8 @@ func BenchmarkDecode(b *testing.B) {
 	}
 }
 
-// Would catch an event that is refused for an unknown error, a removal that is taken for a sighting, and a gun that is
-// taken for fire.
+// Would catch an event that is rejected because its ce is unknown, a dropped track that counts as a sighting, and a
+// sighted gun that counts as fire.
 func TestUnknownErrorAndRemoval(t *testing.T) {
 	const event = `<event version="2.0" uid="G9" type="a-h-G-E-W-H" how="h-e" time="2027-01-05T08:00:00Z" start="2027-01-05T08:00:00Z"
 		stale="2027-01-05T08:0%d:00Z"><point lat="48.1" lon="37.1" hae="NaN" ce="NaN" le="nan"/>

@@ -12,28 +12,28 @@ import (
 	"truceline/treaty"
 )
 
-// cutter takes the events out of a file, in the forms of a stream.
+// A cutter splits a file into events, which are framed as on a TAK stream.
 type cutter struct {
 	r     *bufio.Reader
-	from  *counter
+	from  *countingReader
 	first bool // the next event is the file's first
 }
 
-type counter struct {
+type countingReader struct {
 	io.Reader
 	n int64
 }
 
-func (c *counter) Read(p []byte) (int, error) {
+func (c *countingReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	c.n += int64(n)
 	return n, err
 }
 
-// Cut cuts a file of events, as programs save what TAK clients and servers send, into one message each. Messages of the
-// protocol itself are passed over. A datagram that was saved alone is a file of one event.
+// Cut returns a Cutter that yields one message for each event in a saved TAK stream. It skips the protocol's control
+// messages. A file that holds a single datagram yields one event.
 func Cut(r io.Reader) sensorio.Cutter {
-	from := &counter{Reader: r}
+	from := &countingReader{Reader: r}
 	in := bufio.NewReader(from)
 	if head, _ := in.Peek(2); string(head) == "\xff\xfe" || string(head) == "\xfe\xff" {
 		in = bufio.NewReader(textio.NewReader(in)) // UTF-16, as Windows saves text
@@ -45,7 +45,7 @@ func Cut(r io.Reader) sensorio.Cutter {
 func (c *cutter) Next() (sensorio.Piece, error) {
 	for {
 		b, err := c.next()
-		if err == io.EOF { //nolint:errorlint // within an event it is wrapped, and no end
+		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a truncated event, not the end of the file
 			return sensorio.Piece{}, io.EOF
 		}
 		if err != nil {
@@ -60,7 +60,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 
 func (c *cutter) next() ([]byte, error) {
 	head, _ := c.r.Peek(3)
-	if first := c.first; first && len(head) == 3 && head[0] == start && head[1] <= 1 && head[2] == start {
+	if first := c.first; first && len(head) == 3 && head[0] == takMagic && head[1] <= 1 && head[2] == takMagic {
 		c.first = false
 		b, err := io.ReadAll(io.LimitReader(c.r, MaxEvent+1))
 		if err == nil && len(b) > MaxEvent {

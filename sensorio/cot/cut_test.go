@@ -9,10 +9,10 @@ import (
 	"truceline/treaty"
 )
 
-// wide is ASCII text in UTF-16, little-endian.
+// wide encodes ASCII text as little-endian UTF-16.
 func wide(s string) string { return strings.Join(strings.Split(s, ""), "\x00") + "\x00" }
 
-// Would catch datagrams that .NET clients and Windows write and that are refused.
+// Would catch the rejection of datagrams in the encodings that .NET clients and Windows write.
 func TestParseMarked(t *testing.T) {
 	e := Event{UID: "A-1", Type: "a-h-A", How: "m-g", Time: 1.7e18, Start: 1.7e18, Stale: 1.8e18, Point: Point{}}
 	x := string(AppendXML(nil, &e))
@@ -23,11 +23,11 @@ func TestParseMarked(t *testing.T) {
 	}
 }
 
-// Would catch a file whose events run together or are lost, and one that is cut off and passes for whole.
+// Would catch events of a file that are merged or lost, and a truncated file that is accepted as complete.
 func TestCut(t *testing.T) {
 	e := Event{UID: "A-1", Type: "a-h-A", How: "m-g", Time: 1.7e18, Start: 1.7e18, Stale: 1.8e18, Point: Point{}}
 	x := string(AppendXML(nil, &e))
-	ping := string(AppendXML(nil, control("t-x-c-t", "")))
+	ping := string(AppendXML(nil, controlEvent("t-x-c-t", "")))
 	for name, c := range map[string]struct {
 		file string
 		want int

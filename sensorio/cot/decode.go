@@ -15,18 +15,18 @@ import (
 	"truceline/treaty"
 )
 
-// Statistic is what a sender means by ce. TAK does not say; ask who runs it.
+// A Statistic is the meaning of a sender's ce (circular error). TAK does not define it, so ask the sender's operator.
 type Statistic string
 
-// The statistics.
+// The supported meanings of ce.
 const (
-	OneSigma Statistic = "sigma1" // of each coordinate
-	CE90     Statistic = "ce90"   // the circle that holds 90 % (MITRE's guide)
+	OneSigma Statistic = "sigma1" // the standard deviation of each coordinate
+	CE90     Statistic = "ce90"   // the radius that contains 90 % of positions (MITRE's guide)
 	CE50     Statistic = "ce50"
 )
 
-// divisor turns a circular error into one sigma of each coordinate, for a round normal distribution:
-// sqrt(-2 ln(1-p)), 2.1460 and 1.1774.
+// divisor returns the ratio of a circular error to the sigma of each coordinate. For a circular normal distribution it
+// is sqrt(-2 ln(1-p)): 2.1460 for CE90 and 1.1774 for CE50.
 func (s Statistic) divisor() float64 {
 	switch s {
 	case CE90:
@@ -37,33 +37,34 @@ func (s Statistic) divisor() float64 {
 	return 1
 }
 
-// Station is a sensor that may report, with what CoT does not tell about it.
+// A Station describes a sensor that is allowed to report. It holds the facts that CoT does not transmit.
 type Station struct {
-	// UID is the sensor's: that of the event, or of a <link relation="p-p"> in its detail.
+	// UID identifies the sensor. It must match the event's uid, or that of a parent link (<link relation="p-p">).
 	UID string
-	// Peer is who may speak for it: Raw.Peer as the transport writes it, for TLS "tls:" and the SHA-256 of the client's
-	// certificate. Empty: whoever is connected, which only an operator's own file or wire deserves.
+	// Peer is the only Raw.Peer that may send the station's events. With TLS it is "tls:" and the SHA-256 of the
+	// client's certificate. If it is empty, any peer may, which is safe only for the operator's own files and networks.
 	Peer     string
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
 	Pose     treaty.Pose
 	CE       Statistic
-	// PlaceSigmaMm is the 1 sigma of places that come without an error. 0: they are refused, but for those that people
-	// have set on a map, which are taken for good to 100 m: their programs never write one.
+	// PlaceSigmaMm is the default sigma of positions without an error estimate. If it is 0, such positions are
+	// rejected, except for markers that a person placed on a map. Those never have an estimate, and get a sigma of 100
+	// m.
 	PlaceSigmaMm int64
-	SigmaNs      int64 // of its clock
+	SigmaNs      int64 // the 1-sigma error of the station's clock
 	TimeSource   treaty.TimeSource
 	Trust        treaty.Trust
-	// Confidence is that of its detections: CoT has no word for it.
+	// Confidence is the confidence of the station's detections. CoT has no field for it.
 	Confidence treaty.PPM
-	// Mode is that of events that say nothing of it.
+	// Mode applies to events that claim no mode of their own.
 	Mode treaty.Mode
 }
 
-// Decoder reads events: a pure function of the message and the stations.
+// A Decoder converts events to detections. Its result depends only on the message and the configured stations.
 type Decoder struct{ stations []Station }
 
-// NewDecoder makes one; it reports all problems.
+// NewDecoder returns a Decoder for the stations, and all errors in their configuration.
 func NewDecoder(stations []Station) (*Decoder, error) {
 	errs := []error{}
 	if len(stations) == 0 {
@@ -89,10 +90,10 @@ func NewDecoder(stations []Station) (*Decoder, error) {
 	return &Decoder{slices.Clone(stations)}, errors.Join(errs...)
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (*Decoder) Name() string { return "cot/1" }
 
-// Decode reads one event. One that reports nothing for us is passed over.
+// Decode converts one event to a detection. An event that is not evidence yields neither a detection nor an error.
 func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	out, passed, err := d.read(r)
 	if err != nil || passed != "" {
@@ -101,7 +102,7 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{out}, out.Check()
 }
 
-// PassedOver says why an event brings nothing.
+// PassedOver returns the reason why an event yields no detection.
 func (d *Decoder) PassedOver(r sensorio.Raw) string {
 	_, passed, _ := d.read(r)
 	return passed
@@ -110,11 +111,11 @@ func (d *Decoder) PassedOver(r sensorio.Raw) string {
 // Unused names the parts of an event's detail that the decoder does not read.
 func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	e, _ := Parse(r.Bytes) // Decode reports the errors
-	f, _ := scan(e.Detail)
+	f, _ := parseDetail(e.Detail)
 	if k, _ := kindOf(strings.TrimPrefix(e.Type, "x-")); k.class == treaty.ClassLaunch || k.class == treaty.ClassImpact {
-		f.others = slices.DeleteFunc(f.others, func(name string) bool { return name == "link" })
+		f.unread = slices.DeleteFunc(f.unread, func(name string) bool { return name == "link" })
 	}
-	for _, element := range f.others {
+	for _, element := range f.unread {
 		names = append(names, "<"+element+">")
 	}
 	if f.sensor != nil {
@@ -127,7 +128,7 @@ func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// read makes a detection of an event, or says why it is passed over.
+// read converts an event to a detection. If it skips the event, passed holds the reason.
 func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err error) {
 	e, err := Parse(r.Bytes)
 	if errors.Is(err, ErrControl) {
@@ -136,7 +137,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if err != nil {
 		return out, "", err
 	}
-	f, err := scan(e.Detail)
+	f, err := parseDetail(e.Detail)
 	if err != nil {
 		return out, "", err
 	}
@@ -148,9 +149,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "a track was dropped (stale is not after start)", nil
 	}
 	s, err := d.station(&e, f, r.Peer)
-	ofRound := s != nil && s.Modality == treaty.ModalityWeaponRadar &&
+	endOfRound := s != nil && s.Modality == treaty.ModalityWeaponRadar &&
 		(k.class == treaty.ClassLaunch || k.class == treaty.ClassImpact)
-	if why := unobserved(&e, f, ofRound); why != "" {
+	if why := unobserved(&e, f, endOfRound); why != "" {
 		return out, why, nil
 	}
 	if err != nil {
@@ -164,14 +165,14 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		k.modality = s.Modality
 	}
 	out = s.detection(e.Start, k.class, k.modality)
-	if ofRound && e.predicted() {
+	if endOfRound && e.predicted() {
 		out.Time.Value = min(e.Start, e.Time)
 	}
 	mode, ok := modeOf(&e, f)
 	if !ok {
-		return out, "", bad("opex %q: must begin with o, e or s; not treated as real", e.Opex)
+		return out, "", malformed("opex %q: must begin with o, e or s; not treated as real", e.Opex)
 	}
-	out.Mode = max(out.Mode, mode) // REAL is the smallest
+	out.Mode = max(out.Mode, mode) // REAL is the smallest mode, so an event cannot upgrade itself to REAL
 	if belief.StanceOf(f.remarks) != belief.Plain {
 		belief.Doubt(&out)
 	}
@@ -181,17 +182,18 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()
 	}
 	switch atoms := strings.Split(e.Type, "-"); {
-	case ofRound: // an origin and its impact get one name if either links to the other, or both to a third
+	// A launch and its impact share a track if one links to the other, or both link to a third event.
+	case endOfRound:
 		out.SetTrack(cmp.Or(f.linked, e.UID))
 	case len(atoms) > 2 && e.UID != s.UID && (atoms[2] == "A" || atoms[2] == "G" && s.Modality == treaty.ModalityRadar):
 		out.SetTrack(e.UID)
 	}
 	out.Raw = treaty.HashOf(r.Bytes)
-	if f.made != "" && byHand(&e) && !between(&out.Time, f.made) {
+	if f.productionTime != "" && humanEntered(&e) && !widenToProductionTime(&out.Time, f.productionTime) {
 		return out, "the marker was set over a day before it was sent: the time of the observation is unknown", nil
 	}
 	err = s.measure(&out, &e, f)
-	if ofRound && e.predicted() && k.class == treaty.ClassImpact { // nobody has seen it land
+	if endOfRound && e.predicted() && k.class == treaty.ClassImpact { // the impact was computed, not observed
 		if out.Location == nil {
 			return out, "a predicted impact has no place", err
 		}
@@ -200,8 +202,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	return out, "", err
 }
 
-// station finds who reports, and whether this peer may speak for it; nil: nobody that is listed.
-func (d *Decoder) station(e *Event, f facts, peer string) (*Station, error) {
+// station returns the configured station that produced an event, or nil if there is none. It returns an error if peer
+// is not authorized for that station.
+func (d *Decoder) station(e *Event, f detailFields, peer string) (*Station, error) {
 	for _, uid := range append(slices.Clone(f.parents), e.UID) {
 		for i := range d.stations {
 			if s := &d.stations[i]; s.UID == uid {
@@ -222,21 +225,21 @@ func (s *Station) detection(at treaty.Time, c treaty.EventClass, m treaty.Modali
 	}
 }
 
-// nearM is how far an event may lie from its station, beside the error of the station's place, to be the station
-// itself.
+// nearM is the distance within which an event counts as located at its station. The error of the station's position is
+// added to it.
 const nearM = 50
 
-// measure reads a bearing where the event lies at its station and its detail says where that looks, else a location:
-// the <sensor> of a thing that was found is that thing's own, such as a drone's camera.
-func (s *Station) measure(out *treaty.Detection, e *Event, f facts) error {
+// measure sets the detection's bearing if the event is located at its station and has a <sensor> with an azimuth.
+// Otherwise it sets the location: a <sensor> elsewhere belongs to the detected object, such as a drone's camera.
+func (s *Station) measure(out *treaty.Detection, e *Event, f detailFields) error {
 	at := treaty.Position{LatE7: e.Point.LatE7, LonE7: e.Point.LonE7, HAEmm: e.Point.HAEmm}
 	if f.sensor != nil {
 		apart := inventory.Apart(at, s.Pose.Position)
 		if apart <= nearM+4*float64(s.Pose.SigmaMm)/1000 {
-			return bearing(out, *f.sensor)
+			return setBearing(out, *f.sensor)
 		}
 		if e.UID == s.UID {
-			return bad("station %q is %.0f m from where the configuration has it: correct its place, "+
+			return malformed("station %q is %.0f m from where the configuration has it: correct its place, "+
 				"because its bearings start there", s.UID, apart)
 		}
 	}
@@ -244,31 +247,32 @@ func (s *Station) measure(out *treaty.Detection, e *Event, f facts) error {
 	switch {
 	case e.Point.CEmm > 0:
 		sigma = math.Ceil(float64(e.Point.CEmm) / s.CE.divisor())
-		if said := map[Statistic]string{CE90: "CE 90 %", CE50: "CE 50 %"}[s.CE]; said != "" {
+		if statistic := map[Statistic]string{CE90: "CE 90 %", CE50: "CE 50 %"}[s.CE]; statistic != "" {
 			out.AddOriginal(treaty.Original{
 				Field: "location.cov_ee_m2",
-				Value: fmt.Sprintf("%v m", float64(e.Point.CEmm)/1000), Statistic: said,
+				Value: fmt.Sprintf("%v m", float64(e.Point.CEmm)/1000), Statistic: statistic,
 			})
 		}
 	case s.PlaceSigmaMm > 0:
 		sigma = float64(s.PlaceSigmaMm)
-	case byHand(e):
-		sigma = handSigmaMm
+	case humanEntered(e):
+		sigma = manualSigmaMm
 	default:
-		return bad("the place has no error (ce is unknown): let the sensor send it, or give the station a place_sigma_m")
+		return malformed("the place has no error (ce is unknown): " +
+			"let the sensor send it, or give the station a place_sigma_m")
 	}
 	variance := int64(sigma) * int64(sigma)
 	out.Location = &treaty.Location{Position: at, Covariance: treaty.Covariance{EE: variance, NN: variance}}
 	return nil
 }
 
-// bearing reads where a station looks.
-func bearing(out *treaty.Detection, x xml.StartElement) error {
-	sensor, err := shape(x)
+// setBearing sets the detection's bearing from a <sensor> element.
+func setBearing(out *treaty.Detection, x xml.StartElement) error {
+	sensor, err := parseSensorView(x)
 	if err != nil {
 		return err
 	}
-	// A field of view is a uniform distribution of its width: sigma is width/sqrt(12).
+	// Treat the field of view as a uniform distribution, whose sigma is width/sqrt(12).
 	urad := func(deg float64) int64 { return int64(math.Round(deg * math.Pi / 180 * 1e6)) }
 	out.Bearing = &treaty.Bearing{Azimuth: treaty.Angle{
 		Urad:      urad(sensor.azimuth),

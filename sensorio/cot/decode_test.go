@@ -11,12 +11,12 @@ import (
 	"truceline/treaty"
 )
 
-// seen is what a station's program writes of something it has found, 1.2 km north-east of it.
+// seen is a station's event about a drone that it has detected 1.2 km to the north-east.
 const seen = `<event version="2.0" uid="track-31" type="a-u-A-M-F-Q" how="m-r" time="2026-08-02T05:00:09Z" start="2026-08-02T05:00:08.25Z" stale="2026-08-02T05:01:00Z">` +
 	`<point lat="48.008" lon="37.011" hae="260" ce="8.584" le="9999999"/><detail><link uid="acoustic-7" relation="p-p" type="a-f-G"/></detail></event>`
 
-// Would catch a drone's camera that is taken for the direction in which the drone was found, on the other side of the
-// station; and a bearing that is lost because the event lies where the station stands.
+// Would catch the direction of a drone's camera being mistaken for the station's bearing to the drone, and a bearing
+// that is lost when the event is located at the station.
 func TestWhoseSensor(t *testing.T) {
 	looks := strings.Replace(seen, "<detail>", `<detail><sensor azimuth="225" fov="40" type="r-e"/>`, 1)
 	ds, err := decoder(t, nil).Decode(sensorio.Raw{Bytes: []byte(looks)})
@@ -31,14 +31,14 @@ func TestWhoseSensor(t *testing.T) {
 		fmt.Sprint(ds[0].Originals) != "[{track track-31  } {bearing.azimuth_sigma_deg 6 deg  full width}]" {
 		t.Errorf("a bearing: %+v %v", ds, err)
 	}
-	// The station's own word that it stands elsewhere: from where would its bearing begin?
+	// A station that reports itself at another position is rejected, because the origin of its bearing is unclear.
 	if ds, err := decoder(t, nil).Decode(sensorio.Raw{Bytes: []byte(strings.Replace(looks, "track-31", "acoustic-7", 1))}); !errors.Is(err, treaty.ErrMalformed) {
 		t.Errorf("a station elsewhere: %+v %v", ds, err)
 	}
 }
 
-// Would catch a marker that a person set on the map and that is refused, for such a place comes without an error; one
-// of long ago that is taken for what is there now; and a machine's place that is believed without an error.
+// Would catch a hand-placed marker that is rejected for lacking an error estimate, an old marker that counts as
+// current, and a machine's position that is accepted without an error estimate.
 func TestMarkers(t *testing.T) {
 	by := func(how, ce, link string) sensorio.Raw {
 		return sensorio.Raw{Bytes: []byte(strings.NewReplacer(`m-r`, how, `a-u-A-M-F-Q`, `a-h-G-E-V-A-T`, `ce="8.584"`, `ce="`+ce+`"`, `<link`, `<link`+link).Replace(seen))}
@@ -49,7 +49,7 @@ func TestMarkers(t *testing.T) {
 		raw     sensorio.Raw
 		at      string
 		sigmaNs int64
-		sigmaMm int64 // 0: nothing comes of it
+		sigmaMm int64 // 0 if no detection is expected
 	}{
 		{"as the map has it", 0, by("h-g-i-g-o", "9999999.0", ""), "2026-08-02T05:00:08.25Z", 1e6, 100_000},
 		{"as the configuration has it", 30_000, by("h-e", "9999999.0", ""), "2026-08-02T05:00:08.25Z", 1e6, 30_000},
@@ -84,8 +84,8 @@ func TestMarkers(t *testing.T) {
 	}
 }
 
-// Would catch ordinary traffic of a TAK server that becomes dead letters, until nobody looks at them any more; and
-// traffic that is passed over without a word.
+// Would catch ordinary traffic of a TAK server that floods the dead letters, and traffic that is skipped without a
+// reason.
 func TestPassedOver(t *testing.T) {
 	for _, c := range []struct{ name, old, new, why string }{
 		{"a dropped track", `stale="2026-08-02T05:01:00Z"`, `stale="2026-08-02T05:00:07Z"`, "dropped"},

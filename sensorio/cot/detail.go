@@ -10,24 +10,24 @@ import (
 	"truceline/treaty"
 )
 
-// facts are what we use of a detail.
-type facts struct {
-	mode    treaty.Mode       // EXERCISE or SIMULATED where an element says so, else 0
-	parents []string          // uids of <link relation="p-p">: who made the event
-	linked  string            // uid of the first <link> of another relation
-	made    string            // production_time of the first such link: when a person set the marker
-	remarks string            // the text of all <remarks>
-	sensor  *xml.StartElement // the last <sensor> that has an azimuth; shape reads it
-	others  []string          // the names of the other elements at the top
+// detailFields holds the parts of an event's <detail> that the decoder uses.
+type detailFields struct {
+	mode           treaty.Mode       // EXERCISE or SIMULATED if an element marks the event so, else 0
+	parents        []string          // uids of the parent links, <link relation="p-p">: the event's producers
+	linked         string            // uid of the first <link> that is not a parent link
+	productionTime string            // when a person placed the marker, from the first parent link
+	remarks        string            // the text of all <remarks>
+	sensor         *xml.StartElement // the last <sensor> that has an azimuth
+	unread         []string          // the names of the other top-level elements
 }
 
-// sensorShape is <sensor azimuth fov>: where it looks, and how wide, in degrees.
-type sensorShape struct{ azimuth, fov float64 }
+// A sensorView is the direction and the field of view of a <sensor> element, in degrees.
+type sensorView struct{ azimuth, fov float64 }
 
-// scan reads a detail within the bounds of an event. What its elements say is judged where it is used: all forms of an
-// event carry the same details.
-func scan(detail string) (f facts, err error) {
-	p, err := newPull([]byte("<d>" + detail + "</d>"))
+// parseDetail parses a detail within the size limits of an event. It checks only the syntax, because it runs for both
+// XML and protobuf events; the decoder validates the values that it uses.
+func parseDetail(detail string) (f detailFields, err error) {
+	p, err := newPullParser([]byte("<d>" + detail + "</d>"))
 	if err != nil {
 		return f, err
 	}
@@ -49,7 +49,7 @@ func scan(detail string) (f facts, err error) {
 			continue
 		}
 		if p.depth == 1 && p.elements > 1 {
-			return f, bad("the detail element is closed too early")
+			return f, malformed("the detail element is closed too early")
 		}
 		switch name := strings.ToLower(strings.TrimLeft(x.Name.Local, "_")); {
 		case strings.HasPrefix(name, "exercise"):
@@ -58,14 +58,14 @@ func scan(detail string) (f facts, err error) {
 			f.mode = treaty.ModeSimulated
 		case name == "link" && attr(x, "relation") == "p-p":
 			f.parents = append(f.parents, attr(x, "uid"))
-			f.made = cmp.Or(f.made, attr(x, "production_time"))
+			f.productionTime = cmp.Or(f.productionTime, attr(x, "production_time"))
 		case name == "link" && f.linked == "" && attr(x, "uid") != "":
 			f.linked = attr(x, "uid")
-			f.others = append(f.others, x.Name.Local)
+			f.unread = append(f.unread, x.Name.Local)
 		case name == "sensor" && attr(x, "azimuth") != "":
 			f.sensor = &x
 		case p.depth == 2 && !inRemarks:
-			f.others = append(f.others, x.Name.Local)
+			f.unread = append(f.unread, x.Name.Local)
 		}
 	}
 }
@@ -79,7 +79,7 @@ func attr(x xml.StartElement, name string) string {
 	return ""
 }
 
-func shape(x xml.StartElement) (s sensorShape, err error) {
+func parseSensorView(x xml.StartElement) (s sensorView, err error) {
 	if s.azimuth, err = parseFloat("sensor azimuth", attr(x, "azimuth")); err != nil {
 		return s, err
 	}
@@ -87,14 +87,14 @@ func shape(x xml.StartElement) (s sensorShape, err error) {
 		return s, err
 	}
 	if !(s.azimuth >= 0 && s.azimuth <= 360) || !(s.fov > 0 && s.fov <= 360) {
-		return s, bad("sensor: azimuth must be 0 to 360 degrees, fov more than 0 and at most 360")
+		return s, malformed("sensor: azimuth must be 0 to 360 degrees, fov more than 0 and at most 360")
 	}
 	return s, nil
 }
 
-// says whether a detail has an element with this attribute value.
-func says(detail, element, name, value string) bool {
-	p, err := newPull([]byte("<d>" + detail + "</d>"))
+// hasAttribute reports whether a detail contains the element with the given attribute value.
+func hasAttribute(detail, element, name, value string) bool {
+	p, err := newPullParser([]byte("<d>" + detail + "</d>"))
 	for err == nil {
 		var t xml.Token
 		if t, err = p.next(); err == nil {

@@ -8,7 +8,7 @@ import (
 	"truceline/sensorio"
 )
 
-// Would catch an event that was predicted, copied down or doubted, and passes for a sure observation.
+// Would catch a predicted, transcribed or doubtful event that is treated as a certain observation.
 func TestDoubt(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"caf&#233;", "two rounds", "LAUNCH 800000"},

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Would catch a declared encoding that is refused, and a detail that is cut at the offsets of the converted text.
+// Would catch a declared encoding that is rejected, and a detail that is extracted at wrong offsets after conversion.
 func TestDeclaredEncodings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ encoding, sent, want string }{

@@ -8,10 +8,10 @@ import (
 	"truceline/treaty"
 )
 
-// Event is one CoT event: the what, when and where of it, and its detail as the XML it came with.
+// An Event is a CoT event: its type, times and position, and its detail as unparsed XML.
 type Event struct {
 	UID, Type, How string
-	// Opex is who may be meant by it: o (operation), e (exercise), s (simulation), each perhaps with -NAME.
+	// Opex marks the event as o (operation), e (exercise) or s (simulation), optionally followed by -NAME.
 	Opex, QoS, Access  string
 	Time, Start, Stale treaty.Time
 	Point              Point
@@ -19,30 +19,30 @@ type Event struct {
 	Detail string
 }
 
-// Point is WGS-84; heights above the ellipsoid. The errors have no statistic of their own.
+// A Point is a WGS-84 position with its height above the ellipsoid. CoT does not define the statistic of its errors.
 type Point struct {
 	LatE7, LonE7 int64
 	HAEmm        int64
 	HaveHAE      bool
-	CEmm, LEmm   int64 // circular and linear error, 0: unknown
+	CEmm, LEmm   int64 // circular and linear error; 0 means unknown
 }
 
 const (
-	// MaxEvent bounds one event on the wire.
+	// MaxEvent bounds the encoded size of an event in bytes.
 	MaxEvent = 64 << 10
-	maxText  = 256 // each attribute that we use
-	// unknownFrom: 999999 (TAK protobuf) and 9999999 (XML) stand for unknown, in metres.
-	unknownFrom = 999_999
+	maxText  = 256 // bounds each attribute of an event, in bytes
+	// unknownThresholdM is the smallest value that means "unknown". TAK protobuf writes 999999, and XML 9999999.
+	unknownThresholdM = 999_999
 )
 
-func bad(format string, args ...any) error {
+func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: CoT: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// Dropped reports whether the event removes its uid ("drop track"): it is stale at its start.
+// Dropped reports whether the event deletes its uid ("drop track"), which it does by being stale at its start.
 func (e *Event) Dropped() bool { return e.Stale <= e.Start }
 
-// Check reports whether e is an event: all that event.xsd requires is there, and in bounds.
+// Check returns an error unless e has all fields that event.xsd requires, and all are in range.
 func (e *Event) Check() error {
 	for _, a := range []struct{ name, s string }{
 		{"uid", e.UID}, {"type", e.Type}, {"how", e.How}, {"opex", e.Opex}, {"qos", e.QoS}, {"access", e.Access},
@@ -50,27 +50,27 @@ func (e *Event) Check() error {
 		if len(a.s) > maxText || !utf8.ValidString(a.s) || strings.ContainsFunc(a.s, func(r rune) bool {
 			return r < ' ' || r == 0x7f || r >= 0xfffe
 		}) {
-			return bad("%s is too long or has characters that XML does not allow", a.name)
+			return malformed("%s is too long or has characters that XML does not allow", a.name)
 		}
 	}
 	if e.UID == "" || e.Type == "" || e.How == "" {
-		return bad("uid, type and how are required")
+		return malformed("uid, type and how are required")
 	}
 	if e.Time <= 0 || e.Start <= 0 || e.Stale <= 0 {
-		return bad("time, start and stale are required")
+		return malformed("time, start and stale are required")
 	}
 	if len(e.Detail) > MaxEvent || !utf8.ValidString(e.Detail) {
-		return bad("the detail is too long or not UTF-8")
+		return malformed("the detail is too long or not UTF-8")
 	}
 	p := treaty.Position{LatE7: e.Point.LatE7, LonE7: e.Point.LonE7}
 	if err := p.Check(); err != nil {
 		return err
 	}
-	if max(e.Point.CEmm, e.Point.LEmm) >= unknownFrom*1000 || min(e.Point.CEmm, e.Point.LEmm) < 0 {
-		return bad("ce or le is negative or over %d m", unknownFrom)
+	if max(e.Point.CEmm, e.Point.LEmm) >= unknownThresholdM*1000 || min(e.Point.CEmm, e.Point.LEmm) < 0 {
+		return malformed("ce or le is negative or over %d m", unknownThresholdM)
 	}
-	if h := e.Point.HAEmm; h >= unknownFrom*1000 || h <= -unknownFrom*1000 || !e.Point.HaveHAE && h != 0 {
-		return bad("hae is out of range")
+	if h := e.Point.HAEmm; h >= unknownThresholdM*1000 || h <= -unknownThresholdM*1000 || !e.Point.HaveHAE && h != 0 {
+		return malformed("hae is out of range")
 	}
 	return nil
 }

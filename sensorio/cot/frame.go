@@ -13,20 +13,21 @@ import (
 	"truceline/treaty"
 )
 
-// ErrControl: a message of the protocol itself, without an event.
+// ErrControl is returned for a TAK control message, which carries no event.
 var ErrControl = errors.New("a control message without an event")
 
-// start begins a TAK protobuf message: on a stream 0xbf, length, payload; in a datagram 0xbf, version, 0xbf, payload.
-const start = 0xbf
+// takMagic begins a TAK protobuf message. On a stream, the length and the payload follow it. In a datagram, the
+// version, another takMagic and the payload follow.
+const takMagic = 0xbf
 
 var (
 	eventEnd = []byte("</event>")
-	mark     = []byte("\xef\xbb\xbf") // the byte-order mark that .NET clients write before each event
+	utf8BOM  = []byte("\xef\xbb\xbf") // .NET clients write it before each event
 )
 
-// ReadFrame reads the bytes of one event from a stream: XML up to its end tag, or a protobuf frame, whichever begins.
-// What begins neither is passed over, as TAK clients do: some servers write a newline or a zero byte behind each event.
-// Any error ends the stream, for where the next event begins is not known then.
+// ReadFrame reads the next event from a stream, either as XML up to its end tag or as a protobuf frame. Like TAK
+// clients, it skips other bytes, because some servers write a newline or a zero byte after each event. After an error
+// the stream is unusable, because the next event cannot be located.
 func ReadFrame(r *bufio.Reader) ([]byte, error) {
 	for {
 		c, err := r.ReadByte()
@@ -34,12 +35,12 @@ func ReadFrame(r *bufio.Reader) ([]byte, error) {
 			return nil, err
 		}
 		switch c {
-		case mark[0]:
-			// its last byte would pass for the start of a TAK message
-			if next, _ := r.Peek(2); bytes.Equal(next, mark[1:]) {
+		case utf8BOM[0]:
+			// Skip a byte-order mark, whose last byte equals takMagic.
+			if next, _ := r.Peek(2); bytes.Equal(next, utf8BOM[1:]) {
 				_, _ = r.Discard(2)
 			}
-		case start:
+		case takMagic:
 			return readProto(r)
 		case '<':
 			return readXML(r)
@@ -50,12 +51,12 @@ func ReadFrame(r *bufio.Reader) ([]byte, error) {
 func readProto(r *bufio.Reader) ([]byte, error) {
 	n, err := binary.ReadUvarint(r)
 	if err != nil {
-		return nil, fmt.Errorf("the length of a TAK message: %w", err)
+		return nil, fmt.Errorf("read the length of a TAK message: %w", err)
 	}
 	if n > MaxEvent {
 		return nil, fmt.Errorf("%w: a TAK message of %d bytes, at most %d", treaty.ErrTooLarge, n, MaxEvent)
 	}
-	b := binary.AppendUvarint([]byte{start}, n)
+	b := binary.AppendUvarint([]byte{takMagic}, n)
 	head := len(b)
 	b = append(b, make([]byte, n)...)
 	if _, err := io.ReadFull(r, b[head:]); err != nil {
@@ -81,7 +82,7 @@ func readXML(r *bufio.Reader) ([]byte, error) {
 
 // Parse reads one event in any form: XML, a stream's protobuf frame, or a datagram.
 func Parse(b []byte) (Event, error) {
-	if len(b) == 0 || b[0] != start {
+	if len(b) == 0 || b[0] != takMagic {
 		if len(b) > 1 && (b[0] == 0 || b[0] >= utf8.RuneSelf) && len(b) <= MaxEvent { // a byte-order mark, or UTF-16
 			var err error
 			if b, err = textio.Decode(b, ""); err != nil {
@@ -90,40 +91,43 @@ func Parse(b []byte) (Event, error) {
 		}
 		return ParseXML(b)
 	}
-	if len(b) >= 3 && b[2] == start && b[1] <= 1 && !framed(b) {
+	if len(b) >= 3 && b[2] == takMagic && b[1] <= 1 && !isStreamFrame(b) {
 		if b[1] == 0 {
 			return ParseXML(b[3:])
 		}
 		return ParseProto(b[3:])
 	}
-	if !framed(b) {
-		return Event{}, bad("the length of a TAK message does not match its header")
+	if !isStreamFrame(b) {
+		return Event{}, malformed("the length of a TAK message does not match its header")
 	}
 	_, k := binary.Uvarint(b[1:])
 	return ParseProto(b[1+k:])
 }
 
-// Sniff reports whether a message begins as an event does: a datagram of TAK, or XML.
+// Sniff reports whether head begins like a TAK datagram or an XML event.
 func Sniff(head []byte) bool {
-	if len(head) >= 3 && head[0] == start {
-		return head[1] <= 1 && head[2] == start
+	if len(head) >= 3 && head[0] == takMagic {
+		return head[1] <= 1 && head[2] == takMagic
 	}
 	head = bytes.TrimSpace(head)
 	return bytes.HasPrefix(head, []byte("<event")) ||
 		bytes.HasPrefix(head, []byte("<?xml")) && bytes.Contains(head, []byte("<event"))
 }
 
-// framed reports whether b is exactly one frame of a stream. A datagram's version is 0 or 1, and no message has one byte.
-func framed(b []byte) bool {
+// isStreamFrame reports whether b is exactly one stream frame. A datagram is never mistaken for one: its version, 0 or
+// 1, would be the length, and no message is that short.
+func isStreamFrame(b []byte) bool {
 	n, k := binary.Uvarint(b[1:])
 	return k > 0 && n == uint64(len(b)-1-k)
 }
 
-// AppendFrame writes e for a stream, as protobuf.
+// AppendFrame appends e to b as a protobuf stream frame.
 func AppendFrame(b []byte, e *Event) []byte {
 	m := AppendProto(nil, e)
-	return append(binary.AppendUvarint(append(b, start), uint64(len(m))), m...)
+	return append(binary.AppendUvarint(append(b, takMagic), uint64(len(m))), m...)
 }
 
-// AppendDatagram writes e for UDP.
-func AppendDatagram(b []byte, e *Event) []byte { return AppendProto(append(b, start, 1, start), e) }
+// AppendDatagram appends e to b as a protobuf UDP datagram.
+func AppendDatagram(b []byte, e *Event) []byte {
+	return AppendProto(append(b, takMagic, 1, takMagic), e)
+}

@@ -7,25 +7,25 @@ import (
 	"truceline/treaty"
 )
 
-// handSigmaMm is the 1 sigma of a place that somebody has set on a map.
-const handSigmaMm = 100_000
+// manualSigmaMm is the default sigma of a position that a person has marked on a map.
+const manualSigmaMm = 100_000
 
-// maxAge is how long after a marker was set it may be sent and still say when something was there.
-const maxAge = 24 * time.Hour
+// maxMarkerAge is the greatest age at which a marker still gives a usable time of observation.
+const maxMarkerAge = 24 * time.Hour
 
-// byHand reports whether a person has written the event.
-func byHand(e *Event) bool { return e.made("h") }
+// humanEntered reports whether a person, not a machine, created the event.
+func humanEntered(e *Event) bool { return e.howIs("h") }
 
-// between takes what a marker reports for true at some time between its making and its sending: ATAK sends markers
-// again and again, each time with a new start. It says whether that is a time at all; a making that is not a time, or is
-// later, says nothing.
-func between(t *treaty.TimeQuantity, made string) bool {
+// widenToProductionTime widens t to cover the interval from a marker's production time, made, to its start. ATAK
+// resends markers with a new start each time, so the observation may lie anywhere in that interval. It reports whether
+// the interval is at most maxMarkerAge. A production time that is invalid or after t is ignored.
+func widenToProductionTime(t *treaty.TimeQuantity, made string) bool {
 	var from treaty.Time
 	if from.UnmarshalText([]byte(made)) != nil || from > t.Value {
 		return true
 	}
 	width := t.Value.Sub(from)
 	t.Value = from.Add(width / 2)
-	t.SigmaNs = int64(math.Hypot(float64(t.SigmaNs), float64(width)/math.Sqrt(12))) // a uniform distribution
-	return width <= maxAge
+	t.SigmaNs = int64(math.Hypot(float64(t.SigmaNs), float64(width)/math.Sqrt(12))) // sigma of a uniform distribution
+	return width <= maxMarkerAge
 }

@@ -7,16 +7,15 @@ import (
 	"truceline/treaty"
 )
 
-// scaled turns a number of degrees or metres into an integer of 1/scale. NaN, infinities and what is too large for any
-// place on Earth are refused.
+// scaled returns v*scale, rounded. It rejects NaN, infinities and values too large for degrees or metres on Earth.
 func scaled(name string, v, scale float64) (int64, error) {
 	if math.IsNaN(v) || math.Abs(v) > 1e7 {
-		return 0, bad("%s is not a number in range", name)
+		return 0, malformed("%s is not a number in range", name)
 	}
 	return int64(math.Round(v * scale)), nil
 }
 
-// setPoint takes the five numbers of a point as both forms give them.
+// set fills in p from the five numbers of a point, in degrees and metres, as both XML and protobuf give them.
 func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 	if p.LatE7, err = scaled("lat", lat, 1e7); err != nil {
 		return err
@@ -24,11 +23,11 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 	if p.LonE7, err = scaled("lon", lon, 1e7); err != nil {
 		return err
 	}
-	if p.HaveHAE = math.Abs(hae) < unknownFrom; p.HaveHAE {
+	if p.HaveHAE = math.Abs(hae) < unknownThresholdM; p.HaveHAE {
 		if p.HAEmm, err = scaled("hae", hae, 1e3); err != nil {
 			return err
 		}
-		p.HaveHAE = p.HAEmm < unknownFrom*1000 && p.HAEmm > -unknownFrom*1000
+		p.HaveHAE = p.HAEmm < unknownThresholdM*1000 && p.HAEmm > -unknownThresholdM*1000
 		if !p.HaveHAE {
 			p.HAEmm = 0
 		}
@@ -39,17 +38,17 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 		to   *int64
 	}{{"ce", ce, &p.CEmm}, {"le", le, &p.LEmm}} {
 		if x.v < 0 {
-			return bad("%s is negative", x.name)
+			return malformed("%s is negative", x.name)
 		}
-		if math.IsNaN(x.v) || x.v >= unknownFrom-0.001 { // unknown: TAK clients write NaN
+		if math.IsNaN(x.v) || x.v >= unknownThresholdM-0.001 { // unknown: TAK clients write NaN
 			continue
 		}
-		*x.to = int64(math.Ceil(x.v * 1e3)) // an error is never rounded to nothing
+		*x.to = int64(math.Ceil(x.v * 1e3)) // round up, because 0 would mean unknown
 	}
 	return nil
 }
 
-// values are the numbers of a point, with unknown spelled as given.
+// values returns the five numbers of p in degrees and metres, with the given value in place of unknown ones.
 func (p Point) values(unknown float64) (lat, lon, hae, ce, le float64) {
 	metres := func(mm int64, known bool) float64 {
 		if !known {
@@ -64,15 +63,15 @@ func (p Point) values(unknown float64) (lat, lon, hae, ce, le float64) {
 func parseFloat(name, s string) (float64, error) {
 	v, err := strconv.ParseFloat(s, 64)
 	if err != nil || len(s) > 40 {
-		return 0, bad("%s is %.40q, must be a decimal number", name, s)
+		return 0, malformed("%s is %.40q, must be a decimal number", name, s)
 	}
 	return v, nil
 }
 
-// milli is a time as TAK protobuf has it; between the years 1971 and 2200.
-func milli(name string, ms uint64) (treaty.Time, error) {
+// timeFromMillis converts a TAK protobuf time, in Unix milliseconds. The year must be between 1971 and 2200.
+func timeFromMillis(name string, ms uint64) (treaty.Time, error) {
 	if ms < 31_536_000_000 || ms > 7_289_654_400_000 {
-		return 0, bad("%s is outside the years 1971 to 2200", name)
+		return 0, malformed("%s is outside the years 1971 to 2200", name)
 	}
 	return treaty.Time(ms * 1_000_000), nil
 }

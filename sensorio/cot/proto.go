@@ -8,27 +8,32 @@ import (
 	"truceline/treaty"
 )
 
-// The TAK protocol, version 1: TakMessage{takControl=1, cotEvent=2}; CotEvent{type=1, access=2, qos=3, opex=4, uid=5,
-// sendTime=6, startTime=7, staleTime=8 (ms since 1970), how=9, lat=10, lon=11, hae=12, ce=13, le=14,
-// detail=15{xmlDetail=1, then typed fields}}. The numbers are the interface; the code is ours.
+// The messages of TAK protocol version 1 have these field numbers:
+//
+//	TakMessage: takControl=1, cotEvent=2
+//	CotEvent:   type=1, access=2, qos=3, opex=4, uid=5, sendTime=6, startTime=7, staleTime=8 (Unix ms),
+//	            how=9, lat=10, lon=11, hae=12, ce=13, le=14, detail=15
+//	Detail:     xmlDetail=1, followed by typed fields
+//
+// Only these numbers are taken from TAK; the code is written for this project.
 
-// wire types of protobuf.
+// The wire types of protobuf.
 const (
-	varint  = 0
-	fixed64 = 1
-	chunk   = 2
-	fixed32 = 5
+	varint          = 0
+	fixed64         = 1
+	lengthDelimited = 2
+	fixed32         = 5
 )
 
-// fields walks the fields of one message.
-func fields(b []byte, do func(number int, kind byte, v uint64, chunk []byte) error) error {
+// eachField calls do for each field of the protobuf message b.
+func eachField(b []byte, do func(number int, kind byte, v uint64, chunk []byte) error) error {
 	for n := 0; len(b) > 0; n++ {
 		if n == maxElements {
-			return bad("more than %d fields", maxElements)
+			return malformed("more than %d fields", maxElements)
 		}
 		tag, k := binary.Uvarint(b)
 		if k <= 0 || tag>>3 == 0 || tag>>3 > 1<<29-1 {
-			return bad("protobuf: no field begins where one must")
+			return malformed("protobuf: invalid field tag")
 		}
 		b = b[k:]
 		var v uint64
@@ -36,27 +41,27 @@ func fields(b []byte, do func(number int, kind byte, v uint64, chunk []byte) err
 		switch size := 0; tag & 7 {
 		case varint:
 			if v, size = binary.Uvarint(b); size <= 0 {
-				return bad("protobuf: a number is cut off")
+				return malformed("protobuf: a number is cut off")
 			}
 			b = b[size:]
 		case fixed64:
 			if len(b) < 8 {
-				return bad("protobuf: a number is cut off")
+				return malformed("protobuf: a number is cut off")
 			}
 			v, b = binary.LittleEndian.Uint64(b), b[8:]
 		case fixed32:
 			if len(b) < 4 {
-				return bad("protobuf: a number is cut off")
+				return malformed("protobuf: a number is cut off")
 			}
 			v, b = uint64(binary.LittleEndian.Uint32(b)), b[4:]
-		case chunk:
+		case lengthDelimited:
 			l, k := binary.Uvarint(b)
 			if k <= 0 || l > uint64(len(b)-k) {
-				return bad("protobuf: a field is longer than its message")
+				return malformed("protobuf: a field is longer than its message")
 			}
 			c, b = b[k:k+int(l)], b[k+int(l):]
 		default:
-			return bad("protobuf: wire type %d", tag&7)
+			return malformed("protobuf: wire type %d", tag&7)
 		}
 		if err := do(int(tag>>3), byte(tag&7), v, c); err != nil {
 			return err
@@ -72,10 +77,10 @@ func ParseProto(b []byte) (e Event, err error) {
 	}
 	var event []byte
 	seen := false
-	if err := fields(b, func(n int, kind byte, _ uint64, c []byte) error {
+	if err := eachField(b, func(n int, kind byte, _ uint64, c []byte) error {
 		if n == 2 {
-			if kind != chunk || seen {
-				return bad("cotEvent is not a message, or comes twice")
+			if kind != lengthDelimited || seen {
+				return malformed("cotEvent is not a message, or comes twice")
 			}
 			event, seen = c, true
 		}
@@ -92,22 +97,22 @@ func ParseProto(b []byte) (e Event, err error) {
 func parseCotEvent(b []byte) (e Event, err error) {
 	texts := map[int]*string{1: &e.Type, 2: &e.Access, 3: &e.QoS, 4: &e.Opex, 5: &e.UID, 9: &e.How}
 	times := map[int]*treaty.Time{6: &e.Time, 7: &e.Start, 8: &e.Stale}
-	var at [5]float64 // 0 is proto3's default, and on the equator a true value
-	err = fields(b, func(n int, kind byte, v uint64, c []byte) (err error) {
-		want := byte(chunk)
+	var at [5]float64 // an omitted field is 0 in proto3, which is a valid coordinate
+	err = eachField(b, func(n int, kind byte, v uint64, c []byte) (err error) {
+		want := byte(lengthDelimited)
 		switch {
 		case texts[n] != nil:
 			*texts[n] = string(c)
 		case times[n] != nil:
 			want = varint
-			*times[n], err = milli("a time", v)
+			*times[n], err = timeFromMillis("a time", v)
 		case n >= 10 && n <= 14:
 			want = fixed64
 			at[n-10] = math.Float64frombits(v)
 		case n == 15:
-			err = fields(c, func(n int, kind byte, _ uint64, c []byte) error {
-				if n == 1 && kind != chunk {
-					return bad("xmlDetail is not text")
+			err = eachField(c, func(n int, kind byte, _ uint64, c []byte) error {
+				if n == 1 && kind != lengthDelimited {
+					return malformed("xmlDetail is not text")
 				} else if n == 1 {
 					e.Detail = string(c)
 				}
@@ -117,7 +122,7 @@ func parseCotEvent(b []byte) (e Event, err error) {
 			want = kind
 		}
 		if kind != want {
-			return bad("protobuf: field %d has wire type %d, must have %d", n, kind, want)
+			return malformed("protobuf: field %d has wire type %d, must have %d", n, kind, want)
 		}
 		return err
 	})
@@ -127,18 +132,19 @@ func parseCotEvent(b []byte) (e Event, err error) {
 	if err := e.Point.set(at[0], at[1], at[2], at[3], at[4]); err != nil {
 		return Event{}, err
 	}
-	if _, err := scan(e.Detail); err != nil { // AppendXML must be able to write it
+	if _, err := parseDetail(e.Detail); err != nil { // the detail must be well-formed, because AppendXML copies it
 		return Event{}, err
 	}
 	return e, e.Check()
 }
 
-// AppendProto writes e as a TakMessage; times are cut to milliseconds. ParseProto reads it back.
+// AppendProto appends e to b as a TakMessage, which ParseProto can read. Times are truncated to milliseconds.
 func AppendProto(b []byte, e *Event) []byte {
 	var m []byte
 	text := func(n int, s string) {
 		if s != "" {
-			m = append(binary.AppendUvarint(binary.AppendUvarint(m, uint64(n)<<3|chunk), uint64(len(s))), s...)
+			m = binary.AppendUvarint(m, uint64(n)<<3|lengthDelimited)
+			m = append(binary.AppendUvarint(m, uint64(len(s))), s...)
 		}
 	}
 	for i, s := range []string{e.Type, e.Access, e.QoS, e.Opex, e.UID} {
@@ -148,13 +154,13 @@ func AppendProto(b []byte, e *Event) []byte {
 		m = binary.AppendUvarint(binary.AppendUvarint(m, uint64(i+6)<<3|varint), uint64(t)/1_000_000)
 	}
 	text(9, e.How)
-	lat, lon, hae, ce, le := e.Point.values(unknownFrom)
+	lat, lon, hae, ce, le := e.Point.values(unknownThresholdM)
 	for i, v := range []float64{lat, lon, hae, ce, le} {
 		m = binary.LittleEndian.AppendUint64(binary.AppendUvarint(m, uint64(i+10)<<3|fixed64), math.Float64bits(v))
 	}
 	if e.Detail != "" {
-		d := append(binary.AppendUvarint([]byte{1<<3 | chunk}, uint64(len(e.Detail))), e.Detail...)
-		m = append(binary.AppendUvarint(binary.AppendUvarint(m, 15<<3|chunk), uint64(len(d))), d...)
+		d := append(binary.AppendUvarint([]byte{1<<3 | lengthDelimited}, uint64(len(e.Detail))), e.Detail...)
+		m = append(binary.AppendUvarint(binary.AppendUvarint(m, 15<<3|lengthDelimited), uint64(len(d))), d...)
 	}
-	return append(binary.AppendUvarint(binary.AppendUvarint(b, 2<<3|chunk), uint64(len(m))), m...)
+	return append(binary.AppendUvarint(binary.AppendUvarint(b, 2<<3|lengthDelimited), uint64(len(m))), m...)
 }

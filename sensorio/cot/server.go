@@ -13,31 +13,31 @@ import (
 	"truceline/sensorio"
 )
 
-// ServerConfig says where to listen.
+// ServerConfig configures a Server.
 type ServerConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS must ask for client certificates, which name the peers ("tls:" and the SHA-256 of the certificate).
-	// Without it a peer is named by its address ("tcp:" and the IP address), which proves little.
+	// TLS must request client certificates. A peer's name is then "tls:" and the SHA-256 of its certificate. Without
+	// TLS it is "tcp:" and the IP address, which is weak authentication.
 	TLS *tls.Config
-	// MaxClients bounds the streams at once; 0: 64.
+	// MaxClients bounds the number of simultaneous connections. The default is 64.
 	MaxClients int
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c ServerConfig) Validate() error {
-	return problems(tlslink.CheckServer(c.Addr, c.TLS, c.MaxClients))
+	return joinConfigErrors(tlslink.CheckServer(c.Addr, c.TLS, c.MaxClients))
 }
 
-// problems says whose they are.
-func problems(all []error) error {
+// joinConfigErrors prefixes each error with the package's name, and joins them.
+func joinConfigErrors(all []error) error {
 	for i, err := range all {
 		all[i] = fmt.Errorf("cot: %w", err)
 	}
 	return errors.Join(all...)
 }
 
-// Server is a source that others connect to.
+// A Server is a source that accepts connections from TAK clients.
 type Server struct {
 	cfg    ServerConfig
 	in     chan sensorio.Raw
@@ -47,7 +47,7 @@ type Server struct {
 	links map[*link]bool
 }
 
-// NewServer makes one that does not listen yet.
+// NewServer returns a Server that is not listening yet.
 func NewServer(cfg ServerConfig) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -57,10 +57,10 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	return s, nil
 }
 
-// Addr is where it listens, after Connect.
+// Addr returns the listening address. It is valid after Connect.
 func (s *Server) Addr() net.Addr { return s.server.Addr() }
 
-// Connect listens.
+// Connect starts listening.
 func (s *Server) Connect(ctx context.Context) error {
 	if _, err := s.server.Listen(ctx, s.cfg.Addr); err != nil {
 		return fmt.Errorf("cot: %w", err)
@@ -68,7 +68,7 @@ func (s *Server) Connect(ctx context.Context) error {
 	return nil
 }
 
-// serve runs one stream.
+// serve handles one client's connection until it ends.
 func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 	k := &link{conn: c, name: peer, server: true}
 	s.mu.Lock()
@@ -79,7 +79,7 @@ func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 		delete(s.links, k)
 		s.mu.Unlock()
 	}()
-	if k.offer() != nil {
+	if k.offerProto() != nil {
 		return
 	}
 	_ = k.read(func(r sensorio.Raw) error {
@@ -92,7 +92,7 @@ func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 	})
 }
 
-// PeerName is Raw.Peer of who showed a certificate: "tls:" and its SHA-256.
+// PeerName returns the Raw.Peer of a TLS peer: "tls:" and the SHA-256 of its certificate.
 func PeerName(c tls.ConnectionState) string { return tlslink.PeerName(c) }
 
 // Read returns the next event's bytes. CoT has no acknowledgement.
@@ -111,7 +111,7 @@ func (s *Server) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// Send writes an event to all clients; a client that does not take it is dropped.
+// Send sends an event to all clients, and disconnects those for which the write fails.
 func (s *Server) Send(e *Event) error {
 	if err := e.Check(); err != nil {
 		return err
@@ -130,5 +130,5 @@ func (s *Server) Send(e *Event) error {
 	return nil
 }
 
-// Close ends all streams and waits for them.
+// Close closes all connections and waits for their goroutines.
 func (s *Server) Close() error { return s.server.Close() }

@@ -31,7 +31,7 @@ import (
 	"truceline/treaty"
 )
 
-// pair is a certificate of its own authority, for both ends.
+// pair returns a self-signed certificate that is valid for both client and server.
 func pair(t *testing.T, name string) (tls.Certificate, *x509.Certificate) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -87,8 +87,8 @@ func next(t *testing.T, s sensorio.Source) sensorio.Raw {
 	return r
 }
 
-// Would catch a client without a certificate that is let in, a peer under another's name, and two of ours that do not
-// agree on protobuf.
+// Would catch a client that is accepted without a certificate, a peer that gets another's name, and a Client and Server
+// that fail to negotiate protobuf.
 func TestMutualTLS(t *testing.T) {
 	serverPair, serverLeaf := pair(t, "server")
 	clientPair, clientLeaf := pair(t, "client")
@@ -111,8 +111,8 @@ func TestMutualTLS(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	e := shotEvent()
-	// Some servers serve only who says first who he is.
-	if hello, err := Parse(next(t, s).Bytes); err != nil || hello.Type != "a-f-G-U-C" || !says(hello.Detail, "contact", "callsign", `A "guest"`) {
+	// The client must introduce itself first, because some servers require that.
+	if hello, err := Parse(next(t, s).Bytes); err != nil || hello.Type != "a-f-G-U-C" || !hasAttribute(hello.Detail, "contact", "callsign", `A "guest"`) {
 		t.Errorf("it introduces itself as %+v: %v", hello, err)
 	}
 	for proto := false; !proto; { // XML until the other end has agreed
@@ -120,7 +120,7 @@ func TestMutualTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := next(t, s)
-		proto = r.Bytes[0] == start
+		proto = r.Bytes[0] == takMagic
 		name := PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{clientLeaf}})
 		ds, err := decoder(t, func(s *Station) { s.Peer = name }).Decode(r)
 		if err != nil || len(ds) != 1 || ds[0].Class != treaty.ClassLaunch {
@@ -131,7 +131,7 @@ func TestMutualTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := next(t, c)
-	if got, err := Parse(r.Bytes); err != nil || got != e || r.Bytes[0] != start {
+	if got, err := Parse(r.Bytes); err != nil || got != e || r.Bytes[0] != takMagic {
 		t.Errorf("from the server: %+v %v", got, err)
 	}
 	_ = s.Close()
@@ -140,7 +140,7 @@ func TestMutualTLS(t *testing.T) {
 	}
 }
 
-// Would catch a server whose listener has failed and that waits for ever all the same.
+// Would catch a Read that blocks forever after the listener has failed.
 func TestListenerLost(t *testing.T) {
 	s := listen(t, nil)
 	_ = s.Close()
@@ -149,7 +149,7 @@ func TestListenerLost(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.server.Accept(l)
-	_ = l.Close() // as the kernel might
+	_ = l.Close() // simulate a failure of the listener
 	if _, _, err := s.Read(t.Context()); !errors.Is(err, sensorio.ErrNotConnected) {
 		t.Error(err)
 	}
@@ -158,7 +158,7 @@ func TestListenerLost(t *testing.T) {
 	}
 }
 
-// Would catch a ping without an answer, and garbage that ends more than its own stream.
+// Would catch an unanswered ping, and invalid input that closes other streams than its own.
 func TestPingAndGarbage(t *testing.T) {
 	s := listen(t, nil)
 	dial := func() net.Conn {
@@ -170,15 +170,15 @@ func TestPingAndGarbage(t *testing.T) {
 		return c
 	}
 	good, evil := dial(), dial()
-	if _, err := evil.Write([]byte{start, 0xff, 0xff, 0xff, 0x7f}); err != nil {
+	if _, err := evil.Write([]byte{takMagic, 0xff, 0xff, 0xff, 0x7f}); err != nil {
 		t.Fatal(err)
 	}
 	for r := bufio.NewReader(evil); ; {
 		if _, err := ReadFrame(r); err != nil {
-			break // it has been hung up on
+			break // the server has closed the connection
 		}
 	}
-	if _, err := good.Write(AppendXML(nil, control("t-x-c-t", ""))); err != nil {
+	if _, err := good.Write(AppendXML(nil, controlEvent("t-x-c-t", ""))); err != nil {
 		t.Fatal(err)
 	}
 	r := bufio.NewReader(good)
@@ -193,8 +193,8 @@ func TestPingAndGarbage(t *testing.T) {
 	}
 }
 
-// Would catch a mesh datagram, XML or protobuf, that is not an event any more when it comes over the wire, and one of
-// somebody who does not speak for the sensor.
+// Would catch a mesh datagram, XML or protobuf, that fails to decode after passing through UDP, and one that is
+// accepted from an unauthorized peer.
 func TestUDP(t *testing.T) {
 	s, err := datagram.New(datagram.Config{
 		Listen: netip.MustParseAddrPort("127.0.0.1:0"), MediaType: MediaType,
@@ -233,13 +233,13 @@ func TestUDP(t *testing.T) {
 	}
 }
 
-// takproto is a datagram as the Python library of this name writes it for an event of ATAK; it cannot be had here, and
-// this is from the tests of a program that uses it (aprs_kiss_core).
+// takproto is an ATAK event as the Python library takproto encodes it. The library is not available to the tests, so
+// the bytes come from the tests of a program that uses it (aprs_kiss_core).
 const takproto = "bf01bf129e010a09612d662d472d552d432a0b414e44524f49442d61626330808d97a6a03438808d97a6a03440c0dcbba6a0344a036d2d67518fc2f5" +
 	"285ccf48405952b81e85eb512a406100000000000079406900000000000024407100000000000024407a3d12110a092a3a2d313a7374637012045045" +
 	"50411a100a0352656412095465616d204c6561642a02084d3a12090000000000000040110000000000805640"
 
-// Would catch a mesh datagram of TAK's own making that is read otherwise.
+// Would catch a misreading of a mesh datagram that TAK software has produced.
 func TestTakprotoDatagram(t *testing.T) {
 	b, err := hex.DecodeString(takproto)
 	if err != nil {
@@ -257,7 +257,7 @@ func TestTakprotoDatagram(t *testing.T) {
 	}
 }
 
-// peer finds node and a script of install-peers.
+// peer returns the paths of Node.js and of a script that testdata/install-peers has installed.
 func peer(t *testing.T, name string) (node, script string) {
 	t.Helper()
 	node, err := exec.LookPath("node")
@@ -268,8 +268,8 @@ func peer(t *testing.T, name string) (node, script string) {
 	return node, script
 }
 
-// TestNodeDatagrams meets two other libraries over UDP: the events of one are read, XML and protobuf, and the other
-// reads ours.
+// TestNodeDatagrams tests against two Node.js libraries over UDP. We read the XML and protobuf events of one, and the
+// other reads ours.
 func TestNodeDatagrams(t *testing.T) {
 	node, script := peer(t, "mesh.mjs")
 	s, err := datagram.New(datagram.Config{
@@ -314,7 +314,7 @@ func TestNodeDatagrams(t *testing.T) {
 	}
 	defer c.Close()
 	e := shotEvent()
-	e.Opex, e.QoS, e.Access, e.Detail = "", "", "", "" // what tak.js leaves out
+	e.Opex, e.QoS, e.Access, e.Detail = "", "", "", "" // tak.js omits these fields
 	if _, err := c.Write(AppendDatagram(nil, &e)); err != nil {
 		t.Fatal(err)
 	}
@@ -329,8 +329,8 @@ func TestNodeDatagrams(t *testing.T) {
 	}
 }
 
-// manyPeers lets three peers and two clients of ours send at once, beside one that sends rubbish: of each every event
-// comes, once.
+// manyPeers runs three third-party peers, two Clients and one sender of garbage at once, and checks that every valid
+// event arrives exactly once.
 func manyPeers(t *testing.T, s *Server, start func(name string, count int) *exec.Cmd, ours ClientConfig) {
 	const count = 300
 	names := []string{"peer-1", "peer-2", "peer-3", "ours-1", "ours-2"}
@@ -384,7 +384,7 @@ func manyPeers(t *testing.T, s *Server, start func(name string, count int) *exec
 		}
 	}
 	e := shotEvent()
-	if err := s.Send(&e); err != nil { // now the peers end
+	if err := s.Send(&e); err != nil { // this event makes the peers exit
 		t.Fatal(err)
 	}
 	for _, cmd := range peers {
@@ -394,8 +394,8 @@ func manyPeers(t *testing.T, s *Server, start func(name string, count int) *exec
 	}
 }
 
-// TestNodePeer talks to @tak-ps/node-tak over mutual TLS: what it sends is read, and what we send it reads the same; so
-// is the protobuf that node-cot makes of it.
+// TestNodePeer exchanges events with @tak-ps/node-tak over mutual TLS, and checks that both sides read them alike. It
+// also checks the protobuf that node-cot produces from our event.
 func TestNodePeer(t *testing.T) {
 	node, script := peer(t, "peer.mjs")
 	serverPair, serverLeaf := pair(t, "server")
@@ -473,7 +473,7 @@ func TestNodePeer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// node-cot adds to the detail.
+	// node-cot adds its own elements to the detail.
 	back, err := ParseProto(b)
 	back.Detail, e.Detail = "", ""
 	e.Time, e.Start, e.Stale = e.Time-e.Time%1e6, e.Start-e.Start%1e6, e.Stale-e.Stale%1e6

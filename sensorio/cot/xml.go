@@ -23,26 +23,28 @@ const (
 	maxAttrs    = 64
 )
 
-// pull reads XML tokens within bounds. There is no DTD, no entity but XML's own, no other encoding than UTF-8.
-type pull struct {
+// A pullParser reads XML tokens from UTF-8 text, within limits on depth, elements and attributes. It rejects DTDs and
+// custom entities.
+type pullParser struct {
 	d               *xml.Decoder
 	depth, elements int
-	text            []byte // the characters before the token that next returned last
+	text            []byte // the character data before the token that next last returned
 }
 
-func newPull(b []byte) (*pull, error) {
+func newPullParser(b []byte) (*pullParser, error) {
 	if len(b) > MaxEvent {
 		return nil, fmt.Errorf("%w: an event of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxEvent)
 	}
 	d := xml.NewDecoder(bytes.NewReader(b))
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // see toUTF8
-	return &pull{d: d}, nil
+	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // toUTF8 has converted it
+	return &pullParser{d: d}, nil
 }
 
 var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
 
-// toUTF8 converts a whole event from its declared encoding, because the detail is cut out by its offsets. Valid UTF-8
-// stays as it is: an editor that converts a file leaves the declaration.
+// toUTF8 converts an event from its declared encoding. It converts the whole event first, because ParseXML extracts the
+// detail by byte offsets. Valid UTF-8 is returned unchanged, since an editor may convert a file and keep the
+// declaration.
 func toUTF8(b []byte) ([]byte, error) {
 	if len(b) > MaxEvent || utf8.Valid(b) {
 		return b, nil
@@ -58,8 +60,8 @@ func toUTF8(b []byte) ([]byte, error) {
 	return encoding.NewDecoder().Bytes(b)
 }
 
-// next returns the next start or end of an element; io.EOF at the end.
-func (p *pull) next() (xml.Token, error) {
+// next returns the next start or end element, or io.EOF at the end of the input.
+func (p *pullParser) next() (xml.Token, error) {
 	p.text = p.text[:0]
 	for {
 		t, err := p.d.Token()
@@ -67,21 +69,22 @@ func (p *pull) next() (xml.Token, error) {
 			return nil, io.EOF
 		}
 		if err != nil {
-			return nil, bad("%v", err)
+			return nil, malformed("%v", err)
 		}
 		switch x := t.(type) {
 		case xml.Directive:
-			return nil, bad("a document type definition is not allowed")
+			return nil, malformed("a document type definition is not allowed")
 		case xml.StartElement:
 			p.depth++
 			p.elements++
 			if p.depth > maxDepth || p.elements > maxElements || len(x.Attr) > maxAttrs {
-				return nil, bad("more than %d levels, %d elements or %d attributes", maxDepth, maxElements, maxAttrs)
+				return nil, malformed("more than %d levels, %d elements or %d attributes",
+					maxDepth, maxElements, maxAttrs)
 			}
 			for i, a := range x.Attr {
 				for _, b := range x.Attr[:i] {
 					if a.Name == b.Name {
-						return nil, bad("attribute %s comes twice", a.Name.Local)
+						return nil, malformed("attribute %s comes twice", a.Name.Local)
 					}
 				}
 			}
@@ -92,19 +95,19 @@ func (p *pull) next() (xml.Token, error) {
 		case xml.CharData:
 			p.text = append(p.text, x...)
 			if p.depth == 0 && len(bytes.TrimSpace(x)) > 0 {
-				return nil, bad("text outside of the event")
+				return nil, malformed("text outside of the event")
 			}
 		}
 	}
 }
 
-// ParseXML reads one event.
+// ParseXML parses one event in XML.
 func ParseXML(b []byte) (e Event, err error) {
 	b, err = toUTF8(b)
 	if err != nil {
-		return Event{}, bad("%v", err)
+		return Event{}, malformed("%v", err)
 	}
-	p, err := newPull(b)
+	p, err := newPullParser(b)
 	if err != nil {
 		return Event{}, err
 	}
@@ -121,7 +124,7 @@ func ParseXML(b []byte) (e Event, err error) {
 		case xml.StartElement:
 			switch {
 			case p.depth == 1 && (p.elements > 1 || x.Name.Local != "event"):
-				return Event{}, bad("it is not one <event>")
+				return Event{}, malformed("it is not one <event>")
 			case p.depth == 1:
 				err = e.attributes(x.Attr)
 			case p.depth == 2 && x.Name.Local == "point" && !point:
@@ -130,22 +133,23 @@ func ParseXML(b []byte) (e Event, err error) {
 			case p.depth == 2 && x.Name.Local == "detail" && !detail:
 				detail, detailAt = true, p.d.InputOffset()
 			case p.depth == 2:
-				return Event{}, bad("<%s> in the event, or a second one; allowed are one <point> and one <detail>",
-					x.Name.Local)
+				return Event{},
+					malformed("<%s> in the event, or a second one; allowed are one <point> and one <detail>",
+						x.Name.Local)
 			}
 			if err != nil {
 				return Event{}, err
 			}
 		case xml.EndElement:
 			if p.depth == 1 && x.Name.Local == "detail" && p.d.InputOffset() > detailAt { // not <detail/>
-				// Text may lie before this end: find where the end tag begins.
+				// The offset is after </detail>: search backwards for the start of that tag.
 				end := bytes.LastIndex(b[detailAt:p.d.InputOffset()], []byte("</"))
 				e.Detail = string(bytes.TrimSpace(b[detailAt : detailAt+int64(max(end, 0))]))
 			}
 		}
 	}
 	if !point {
-		return Event{}, bad("no <point>")
+		return Event{}, malformed("no <point>")
 	}
 	return e, e.Check()
 }
@@ -156,7 +160,7 @@ func (e *Event) attributes(as []xml.Attr) error {
 		switch a.Name.Local {
 		case "version":
 			if a.Value != "2" && a.Value != "2.0" {
-				err = bad("version %.10q, we speak 2.0", a.Value)
+				err = malformed("version %.10q, only 2.0 is supported", a.Value)
 			}
 		case "uid":
 			e.UID = a.Value
@@ -200,19 +204,19 @@ func (p *Point) attributes(as []xml.Attr) error {
 			}
 		}
 		if !found {
-			return bad("<point> has no %s; 9999999 stands for unknown", name)
+			return malformed("<point> has no %s; 9999999 stands for unknown", name)
 		}
 	}
 	return p.set(v[0], v[1], v[2], v[3], v[4])
 }
 
-// AppendXML writes e, which must pass Check; ParseXML reads it back.
+// AppendXML appends e to b as XML, which ParseXML can read. e must pass Check.
 func AppendXML(b []byte, e *Event) []byte {
 	w := bytes.NewBuffer(b)
 	attr := func(name, v string) {
 		if v != "" {
 			fmt.Fprintf(w, ` %s="`, name)
-			_ = xml.EscapeText(w, []byte(v)) // a buffer takes all
+			_ = xml.EscapeText(w, []byte(v)) // writing to a bytes.Buffer cannot fail
 			w.WriteByte('"')
 		}
 	}

@@ -13,28 +13,29 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks a METCM.
+// MediaType is the media type of a METCM.
 const MediaType = "text/plain; profile=metcm"
 
-// Decoder makes a met station's status of each message.
+// A Decoder converts each message to a status of its weather station.
 type Decoder struct {
-	// Sensor is the station.
+	// Sensor is the station's ID.
 	Sensor treaty.SensorID
-	// Place is the station's where a message does not say it; nil: such messages are refused.
+	// Place is the station's position for messages that give none. If it is nil, such messages are rejected.
 	Place *treaty.Position
 	Mode  treaty.Mode
 	Trust treaty.Trust
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "metcm/1" }
 
 const (
-	// placeSigmaMm: a tenth of a degree is 11 km, and the sigma of a uniform distribution its width/sqrt(12).
+	// placeSigmaMm is the sigma of a position that is rounded to 0.1 degree (11 km): the width / sqrt(12).
 	placeSigmaMm = 3_200_000
-	// timeSigma is that of a tenth of an hour.
+	// timeSigma is the sigma of a time that is rounded to 0.1 hour.
 	timeSigma = 6 * time.Minute * 289 / 1000
-	// windSigmaUrad: the wind over the kilometres around a station is its own within some 10 degrees.
+	// windSigmaUrad is 10 degrees, the assumed variation of the wind's direction within a few kilometres of the
+	// station.
 	windSigmaUrad = 174_533
 )
 
@@ -47,15 +48,16 @@ func (Decoder) Unused(r sensorio.Raw) []string {
 	return names
 }
 
-// Decode reads one message.
+// Decode converts one message to a status with the weather at ground level (zone 00).
 func (d Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	m, err := Parse(r.Bytes)
 	if err != nil {
 		return nil, err
 	}
 	out := treaty.Detection{
-		Sensor: d.Sensor, Modality: treaty.ModalityHuman, Mode: d.Mode, // a met section; an acoustic status would say that it listens
-		Time:       treaty.TimeQuantity{Value: m.from(r.Recv), SigmaNs: int64(timeSigma)},
+		// Weather has no modality of its own. An acoustic status would claim that the station listens for shots.
+		Sensor: d.Sensor, Modality: treaty.ModalityHuman, Mode: d.Mode,
+		Time:       treaty.TimeQuantity{Value: m.validFrom(r.Recv), SigmaNs: int64(timeSigma)},
 		TimeSource: treaty.TimeManual, Pose: treaty.Pose{SigmaMm: placeSigmaMm},
 		Class: treaty.ClassUndetermined, Confidence: treaty.Certain, Trust: d.Trust, Raw: treaty.HashOf(r.Bytes),
 		Status: m.Zones[0].status(),
@@ -63,7 +65,8 @@ func (d Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	lat, lon, ok := m.Position()
 	switch {
 	case ok:
-		// Above sea level is not above the ellipsoid, but within 100 m, which is nothing beside the place's own error.
+		// The height above sea level is used as a height above the ellipsoid. They differ by 100 m at most, which is
+		// negligible beside the position's error.
 		out.Pose.Position = treaty.Position{LatE7: lat, LonE7: lon, HAEmm: int64(m.HeightM) * 1000}
 	case d.Place != nil:
 		out.Pose.Position = *d.Place
@@ -74,14 +77,14 @@ func (d Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	if ok && m.HeightM != 0 {
 		out.AddOriginal(treaty.Original{Field: "hae_m", Value: fmt.Sprintf("%d m", m.HeightM), Datum: "MSL"})
 	}
-	m.Zones[0].wrote(&out)
+	m.Zones[0].addOriginals(&out)
 	if err := out.Check(); err != nil {
 		return nil, err
 	}
 	return []treaty.Detection{out}, nil
 }
 
-// status is what the air does, in the units of a status.
+// status converts the zone's temperature and wind to a sensor status.
 func (z Zone) status() *treaty.SensorStatus {
 	s := &treaty.SensorStatus{
 		System: "OK", TempMC: int64(z.TempK10)*100 - 273_150, HaveTemp: true,
@@ -89,7 +92,7 @@ func (z Zone) status() *treaty.SensorStatus {
 	}
 	s.WindFrom = treaty.AnyDirection()
 	if z.Knots > 0 {
-		// 2 pi / 6400
+		// One mil is 2 pi / 6400 radians.
 		s.WindFrom = &treaty.Angle{
 			Urad:      (int64(z.FromMils)*981_747_704 + 500_000) / 1_000_000,
 			SigmaUrad: windSigmaUrad,
@@ -98,8 +101,8 @@ func (z Zone) status() *treaty.SensorStatus {
 	return s
 }
 
-// wrote keeps what status converts.
-func (z Zone) wrote(d *treaty.Detection) {
+// addOriginals records in d the zone's values in their original units.
+func (z Zone) addOriginals(d *treaty.Detection) {
 	d.AddOriginal(treaty.Original{
 		Field: "status.temp_c", Value: fmt.Sprintf("%v K", float64(z.TempK10)/10),
 		Datum: "virtual temperature",
@@ -110,36 +113,38 @@ func (z Zone) wrote(d *treaty.Detection) {
 	}
 }
 
-// from is when the message begins to hold: on the latest such day of a month that is not over a day ahead of the
-// reception. One that was sent before its time is dated by its reception, as nothing may come from the future.
-func (m *Message) from(received treaty.Time) (at treaty.Time) {
+// validFrom returns the start of the message's validity. The message gives only a day of the month, so validFrom picks
+// the latest such day that is less than 24 hours after the reception. The result is capped at the reception, because a
+// detection must not lie in the future.
+func (m *Message) validFrom(received treaty.Time) (at treaty.Time) {
 	y, now, _ := received.Std().Date()
 	for month := now - 2; month <= now+1; month++ {
 		day := time.Date(y, month, m.Day, 0, 0, 0, 0, time.UTC)
 		t := treaty.TimeOf(day.Add(time.Duration(m.HourTenths) * 6 * time.Minute))
-		if day.Day() == m.Day && t.Sub(received) < 24*time.Hour { // a month may be too short for the day
+		if day.Day() == m.Day && t.Sub(received) < 24*time.Hour { // skip months that lack this day
 			at = min(t, received)
 		}
 	}
 	return at
 }
 
-// cutter takes messages out of a text.
+// A cutter splits a text into messages.
 type cutter struct {
 	r    *bufio.Reader
 	line int
 	read int64
-	next []byte // the line that ended the last message by beginning another
+	next []byte // the first line of the next message, if it has already been read
 	end  error
 }
 
-// Cut cuts a file or a feed into messages: each begins at a line with METCM and ends at an empty line, the next message
-// or the end. A feed that does not end needs the empty line, or its last message waits for the next.
+// Cut returns a Cutter that splits a file or a feed into messages. A message begins at a line that starts with METCM,
+// and ends at an empty line, the next message or the end of the input. A live feed should send the empty line, or each
+// message is delayed until the next one begins.
 func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{r: bufio.NewReaderSize(textio.NewReader(r), maxText)}
 }
 
-// Next returns the next message. What is longer than any is cut off one byte behind the bound, so that Parse says so.
+// Next returns the next message. An overlong message is truncated to maxText+1 bytes, so that Parse rejects it.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	p := sensorio.Piece{Line: c.line, Bytes: c.next}
 	c.next = nil

@@ -11,50 +11,50 @@ import (
 	"truceline/treaty"
 )
 
-// Zones is how many there are; a message may end after any of them.
+// Zones is the number of height zones that the format defines. A message may end after any zone.
 const Zones = 32
 
-// maxText bounds a message in bytes: 25 groups of a header's width and 32 lines, with room for layout.
+// maxText bounds a message in bytes. It leaves ample room for white space around the header and the 32 zones.
 const maxText = 4 << 10
 
 // Message is one METCM.
 type Message struct {
-	// Octant of the globe: 0 to 3 north of the equator, 5 to 8 south of it, each from Greenwich westward; 9: Place is a
-	// code.
+	// Octant is the octant of the globe: 0 to 3 north of the equator and 5 to 8 south of it, each counted westward from
+	// Greenwich. The value 9 means that Place is a code name.
 	Octant int
-	// Place is latitude and longitude in tenths of a degree, three digits each, without the hundreds of the longitude;
-	// or XXXXXX where it is not said.
+	// Place is latitude and longitude in tenths of a degree, three digits each, without the hundreds of the longitude.
+	// It is XXXXXX if the position is withheld.
 	Place string
-	// Day of the month and tenths of the hour, UTC, from which on the message holds.
+	// Day and HourTenths are the start of validity in UTC: the day of the month, and the time in tenths of an hour.
 	Day, HourTenths int
-	// Hours that it holds: 1 to 8, or 12; 0: until the next one.
+	// Hours is the duration of validity: 1 to 8, or 12. The value 0 means until the next message.
 	Hours int
-	// HeightM is that of the station above mean sea level, in steps of 10, and PressureMb its pressure.
+	// HeightM is the station's height above mean sea level, in multiples of 10. PressureMb is the pressure there.
 	HeightM, PressureMb int
-	Zones               []Zone // from 00 on, none left out
+	Zones               []Zone // consecutive, starting with zone 00
 }
 
-// Zone is the air in one layer above the station.
+// A Zone is the weather in one layer of air above the station.
 type Zone struct {
-	FromMils   int // where the wind comes from, clockwise from true north, in steps of 10 up to 6400; 0: a calm
+	FromMils   int // the wind's origin, clockwise from true north: 10 to 6400 in steps of 10, or 0 if calm
 	Knots      int
 	TempK10    int // virtual temperature, tenths of a kelvin
 	PressureMb int
 }
 
-// tops are the upper ends of the zones in metres above the station; zone 00 is the station itself.
-var tops = [Zones]int{
+// zoneTopsM holds each zone's upper boundary above the station. Zone 00 is the station itself.
+var zoneTopsM = [Zones]int{
 	0, 200, 500, 1000, 1500, 2000, 2500, 3000, 3500, 4000, 4500, 5000, 6000, 7000, 8000, 9000, 10_000, 11_000, 12_000,
 	13_000, 14_000,
 	15_000, 16_000, 17_000, 18_000, 19_000, 20_000, 22_000, 24_000, 26_000, 28_000, 30_000,
 }
 
-// Heights are the ends of a zone in metres above the station.
-func Heights(zone int) (bottom, top int) { return tops[max(0, zone-1)], tops[zone] }
+// Heights returns the boundaries of a zone in metres above the station.
+func Heights(zone int) (bottom, top int) { return zoneTopsM[max(0, zone-1)], zoneTopsM[zone] }
 
-// reader takes groups of digits, and keeps what is wrong.
+// A reader consumes fixed-width groups of digits, and collects the errors.
 type reader struct {
-	left string
+	rest string
 	errs []error
 }
 
@@ -63,8 +63,8 @@ func (r *reader) bad(format string, args ...any) {
 }
 
 func (r *reader) num(what string, digits, low, high int) int {
-	s := r.left[:digits]
-	r.left = r.left[digits:]
+	s := r.rest[:digits]
+	r.rest = r.rest[digits:]
 	v, err := strconv.Atoi(s)
 	if err != nil || strings.Trim(s, "0123456789") != "" || v < low || v > high {
 		r.bad("%s %q is not %0*d to %0*d", what, s, digits, low, digits, high)
@@ -97,10 +97,10 @@ func Parse(b []byte) (m Message, err error) {
 			treaty.ErrMalformed, len(text), headSize, zoneSize, Zones,
 		)
 	}
-	r := &reader{left: text[len(head):]}
+	r := &reader{rest: text[len(head):]}
 	m.Octant = r.num("octant", 1, 0, 9)
-	m.Place, r.left = r.left[:6], r.left[6:]
-	if m.Octant != 9 && m.Place != nowhere {
+	m.Place, r.rest = r.rest[:6], r.rest[6:]
+	if m.Octant != 9 && m.Place != unknownPlace {
 		if _, _, ok := m.Position(); !ok {
 			r.bad("place %q in octant %d: want latitude and longitude in tenths of a degree, or XXXXXX", m.Place,
 				m.Octant)
@@ -114,7 +114,7 @@ func Parse(b []byte) (m Message, err error) {
 	if m.PressureMb = r.num("pressure without its thousands", 3, 0, 999); m.PressureMb < 500 {
 		m.PressureMb += 1000
 	}
-	for i := 0; r.left != ""; i++ {
+	for i := 0; r.rest != ""; i++ {
 		zone := fmt.Sprintf("zone %02d: ", i)
 		r.num(zone+"its number", 2, i, i)
 		z := Zone{
@@ -136,16 +136,16 @@ func Parse(b []byte) (m Message, err error) {
 	return m, nil
 }
 
-const nowhere = "XXXXXX"
+const unknownPlace = "XXXXXX"
 
-// Position is the station's place in 1e-7 degree; ok is false when the message does not say it in degrees.
+// Position returns the station's position in 1e-7 degree. ok is false if the message has no valid coordinates.
 func (m *Message) Position() (latE7, lonE7 int64, ok bool) {
 	if len(m.Place) != 6 || strings.Trim(m.Place, "0123456789") != "" || m.Octant < 0 || m.Octant > 8 || m.Octant == 4 {
 		return 0, 0, false
 	}
 	lat, _ := strconv.ParseInt(m.Place[:3], 10, 64)
 	lon, _ := strconv.ParseInt(m.Place[3:], 10, 64)
-	quarter := m.Octant % 5 // from Greenwich westward
+	quarter := m.Octant % 5 // the 90-degree sector, counted westward from Greenwich
 	if far := quarter == 1 || quarter == 2; far && lon < 900 {
 		lon += 1000
 	}
@@ -161,8 +161,8 @@ func (m *Message) Position() (latE7, lonE7 int64, ok bool) {
 	return lat * 1e6, lon * 1e6, true
 }
 
-// Append writes a message, the header and each zone on lines of their own. It refuses one that Parse would read
-// otherwise.
+// Append appends m to the slice to, with one line for the header and one for each zone. It returns an error if Parse
+// would not read back the same message.
 func Append(to []byte, m Message) ([]byte, error) {
 	hours := m.Hours
 	if hours == 12 {

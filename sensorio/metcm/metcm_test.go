@@ -15,7 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// sample is written by hand from TM 11-6660-218-12, section 3-9, with the air of ISO 2533 in the middle of its zones.
+// sample is a message written by hand from TM 11-6660-218-12, section 3-9. Its values are the standard atmosphere (ISO
+// 2533) in the middle of each zone.
 const sample = `METCM3 480378 221558 021989
 00260006 28670989
 01265010 28610977
@@ -23,7 +24,7 @@ const sample = `METCM3 480378 221558 021989
 03280018 28190903
 `
 
-// Would catch a group that is cut or scaled wrong.
+// Would catch a group of digits that is split or scaled wrongly.
 func TestParse(t *testing.T) {
 	m, err := Parse([]byte(sample))
 	want := Message{
@@ -36,7 +37,7 @@ func TestParse(t *testing.T) {
 	if b, err := Append(nil, m); err != nil || string(b) != sample {
 		t.Errorf("%s, %v", b, err)
 	}
-	// How others lay it out: all in one line, or a zone in one group.
+	// Other senders use other layouts: everything on one line, or each zone as one group.
 	for _, text := range []string{
 		strings.ReplaceAll(sample, "\n", " "), strings.ReplaceAll(sample, " ", ""),
 		"\r\n" + strings.ReplaceAll(sample, "\n", "\r\n"),
@@ -47,9 +48,9 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// Would catch a header that only we take apart so. No program for METCM can be had here, and no whole message is
-// public: these two groups are explained in another decoder (metcm_to_metb_transformer.dart), and the numbers are as it
-// says them.
+// Would catch a header that we split differently from other decoders. No METCM program is available to the tests, and
+// no whole message is public. These two groups and their values come from the comments of another decoder
+// (metcm_to_metb_transformer.dart).
 func TestOthersHeader(t *testing.T) {
 	const zone = "\n00260006 28670997"
 	m, err := Parse([]byte("METCM3 483035 240944 018997" + zone))
@@ -63,7 +64,7 @@ func TestOthersHeader(t *testing.T) {
 	}
 }
 
-// Would catch a zone that lies at another height, or a gap between two.
+// Would catch a zone with wrong boundaries, or a gap between two zones.
 func TestHeights(t *testing.T) {
 	for zone, want := range map[int][2]int{
 		0: {0, 0}, 1: {0, 200}, 2: {200, 500}, 3: {500, 1000}, 11: {4500, 5000},
@@ -106,7 +107,7 @@ func TestPosition(t *testing.T) {
 	}
 }
 
-// Would catch a torn or mistyped message that passes for weather.
+// Would catch a truncated or mistyped message that is accepted.
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"METCM3", "METB33", "begins with METCM"},
@@ -163,7 +164,7 @@ func TestRoundTrip(t *testing.T) {
 			Zones: make([]Zone, 1+r.IntN(Zones)),
 		}
 		if r.IntN(5) == 0 {
-			m.Place = nowhere
+			m.Place = unknownPlace
 		}
 		p := m.PressureMb
 		for i := range m.Zones {
@@ -194,7 +195,7 @@ func at(t testing.TB, s string) treaty.Time {
 	return treaty.TimeOf(x)
 }
 
-// Would catch weather in other units than a status has, or of another month.
+// Would catch a wrong unit conversion, and a message that is dated in the wrong month.
 func TestDecode(t *testing.T) {
 	ds, err := decoder.Decode(sensorio.Raw{Bytes: []byte(sample), Recv: at(t, "2026-11-22T15:50:00Z")})
 	if err != nil || len(ds) != 1 {
@@ -221,12 +222,12 @@ func TestDecode(t *testing.T) {
 	}
 	for _, c := range []struct{ received, group, want string }{
 		{"2026-11-22T15:50:00Z", "221558", "2026-11-22T15:30:00Z"},
-		{"2026-11-22T15:00:00Z", "221558", "2026-11-22T15:00:00Z"}, // sent before it holds
+		{"2026-11-22T15:00:00Z", "221558", "2026-11-22T15:00:00Z"}, // sent before its validity begins
 		{"2026-12-01T00:10:00Z", "302398", "2026-11-30T23:54:00Z"},
 		{"2027-01-01T00:10:00Z", "312398", "2026-12-31T23:54:00Z"},
 		{"2026-12-31T23:50:00Z", "010008", "2026-12-31T23:50:00Z"},
 		{"2027-03-01T00:10:00Z", "282398", "2027-02-28T23:54:00Z"},
-		{"2027-03-01T00:10:00Z", "312398", "2027-01-31T23:54:00Z"}, // there was none in February
+		{"2027-03-01T00:10:00Z", "312398", "2027-01-31T23:54:00Z"}, // February has no day 31
 	} {
 		ds, err := decoder.Decode(sensorio.Raw{
 			Bytes: []byte(strings.Replace(sample, "221558", c.group, 1)),
@@ -237,7 +238,7 @@ func TestDecode(t *testing.T) {
 		}
 	}
 	secret := sensorio.Raw{
-		Bytes: []byte(strings.Replace(sample, "480378", nowhere, 1)),
+		Bytes: []byte(strings.Replace(sample, "480378", unknownPlace, 1)),
 		Recv:  at(t, "2026-11-22T15:50:00Z"),
 	}
 	if _, err := decoder.Decode(secret); err == nil || !strings.Contains(err.Error(), "give its place") {
@@ -250,7 +251,7 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-// Would catch messages that run together, and one that never ends.
+// Would catch messages that are merged, and an overlong message that is buffered without limit.
 func TestCut(t *testing.T) {
 	text := "\n\n" + sample + "\n\n" + sample + sample + "METCM\n" + strings.Repeat("0", 3*maxText)
 	c := Cut(strings.NewReader(text))
@@ -271,7 +272,7 @@ func TestCut(t *testing.T) {
 	}
 }
 
-// Would catch a panic, weather that does not pass Check, and a message that is not what was read.
+// Would catch a panic, a detection that fails Check, and a message that changes when it is written and parsed again.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(sample))
 	f.Add([]byte("METCM9 XXXXXX 010000 999001\n00000000 15000001"))

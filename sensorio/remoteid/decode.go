@@ -12,33 +12,33 @@ import (
 	"truceline/treaty"
 )
 
-// Receiver is one of ours, with what it does not say of itself.
+// A Receiver holds the configured identity and position of a Remote ID receiver.
 type Receiver struct {
 	Sensor treaty.SensorID
 	Pose   treaty.Pose
 }
 
-// Decoder makes detections of what receivers hear.
+// A Decoder converts the broadcasts that receivers pick up to detections.
 type Decoder struct {
-	// Receivers are those that may report, by the name that they give themselves.
+	// Receivers lists the receivers that may report, keyed by the name in their messages.
 	Receivers map[string]Receiver
-	// PlaceSigmaMm is the 1 sigma of a place whose accuracy is unknown; the operator's always is.
+	// PlaceSigmaMm is the default sigma of a position without an accuracy. An operator's position never has one.
 	PlaceSigmaMm int64
 	Mode         treaty.Mode
 	Trust        treaty.Trust
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "remoteid/1" }
 
-// Check reports all problems of the decoder's configuration.
+// Check returns all errors in the decoder's configuration.
 func (d Decoder) Check() error {
 	var errs []error
 	if len(d.Receivers) == 0 {
 		errs = append(errs, errors.New("receivers: list those that may report, with their places"))
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Receivers)) {
-		x := d.detection(&heard{at: treaty.Time(1e18)}, d.Receivers[name], treaty.ClassUAV, 1, 1, Unknown,
+		x := d.detection(&reception{at: treaty.Time(1e18)}, d.Receivers[name], treaty.ClassUAV, 1, 1, Unknown,
 			d.PlaceSigmaMm)
 		if err := x.Check(); err != nil {
 			errs = append(errs, fmt.Errorf("receivers: %q: %w", name, err))
@@ -47,14 +47,14 @@ func (d Decoder) Check() error {
 	return errors.Join(errs...)
 }
 
-// PassedOver says why a message brings nothing.
+// PassedOver returns the reason why a message yields no detection.
 func (Decoder) PassedOver(sensorio.Raw) string {
 	return "the drone is on the ground, or has not said where it is"
 }
 
-// Unused names the statements of a drone that the decoder does not use.
+// Unused names the parts of a drone's broadcast that the decoder does not use.
 func (Decoder) Unused(r sensorio.Raw) (names []string) {
-	all, _ := read(r.Bytes) // Decode reports the error
+	all, _ := readReceptions(r.Bytes) // Decode reports the error
 	for _, h := range all {
 		for _, m := range h.messages {
 			switch m := m.(type) {
@@ -73,10 +73,10 @@ func (Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// Decode makes a detection of an aircraft that is not on the ground, and one of its operator. Messages without a place
-// make none.
+// Decode returns a detection for each airborne aircraft's position, and one for each operator's position. Messages
+// without a position yield none.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
-	all, err := read(r.Bytes)
+	all, err := readReceptions(r.Bytes)
 	errs := []error{err}
 	for i := range all {
 		h := &all[i]
@@ -100,7 +100,7 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err error) {
+func (d Decoder) detections(h *reception, rec Receiver) (ds []treaty.Detection, err error) {
 	name := h.mac
 	for _, m := range h.messages {
 		switch m := m.(type) {
@@ -108,11 +108,11 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 			if m.ID != "" && (name == h.mac || m.Type == IDSerial) {
 				name = printable(m.ID)
 			}
-			h.says(m.ID)
+			h.noteMode(m.ID)
 		case SelfID:
-			h.says(m.Text)
+			h.noteMode(m.Text)
 		case OperatorID:
-			h.says(m.ID)
+			h.noteMode(m.ID)
 		}
 	}
 	var errs []error
@@ -122,7 +122,7 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 			if m.LatE7 == Unknown || m.Status == StatusGround {
 				continue
 			}
-			at, sigma, ahead, err := m.when(h.at)
+			at, sigma, ahead, err := m.timestamp(h.at)
 			if err != nil {
 				errs = append(errs, err)
 				continue
@@ -147,19 +147,20 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 					Value: fmt.Sprintf("%v s", float64(m.TenthsAccuracy)/10), Statistic: "half width",
 				})
 			}
-			// A drone speaks every second, and each receiver hears it: of that, one place in ten seconds becomes
-			// evidence, as the intake takes detections of one id for one. Another transmitter that takes the name hides
-			// nothing but what is within a hundredth of a degree.
-			x.NativeID = native(fmt.Sprintf("%s@%d,%d@%d", name, m.LatE7/1e5, m.LonE7/1e5, at/1e10))
+			// A drone broadcasts every second, to every receiver. The intake drops repeats of a native ID, so this ID
+			// keeps one position per ten seconds. It includes the position to 0.01 degree, so that a transmitter that
+			// spoofs the name can suppress only detections within that cell.
+			x.NativeID = nativeID(fmt.Sprintf("%s@%d,%d@%d", name, m.LatE7/1e5, m.LonE7/1e5, at/1e10))
 			x.SetTrack(name)
 			ds = append(ds, x)
 		case System:
 			if m.LatE7 == Unknown {
 				continue
 			}
-			// It is said again and again; as long as it stays the same it is one detection (sensorio's dedupe).
+			// The operator's position is rebroadcast constantly. While it is unchanged, so is the native ID, and the
+			// intake drops the repeats.
 			x := d.detection(h, rec, treaty.ClassPerson, m.LatE7, m.LonE7, m.GeodeticDm, d.PlaceSigmaMm)
-			x.NativeID = native(fmt.Sprintf("operator of %s@%d,%d", name, m.LatE7, m.LonE7))
+			x.NativeID = nativeID(fmt.Sprintf("operator of %s@%d,%d", name, m.LatE7, m.LonE7))
 			if m.From == 0 {
 				x.AddOriginal(treaty.Original{Field: "location", Value: "the take-off place"})
 			}
@@ -169,17 +170,17 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 	return ds, errors.Join(errs...)
 }
 
-// says looks for a word by which a drone says that its flight is a test or an exercise. F3411 has no field for it. The
-// words can only take REAL away; what else they do wrong (a firm that tests roofs) is harmless. REAL is the smallest
-// mode.
-func (h *heard) says(text string) { h.mode = max(h.mode, sapient.ModeIn(text)) }
+// noteMode searches a broadcast text for a word that marks the flight as a test or an exercise, since F3411 has no
+// field for that. A match can only change the mode away from REAL, so a false match, such as a firm that tests roofs,
+// cannot cause a breach.
+func (h *reception) noteMode(text string) { h.mode = max(h.mode, sapient.ModeIn(text)) }
 
-// claimed is the confidence in what nobody signs.
-const claimed = 500_000
+// unauthenticatedConfidence is the confidence, in parts per million, of a broadcast that anyone could have forged.
+const unauthenticatedConfidence = 500_000
 
-// detection is a claimed place, now.
+// detection returns a detection of a broadcast position, dated at its reception.
 func (d Decoder) detection(
-	h *heard, rec Receiver, class treaty.EventClass, lat, lon, heightDm int32, sigmaMm int64,
+	h *reception, rec Receiver, class treaty.EventClass, lat, lon, heightDm int32, sigmaMm int64,
 ) treaty.Detection {
 	p := treaty.Position{LatE7: int64(lat), LonE7: int64(lon)}
 	if heightDm != Unknown {
@@ -188,7 +189,8 @@ func (d Decoder) detection(
 	return treaty.Detection{
 		Sensor: rec.Sensor, Modality: treaty.ModalityPassiveRF, Mode: max(d.Mode, h.mode),
 		Time: treaty.TimeQuantity{Value: h.at, SigmaNs: int64(time.Second)}, TimeSource: treaty.TimeUnknown,
-		Pose: rec.Pose, Class: class, Confidence: claimed, Trust: max(d.Trust, treaty.TrustNetwork), // the best is the smallest
+		// A smaller Trust is better, so max limits a broadcast to TrustNetwork.
+		Pose: rec.Pose, Class: class, Confidence: unauthenticatedConfidence, Trust: max(d.Trust, treaty.TrustNetwork),
 		Location: &treaty.Location{
 			Position:   p,
 			Covariance: treaty.Covariance{EE: sigmaMm * sigmaMm, NN: sigmaMm * sigmaMm},
@@ -196,14 +198,14 @@ func (d Decoder) detection(
 	}
 }
 
-// horizontalMm are the accuracy classes: the radius around the place that holds the aircraft with 95 % (as NACp of
-// ADS-B, RTCA DO-260B, from which F3411 takes them). Class 0 is unknown.
+// horizontalMm maps each horizontal accuracy class to its 95 % error radius. F3411 takes the classes from the NACp of
+// ADS-B (RTCA DO-260B). Class 0 means unknown.
 var horizontalMm = [lastHorizontal + 1]int64{
 	0, 18_520_000, 7_408_000, 3_704_000, 1_852_000, 926_000, 555_600, 185_200, 92_600, 30_000, 10_000, 3_000, 1_000,
 }
 
-// sigmaMm is the 1 sigma of each coordinate: of a round normal distribution, sqrt(-2 ln 0.05) = 2.4477 of them are 95
-// %.
+// sigmaMm returns the sigma of each coordinate, or unknown if the accuracy is not stated. The 95 % radius of a circular
+// normal distribution is sqrt(-2 ln 0.05) = 2.4477 sigma.
 func (m Location) sigmaMm(unknown int64) int64 {
 	if r := horizontalMm[m.Horizontal]; r > 0 {
 		return r * 10_000 / 24_477
@@ -212,21 +214,22 @@ func (m Location) sigmaMm(unknown int64) int64 {
 }
 
 const (
-	// worstTenths stands in for an unknown accuracy of time: the worst that has a class.
+	// worstTenths is the default timestamp accuracy, in 0.1 s: the worst that the format can express.
 	worstTenths = 15
-	// maxClockOff is how far a claimed time may be from the receiver's: F3411 wants places of the last seconds.
+	// maxClockOff is the greatest accepted difference between a timestamp and its reception. F3411 requires positions
+	// to be only seconds old.
 	maxClockOff = time.Minute
-	// A place is sent within a second: it may be dated so long after its reception, for receivers have clocks too, and
-	// so long before it, for some collect what they hear.
+	// A timestamp is trusted if it is at most maxAhead after its reception, which allows for the receiver's clock
+	// error, and at most maxBehind before it, which allows for receivers that batch messages.
 	maxAhead, maxBehind = 2 * time.Second, 10 * time.Second
-	// gpsAhead is GPS time less UTC since 2017. Autopilots send the one where the standard wants the other.
+	// gpsAhead is GPS time minus UTC since 2017. Some autopilots send GPS time although the standard requires UTC.
 	gpsAhead = 18 * time.Second
 )
 
-// when finds the hour that the tenths belong to: the one that brings them nearest to the reception. An accuracy is a
-// bound either way, and its sigma that of a uniform distribution. What is sent is heard at once: where the drone's
-// clock is off, the place is of its reception, and ahead says by how much the clock was.
-func (m Location) when(received treaty.Time) (at treaty.Time, sigma, ahead time.Duration, err error) {
+// timestamp returns the time of a position and its sigma. The message gives only tenths of a second after the hour, so
+// timestamp picks the hour nearest to the reception. It treats the stated accuracy as the half width of a uniform
+// distribution. If the drone's clock is off, it returns the time of reception instead, and the clock's offset as ahead.
+func (m Location) timestamp(received treaty.Time) (at treaty.Time, sigma, ahead time.Duration, err error) {
 	if m.Tenths == Unknown {
 		return received, time.Second, 0, nil
 	}
@@ -246,7 +249,7 @@ func (m Location) when(received treaty.Time) (at treaty.Time, sigma, ahead time.
 		)
 	case (off - gpsAhead).Abs() <= maxAhead:
 		return received, time.Second, off, nil
-	case off > maxAhead || off < -maxBehind: // nobody knows which of the two clocks is wrong
+	case off > maxAhead || off < -maxBehind: // either clock may be wrong, so the sigma covers the offset
 		return received, off.Abs(), off, nil
 	}
 	tenths := m.TenthsAccuracy
@@ -256,7 +259,7 @@ func (m Location) when(received treaty.Time) (at treaty.Time, sigma, ahead time.
 	return at, time.Duration(tenths) * 57_735_027, 0, nil // 0.1 s / sqrt(3)
 }
 
-// printable is an identity as it is if it is plain ASCII, else in hexadecimal: those of a session are binary.
+// printable returns id if it is printable ASCII, and otherwise its hexadecimal form. Session IDs are binary.
 func printable(id string) string {
 	for i := range len(id) {
 		if id[i] < ' ' || id[i] > '~' {
@@ -266,7 +269,7 @@ func printable(id string) string {
 	return id
 }
 
-func native(id string) string {
+func nativeID(id string) string {
 	if id = printable(id); len(id) > treaty.MaxName {
 		return treaty.HashOf([]byte(id)).String()
 	}

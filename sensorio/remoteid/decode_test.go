@@ -24,7 +24,7 @@ func decode(text string) ([]treaty.Detection, error) {
 	return decoder.Decode(sensorio.Raw{Bytes: []byte(text), MediaType: MediaType})
 }
 
-// ours is a line of our own form. more is JSON behind the rest.
+// ours returns a line in Truceline's own receiver format. more holds additional JSON fields.
 func ours(t testing.TB, received, more string, ms ...Message) string {
 	t.Helper()
 	b, err := AppendPack(nil, ms)
@@ -41,8 +41,8 @@ func flying(tenths int32) Location {
 	}
 }
 
-// Would catch a claimed place that gets another time, accuracy or trust than it has, and an operator who is lost or
-// flies.
+// Would catch a broadcast position that gets a wrong time, accuracy or trust, and an operator who is omitted or
+// classified as a drone.
 func TestDecode(t *testing.T) {
 	system := System{
 		From: 1, LatE7: 480_100_000, LonE7: 380_200_000, GeodeticDm: Unknown, CeilingDm: Unknown,
@@ -55,14 +55,14 @@ func TestDecode(t *testing.T) {
 	d, op := ds[0], ds[1]
 	if d.Sensor != "rid:3" || d.Class != treaty.ClassUAV || d.Mode != treaty.ModeReal ||
 		d.Modality != treaty.ModalityPassiveRF ||
-		d.Trust != treaty.TrustNetwork || d.Confidence != claimed ||
+		d.Trust != treaty.TrustNetwork || d.Confidence != unauthenticatedConfidence ||
 		d.NativeID != "1ABCD2345EF678XYZ@4800,3800@179538540" {
 		t.Errorf("%+v", d)
 	}
 	if at := time.Date(2026, 11, 22, 22, 10, 0, 1e8, time.UTC); !d.Time.Value.Std().Equal(at) || d.Time.SigmaNs != 115_470_054 {
 		t.Errorf("time %+v", d.Time)
 	}
-	// 10 m with 95 % are 4.085 m of each coordinate.
+	// A 95 % radius of 10 m is a sigma of 4.085 m in each coordinate.
 	if l := d.Location; l.Position != (treaty.Position{LatE7: 48e7, LonE7: 38e7, HAEmm: 250_000}) || l.Covariance != (treaty.Covariance{EE: 4085 * 4085, NN: 4085 * 4085}) {
 		t.Errorf("%+v", l)
 	}
@@ -86,7 +86,8 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-// Would catch an hour that is taken from the wrong side of its turn, and an old transmission that is played again.
+// Would catch a timestamp that is put in the wrong hour near the full hour, and a replayed transmission that is
+// accepted.
 func TestHour(t *testing.T) {
 	for _, c := range []struct {
 		received string
@@ -115,8 +116,8 @@ func TestHour(t *testing.T) {
 	}
 }
 
-// Would catch a place that is dated before it can have been heard, or long after it was sent, to the tenth of a second:
-// the clock of the drone runs on GPS time, or is wrong.
+// Would catch a timestamp that is trusted to 0.1 s although it lies after the reception or long before it, because the
+// drone's clock runs on GPS time or is wrong.
 func TestClockOff(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -142,7 +143,7 @@ func TestClockOff(t *testing.T) {
 	}
 }
 
-// Would catch a flight that is a test, and says so anywhere, and comes out real.
+// Would catch a flight that is treated as real although one of its texts marks it as a test.
 func TestModes(t *testing.T) {
 	for name, c := range map[string]struct {
 		more string
@@ -164,9 +165,9 @@ func TestModes(t *testing.T) {
 	}
 }
 
-// scout is what a DroneScout published on 2024-12-31 (snstac/dronecot, tests/data/WiFi-beacon.json), whose subscriber
-// reads it as 37.759979, -122.497734, 28 m (tests/test_functions.py). Most of its 921 bytes are zeros: these are the
-// others.
+// scout returns an object that a DroneScout published on 2024-12-31 (snstac/dronecot, tests/data/WiFi-beacon.json).
+// That project decodes it as 37.759979, -122.497734, 28 m (tests/test_functions.py). Only the non-zero parts of its 921
+// bytes are listed here.
 func scout(change func([]byte)) string {
 	b := make([]byte, 921)
 	for at, s := range map[int]string{
@@ -186,9 +187,9 @@ func scout(change func([]byte)) string {
 		base64.StdEncoding.EncodeToString(b))
 }
 
-// Would catch a part of a DroneScout's memory that is looked for in the wrong place.
+// Would catch a wrong offset into DroneScout's UASdata.
 func TestDroneScout(t *testing.T) {
-	got, err := read([]byte(scout(func([]byte) {}) + `{"protocol":1.0,"status":{"sensor ID":"rid-3"}}`))
+	got, err := readReceptions([]byte(scout(func([]byte) {}) + `{"protocol":1.0,"status":{"sensor ID":"rid-3"}}`))
 	if err != nil || len(got) != 1 || len(got[0].messages) != 3 {
 		t.Fatalf("%+v, %v", got, err)
 	}
@@ -213,8 +214,8 @@ func TestDroneScout(t *testing.T) {
 		ds[0].Location.Position.HAEmm != 28_000 {
 		t.Errorf("%+v, %v", ds, err)
 	}
-	// What only C's floats can say: not a number, and numbers of no sense.
-	got, err = read([]byte(scout(func(b []byte) {
+	// UASdata holds C floats, which unlike the broadcast format can be NaN, infinite or out of range.
+	got, err = readReceptions([]byte(scout(func(b []byte) {
 		copy(b[uasLocation+4:], []byte{0, 0, 0xC0, 0x7F, 0, 0, 0x7F, 0x43}) // NaN degrees, 255 m/s
 		copy(b[uasLocation+16:], []byte{0, 0, 0, 0, 0, 0, 0xF0, 0x7F})      // infinity
 	})))
@@ -223,7 +224,7 @@ func TestDroneScout(t *testing.T) {
 	}
 }
 
-// Would catch a line that is half understood: a misspelt mode, a receiver that nobody knows, bytes that are cut off.
+// Would catch an invalid line that is partly accepted: a misspelt mode, an unknown receiver, or truncated bytes.
 func TestBadLines(t *testing.T) {
 	good := ours(t, "2026-11-22T22:10:00Z", "", flying(6000))
 	for _, c := range []struct {
@@ -264,7 +265,7 @@ func TestBadLines(t *testing.T) {
 	}
 }
 
-// Would catch a panic, and a detection that does not pass Check or is better than a claim.
+// Would catch a panic, and a detection that fails Check or gets more trust than an unauthenticated broadcast deserves.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(ours(f, "2026-11-22T22:10:00Z", `,"mode":"TEST"`, flying(6000), System{LatE7: 1}, BasicID{ID: "\x01\x02"})))
 	f.Add([]byte(scout(func(b []byte) { b[uasLocation] = 2 })))
@@ -274,7 +275,7 @@ func FuzzDecode(f *testing.F) {
 			if err := ds[i].Check(); err != nil {
 				t.Fatal(err)
 			}
-			if ds[i].Trust < treaty.TrustNetwork || ds[i].Confidence > claimed {
+			if ds[i].Trust < treaty.TrustNetwork || ds[i].Confidence > unauthenticatedConfidence {
 				t.Fatalf("%+v", ds[i])
 			}
 		}

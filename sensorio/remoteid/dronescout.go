@@ -9,13 +9,13 @@ import (
 	"truceline/treaty"
 )
 
-// DroneScout receivers (BlueMark) publish one JSON object for each transmission, with all that its transmitter has said
-// so far. UASdata is the memory of the reference library's ODID_UAS_Data on a little-endian machine; the places are
-// those that the maker's own subscriber reads (BluemarkInnovations/RemoteID-MQTT-subscriber, modules/decode.py). Other
-// objects of theirs (status, location, aircraft) have no data and say nothing that we need; the pages of authentication
-// are not read.
+// A DroneScout receiver (BlueMark) publishes one JSON object for each transmission, with all data received from that
+// transmitter so far. Its field UASdata is a little-endian memory dump of the reference library's struct ODID_UAS_Data.
+// The offsets below come from the vendor's subscriber (BluemarkInnovations/RemoteID-MQTT-subscriber,
+// modules/decode.py). The receiver's other objects (status, location, aircraft) and the authentication pages are
+// ignored.
 
-// droneScout is what we read of such an object.
+// droneScout holds the fields of a DroneScout JSON object that this package reads.
 type droneScout struct {
 	Data *struct {
 		Sensor    string `json:"sensor ID"`
@@ -25,8 +25,8 @@ type droneScout struct {
 	} `json:"data"`
 }
 
-// Where the parts of UASdata are. A part counts if its byte from uasValid on is 1: two Basic IDs, Location, 16 pages of
-// authentication, Self ID, System, Operator ID.
+// The byte offsets of the parts of UASdata. At uasValid begins one byte for each part, which is 1 if the part is valid.
+// Their order is: two Basic IDs, Location, 16 authentication pages, Self ID, System, Operator ID.
 const (
 	uasBasicID, uasBasicID2, uasLocation, uasSelfID, uasSystem, uasOperatorID, uasValid = 0, 32, 64, 776, 808, 864, 892
 	uasSize                                                                             = uasValid + 22
@@ -34,7 +34,7 @@ const (
 	validLocation, validSelfID, validSystem, validOperatorID = 2, 19, 20, 21
 )
 
-func readDroneScout(b []byte) (h heard, err error) {
+func readDroneScout(b []byte) (h reception, err error) {
 	var o droneScout
 	if err := json.Unmarshal(b, &o); err != nil {
 		return h, fmt.Errorf("%w: DroneScout: %w", treaty.ErrMalformed, err)
@@ -49,36 +49,38 @@ func readDroneScout(b []byte) (h heard, err error) {
 	if n := len(o.Data.UASdata); n < uasSize {
 		return h, fmt.Errorf("%w: DroneScout: UASdata of %d bytes, at least %d", treaty.ErrMalformed, n, uasSize)
 	}
-	h = heard{receiver: o.Data.Sensor, at: treaty.Time(o.Data.Timestamp * 1e6), mac: o.Data.MAC}
-	h.messages = uas(o.Data.UASdata).messages()
+	h = reception{receiver: o.Data.Sensor, at: treaty.Time(o.Data.Timestamp * 1e6), mac: o.Data.MAC}
+	h.messages = uasData(o.Data.UASdata).messages()
 	return h, nil
 }
 
-// uas is the library's memory.
-type uas []byte
+// uasData is a memory dump of the struct ODID_UAS_Data.
+type uasData []byte
 
-func (b uas) valid(part int) bool { return b[uasValid+part] == 1 }
+func (b uasData) valid(part int) bool { return b[uasValid+part] == 1 }
 
-// code is an enumeration's value, or what the standard has for an undefined one.
-func (b uas) code(at int, last byte) byte { return known(byte(min(le32(b[at:]), 0xFF)), last) }
-
-// float and double are numbers in whole units, Unknown where they are outside of what a sender may know.
-func (b uas) float(at int, unit float64, low, high int32) int32 {
-	return whole(float64(math.Float32frombits(le32(b[at:]))), unit, low, high)
+// code returns the enumeration at offset at, or 0 (undeclared) if it exceeds last.
+func (b uasData) code(at int, last byte) byte {
+	return definedOrZero(byte(min(le32(b[at:]), 0xFF)), last)
 }
 
-func (b uas) double(at int, unit float64, low, high int32) int32 {
-	return whole(math.Float64frombits(binary.LittleEndian.Uint64(b[at:])), unit, low, high)
+// float returns the float32 at offset at, multiplied by unit and rounded, or Unknown if that is outside [low, high].
+func (b uasData) float(at int, unit float64, low, high int32) int32 {
+	return scaled(float64(math.Float32frombits(le32(b[at:]))), unit, low, high)
 }
 
-func whole(v, unit float64, low, high int32) int32 {
+func (b uasData) double(at int, unit float64, low, high int32) int32 {
+	return scaled(math.Float64frombits(binary.LittleEndian.Uint64(b[at:])), unit, low, high)
+}
+
+func scaled(v, unit float64, low, high int32) int32 {
 	if v = math.Round(v * unit); v >= float64(low) && v <= float64(high) {
 		return int32(v)
 	}
 	return Unknown
 }
 
-func (b uas) place(at int) (lat, lon int32) {
+func (b uasData) place(at int) (lat, lon int32) {
 	lat, lon = b.double(at, 1e7, -90e7, 90e7), b.double(at+8, 1e7, -180e7, 180e7)
 	if lat == Unknown || lon == Unknown || lat == 0 && lon == 0 {
 		return Unknown, Unknown
@@ -86,9 +88,11 @@ func (b uas) place(at int) (lat, lon int32) {
 	return lat, lon
 }
 
-func (b uas) altitude(at int) int32 { return b.float(at, 10, 5-seaLevelDm, 0xFFFF*5-seaLevelDm) }
+func (b uasData) altitude(at int) int32 {
+	return b.float(at, 10, 5-altitudeOffsetDm, 0xFFFF*5-altitudeOffsetDm)
+}
 
-func (b uas) messages() (ms []Message) {
+func (b uasData) messages() (ms []Message) {
 	for part, at := range []int{uasBasicID, uasBasicID2} {
 		if b.valid(part) {
 			ms = append(ms, BasicID{

@@ -12,65 +12,67 @@ func putLE32(b []byte, v uint32)   { binary.LittleEndian.PutUint32(b, v) }
 func putLE16(b []byte, v int32)    { binary.LittleEndian.PutUint16(b, uint16(v)) }
 func within(v, low, hi int32) bool { return v >= low && v <= hi }
 
-// Status is what an aircraft does.
+// Status is an aircraft's operational status.
 type Status byte
 
-// The states; 5 and up are reserved.
+// The operational statuses. Values from 5 are reserved.
 const (
 	StatusUndeclared Status = iota
 	StatusGround
 	StatusAirborne
 	StatusEmergency
-	StatusFailure // of the Remote ID system itself
+	StatusFailure // the Remote ID system itself has failed
 )
 
-// Location is where an aircraft is and how it moves. Numbers may be Unknown.
+// Location is the Location/Vector message: an aircraft's position and velocity. Any number may be Unknown.
 type Location struct {
 	Status   Status
 	TrackDeg int32 // 0 to 359, clockwise from true north
-	// SpeedCmS is over the ground, in steps of 25 up to 63.75 m/s and of 75 above; 25,425 means that or more. ClimbCmS
-	// goes in steps of 50 to 6,200 either way.
+	// SpeedCmS is the ground speed, in steps of 25 up to 6,375 and of 75 above that; 25,425 means that speed or more.
+	// ClimbCmS is the vertical speed, in steps of 50 within ±6,200.
 	SpeedCmS, ClimbCmS int32
-	LatE7, LonE7       int32 // both Unknown or none
-	// PressureDm is by the standard atmosphere, GeodeticDm above the ellipsoid, HeightDm above the take-off place or,
-	// with AboveGround, the ground: decimetres, in steps of 5.
+	LatE7, LonE7       int32 // either both are Unknown or neither is
+	// The heights, in decimetres and multiples of 5. PressureDm is the pressure altitude, and GeodeticDm the height
+	// above the ellipsoid. HeightDm is above the ground if AboveGround is set, and otherwise above the take-off point.
 	PressureDm, GeodeticDm, HeightDm int32
 	AboveGround                      bool
-	// The accuracies are the standard's classes; 0 is unknown. Horizontal: horizontalMm.
+	// The standard's accuracy classes, where 0 means unknown. horizontalMm has the radii for Horizontal.
 	Horizontal, Vertical, Pressure, Speed byte
-	// Tenths of seconds after the full hour of UTC, and how good that is, in tenths as well; 0 is unknown.
+	// Tenths is the time in tenths of a second after the full UTC hour. TenthsAccuracy is its accuracy in the same
+	// unit, or 0 if unknown.
 	Tenths, TenthsAccuracy int32
 }
 
 const (
 	lastHorizontal, lastVertical, lastSpeed = 12, 6, 4
 
-	maxTenths  = 36_000
-	noTenths   = 0xFFFF
-	noSpeed    = 0xFF // with the larger step; so is 63 m/s up, and a track of 361 degrees
-	noClimb    = 126
-	noTrack    = 181
-	maxClimb   = 124
-	slowest    = 255 * 25 // the fastest that small steps reach, cm/s
-	maxSpeed   = slowest + 254*75
-	seaLevelDm = 10_000 // altitudes begin 1,000 m below, and that itself means unknown
+	maxTenths = 36_000
+	noTenths  = 0xFFFF
+	// The wire values for "unknown": speed 255 in coarse steps, a climb of 63 m/s, and a track of 361 degrees.
+	noSpeed          = 0xFF
+	noClimb          = 126
+	noTrack          = 181
+	maxClimb         = 124
+	maxFineSpeed     = 255 * 25 // the highest speed in fine steps, cm/s
+	maxSpeed         = maxFineSpeed + 254*75
+	altitudeOffsetDm = 10_000 // encoded altitudes count from -1,000 m, which itself means unknown
 )
 
 func parseLocation(b *[Size]byte) Message {
 	m := Location{
-		Status: Status(known(b[1]>>4, byte(StatusFailure))), AboveGround: b[1]&4 != 0,
+		Status: Status(definedOrZero(b[1]>>4, byte(StatusFailure))), AboveGround: b[1]&4 != 0,
 		TrackDeg: Unknown, SpeedCmS: int32(b[3]) * 25, ClimbCmS: Unknown,
 		PressureDm: altitude(b[13:]), GeodeticDm: altitude(b[15:]), HeightDm: altitude(b[17:]),
-		Horizontal: known(b[19]&0xF, lastHorizontal), Vertical: known(b[19]>>4, lastVertical),
-		Pressure: known(b[20]>>4, lastVertical), Speed: known(b[20]&0xF, lastSpeed),
+		Horizontal: definedOrZero(b[19]&0xF, lastHorizontal), Vertical: definedOrZero(b[19]>>4, lastVertical),
+		Pressure: definedOrZero(b[20]>>4, lastVertical), Speed: definedOrZero(b[20]&0xF, lastSpeed),
 		Tenths: le16(b[21:]), TenthsAccuracy: int32(b[23] & 0xF),
 	}
-	m.LatE7, m.LonE7 = place(b[5:])
+	m.LatE7, m.LonE7 = parseLatLon(b[5:])
 	if b[2] < 180 {
 		m.TrackDeg = int32(b[2]) + 180*int32(b[1]>>1&1)
 	}
 	if b[1]&1 != 0 {
-		m.SpeedCmS = slowest + int32(b[3])*75
+		m.SpeedCmS = maxFineSpeed + int32(b[3])*75
 		if b[3] == noSpeed {
 			m.SpeedCmS = Unknown
 		}
@@ -94,7 +96,7 @@ func (m Location) put(b *[Size]byte) (byte, error) {
 		b[2] = noTrack
 		b[1] |= 2
 	case !within(m.TrackDeg, 0, 359):
-		return 0, fmt.Errorf("track of %d degrees", m.TrackDeg)
+		return 0, fmt.Errorf("track of %d degrees is out of range", m.TrackDeg)
 	default:
 		b[2] = byte(m.TrackDeg % 180)
 		b[1] |= byte(m.TrackDeg/180) << 1
@@ -104,18 +106,18 @@ func (m Location) put(b *[Size]byte) (byte, error) {
 		b[3] = noSpeed
 		b[1] |= 1
 	case !within(m.SpeedCmS, 0, maxSpeed):
-		return 0, fmt.Errorf("speed of %d cm/s", m.SpeedCmS)
-	case m.SpeedCmS <= slowest:
+		return 0, fmt.Errorf("speed of %d cm/s is out of range", m.SpeedCmS)
+	case m.SpeedCmS <= maxFineSpeed:
 		b[3] = byte(m.SpeedCmS / 25)
 	default:
-		b[3] = byte((m.SpeedCmS - slowest) / 75)
+		b[3] = byte((m.SpeedCmS - maxFineSpeed) / 75)
 		b[1] |= 1
 	}
 	switch {
 	case m.ClimbCmS == Unknown:
 		b[4] = noClimb
 	case !within(m.ClimbCmS, -maxClimb*50, maxClimb*50):
-		return 0, fmt.Errorf("climb of %d cm/s", m.ClimbCmS)
+		return 0, fmt.Errorf("climb of %d cm/s is out of range", m.ClimbCmS)
 	default:
 		b[4] = byte(int8(m.ClimbCmS / 50))
 	}
@@ -128,19 +130,20 @@ func (m Location) put(b *[Size]byte) (byte, error) {
 	case m.Tenths == Unknown:
 		putLE16(b[21:], noTenths)
 	case !within(m.Tenths, 0, maxTenths) || !within(m.TenthsAccuracy, 0, 0xF):
-		return 0, fmt.Errorf("time of %d tenths after the hour, good to %d", m.Tenths, m.TenthsAccuracy)
+		return 0, fmt.Errorf("time of %d tenths after the hour, or its accuracy of %d, is out of range",
+			m.Tenths, m.TenthsAccuracy)
 	default:
 		putLE16(b[21:], m.Tenths)
 	}
 	b[23] = byte(m.TenthsAccuracy)
 	return typeLocation, errors.Join(
-		putPlace(b[5:], m.LatE7, m.LonE7), putAltitude(b[13:], m.PressureDm), putAltitude(b[15:], m.GeodeticDm),
+		putLatLon(b[5:], m.LatE7, m.LonE7), putAltitude(b[13:], m.PressureDm), putAltitude(b[15:], m.GeodeticDm),
 		putAltitude(b[17:], m.HeightDm),
 	)
 }
 
-// place reads a latitude and a longitude. Both 0 mean unknown, and what is not on Earth is not known either.
-func place(b []byte) (lat, lon int32) {
+// parseLatLon parses a latitude and a longitude in 1e-7 degree. It returns Unknown for 0/0 and for values out of range.
+func parseLatLon(b []byte) (lat, lon int32) {
 	lat, lon = int32(le32(b)), int32(le32(b[4:]))
 	if lat == 0 && lon == 0 || !within(lat, -90e7, 90e7) || !within(lon, -180e7, 180e7) {
 		return Unknown, Unknown
@@ -148,12 +151,12 @@ func place(b []byte) (lat, lon int32) {
 	return lat, lon
 }
 
-func putPlace(b []byte, lat, lon int32) error {
+func putLatLon(b []byte, lat, lon int32) error {
 	switch {
 	case lat == Unknown && lon == Unknown:
 		return nil
 	case !within(lat, -90e7, 90e7) || !within(lon, -180e7, 180e7) || lat == 0 && lon == 0:
-		return fmt.Errorf("place %d, %d e-7 degree", lat, lon)
+		return fmt.Errorf("place %d, %d e-7 degree is out of range", lat, lon)
 	}
 	putLE32(b, uint32(lat))
 	putLE32(b[4:], uint32(lon))
@@ -162,7 +165,7 @@ func putPlace(b []byte, lat, lon int32) error {
 
 func altitude(b []byte) int32 {
 	if v := le16(b); v != 0 {
-		return v*5 - seaLevelDm
+		return v*5 - altitudeOffsetDm
 	}
 	return Unknown
 }
@@ -171,36 +174,36 @@ func putAltitude(b []byte, dm int32) error {
 	switch {
 	case dm == Unknown:
 		return nil
-	case !within(dm, 5-seaLevelDm, 0xFFFF*5-seaLevelDm):
-		return fmt.Errorf("altitude of %d dm", dm)
+	case !within(dm, 5-altitudeOffsetDm, 0xFFFF*5-altitudeOffsetDm):
+		return fmt.Errorf("altitude of %d dm is out of range", dm)
 	}
-	putLE16(b, (dm+seaLevelDm)/5)
+	putLE16(b, (dm+altitudeOffsetDm)/5)
 	return nil
 }
 
-// System is where the operator is, and what kind of flight it is. Numbers may be Unknown.
+// System is the System message: the operator's position and the category of the flight. Any number may be Unknown.
 type System struct {
-	From         byte  // where the place comes from: 0 it is the take-off place, 1 measured now, 2 fixed, 3 unknown
-	Region       byte  // whose categories those below are: 0 undeclared, 1 the European Union
-	LatE7, LonE7 int32 // of the operator; both Unknown or none
-	Count        int32 // aircraft of a group, which stay
-	RadiusM      int32 // within this, in steps of 10,
-	CeilingDm    int32 // and between these above the ellipsoid
+	From         byte  // the position's source: 0 take-off point, 1 live, 2 fixed, 3 unknown
+	Region       byte  // the classification scheme of Category and Class: 0 undeclared, 1 European Union
+	LatE7, LonE7 int32 // the operator's position; either both are Unknown or neither is
+	Count        int32 // the number of aircraft in the group
+	RadiusM      int32 // the radius of the group's area, in steps of 10
+	CeilingDm    int32 // the top of the group's area above the ellipsoid; FloorDm is its bottom
 	FloorDm      int32
 	Category     byte // 1 open, 2 specific, 3 certified
-	Class        byte // 1 to 7: classes 0 to 6
+	Class        byte // 1 to 7 stand for the EU classes C0 to C6
 	GeodeticDm   int32
-	Seconds      uint32 // since 2019-01-01; 0: unknown
+	Seconds      uint32 // the time since 2019-01-01, or 0 if unknown
 }
 
 func parseSystem(b *[Size]byte) Message {
 	m := System{
-		From: b[1] & 3, Region: known(b[1]>>2&7, 1), Count: le16(b[10:]), RadiusM: int32(b[12]) * 10,
-		CeilingDm: altitude(b[13:]), FloorDm: altitude(b[15:]), Category: known(b[17]>>4, 3),
-		Class:      known(b[17]&0xF, 7),
+		From: b[1] & 3, Region: definedOrZero(b[1]>>2&7, 1), Count: le16(b[10:]), RadiusM: int32(b[12]) * 10,
+		CeilingDm: altitude(b[13:]), FloorDm: altitude(b[15:]), Category: definedOrZero(b[17]>>4, 3),
+		Class:      definedOrZero(b[17]&0xF, 7),
 		GeodeticDm: altitude(b[18:]), Seconds: le32(b[20:]),
 	}
-	m.LatE7, m.LonE7 = place(b[2:])
+	m.LatE7, m.LonE7 = parseLatLon(b[2:])
 	return m
 }
 
@@ -214,7 +217,7 @@ func (m System) put(b *[Size]byte) (byte, error) {
 	putLE16(b[10:], m.Count)
 	putLE32(b[20:], m.Seconds)
 	return typeSystem, errors.Join(
-		putPlace(b[2:], m.LatE7, m.LonE7), putAltitude(b[13:], m.CeilingDm), putAltitude(b[15:], m.FloorDm),
+		putLatLon(b[2:], m.LatE7, m.LonE7), putAltitude(b[13:], m.CeilingDm), putAltitude(b[15:], m.FloorDm),
 		putAltitude(b[18:], m.GeodeticDm),
 	)
 }

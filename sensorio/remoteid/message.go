@@ -10,31 +10,31 @@ import (
 )
 
 const (
-	// Size is that of one message in bytes.
+	// Size is the size of one message in bytes.
 	Size = 25
 	// MaxPack bounds the messages of one pack.
 	MaxPack = 9
-	// version is the protocol version of F3411-22a, which we write; 0 and 1 were its drafts' and F3411-19's.
+	// version is the protocol version that Append writes, that of F3411-22a. Drafts and F3411-19 used 0 and 1.
 	version = 2
-	// appCode is the first byte of what Bluetooth and Wi-Fi carry; a message counter follows it.
+	// appCode is the first byte of a Bluetooth or Wi-Fi payload. A message counter follows it.
 	appCode = 0x0D
 )
 
 // Unknown stands for a number that the sender does not know, or that the standard reserves.
 const Unknown = math.MinInt32
 
-// The types of messages, in the first four bits.
+// The message types, stored in the high four bits of the first byte.
 const (
 	typeBasicID, typeLocation, typeAuth, typeSelfID, typeSystem, typeOperatorID, typePack = 0, 1, 2, 3, 4, 5, 0xF
 )
 
 // Message is a BasicID, Location, AuthPage, SelfID, System or OperatorID.
 type Message interface {
-	// put writes everything behind the first byte of b, which it returns. b is zeros.
+	// put encodes the message into b[1:], which must be zero, and returns the message type for the first byte.
 	put(b *[Size]byte) (typ byte, err error)
 }
 
-// Append writes one message. It refuses what has no place in it.
+// Append appends the encoding of m to the slice to. It returns an error if a value does not fit the format.
 func Append(to []byte, m Message) ([]byte, error) {
 	var b [Size]byte
 	typ, err := m.put(&b)
@@ -45,7 +45,7 @@ func Append(to []byte, m Message) ([]byte, error) {
 	return append(to, b[:]...), nil
 }
 
-// AppendPack writes a message pack.
+// AppendPack appends a message pack that contains ms to the slice to.
 func AppendPack(to []byte, ms []Message) ([]byte, error) {
 	if len(ms) < 1 || len(ms) > MaxPack {
 		return to, fmt.Errorf("%w: a Remote ID pack of %d messages, must be 1 to %d", treaty.ErrMalformed, len(ms),
@@ -61,14 +61,14 @@ func AppendPack(to []byte, ms []Message) ([]byte, error) {
 	return out, nil
 }
 
-// maxMessages bounds what one transmitter says at a time: five kinds, a second Basic ID, and 16 pages of
-// authentication.
+// maxMessages bounds the messages from one transmitter at a time. It allows for one of each type, a second Basic ID and
+// 16 authentication pages.
 const maxMessages = 24
 
-// Parse reads messages: a pack, or one or more behind each other; the application code and counter of the carrier may
-// stand before them. What can be read is returned beside the error about the rest.
+// Parse parses a message pack or a sequence of messages, optionally preceded by the carrier's application code and
+// counter. It returns the valid messages together with the errors of the rest.
 func Parse(b []byte) (ms []Message, err error) {
-	if len(b) > 2 && b[0] == appCode { // no message begins so: it would be a Basic ID of version 13
+	if len(b) > 2 && b[0] == appCode { // unambiguous: as a message header, this would be a Basic ID of version 13
 		b = b[2:]
 	}
 	if len(b) > 0 && b[0]>>4 == typePack {
@@ -119,15 +119,15 @@ func parse(b *[Size]byte) (Message, error) {
 	return nil, fmt.Errorf("its type %d is reserved", b[0]>>4)
 }
 
-// known is v where the standard defines it, else 0, which means none or undeclared in every list of it.
-func known(v, last byte) byte {
+// definedOrZero returns v, or 0 if v exceeds last. In each of the standard's enumerations, 0 means none or undeclared.
+func definedOrZero(v, last byte) byte {
 	if v > last {
 		return 0
 	}
 	return v
 }
 
-// text is what stands before the padding.
+// text returns b as a string without its trailing zero bytes.
 func text(b []byte) string { return strings.TrimRight(string(b), "\x00") }
 
 func putText(to []byte, what, s string) error {
@@ -138,27 +138,27 @@ func putText(to []byte, what, s string) error {
 	return nil
 }
 
-// IDType says what an identity is.
+// IDType is the kind of identifier in a BasicID.
 type IDType byte
 
-// The types of identities; 5 and up are reserved.
+// The kinds of identifier. Values from 5 are reserved.
 const (
 	IDNone         IDType = iota
 	IDSerial              // ANSI/CTA-2063-A
-	IDRegistration        // of a civil aviation authority
+	IDRegistration        // issued by a civil aviation authority
 	IDUTM                 // a UUID
-	IDSession             // binary; its first byte says of which kind
+	IDSession             // a binary session ID, whose first byte gives its scheme
 )
 
-// BasicID says which aircraft this is.
+// BasicID is the Basic ID message, which identifies an aircraft.
 type BasicID struct {
 	Type     IDType
 	Aircraft byte   // 1 aeroplane, 2 helicopter or multirotor ... 15 other; 0: not declared
-	ID       string // at most 20 bytes; of IDUTM and IDSession they are binary
+	ID       string // at most 20 bytes; binary for IDUTM and IDSession
 }
 
 func parseBasicID(b *[Size]byte) Message {
-	return BasicID{Type: IDType(known(b[1]>>4, byte(IDSession))), Aircraft: b[1] & 0xF, ID: text(b[2:22])}
+	return BasicID{Type: IDType(definedOrZero(b[1]>>4, byte(IDSession))), Aircraft: b[1] & 0xF, ID: text(b[2:22])}
 }
 
 func (m BasicID) put(b *[Size]byte) (byte, error) {
@@ -173,15 +173,15 @@ func (m BasicID) put(b *[Size]byte) (byte, error) {
 type AuthPage struct {
 	Type byte // 1 UAS ID, 2 operator ID, 3 message set signature, 4 by the network, 5 specific; 10 to 15 private
 	Page byte // 0 to 15
-	// Last, Length and Seconds are on page 0 alone: the last page's number, the bytes of data on all of them, and the
-	// time since 2019-01-01.
+	// Last, Length and Seconds exist only on page 0. They are the last page's number, the total bytes of data on all
+	// pages, and the time since 2019-01-01.
 	Last, Length byte
 	Seconds      uint32
-	// Data are all the bytes of the page: 17 on page 0, else 23.
+	// Data is the page's payload: 17 bytes on page 0, and 23 on the others.
 	Data string
 }
 
-const authZero, authNext = 17, 23
+const authFirstPageSize, authPageSize = 17, 23
 
 func parseAuthPage(b *[Size]byte) (Message, error) {
 	m := AuthPage{Type: b[1] >> 4, Page: b[1] & 0xF}
@@ -194,7 +194,7 @@ func parseAuthPage(b *[Size]byte) (Message, error) {
 }
 
 func (m AuthPage) check() error {
-	if room := authZero + authNext*int(m.Last); m.Last > 0xF || int(m.Length) > room {
+	if room := authFirstPageSize + authPageSize*int(m.Last); m.Last > 0xF || int(m.Length) > room {
 		return fmt.Errorf("authentication of %d bytes on pages 0 to %d: there is no room for it", m.Length, m.Last)
 	}
 	return nil
@@ -217,7 +217,7 @@ func (m AuthPage) put(b *[Size]byte) (byte, error) {
 	return typeAuth, m.check()
 }
 
-// SelfID is what the operator says of the flight.
+// SelfID is the Self ID message: the operator's free-text description of the flight.
 type SelfID struct {
 	Type byte   // 0 text, 1 emergency, 2 extended status; 201 and up private
 	Text string // at most 23 bytes
@@ -230,7 +230,7 @@ func (m SelfID) put(b *[Size]byte) (byte, error) {
 
 // OperatorID is the operator's registration.
 type OperatorID struct {
-	Type byte   // 0: of a civil aviation authority; 201 and up private
+	Type byte   // 0 if issued by a civil aviation authority; values from 201 are private
 	ID   string // at most 20 bytes
 }
 

@@ -20,8 +20,9 @@ func unhex(t testing.TB, s string) []byte {
 	return b
 }
 
-// published are messages with what another implementation prints of them: tuupola/librid, the READMEs of its examples
-// (location, basic_id, self_id, operator_id, system, auth_page and, for all that is unknown, message_pack).
+// published lists messages with their values as another implementation prints them. They come from the READMEs of the
+// examples in tuupola/librid: location, basic_id, self_id, operator_id, system, auth_page and, for unknown values,
+// message_pack.
 var published = []struct {
 	bytes string
 	want  Message
@@ -50,7 +51,7 @@ var published = []struct {
 	}},
 }
 
-// Would catch a field that is read from, or written to, another place than the standard's.
+// Would catch a field that is read or written at another offset than the standard specifies.
 func TestPublished(t *testing.T) {
 	for _, c := range published {
 		b := unhex(t, c.bytes)
@@ -63,7 +64,8 @@ func TestPublished(t *testing.T) {
 			t.Errorf("%+v was written as %x, %v, was %x", got[0], again, err, b)
 		}
 	}
-	// An advertisement of a BlueMark DroneBeacon, heard by snstac/dronecot (tests/test_rid_track.py), from the code on.
+	// An advertisement of a BlueMark DroneBeacon, starting at its application code. It was captured by snstac/dronecot
+	// (tests/test_rid_track.py).
 	got, err := Parse(unhex(t, "0d22 42008eb78116f15bfcb601000000000000004c08eec73b0e00"))
 	want := System{
 		LatE7: 377599886, LonE7: -1224975375, Count: 1, CeilingDm: Unknown, FloorDm: Unknown,
@@ -72,7 +74,7 @@ func TestPublished(t *testing.T) {
 	if err != nil || len(got) != 1 || got[0] != want {
 		t.Errorf("%+v, %v, want %+v", got, err, want)
 	}
-	// A pack of librid with nothing in it but what its start values say.
+	// A message pack from librid in which every field has its default value.
 	pack := "f21906" + "02" + strings.Repeat("00", 24) + "02" + strings.Repeat("00", 24) + "1203b5ff7e" +
 		strings.Repeat("00", 20) +
 		"32" + strings.Repeat("00", 24) + "52" + strings.Repeat("00", 24) + "42000000000000000000" + "01" +
@@ -94,7 +96,7 @@ func TestPublished(t *testing.T) {
 	}
 }
 
-// Would catch a reserved value that comes out as a number or a class.
+// Would catch a reserved value that is decoded as a number or a class instead of as unknown.
 func TestReserved(t *testing.T) {
 	b := unhex(t, published[0].bytes)
 	for _, c := range []struct {
@@ -124,7 +126,7 @@ func TestReserved(t *testing.T) {
 	}
 }
 
-// random is any message that the standard can carry.
+// random returns a random valid message of any type.
 func random(r *rand.Rand) Message {
 	pick := func(n int) byte { return byte(r.IntN(n)) }
 	maybe := func(v int32) int32 {
@@ -133,7 +135,7 @@ func random(r *rand.Rand) Message {
 		}
 		return v
 	}
-	altitude := func() int32 { return maybe(int32(1+r.IntN(0xFFFF))*5 - seaLevelDm) }
+	altitude := func() int32 { return maybe(int32(1+r.IntN(0xFFFF))*5 - altitudeOffsetDm) }
 	word := func(n int) string {
 		b := make([]byte, r.IntN(n+1))
 		for i := range b {
@@ -153,7 +155,7 @@ func random(r *rand.Rand) Message {
 	case 1:
 		speed := int32(r.IntN(256)) * 25
 		if r.IntN(2) == 0 {
-			speed = slowest + int32(r.IntN(255))*75
+			speed = maxFineSpeed + int32(r.IntN(255))*75
 		}
 		l := Location{
 			Status: Status(pick(5)), TrackDeg: maybe(int32(r.IntN(360))), SpeedCmS: maybe(speed),
@@ -165,7 +167,7 @@ func random(r *rand.Rand) Message {
 		l.LatE7, l.LonE7 = place()
 		return l
 	case 2:
-		data := make([]byte, authNext)
+		data := make([]byte, authPageSize)
 		for i := range data {
 			data[i] = byte(r.Uint32())
 		}
@@ -174,8 +176,8 @@ func random(r *rand.Rand) Message {
 		}
 		last := pick(16)
 		return AuthPage{
-			Type: pick(16), Last: last, Length: byte(r.IntN(min(255, authZero+authNext*int(last)) + 1)),
-			Seconds: r.Uint32(), Data: string(data[:authZero]),
+			Type: pick(16), Last: last, Length: byte(r.IntN(min(255, authFirstPageSize+authPageSize*int(last)) + 1)),
+			Seconds: r.Uint32(), Data: string(data[:authFirstPageSize]),
 		}
 	case 3:
 		return SelfID{byte(r.Uint32()), word(23)}
@@ -217,7 +219,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch bytes that are not Remote ID and are read as one, and values that a message would change without a word.
+// Would catch invalid bytes that are accepted as Remote ID, and values that encoding silently changes.
 func TestRefusals(t *testing.T) {
 	good := published[0].bytes
 	for name, c := range map[string]struct {

@@ -14,32 +14,33 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks what a receiver hands on: one JSON object, or a few behind each other.
+// MediaType is the media type of a receiver's output: one JSON object, or several in sequence.
 const MediaType = "application/json; profile=remote-id"
 
 const (
-	// maxLine bounds one message of a receiver in bytes: a DroneScout's takes under 2 KiB, and some come together.
+	// maxLine bounds a receiver's message in bytes. A DroneScout object takes under 2 KiB, and a message may hold
+	// several.
 	maxLine = 16 << 10
-	// maxHeard bounds the objects of one message.
-	maxHeard = 16
+	// maxReceptions bounds the JSON objects in one message.
+	maxReceptions = 16
 )
 
-// Cut cuts a recording into its lines.
+// Cut returns a Cutter that yields one message for each line of a recording.
 func Cut(r io.Reader) sensorio.Cutter {
 	return sensorio.NewLineCutter(r, sensorio.LineCutter{Limit: maxLine})
 }
 
-// heard is what a receiver heard of one transmitter at one time.
-type heard struct {
+// A reception holds the messages that one receiver got from one transmitter at one time.
+type reception struct {
 	receiver string
 	at       treaty.Time
 	mac      string
-	mode     treaty.Mode // 0: nothing is said of it
+	mode     treaty.Mode // 0 if no mode is stated
 	messages []Message
 }
 
-// line is our own form. What a receiver adds about the radio is kept in the raw log; any other name is an error, as a
-// misspelt mode would make a test real.
+// line is Truceline's own JSON format for receivers. The radio fields rssi, channel and type are allowed but not
+// decoded. Any other field is an error, because a misspelt "mode" would turn a test into a real detection.
 type line struct {
 	Receiver string          `json:"receiver"`
 	Received treaty.Time     `json:"received"`
@@ -51,8 +52,8 @@ type line struct {
 	Type     json.RawMessage `json:"type"`
 }
 
-// read reads all that a message of a receiver says. What can be read is returned beside the error about the rest.
-func read(b []byte) (out []heard, err error) {
+// readReceptions parses a receiver's message. It returns the valid receptions together with the errors of the rest.
+func readReceptions(b []byte) (out []reception, err error) {
 	if len(b) > maxLine {
 		return nil, fmt.Errorf("%w: a message of over %d bytes", treaty.ErrTooLarge, maxLine)
 	}
@@ -60,7 +61,7 @@ func read(b []byte) (out []heard, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("a Remote ID receiver's JSON: %w", err)
 	}
-	values, err := strictjson.Split(b, maxHeard)
+	values, err := strictjson.Split(b, maxReceptions)
 	if err != nil {
 		return nil, fmt.Errorf("%w: a Remote ID receiver's JSON (whole objects, each on one line): %w",
 			treaty.ErrMalformed, err)
@@ -89,7 +90,7 @@ func read(b []byte) (out []heard, err error) {
 	return out, errors.Join(errs...)
 }
 
-func readLine(b []byte) (h heard, err error) {
+func readLine(b []byte) (h reception, err error) {
 	var l line
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
@@ -104,7 +105,7 @@ func readLine(b []byte) (h heard, err error) {
 	if err != nil {
 		return h, fmt.Errorf("%w: messages: write the bytes in hexadecimal: %w", treaty.ErrMalformed, err)
 	}
-	h = heard{receiver: l.Receiver, at: l.Received, mac: l.MAC, mode: l.Mode}
+	h = reception{receiver: l.Receiver, at: l.Received, mac: l.MAC, mode: l.Mode}
 	h.messages, err = Parse(raw)
 	return h, err
 }

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	maxClasses = 64 // of one report, or below one class
-	maxLevels  = 8  // the standard's taxonomy has three
+	maxClasses = 64 // bounds the classifications of a report, and the sub-classes of a class
+	maxLevels  = 8  // the standard's taxonomy has three levels
 	maxKey     = 1024
 )
 
@@ -26,7 +26,8 @@ type taxon struct {
 	incomplete bool // a sub-class was malformed or beyond the limits
 }
 
-// parseTaxon reads a classification (level 0) or a sub_class. A bad sub-class leaves the report its coarser class.
+// parseTaxon parses a classification (level 0) or a sub_class. An invalid sub-class is dropped, so that the report
+// keeps its coarser class.
 func parseTaxon(b []byte, level int) (t taxon, errs []error) {
 	subClassField := protowire.Number(4)
 	if level == 0 {
@@ -50,7 +51,7 @@ func parseTaxon(b []byte, level int) (t taxon, errs []error) {
 			}
 		}
 	})
-	r.need(t.name != "", "type")
+	r.require(t.name != "", "type")
 	if p := t.confidence; p != nil && (*p < 0 || *p > 1) {
 		r.bad("confidence", "is %v, must be 0 to 1", *p)
 	}
@@ -73,7 +74,8 @@ func (d *DetectionReport) classification(r *reader, v value) {
 	d.Classes, d.taxa = append(d.Classes, c), append(d.taxa, t)
 }
 
-// stated returns the confidence of t, or else the sum of those below it. It reports false if there is none.
+// stated returns the confidence of t or, if it has none, the sum for its sub-classes. ok is false if none of them
+// states a confidence.
 func (t taxon) stated() (p float64, ok bool) {
 	if t.confidence != nil {
 		return *t.confidence, true
@@ -85,7 +87,7 @@ func (t taxon) stated() (p float64, ok bool) {
 	return min(p, 1), ok
 }
 
-// probabilities returns the probability of each sibling. Where none states one, each has that of the parent.
+// probabilities returns the probability of each sibling. If none states one, each gets the parent's probability.
 func probabilities(siblings []taxon, parent float64) []float64 {
 	ps, anyStated := make([]float64, len(siblings)), false
 	for i, t := range siblings {
@@ -98,7 +100,7 @@ func probabilities(siblings []taxon, parent float64) []float64 {
 	return ps
 }
 
-// key returns the name of t in Node.Classes, given that of its parent with a final slash.
+// key returns the key of t in Node.Classes. prefix is the parent's key followed by a slash.
 func (t taxon) key(prefix string) string {
 	key := prefix + strings.TrimSpace(t.name)
 	return key[:min(len(key), maxKey)]
@@ -122,7 +124,7 @@ func (n *Node) classOf(key string) treaty.EventClass {
 	return found
 }
 
-// candidates translates the classifications of a report.
+// candidates maps the classifications of a report to event classes with their probabilities.
 func (n *Node) candidates(taxa []taxon) (out []belief.Candidate) {
 	for i, p := range probabilities(taxa, 1) {
 		out = append(out, belief.Sum(n.distribute(taxa[i], "", treaty.ClassUndetermined, p))...)
@@ -140,7 +142,7 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 		sum += share
 	}
 	for i, share := range shares {
-		if sum > p { // the sensor states them on the condition that t is right
+		if sum > p { // the sensor's probabilities are conditional on t, so scale them to sum to p
 			share = share / sum * p
 		}
 		out = append(out, n.distribute(t.subs[i], key+"/", class, share)...)
@@ -148,7 +150,7 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 	return append(out, belief.Candidate{Class: class, P: max(0, p-sum)})
 }
 
-// unknownClasses adds the classes to names for which the configuration has no entry at any level.
+// unknownClasses appends to names a description of each class that is not configured, itself or through a parent.
 func (n *Node) unknownClasses(names []string, taxa []taxon, prefix string, inherits bool) []string {
 	for _, t := range taxa {
 		key := t.key(prefix)

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a sub-class or its confidence that is lost, and an unknown class that nobody hears of.
+// Would catch a lost sub-class or confidence, and an unconfigured class that Unused does not list.
 func TestSubClasses(t *testing.T) {
 	t.Parallel()
 	level := func(field protowire.Number) func(string, float32, ...[]byte) []byte {
@@ -58,7 +58,7 @@ func TestSubClasses(t *testing.T) {
 	}
 }
 
-// Would catch a jammed sensor that stays healthy because its system is in order.
+// Would catch a jammed sensor that is reported healthy because its system field is OK.
 func TestStatusLevel(t *testing.T) {
 	t.Parallel()
 	for level, want := range map[uint64]string{2: "OK", 3: "WARNING", 4: "WARNING"} {

@@ -9,10 +9,10 @@ import (
 	"truceline/treaty"
 )
 
-// maxParts bounds what repeats in one message: reasons, capabilities, modes, notes.
-const maxParts = 256
+// maxRepeated bounds the elements of a repeated field, such as reasons, modes or status entries.
+const maxRepeated = 256
 
-// RegistrationAck reports whether a registration is accepted.
+// A RegistrationAck accepts or rejects a node's registration.
 type RegistrationAck struct {
 	Accepted bool
 	Reasons  []string
@@ -21,14 +21,14 @@ type RegistrationAck struct {
 // TaskControl is Task.control.
 type TaskControl int
 
-// The controls of a task.
+// The commands that a Task can give.
 const (
 	TaskStart TaskControl = 1
 	TaskStop  TaskControl = 2
 	TaskPause TaskControl = 3
 )
 
-// Task is the part of it that is used here: a request in words.
+// A Task holds the fields of a Task message that this package uses: a command with a textual request.
 type Task struct {
 	ID      string
 	Control TaskControl
@@ -46,14 +46,14 @@ const (
 	TaskFailed    TaskStatus = 4
 )
 
-// TaskAck answers a task, once or more often.
+// A TaskAck reports the status of a task. A node may send several for one task.
 type TaskAck struct {
 	ID      string
 	Status  TaskStatus
 	Reasons []string
 }
 
-// Alert is the part of it that is used here.
+// An Alert holds the fields of an Alert message that this package uses.
 type Alert struct{ ID, Description string }
 
 // AlertStatus is AlertAck.alert_ack_status.
@@ -72,15 +72,15 @@ type AlertAck struct {
 	Reasons []string
 }
 
-// Error answers what could not be read or was out of turn.
+// An Error is the reply to a message that was malformed or not allowed in the session's state.
 type Error struct {
 	Packet   []byte
 	Messages []string
-	// Text is where version 1.0 has its one message; version 2 has no such field.
+	// Text is the single error message of protocol version 1.0. Version 2 uses Messages instead.
 	Text string `json:",omitempty"`
 }
 
-// String is what it says, for people.
+// String returns the error's messages, quoted and truncated for a log.
 func (e *Error) String() string {
 	if e.Text != "" {
 		return fmt.Sprintf("%.500q", e.Text)
@@ -88,19 +88,19 @@ func (e *Error) String() string {
 	return fmt.Sprintf("%.500q", e.Messages)
 }
 
-// texts reads a repeated text.
+// texts appends one element of a repeated string field to the slice at to.
 func (r *reader) texts(v value, field string, to *[]string) {
-	if v.typ != protowire.BytesType || len(*to) == maxParts {
-		r.bad(field, "must be at most %d texts", maxParts)
+	if v.typ != protowire.BytesType || len(*to) == maxRepeated {
+		r.bad(field, "must be at most %d texts", maxRepeated)
 		return
 	}
 	*to = append(*to, string(v.bytes))
 }
 
-// repeated reads one of a repeated message.
+// repeated parses one element of a repeated message field by calling read, and counts it in n.
 func (r *reader) repeated(v value, field string, n *int, read func(r *reader, b []byte)) {
-	if *n++; v.typ != protowire.BytesType || *n > maxParts {
-		r.bad(field, "must be at most %d messages", maxParts)
+	if *n++; v.typ != protowire.BytesType || *n > maxRepeated {
+		r.bad(field, "must be at most %d messages", maxRepeated)
 		return
 	}
 	in := reader{name: field}
@@ -127,7 +127,7 @@ func parseRegistrationAck(b []byte) (*RegistrationAck, error) {
 			r.texts(v, "ack_response_reason", &p.Reasons)
 		}
 	})
-	r.need(given, "acceptance")
+	r.require(given, "acceptance")
 	return p, r.err()
 }
 
@@ -155,7 +155,7 @@ func parseTask(b []byte) (*Task, error) {
 	})
 	p.Control = TaskControl(control)
 	r.ulid(p.ID, "task_id")
-	r.need(control != 0, "control")
+	r.require(control != 0, "control")
 	return p, r.err()
 }
 
@@ -175,7 +175,7 @@ func parseTaskAck(b []byte) (*TaskAck, error) {
 	})
 	p.Status = TaskStatus(status)
 	r.ulid(p.ID, "task_id")
-	r.need(status != 0, "task_status")
+	r.require(status != 0, "task_status")
 	return p, r.err()
 }
 
@@ -210,7 +210,7 @@ func parseAlertAck(b []byte) (*AlertAck, error) {
 	})
 	p.Status = AlertStatus(status)
 	r.ulid(p.ID, "alert_id")
-	r.need(status != 0, "alert_ack_status")
+	r.require(status != 0, "alert_ack_status")
 	return p, r.err()
 }
 
@@ -232,8 +232,8 @@ func parseError(b []byte) (*Error, error) {
 	return p, r.err()
 }
 
-// content parses Body by Kind.
-func (m *Message) content() (err error) {
+// parseContent parses Body into the field that Kind selects.
+func (m *Message) parseContent() (err error) {
 	switch m.Kind {
 	case KindRegistration:
 		m.Registration, err = parseRegistration(m.Body)
@@ -257,9 +257,9 @@ func (m *Message) content() (err error) {
 	return err
 }
 
-// Mode is what a message says of itself that keeps it from being REAL: in additional_information, in a status report's
-// mode, in object_info "mode" (or one that is called "exercise" or the like and is not denied), or in the config_data
-// of a registration. 0: it says nothing.
+// Mode returns the mode other than REAL that the message declares, or 0 if it declares none. It searches
+// additional_information, a status report's mode, a registration's config_data, and a detection's object_info and
+// state.
 func (m *Message) Mode() treaty.Mode {
 	mode := ModeIn(m.Info)
 	if mode == 0 && m.Status != nil {

@@ -12,25 +12,25 @@ import (
 	"truceline/treaty"
 )
 
-// Region is LocationOrRangeBearing: a cone from the node, or the corners of an area.
+// A Region is a LocationOrRangeBearing message: either a cone from the node, or the corners of an area.
 type Region struct {
 	Cone    *Cone      `json:",omitempty"`
 	Corners []Location `json:",omitempty"`
 }
 
-// Cone is the part of RangeBearingCone that is used here, as sent.
+// A Cone holds the fields of a RangeBearingCone message that this package uses, in the units as sent.
 type Cone struct {
-	Azimuth, Range, Extent *float64 // Extent is the whole angle, in degrees whatever System says
+	Azimuth, Range, Extent *float64 // Extent is the full width, always in degrees regardless of System
 	System, Datum          int
 }
 
-// What one report may have: a fusion node tells the regions of all nodes below it.
+// Limits on the regions of one report. They are generous, because a fusion node reports the regions of all its sensors.
 const (
 	maxRegions = 32
 	maxCorners = 64
 )
 
-// region reads one more of a repeated field.
+// region parses one element of a repeated region field, and appends it to all.
 func (r *reader) region(v value, field string, all []Region) []Region {
 	if v.typ != protowire.BytesType || len(all) == maxRegions {
 		r.bad(field, "must be at most %d messages", maxRegions)
@@ -73,8 +73,8 @@ func parseCone(b []byte) (*Cone, error) {
 			r.enum(v, "datum", 4, &c.Datum)
 		}
 	})
-	r.need(c.System != 0, "coordinate_system")
-	r.need(c.Datum != 0, "datum")
+	r.require(c.System != 0, "coordinate_system")
+	r.require(c.Datum != 0, "datum")
 	return c, r.err()
 }
 
@@ -101,10 +101,11 @@ func parseCorners(b []byte) (out []Location, err error) {
 	return out, r.err()
 }
 
-// note reads one status for whether the node listens; the rest of it is nothing to us.
-func (s *StatusReport) note(r *reader, v value) {
-	if s.notes++; v.typ != protowire.BytesType || s.notes > maxParts {
-		r.bad("status", "must be at most %d messages", maxParts)
+// parseStatusEntry parses one entry of the repeated field status. It reads only whether the entry is a warning or an
+// error, and whether the node is not detecting.
+func (s *StatusReport) parseStatusEntry(r *reader, v value) {
+	if s.notes++; v.typ != protowire.BytesType || s.notes > maxRepeated {
+		r.bad("status", "must be at most %d messages", maxRepeated)
 		return
 	}
 	const notDetecting, warningLevel = 11, 3
@@ -120,89 +121,93 @@ func (s *StatusReport) note(r *reader, v value) {
 	r.errs = append(r.errs, in.errs...)
 }
 
-// covered says in a status what the node listens to: the range within which everything is covered and nothing obscured,
-// in whole metres, or the sectors where that is not all round. Beyond it nobody may take the node's silence for quiet.
-// A node that says nothing of it leaves the status as it is; one that covers nothing is as good as down.
-func (n *Node) covered(to *treaty.SensorStatus, s *StatusReport) error {
+// setCoverage stores the node's coverage, less its obscuration, in the status to. It sets RangeM if the node covers
+// every direction, and Sectors otherwise. Outside that coverage, a lack of detections is not evidence of quiet. A
+// report without coverage leaves the status unchanged, and empty coverage makes it ERROR.
+func (n *Node) setCoverage(to *treaty.SensorStatus, s *StatusReport) error {
 	cover, err1 := n.shapes(s.Coverage, false)
 	hidden, err2 := n.shapes(s.Obscuration, true)
 	if err := errors.Join(err1, err2); err != nil || len(cover) == 0 {
 		return err
 	}
-	var far [turn]float64 // in each direction
-	for deg := range far {
+	var rangeM [fullCircleDeg]float64 // the covered range for each degree of azimuth
+	for deg := range rangeM {
 		for _, c := range cover {
-			if in, edge := c.look(float64(deg)); in {
-				far[deg] = max(far[deg], edge)
+			if in, edge := c.castRay(float64(deg)); in {
+				rangeM[deg] = max(rangeM[deg], edge)
 			}
 		}
 		for _, h := range hidden {
-			in, edge := h.look(float64(deg))
+			in, edge := h.castRay(float64(deg))
 			if in {
 				edge = 0
 			}
-			far[deg] = min(far[deg], edge)
+			rangeM[deg] = min(rangeM[deg], edge)
 		}
-		far[deg] = min(far[deg], maxAway)
+		rangeM[deg] = min(rangeM[deg], maxDistanceM)
 	}
-	if to.RangeM = int64(slices.Min(far[:])); to.RangeM > 0 {
+	if to.RangeM = int64(slices.Min(rangeM[:])); to.RangeM > 0 {
 		return nil
 	}
-	if to.Sectors = sectors(&far); len(to.Sectors) == 0 && to.System != "GOODBYE" {
+	if to.Sectors = sectors(&rangeM); len(to.Sectors) == 0 && to.System != "GOODBYE" {
 		to.System = "ERROR"
 	}
 	return nil
 }
 
-const turn = 360
+const fullCircleDeg = 360
 
-// sectors are the directions of which something is covered, each with the least range in it. Ranges within a fifth are
-// one sector; where that makes too many, within more.
-func sectors(far *[turn]float64) (out []treaty.Sector) {
+// sectors groups the covered directions into sectors, each with its smallest range. Adjacent directions share a sector
+// if their ranges are within 20 %. That tolerance is raised until the number of sectors fits in a status.
+func sectors(rangeM *[fullCircleDeg]float64) (out []treaty.Sector) {
 	const urad = math.Pi / 180 * 1e6
-	least := func(deg int) float64 { return min(far[deg%turn], far[(deg+1)%turn]) } // from there to the next degree
+	// least returns the range that is covered between deg and the next degree.
+	least := func(deg int) float64 { return min(rangeM[deg%fullCircleDeg], rangeM[(deg+1)%fullCircleDeg]) }
 	open := 0
-	for open < turn && least(open) >= 1 {
-		open++ // a sector may lie across north, and none across this
+	for open < fullCircleDeg && least(open) >= 1 {
+		open++ // start at an uncovered direction, so that a sector across north is not split
 	}
-	for alike := 1.2; ; alike *= 1.5 {
+	for maxRatio := 1.2; ; maxRatio *= 1.5 {
 		out = out[:0]
-		for deg := open + 1; deg < open+turn; deg++ {
+		for deg := open + 1; deg < open+fullCircleDeg; deg++ {
 			begin, low, high := deg, least(deg), least(deg)
 			if low < 1 {
 				continue
 			}
-			for deg+1 < open+turn && least(deg+1) >= 1 && max(high, least(deg+1)) <= alike*min(low, least(deg+1)) {
+			for deg+1 < open+fullCircleDeg && least(deg+1) >= 1 &&
+				max(high, least(deg+1)) <= maxRatio*min(low, least(deg+1)) {
 				deg++
 				low, high = min(low, least(deg)), max(high, least(deg))
 			}
 			out = append(out, treaty.Sector{
-				BeginUrad: int64(math.Ceil(float64(begin%turn) * urad)), WidthUrad: int64(float64(deg+1-begin) * urad),
-				RangeM: int64(low),
+				BeginUrad: int64(math.Ceil(float64(begin%fullCircleDeg) * urad)),
+				WidthUrad: int64(float64(deg+1-begin) * urad),
+				RangeM:    int64(low),
 			})
 		}
 		if len(out) <= treaty.MaxSectors {
 			return out
 		}
-		if alike > maxAway { // a comb: the widest
+		if maxRatio > maxDistanceM { // gaps separate too many sectors to merge: keep the widest
 			slices.SortStableFunc(out, func(a, b treaty.Sector) int { return cmp.Compare(b.WidthUrad, a.WidthUrad) })
 			return out[:treaty.MaxSectors]
 		}
 	}
 }
 
-// shape is a region about the node, in metres and degrees from true north.
+// A shape is a cone or a polygon relative to the node, in metres and in degrees from true north.
 type shape struct {
-	middle, half, far float64      // of a cone
-	corners           [][2]float64 // east, north
+	azimuthDeg, halfWidthDeg, rangeM float64      // a cone's centre line, half width and range
+	corners                          [][2]float64 // a polygon's corners, as east and north
 }
 
-// shapes places regions about the node. What a cone leaves out counts against the node: as not covered, or as obscured.
+// shapes converts regions to shapes relative to the node. hidden is true for obscuration. Missing fields of a cone are
+// read pessimistically: as less coverage, or as more obscuration.
 func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 	lat0, lon0 := n.Pose.Position.Degrees()
 	for _, r := range rs {
 		if c := r.Cone; c != nil {
-			north, err := n.north(c.Datum)
+			north, err := n.northOffsetDeg(c.Datum)
 			if err != nil {
 				return nil, err
 			}
@@ -213,20 +218,21 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 			if c.System >= 3 {
 				toM = 1000
 			}
-			s := shape{middle: north}
+			s := shape{azimuthDeg: north}
 			if hidden {
-				s.half = 180
+				s.halfWidthDeg = 180
 			}
 			if c.Azimuth != nil {
-				s.middle += math.Mod(*c.Azimuth*toDeg, 360)
+				s.azimuthDeg += math.Mod(*c.Azimuth*toDeg, 360)
 			}
 			if c.Extent != nil && c.Azimuth != nil || c.Extent != nil && *c.Extent >= 360 {
-				if s.half = min(180, math.Abs(*c.Extent)/2); hidden {
-					s.half = min(180, s.half*toDeg) // should the node mean radians after all
+				if s.halfWidthDeg = min(180, math.Abs(*c.Extent)/2); hidden {
+					// assume the worse case, that the extent is in radians
+					s.halfWidthDeg = min(180, s.halfWidthDeg*toDeg)
 				}
 			}
 			if c.Range != nil {
-				s.far = *c.Range * toM
+				s.rangeM = *c.Range * toM
 			}
 			out = append(out, s)
 			continue
@@ -239,7 +245,7 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 			}
 			const metres = 1852 * 60
 			east, north := (lon-lon0)*metres*math.Cos(lat0*math.Pi/180), (lat-lat0)*metres
-			if !(math.Hypot(east, north) <= maxAway) {
+			if !(math.Hypot(east, north) <= maxDistanceM) {
 				return nil, fmt.Errorf("a corner lies over 1,000 km from its node: " +
 					"check that x is the longitude or easting, and check the zone")
 			}
@@ -250,20 +256,20 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 	return out, nil
 }
 
-// look goes from the node in a direction: in says whether it begins in the region, edge is where it first crosses its
-// border, infinite for never.
-func (s *shape) look(deg float64) (in bool, edge float64) {
+// castRay follows a ray from the node at azimuth deg. in reports whether the ray starts inside the shape. edge is the
+// distance to its first crossing of the border, or +Inf if there is none.
+func (s *shape) castRay(deg float64) (in bool, edge float64) {
 	if s.corners == nil {
-		if off := math.Abs(math.Mod(deg-s.middle+900, 360) - 180); off > s.half {
+		if off := math.Abs(math.Mod(deg-s.azimuthDeg+900, 360) - 180); off > s.halfWidthDeg {
 			return false, math.Inf(1)
 		}
-		return true, s.far
+		return true, s.rangeM
 	}
 	sin, cos := math.Sincos(deg * math.Pi / 180)
 	edge = math.Inf(1)
 	for i, a := range s.corners {
 		b := s.corners[(i+1)%len(s.corners)]
-		// Across and along the direction: it crosses the border where across changes its sign.
+		// Rotate the edge so that y runs along the ray. It crosses the ray's line if x changes its sign.
 		ax, bx := a[0]*cos-a[1]*sin, b[0]*cos-b[1]*sin
 		ay, by := a[0]*sin+a[1]*cos, b[0]*sin+b[1]*cos
 		if (ax > 0) == (bx > 0) {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// area is a LocationList of longitude and latitude pairs.
+// area encodes a LocationList from pairs of longitude and latitude.
 func area(at ...[2]float64) []byte {
 	var corners [][]byte
 	for _, p := range at {
@@ -23,9 +23,9 @@ func cone(system uint64, azimuth, far, extent float64) []byte {
 	return msg(1, dbl(2, azimuth), dbl(3, far), dbl(4, extent), num(11, system), num(12, 1))
 }
 
-// Would catch a node that is said to hear where it cannot: a shot that it did not report would then count as not fired.
+// Would catch overstated coverage, under which a shot that the node missed would count as not fired.
 func TestCoverage(t *testing.T) {
-	const degree = 1852 * 60 // metres of latitude; the node stands at 48 N 37.75 E
+	const degree = 1852 * 60 // metres per degree of latitude; the node is at 48 N 37.75 E
 	square := area([2]float64{37.55, 47.9}, [2]float64{37.95, 47.9}, [2]float64{37.95, 48.1}, [2]float64{37.55, 48.1})
 	beside := area([2]float64{37.85, 47.9}, [2]float64{37.95, 47.9}, [2]float64{37.95, 48.1}, [2]float64{37.85, 48.1})
 	for name, c := range map[string]struct {
@@ -34,7 +34,7 @@ func TestCoverage(t *testing.T) {
 		high    int64
 		system  string
 		err     string
-		sectors string // in degrees and metres
+		sectors string // the expected sectors, in degrees and metres
 	}{
 		"nothing said": {},
 		"all round":    {parts: [][]byte{msg(12, cone(3, 10, 15, 360))}, low: 15_000, high: 15_000},
@@ -106,15 +106,15 @@ func TestCoverage(t *testing.T) {
 	}
 }
 
-// Would catch sectors that say more than what they were made of, or more of them than a status takes.
+// Would catch sectors that cover more than the input ranges, or that are too many for a status.
 func FuzzSectors(f *testing.F) {
 	f.Add([]byte{0, 0, 9, 9, 9, 1, 1, 0, 200}, uint8(1))
 	f.Add([]byte{5, 0}, uint8(1))
 	f.Add([]byte{5, 5, 0}, uint8(200))
 	f.Fuzz(func(t *testing.T, b []byte, unit uint8) {
-		var far [turn]float64
+		var far [fullCircleDeg]float64
 		for i := range far {
-			if i > 0 && len(b) > 0 { // one direction is open, as where sectors are asked for
+			if i > 0 && len(b) > 0 { // leave one direction uncovered, as sectors requires
 				far[i] = float64(b[i%len(b)]) * float64(unit) * 10
 			}
 		}
@@ -124,17 +124,17 @@ func FuzzSectors(f *testing.F) {
 			t.Fatal(err)
 		}
 		for _, s := range d.Status.Sectors {
-			for deg := range 2 * turn {
+			for deg := range 2 * fullCircleDeg {
 				at := int64(float64(deg) * math.Pi / 180 * 1e6)
-				if at > s.BeginUrad && at < s.BeginUrad+s.WidthUrad && far[deg%turn] < float64(s.RangeM) {
-					t.Fatalf("%+v: %v m at %d degrees", s, far[deg%turn], deg%turn)
+				if at > s.BeginUrad && at < s.BeginUrad+s.WidthUrad && far[deg%fullCircleDeg] < float64(s.RangeM) {
+					t.Fatalf("%+v: %v m at %d degrees", s, far[deg%fullCircleDeg], deg%fullCircleDeg)
 				}
 			}
 		}
 	})
 }
 
-// status is a detection that is one.
+// status returns a valid status detection.
 func status() treaty.Detection {
 	return treaty.Detection{
 		Sensor: "s", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeTest, TimeSource: treaty.TimeGNSS,

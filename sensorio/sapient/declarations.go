@@ -9,17 +9,18 @@ import (
 	"truceline/treaty"
 )
 
-// Said is what a node has said in its registration and its latest status report that holds for its other messages too.
-// It goes with each message that is kept, in the media type, so that one message alone decodes to the same for ever.
+// Said holds a node's declarations: the facts from its registration and latest status report that also apply to its
+// other messages. They are stored in each message's media type, so that every stored message decodes on its own, always
+// to the same result.
 type Said struct {
-	registered, status treaty.Mode   // that is not REAL; 0: neither says one
-	latency            time.Duration // from what the node senses to its message, at most
-	zone               string        // of UTM, for places and grid north
-	place              []byte        // where the node is: node_location as it came
+	registered, status treaty.Mode   // the non-REAL mode declared by each kind of message, or 0
+	latency            time.Duration // the longest delay between a measurement and its report
+	zone               string        // the UTM zone, for positions and grid north
+	place              []byte        // the encoded node_location
 	media              string
 }
 
-// Note takes a message of the node.
+// Note updates the declarations from a message of the node.
 func (s *Said) Note(m *Message) {
 	switch {
 	case m.Registration != nil:
@@ -44,20 +45,20 @@ func (s *Said) Note(m *Message) {
 	}
 }
 
-// MediaType is that of the node's next message.
+// MediaType returns the media type for the node's next message, with the declarations as parameters.
 func (s *Said) MediaType() string { return cmp.Or(s.media, MediaType) }
 
-// The media types of what a session keeps, and their parameters.
+// The media type parameters that carry a node's declarations, and the media type of a silence record.
 const (
 	modeParameter    = "; mode="
 	latencyParameter = "; latency="
 	zoneParameter    = "; zone="
 	placeParameter   = "; place="
-	// MediaSilence marks a Silence.
+	// MediaSilence is the media type of a Silence.
 	MediaSilence = "application/vnd.truceline.sapient-silence"
 )
 
-// MediaTypeIn is the media type of a message of a node that has declared a mode; 0: none.
+// MediaTypeIn returns the media type for the messages of a node that has declared mode m, or no mode if m is 0.
 func MediaTypeIn(m treaty.Mode) string {
 	if m == 0 {
 		return MediaType
@@ -65,8 +66,8 @@ func MediaTypeIn(m treaty.Mode) string {
 	return MediaType + modeParameter + m.String()
 }
 
-// saidIn is what a media type carries.
-func saidIn(mediaType string) (s Said) {
+// parseMediaType returns the declarations in a media type's parameters.
+func parseMediaType(mediaType string) (s Said) {
 	parameters, ok := strings.CutPrefix(mediaType, MediaType)
 	if !ok || parameters == "" {
 		return s
@@ -74,14 +75,14 @@ func saidIn(mediaType string) (s Said) {
 	for p := range strings.SplitSeq(parameters, "; ") {
 		switch name, value, _ := strings.Cut(p, "="); name {
 		case "mode":
-			s.registered = treaty.ModeTest // one that we do not know is not REAL
+			s.registered = treaty.ModeTest // an unknown mode must not be treated as REAL
 			for _, m := range []treaty.Mode{treaty.ModeExercise, treaty.ModeSimulated, treaty.ModeReplay} {
 				if m.String() == value {
 					s.registered = m
 				}
 			}
 		case "latency":
-			s.latency, _ = time.ParseDuration(value) // Note has written these
+			s.latency, _ = time.ParseDuration(value) // Note wrote the value, so it is valid
 		case "zone":
 			s.zone = value
 		case "place":

@@ -12,19 +12,19 @@ import (
 	"truceline/treaty"
 )
 
-// registration is one whose detections and latency are as told; zone may be empty.
+// registration returns a registration with the given UTM zone, which may be empty, and latency.
 func registration(zone string, latency float32) []byte {
 	return wrap(msg(4, msg(1, num(1, 6)), str(2, ICD), msg(6, msg(1, num(1, 4), flt(3, 10))),
 		msg(7, msg(5, num(1, 4), flt(3, latency)), msg(10, msg(1, num(1, 5), num(3, 1), str(5, zone))))))
 }
 
-// statusAt is a report of a node that says where it is, in UTM or degrees.
+// statusAt returns a status report with the node's position, in UTM or degrees.
 func statusAt(system uint64, x, y float64, more ...[]byte) []byte {
 	at := msg(7, bytes.Join(append(more, dbl(1, x), dbl(2, y), num(7, system), num(8, 1)), nil))
 	return wrap(msg(6, str(1, ulid), num(2, 1), num(3, 1), str(5, "Default"), at))
 }
 
-// last decodes a stream of messages as a file's, and returns what the last one says.
+// last decodes the messages as one file, and returns the detection of the last one.
 func last(t *testing.T, change func(*Node), messages ...[]byte) (treaty.Detection, error) {
 	t.Helper()
 	var stream []byte
@@ -58,11 +58,11 @@ func near(t *testing.T, what string, got treaty.Position, lat, lon float64) {
 	}
 }
 
-// Would catch a place or a direction that is 450 km or 4.5 degrees off because a node near 36 E uses the grid of the
-// other zone. The place is that of TestUTM on the other side of its zone's middle.
+// Would catch an error of 450 km in position or 4.5 degrees in azimuth when a node near 36 E uses the neighbouring UTM
+// zone. The position is that of TestUTM, mirrored about the central meridian.
 func TestZones(t *testing.T) {
 	border := func(n *Node) { n.Pose.Position = treaty.Position{LatE7: 48e7, LonE7: 361e6} } // zone 37 begins at 36 E
-	// 48 N 34.25 E in zone 36, and 40.25 E in 37
+	// These coordinates are 48 N 34.25 E in zone 36, and 48 N 40.25 E in zone 37.
 	const x, y = 1_000_000 - 406_756.3845, 5_317_056.1565
 	place := detection(msg(6, dbl(1, x), dbl(2, y), num(7, 5), num(8, 1)))
 	for name, before := range map[string][][]byte{"registered": {registration("36N", 0)}, "not heard": nil} {
@@ -72,7 +72,7 @@ func TestZones(t *testing.T) {
 		}
 		near(t, name, d.Location.Position, 48, 34.25)
 	}
-	// atan(tan(36.1 - middle) sin 48)
+	// The expected grid convergence is atan(tan(36.1 - central meridian) sin 48).
 	for zone, want := range map[string]float64{"": -2.156, "37N": -2.156, "36N": 2.304} {
 		d, err := last(t, border, registration(zone, 0), detection(rb(1, 3, 100)))
 		if err != nil || math.Abs(deg(d.Bearing.Azimuth.Urad)-100-want) > 0.001 {
@@ -81,7 +81,7 @@ func TestZones(t *testing.T) {
 	}
 }
 
-// Would catch a vehicle's radar that still stands where it was configured, and a survey that a receiver's noise
+// Would catch a mobile radar that keeps its configured position after moving, and a surveyed position that GNSS noise
 // replaces.
 func TestNodeMoves(t *testing.T) {
 	report := detection(rb(1, 1, 90))
@@ -114,7 +114,7 @@ func TestNodeMoves(t *testing.T) {
 	}
 }
 
-// Would catch a track's end that counts as one more sighting, and a time that is surer than its node's latency allows.
+// Would catch the end of a track that counts as another sighting, and a time sigma that ignores the node's latency.
 func TestStateAndLatency(t *testing.T) {
 	good := rb(1, 1, 10)
 	for state, want := range map[string]int{"object lost": 0, "lostInView": 0, "LOST": 0, "": 1, "new": 1} {

@@ -10,10 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks one SapientMessage without its frame.
+// MediaType is the media type of a SapientMessage without its length prefix.
 const MediaType = "application/x-protobuf; messageType=sapient_msg.bsi_flex_335_v2_0.SapientMessage"
 
-// Node is what a nation knows of one SAPIENT node, from its registration and its survey: reports do not say it.
+// A Node describes a SAPIENT sensor node. It holds the facts that reports lack, which the operator takes from the
+// node's registration and site survey.
 type Node struct {
 	Sensor     treaty.SensorID
 	Modality   treaty.Modality
@@ -23,30 +24,30 @@ type Node struct {
 	// TimeSigmaNs is the 1-sigma error of the node's clock, ns.
 	TimeSigmaNs int64
 	Pose        treaty.Pose
-	// DeclinationDeg is magnetic north east of true north at the node, degrees; nil: not known, and reports from
-	// magnetic north are refused.
+	// DeclinationDeg is the magnetic declination at the node, positive to the east. If it is nil, azimuths from
+	// magnetic north are rejected.
 	DeclinationDeg *float64
-	// HeadingDeg is the platform's heading from true north, degrees; nil: not known, and reports from it are refused.
+	// HeadingDeg is the platform's heading from true north. If it is nil, azimuths relative to the platform are
+	// rejected.
 	HeadingDeg *float64
-	// GeoidM is the geoid's height above the ellipsoid at the node, metres; nil: not known, and heights above the geoid
-	// are refused.
+	// GeoidM is the geoid's height above the ellipsoid at the node. If it is nil, heights above the geoid are rejected.
 	GeoidM *float64
-	// SigmaPerError makes 1 sigma of the errors in reports: 1 where the registration's GeometricError.type says
-	// "Standard Deviation". Required: BSI Flex 335 states no statistic.
+	// SigmaPerError is the factor that converts a reported error to one sigma. It is 1 if the registration's
+	// GeometricError.type is "Standard Deviation". It is required, because BSI Flex 335 defines no statistic.
 	SigmaPerError float64
-	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM stand in for errors that a report leaves out; 0: such a report is
-	// refused.
+	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default errors for reports that state none. If a needed
+	// default is 0, the report is rejected.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
-	// Confidence stands in for a report without detection_confidence.
+	// Confidence is the default for reports without detection_confidence.
 	Confidence treaty.PPM
-	// Classes maps the node's taxonomy to ours: a classification.type, or one with sub-classes, such as "Air vehicle/UAV
-	// fixed wing", in any letter case. A type that is not here is UNDETERMINED.
+	// Classes maps the node's taxonomy to event classes. A key is a classification.type, optionally with sub-classes as
+	// in "Air vehicle/UAV fixed wing", in any letter case. Unlisted types become UNDETERMINED.
 	Classes map[string]treaty.EventClass
 
-	zone string // of UTM, as its registration names it
+	zone string // the UTM zone from the node's registration
 }
 
-// Check reports whether reports of the node can become detections at all: it tries a status.
+// Check returns the errors in the node's configuration. It builds a sample status to test the common fields.
 func (n *Node) Check() error {
 	_, d, err := Decoder{map[string]Node{"": *n}}.base("", sensorio.Raw{})
 	if err != nil {
@@ -72,21 +73,22 @@ func (n *Node) Check() error {
 	return errors.Join(errs...)
 }
 
-// Decoder reads one SapientMessage a message. The keys are node_id in lower case. Messages other than detection and
-// status reports have no detections, and those of nodes that are not here are passed over: a middleware brings
-// everybody's.
+// A Decoder converts SapientMessages to detections. Nodes is keyed by node_id in lower case. Only detection and status
+// reports yield detections. Messages of unlisted nodes are skipped without an error, because a middleware forwards the
+// messages of all its nodes.
 type Decoder struct{ Nodes map[string]Node }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "sapient/2" }
 
-// Decode reads one message.
+// Decode converts one message to at most one detection. For a status with an invalid position or coverage, it returns
+// both the status and an error.
 func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	if raw.MediaType == MediaSilence {
 		return c.silence(raw)
 	}
 	m, err := Parse(raw.Bytes)
-	if c.why(&m, raw.Bytes) != "" {
+	if c.skipReason(&m, raw.Bytes) != "" {
 		return nil, nil
 	}
 	if err != nil {
@@ -97,15 +99,15 @@ func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 		return nil, err
 	}
 	d.Time = treaty.TimeQuantity{Value: m.Time, SigmaNs: n.TimeSigmaNs}
-	said := saidIn(raw.MediaType)
+	said := parseMediaType(raw.MediaType)
 	for _, mode := range []treaty.Mode{m.Mode(), said.registered} {
 		if mode != 0 && d.Mode == treaty.ModeReal {
 			d.Mode = mode
 		}
 	}
-	unread := n.heed(&said, m.Status)
-	if unread != nil && m.Status == nil {
-		return nil, unread
+	partialErr := n.applyDeclarations(&said, m.Status)
+	if partialErr != nil && m.Status == nil {
+		return nil, partialErr
 	}
 	d.Pose = n.Pose
 	if s := m.Status; s != nil {
@@ -115,30 +117,32 @@ func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 			d.Status.System = "WARNING"
 		}
 		if s.NotDetecting && s.System < 3 {
-			d.Status.System = "ERROR" // healthy or not: its silence says nothing
+			d.Status.System = "ERROR" // even if the node is healthy, its lack of detections proves nothing
 		}
-		if err := n.covered(d.Status, s); err != nil { // its health stands all the same
-			unread = errors.Join(unread, fmt.Errorf("%w: coverage: %w", treaty.ErrMalformed, err))
+		if err := n.setCoverage(d.Status, s); err != nil { // the rest of the status is still valid
+			partialErr = errors.Join(partialErr, fmt.Errorf("%w: coverage: %w", treaty.ErrMalformed, err))
 		}
 	} else if err := n.report(&d, m.Detection); err != nil {
 		return nil, fmt.Errorf("%w: %w", treaty.ErrMalformed, err)
-	} else if said.latency > 0 { // anything up to it may lie between the event and the report: its root mean square is a third's root of that
+		// The report's delay is uniform between 0 and the latency, so its root mean square is latency/sqrt(3).
+	} else if said.latency > 0 {
 		d.Time.SigmaNs = int64(math.Ceil(math.Hypot(float64(d.Time.SigmaNs), float64(said.latency)/math.Sqrt(3))))
 	}
 	if err := d.Check(); err != nil {
 		return nil, err
 	}
-	return []treaty.Detection{d}, unread
+	return []treaty.Detection{d}, partialErr
 }
 
-// PassedOver says why a message brings nothing.
+// PassedOver returns the reason why a message yields no detection.
 func (c Decoder) PassedOver(raw sensorio.Raw) string {
 	m, _ := Parse(raw.Bytes)
-	return c.why(&m, raw.Bytes)
+	return c.skipReason(&m, raw.Bytes)
 }
 
-// why says what keeps a message from being a report for us; m is empty where it cannot be read.
-func (c Decoder) why(m *Message, b []byte) string {
+// skipReason returns the reason for skipping the message b, or "" if it must be decoded. m is the parsed form of b, and
+// is zero if b is malformed.
+func (c Decoder) skipReason(m *Message, b []byte) string {
 	id := Sender(b)
 	n, ours := c.Nodes[id]
 	switch {
@@ -157,8 +161,9 @@ func (c Decoder) why(m *Message, b []byte) string {
 	return ""
 }
 
-// heed takes what the node has said in earlier messages, or says in this status, of where it is and of its grid.
-func (n *Node) heed(said *Said, s *StatusReport) (err error) {
+// applyDeclarations updates the node's UTM zone and position from its earlier declarations. A position in the status s,
+// which may be nil, takes precedence.
+func (n *Node) applyDeclarations(said *Said, s *StatusReport) (err error) {
 	n.zone = said.zone
 	var at *Location
 	if s != nil && s.Place != nil {
@@ -175,7 +180,7 @@ func (n *Node) heed(said *Said, s *StatusReport) (err error) {
 	return nil
 }
 
-// base is what is the same in every record of a node.
+// base returns a copy of a node's configuration, and a detection with the fields that all its detections share.
 func (c Decoder) base(node string, raw sensorio.Raw) (*Node, treaty.Detection, error) {
 	n, ok := c.Nodes[node]
 	if !ok {
@@ -189,8 +194,8 @@ func (c Decoder) base(node string, raw sensorio.Raw) (*Node, treaty.Detection, e
 	}, nil
 }
 
-// silence is the status of a sensor that is down. The clock is ours: what it says is good to the sensor's promised
-// interval.
+// silence converts a silence record to an ERROR status. The time comes from this process's clock, and its sigma is the
+// sensor's status interval.
 func (c Decoder) silence(raw sensorio.Raw) ([]treaty.Detection, error) {
 	s, err := ParseSilence(raw.Bytes)
 	if err != nil {
@@ -202,7 +207,7 @@ func (c Decoder) silence(raw sensorio.Raw) ([]treaty.Detection, error) {
 	}
 	at := s.At
 	if raw.Recv != 0 {
-		at = min(at, raw.Recv) // two clocks of ours: what is older is certainly not of the future
+		at = min(at, raw.Recv) // never date the status after its reception
 	}
 	d.Time = treaty.TimeQuantity{Value: at, SigmaNs: max(1, s.Interval.Nanoseconds())}
 	d.TimeSource, d.Class, d.Confidence = treaty.TimeUnknown, treaty.ClassOther, treaty.Certain
@@ -232,7 +237,7 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 	if err := n.location(d, p.Location); err != nil {
 		return err
 	}
-	return n.roundEnds(d, p)
+	return n.setTrajectory(d, p)
 }
 
 func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {
@@ -246,7 +251,7 @@ func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {
 	if p.System >= 3 {
 		toM = 1000
 	}
-	north, err := n.north(p.Datum)
+	north, err := n.northOffsetDeg(p.Datum)
 	if err != nil {
 		return err
 	}
@@ -269,7 +274,7 @@ func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {
 		d.Bearing = &treaty.Bearing{Azimuth: az, Elevation: el}
 		return nil
 	}
-	mm, err := steps("range", *p.Range*toM*1000)
+	mm, err := roundToInt("range", *p.Range*toM*1000)
 	if err != nil {
 		return err
 	}
@@ -278,8 +283,8 @@ func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {
 	return err
 }
 
-// north is what to add to an azimuth from the datum's north to have it from true north, degrees.
-func (n *Node) north(datum int) (float64, error) {
+// northOffsetDeg returns the angle that converts an azimuth in the given datum to an azimuth from true north.
+func (n *Node) northOffsetDeg(datum int) (float64, error) {
 	switch {
 	case datum == 1:
 		return 0, nil
@@ -298,39 +303,40 @@ func (n *Node) north(datum int) (float64, error) {
 		"heading (4), or let it send TRUE", datum)
 }
 
-// Convergence is how far UTM grid north lies east of true north, degrees, in the place's own standard zone (the
-// exceptions of Norway and Svalbard are not made): atan(tan(lon - lon0) sin(lat)), Snyder 1987, p. 64, on the sphere;
-// the ellipsoid adds less than 0.001 degree within a zone.
+// Convergence returns the angle by which UTM grid north lies east of true north, in degrees. It uses the position's
+// standard zone, ignoring the exceptions for Norway and Svalbard. The formula is the spherical atan(tan(lon - lon0)
+// sin(lat)) of Snyder 1987, p. 64, which is within 0.001 degree of the ellipsoid's inside a zone.
 func Convergence(lat, lon float64) float64 { return zoneOf(lat, lon).convergence(lat, lon) }
 
 func (z zone) convergence(lat, lon float64) float64 {
-	return math.Atan(math.Tan((lon-z.middle())*math.Pi/180)*math.Sin(lat*math.Pi/180)) * 180 / math.Pi
+	return math.Atan(math.Tan((lon-z.centralMeridian())*math.Pi/180)*math.Sin(lat*math.Pi/180)) * 180 / math.Pi
 }
 
 func (n *Node) angle(name string, deg float64, sent *float64, toDeg float64) (a treaty.Angle, err error) {
 	const urad = math.Pi / 180 * 1e6
-	if a.Urad, err = steps(name, deg*urad); err != nil {
+	if a.Urad, err = roundToInt(name, deg*urad); err != nil {
 		return a, err
 	}
 	a.SigmaUrad, err = n.sigma(name, sent, toDeg, n.AngleSigmaDeg, urad)
 	return a, err
 }
 
-// sigma is 1 sigma in steps: of the error that was sent, times unit, or else of the node's stand-in.
+// sigma returns the sigma of the named measurement, multiplied by perUnit and rounded. It is the error that was sent,
+// times unit and SigmaPerError, or the default standIn if sent is nil.
 func (n *Node) sigma(name string, sent *float64, unit, standIn, perUnit float64) (int64, error) {
 	s := standIn
 	if sent != nil {
 		s = *sent * unit * n.SigmaPerError
 	}
-	v, err := steps(name+"_error", s*perUnit)
+	v, err := roundToInt(name+"_error", s*perUnit)
 	if err == nil && !(s > 0) {
 		err = fmt.Errorf("%s_error is missing or not above 0: send it, or configure the node's sigma and sigma per error", name)
 	}
 	return max(v, 1), err
 }
 
-// steps rounds to a whole number that an int64 holds with room.
-func steps(name string, v float64) (int64, error) {
+// roundToInt rounds v to an integer. It rejects NaN, and magnitudes that could overflow later arithmetic.
+func roundToInt(name string, v float64) (int64, error) {
 	if !(math.Abs(v) < 1e15) {
 		return 0, fmt.Errorf("%s is far out of range: correct it", name)
 	}

@@ -1,11 +1,12 @@
 // Package sapient reads and writes SAPIENT messages (BSI Flex 335 v2): a four-byte little-endian length and a protobuf
 // SapientMessage. sapient.proto lists the known fields, and docs/integrators/formats.md has their interpretation.
-// Package session implements the exchange, and package network the connections.
+// Package session implements the exchange, and package network the connections. In these packages a node is a SAPIENT
+// node: a sensor (edge node), or a fusion node that receives sensors' reports.
 //
-// Lengths are bounded before allocation. A missing mandatory field, an unknown enumeration, a repeated field or a
+// Lengths are bounded before allocation. A missing mandatory field, an unknown enumeration, a duplicate field or a
 // number that is not finite is an error. Unknown fields are ignored. A north, zone or datum that cannot be converted is
-// refused.
+// rejected.
 //
 // mode.go decides whether a message is REAL, and errs towards TEST because a wrongful breach is worse than a missed
-// one. said.go attaches a node's UTM zone, latency and position to each of its messages.
+// one. declarations.go attaches a node's UTM zone, latency and position to each of its messages.
 package sapient

@@ -7,7 +7,7 @@ import (
 	"truceline/sensorio"
 )
 
-// Would catch a class that the node holds unlikely, or a report that it doubts, passing for a sure one.
+// Would catch an unlikely class or a doubtful report that keeps its full confidence.
 func TestDoubt(t *testing.T) {
 	shot, blast := str(1, "cfv:shot"), str(1, "cfv:explosion")
 	for name, c := range map[string]struct {

@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// MaxMessage bounds one message in bytes: the limit of Apex, the reference middleware.
+// MaxMessage bounds a message in bytes. It equals the limit of Apex, the reference middleware.
 const MaxMessage = 1 << 20
 
-// ReadFrame reads one message (clause 4.2). io.EOF: the stream ended between two messages.
+// ReadFrame reads one length-prefixed message (clause 4.2). It returns io.EOF if the stream ends between messages.
 func ReadFrame(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -41,26 +41,26 @@ func ReadFrame(r io.Reader) ([]byte, error) {
 }
 
 const (
-	// maxSaid bounds the nodes whose words are remembered at once. When there are more, all are forgotten: they say
-	// them again.
-	maxSaid = 1024
-	// maxBad is how many malformed messages in a row make a file one of another format.
-	maxBad = 1000
+	// maxTrackedNodes bounds the nodes whose declarations a cutter remembers. A full table is cleared, and refills as
+	// the nodes repeat them.
+	maxTrackedNodes = 1024
+	// maxMalformed is the number of consecutive malformed messages after which a file is rejected as another format.
+	maxMalformed = 1000
 )
 
-// cutter takes the frames of a capture.
+// A cutter splits a capture of a SAPIENT connection into messages.
 type cutter struct {
-	r    io.Reader
-	read int64
-	bad  int
-	said map[string]*Said
+	r         io.Reader
+	read      int64
+	malformed int
+	said      map[string]*Said
 }
 
-// Cut cuts a capture of one connection's bytes into messages. A frame that cannot be ends it: what follows cannot be
-// found.
+// Cut returns a Cutter that splits the captured bytes of one connection into messages. An invalid length ends the
+// input, because the next message cannot be located.
 func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: r, said: map[string]*Said{}} }
 
-// Next returns the next message, with what its node has said before.
+// Next returns the next message, with its node's earlier declarations in the media type.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	b, err := ReadFrame(c.r)
 	if err != nil {
@@ -70,15 +70,15 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	p := sensorio.Piece{Bytes: b, Read: c.read}
 	m, err := Parse(b)
 	if err != nil {
-		if c.bad++; c.bad > maxBad {
+		if c.malformed++; c.malformed > maxMalformed {
 			return sensorio.Piece{}, fmt.Errorf("%w: %d messages in a row are not SAPIENT: it is another format",
-				treaty.ErrMalformed, maxBad)
+				treaty.ErrMalformed, maxMalformed)
 		}
 	} else {
-		c.bad = 0
+		c.malformed = 0
 		s := c.said[m.Node]
 		if s == nil {
-			if len(c.said) == maxSaid {
+			if len(c.said) == maxTrackedNodes {
 				clear(c.said)
 			}
 			s = new(Said)
@@ -90,7 +90,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return p, nil
 }
 
-// AppendFrame appends a message with its length to to.
+// AppendFrame appends message, with its length prefix, to the slice to.
 func AppendFrame(to, message []byte) ([]byte, error) {
 	if n := len(message); n == 0 || n > MaxMessage {
 		return to, fmt.Errorf("%w: SAPIENT message of %d bytes, must be 1 to %d", treaty.ErrTooLarge, n, MaxMessage)

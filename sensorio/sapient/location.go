@@ -9,12 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// maxAway is how far from its node a place may lie, metres. Beyond it somebody has mixed up x and y, degrees and
-// radians, or two zones; shipped samples do so.
-const maxAway = 1_000_000
+// maxDistanceM bounds the distance of a reported position from its node. A larger distance indicates swapped x and y,
+// degrees confused with radians, or a wrong UTM zone. Published sample data has such mistakes.
+const maxDistanceM = 1_000_000
 
-// degrees is where a place lies, and how many metres to the east and north are one in x_error and y_error. Grid axes
-// are taken as east and north: within a zone they differ by at most 3 degrees.
+// degrees converts a Location to latitude and longitude. east and north are the metres per unit of x_error and y_error.
+// It treats the axes of a UTM grid as east and north, from which they differ by at most 3 degrees.
 func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 	lat, lon, east, north = *p.Y, *p.X, 1, 1
 	switch p.System {
@@ -23,8 +23,8 @@ func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 		if p.System == 2 {
 			toDeg = 180 / math.Pi
 		}
-		// BSI Flex 335 gives x_error and y_error no unit of their own; they are read in that of x and y. A node that
-		// means metres gets a place that is far too uncertain, never one that is too sure.
+		// BSI Flex 335 gives x_error and y_error no unit, so they are read in the unit of x and y. If a node means
+		// metres, the uncertainty is overestimated, which is the safe direction.
 		lat, lon = lat*toDeg, lon*toDeg
 		north = 1852.0 * 60 * toDeg
 		east = north * math.Cos(lat*math.Pi/180)
@@ -36,71 +36,72 @@ func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 	return
 }
 
-// grid is where a UTM reference lies: in the zone that it names, or else its node's registration. Where neither does,
-// and a registration may not have been heard, in the zone that puts it nearest to the node: a node at a zone's border
-// may use either, and the next zone's place for the same numbers is hundreds of kilometres off.
+// grid converts a UTM position to degrees. It uses the position's own zone, or else the zone of the node's
+// registration. If neither is known, it tries the node's zone and both neighbours, and returns the result nearest to
+// the node. A node at a zone's border may use either zone, and the wrong one is hundreds of kilometres off.
 func (n *Node) grid(p *Location) (lat, lon float64, err error) {
 	if named := cmp.Or(p.Zone, n.zone); named != "" {
 		z, err := parseZone(named)
 		if err != nil {
 			return 0, 0, err
 		}
-		return z.place(*p.X, *p.Y)
+		return z.toLatLon(*p.X, *p.Y)
 	}
 	home := zoneOf(n.Pose.Position.Degrees())
 	nearest := math.Inf(1)
 	for _, next := range []int{0, 59, 1} {
 		z := zone{(home.number-1+next)%60 + 1, home.south}
-		a, o, err := z.place(*p.X, *p.Y)
+		a, o, err := z.toLatLon(*p.X, *p.Y)
 		if err != nil {
 			return 0, 0, err
 		}
 		at := treaty.Position{LatE7: int64(a * 1e7), LonE7: int64(o * 1e7)}
-		if far := distance(at, n.Pose.Position); far < nearest {
+		if far := distanceM(at, n.Pose.Position); far < nearest {
 			lat, lon, nearest = a, o, far
 		}
 	}
 	return lat, lon, nil
 }
 
-// fixM is one sigma of where a node says that it is: a satellite receiver's. What it says of that error is not used,
-// for BSI Flex 335 leaves open whether degrees or metres are meant.
-const fixM = 10
+// gnssSigmaM is the assumed sigma of the position that a node reports for itself: that of a satellite receiver. The
+// node's own error estimate is ignored, because BSI Flex 335 does not define its unit.
+const gnssSigmaM = 10
 
-// move puts the node where it says that it is. A surveyed place is better than a receiver's, and holds while both
-// agree.
-func (n *Node) move(said *Location) error {
-	if *said.X == 0 && *said.Y == 0 {
-		return nil // what a receiver without a fix writes
+// move updates the node's pose to its reported position, if that differs from the configured one by more than three
+// sigma. Otherwise it keeps the configured position, because a survey is more accurate than a receiver.
+func (n *Node) move(reported *Location) error {
+	if *reported.X == 0 && *reported.Y == 0 {
+		return nil // a receiver without a fix reports 0/0
 	}
-	p := *said
+	p := *reported
 	p.XError, p.YError = nil, nil
 	if p.Datum == 2 && n.GeoidM == nil {
 		p.Z = nil
 	}
 	var d treaty.Detection
-	sigma := max(fixM*1000, n.Pose.SigmaMm)
-	if err := (&Node{Pose: n.Pose, zone: n.zone, GeoidM: n.GeoidM, PlaceSigmaM: fixM}).location(&d, &p); err != nil {
+	sigma := max(gnssSigmaM*1000, n.Pose.SigmaMm)
+	receiver := &Node{Pose: n.Pose, zone: n.zone, GeoidM: n.GeoidM, PlaceSigmaM: gnssSigmaM}
+	if err := receiver.location(&d, &p); err != nil {
 		return fmt.Errorf("node_location: %w", err)
 	}
 	at := d.Location.Position
 	if p.Z == nil {
 		at.HAEmm = n.Pose.Position.HAEmm
 	}
-	if distance(at, n.Pose.Position)*1000 > 3*math.Hypot(float64(sigma), float64(n.Pose.SigmaMm)) {
+	if distanceM(at, n.Pose.Position)*1000 > 3*math.Hypot(float64(sigma), float64(n.Pose.SigmaMm)) {
 		n.Pose = treaty.Pose{Position: at, SigmaMm: sigma}
 	}
 	return nil
 }
 
-// location converts a place.
+// location converts p to a position with a covariance, and stores it in d.
 func (n *Node) location(d *treaty.Detection, p *Location) error {
 	lat, lon, east, north, err := n.degrees(p)
 	if err != nil {
 		return err
 	}
-	latE7, err1 := steps("y", lat*1e7)
-	lonE7, err2 := steps("x", lon*1e7)
+	latE7, err1 := roundToInt("y", lat*1e7)
+	lonE7, err2 := roundToInt("x", lon*1e7)
 	pos := treaty.Position{LatE7: latE7, LonE7: lonE7}
 	var err3 error
 	if p.Z != nil {
@@ -111,20 +112,20 @@ func (n *Node) location(d *treaty.Detection, p *Location) error {
 			}
 			z += *n.GeoidM
 		}
-		pos.HAEmm, err3 = steps("z", z*1000)
+		pos.HAEmm, err3 = roundToInt("z", z*1000)
 	}
 	sn, err4 := n.sigma("y", p.YError, north, n.PlaceSigmaM, 1000)
 	se, err5 := n.sigma("x", p.XError, east, n.PlaceSigmaM, 1000)
 	if err := errors.Join(err1, err2, err3, err4, err5); err != nil {
 		return err
 	}
-	if max(sn, se) > maxAway*1000 {
+	if max(sn, se) > maxDistanceM*1000 {
 		return errors.New("location: x_error or y_error is over 1,000 km: correct it")
 	}
 	if err := pos.Check(); err != nil {
 		return err
 	}
-	if away := distance(pos, n.Pose.Position); away > maxAway {
+	if away := distanceM(pos, n.Pose.Position); away > maxDistanceM {
 		return errors.New("location is over 1,000 km from its node: check that x is the longitude or easting, " +
 			"and check the zone")
 	}
@@ -132,8 +133,9 @@ func (n *Node) location(d *treaty.Detection, p *Location) error {
 	return nil
 }
 
-// distance is that on a sphere, metres: good to a percent, which is enough to see nonsense.
-func distance(a, b treaty.Position) float64 {
+// distanceM returns the great-circle distance between a and b. It is accurate to 1 %, which suffices for plausibility
+// checks.
+func distanceM(a, b treaty.Position) float64 {
 	const radius = 6_371_000
 	lat1, lon1 := a.Degrees()
 	lat2, lon2 := b.Degrees()

@@ -9,10 +9,10 @@ import (
 	"truceline/treaty"
 )
 
-// Kind is which content a SapientMessage has: its field number.
+// Kind is the type of a SapientMessage's content. Its value is the content's field number.
 type Kind int
 
-// The contents of SapientMessage.
+// The content types of a SapientMessage.
 const (
 	KindRegistration    Kind = 4
 	KindRegistrationAck Kind = 5
@@ -25,14 +25,14 @@ const (
 	KindError           Kind = 12
 )
 
-// Message is SapientMessage.
+// A Message is a parsed SapientMessage. The numbers in the fields' comments are protobuf field numbers.
 type Message struct {
-	Time              treaty.Time // timestamp 1: UTC of the content, not of its sending
-	Node, Destination string      // node_id 2, destination_id 3: UUID version 4
+	Time              treaty.Time // timestamp (1): the time of the content, not of its sending
+	Node, Destination string      // node_id (2) and destination_id (3): UUIDs of version 4
 	Kind              Kind
 	Body              []byte
-	Info              string // additional_information 13
-	// The content of Kind; the others are nil.
+	Info              string // additional_information (13)
+	// Kind selects the one of these fields that is set.
 	Registration    *Registration
 	RegistrationAck *RegistrationAck
 	Status          *StatusReport
@@ -44,61 +44,63 @@ type Message struct {
 	Error           *Error
 }
 
-// DetectionReport is the part of it that is used here. Exactly one of RangeBearing and Location is set.
+// A DetectionReport holds the fields of that message that this package uses. Exactly one of RangeBearing and Location
+// is set.
 type DetectionReport struct {
-	ReportID, ObjectID string // 1, 2: ULID
-	State              string `json:",omitempty"` // 4: a special case, such as "object lost"
+	ReportID, ObjectID string // fields 1 and 2: ULIDs
+	State              string `json:",omitempty"` // field 4: a special case, such as "object lost"
 	RangeBearing       *RangeBearing
 	Location           *Location
-	Confidence         *float64         // 7: 0 to 1
-	Said               treaty.Mode      // what object_info 10 says of the mode; 0: nothing
-	Classes            []Classification // 11
+	Confidence         *float64         // field 7: from 0 to 1
+	Said               treaty.Mode      // the mode declared in object_info (field 10), or 0
+	Classes            []Classification // field 11
 	taxa               []taxon          // Classes with all their sub-classes
 	notes              int
-	prediction         []byte // 9: read only for a weapon radar's launch
+	prediction         []byte // field 9, unparsed: used only for a weapon radar's launch
 }
 
-// Classification is DetectionReportClassification.
+// A Classification is a DetectionReportClassification message.
 type Classification struct {
 	Type       string
 	Confidence *float64
-	// SubClass is the type of its likeliest sub_class, unless that is less than half sure.
+	// SubClass is the type of the likeliest sub_class, or empty if its probability is below one half.
 	SubClass string `json:",omitempty"`
 }
 
-// RangeBearing holds numbers as sent, in the units of System and from the north of Datum.
+// A RangeBearing holds a range and direction as sent: in the units that System selects, from the north that Datum
+// selects.
 type RangeBearing struct {
 	Elevation, Azimuth, Range                *float64
 	ElevationError, AzimuthError, RangeError *float64
 	System, Datum                            int
 }
 
-// Location holds numbers as sent: X is the longitude or easting.
+// A Location holds a position as sent, in the coordinate system that System selects. X is the longitude or easting.
 type Location struct {
 	X, Y, Z, XError, YError, ZError *float64
 	System, Datum                   int
-	Zone                            string // utm_zone 9: that of x and y, where it is not the node's own
+	Zone                            string // utm_zone (9): the zone of X and Y, if it differs from the node's
 }
 
-// StatusReport is the part of it that is used here.
+// A StatusReport holds the fields of that message that this package uses.
 type StatusReport struct {
 	ReportID string
 	System   int    // 1 OK, 2 warning, 3 error, 5 goodbye
 	Info     int    // 1 new, 2 unchanged
-	Mode     string // the node's mode, one of those of its registration
-	// Place is where the node is: node_location 7.
+	Mode     string // one of the operating modes in the node's registration
+	// Place is the node's position: node_location (field 7).
 	Place *Location `json:",omitempty"`
-	// Coverage 12 is where the node senses, Obscuration 10 where it cannot.
+	// Coverage (field 12) lists the regions that the node observes, and Obscuration (field 10) its blind regions.
 	Coverage, Obscuration []Region `json:",omitempty"`
-	// NotDetecting: one of status 11 says that the node is not detecting.
+	// NotDetecting is set if an entry of status (field 11) states that the node is not detecting.
 	NotDetecting bool `json:",omitempty"`
 
-	place    []byte // Place as it came
-	impaired bool   // an entry of status 11 is a warning or an error
+	place    []byte // the encoded form of Place
+	impaired bool   // an entry of status (field 11) is a warning or an error
 	notes    int
 }
 
-// Parse reads one message without its frame.
+// Parse parses one message without its length prefix.
 func Parse(b []byte) (Message, error) {
 	if len(b) > MaxMessage {
 		return Message{}, fmt.Errorf("%w: SAPIENT message of %d bytes, at most %d", treaty.ErrTooLarge, len(b),
@@ -116,7 +118,7 @@ func Parse(b []byte) (Message, error) {
 			r.text(v, "destination_id", &m.Destination)
 		case v.num >= 4 && v.num <= 12:
 			if m.Kind != 0 {
-				r.bad("content", "has two: send one content a message")
+				r.bad("content", "has two values: send only one content in each message")
 				return
 			}
 			m.Kind = Kind(v.num)
@@ -127,8 +129,8 @@ func Parse(b []byte) (Message, error) {
 			r.text(v, "additional_information", &m.Info)
 		}
 	})
-	r.need(m.Time != 0, "timestamp")
-	r.need(m.Kind != 0, "content")
+	r.require(m.Time != 0, "timestamp")
+	r.require(m.Kind != 0, "content")
 	if !isUUID4(m.Node) {
 		r.bad("node_id", "is not a UUID of version 4 in lower-case or upper-case hexadecimal: correct it")
 	}
@@ -139,13 +141,14 @@ func Parse(b []byte) (Message, error) {
 	if err := r.err(); err != nil {
 		return Message{}, err
 	}
-	if err := m.content(); err != nil {
+	if err := m.parseContent(); err != nil {
 		return Message{}, err
 	}
 	return m, nil
 }
 
-// Sender is the node_id of a message in lower case, also where the rest of it cannot be read; empty: it has none.
+// Sender returns a message's node_id in lower case, even if other fields are invalid. It returns "" if there is no
+// valid node_id.
 func Sender(b []byte) (id string) {
 	r := reader{name: "SapientMessage"}
 	r.each(b, func(v value) {
@@ -159,7 +162,7 @@ func Sender(b []byte) (id string) {
 	return id
 }
 
-// parseTime reads google.protobuf.Timestamp, after 1970 and within what a treaty.Time holds.
+// parseTime parses a google.protobuf.Timestamp, which must lie between 1970 and 2116.
 func parseTime(b []byte) (treaty.Time, error) {
 	var sec, nano uint64
 	r := reader{name: "timestamp"}
@@ -185,7 +188,7 @@ func parseTime(b []byte) (treaty.Time, error) {
 	return treaty.Time(sec*1e9 + nano), nil
 }
 
-// isUUID4 checks RFC 9562's text form, version 4, variant 10.
+// isUUID4 reports whether s is a UUID of version 4 and variant 10, in the text form of RFC 9562.
 func isUUID4(s string) bool {
 	if len(s) != 36 || s[14] != '4' || !strings.ContainsRune("89abAB", rune(s[19])) {
 		return false
@@ -199,7 +202,7 @@ func isUUID4(s string) bool {
 	return true
 }
 
-// isULID checks the standard's [0-7][0-9A-HJKMNP-TV-Z]{25}.
+// isULID reports whether s matches the standard's pattern for a ULID, [0-7][0-9A-HJKMNP-TV-Z]{25}.
 func isULID(s string) bool {
 	if len(s) != 26 || s[0] < '0' || s[0] > '7' {
 		return false
@@ -207,5 +210,5 @@ func isULID(s string) bool {
 	return strings.Trim(s, "0123456789ABCDEFGHJKMNPQRSTVWXYZ") == ""
 }
 
-// IsNodeID reports whether s is a node_id as it is kept here: a UUID of version 4 in lower case.
+// IsNodeID reports whether s is a node_id in canonical form: a UUID of version 4 in lower case.
 func IsNodeID(s string) bool { return isUUID4(s) && strings.ToLower(s) == s }

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// modeWords are the words by which a message says that it is not of the world. BSI Flex 335 has no field for it: the
-// words are looked for where a node describes itself, and can only take REAL away.
+// modeWords maps the words that mark a message as not real to their modes. BSI Flex 335 has no field for this, so the
+// words are searched for in a node's descriptive texts. A match can only change the mode away from REAL.
 var modeWords = map[string]treaty.Mode{
 	"exercise": treaty.ModeExercise, "exercises": treaty.ModeExercise, "training": treaty.ModeExercise,
 	"drill":     treaty.ModeExercise,
@@ -16,7 +16,8 @@ var modeWords = map[string]treaty.Mode{
 	"replay": treaty.ModeReplay, "playback": treaty.ModeReplay,
 }
 
-// ModeIn is the first mode that texts name in a word of its own, in any case; 0: none.
+// ModeIn returns the mode of the first whole word in texts that names one, such as "test" or "exercise", in any letter
+// case. It returns 0 if there is none.
 func ModeIn(texts ...string) treaty.Mode {
 	for _, t := range texts {
 		if m := modeIn(t); m != 0 {
@@ -26,10 +27,10 @@ func ModeIn(texts ...string) treaty.Mode {
 	return 0
 }
 
-// modeIn looks at words of ASCII letters; what is not ASCII belongs to a word that is none of ours. Every detection
-// comes by here, so it makes no garbage.
+// modeIn is ModeIn for one text. Bytes outside ASCII count as letters, so a word that contains them never matches. It
+// does not allocate, because it runs for every detection.
 func modeIn[T string | []byte](text T) treaty.Mode {
-	var word [10]byte // the longest of modeWords
+	var word [10]byte // large enough for the longest of modeWords
 	n := 0
 	for i := 0; i <= len(text); i++ {
 		c := byte(' ')
@@ -56,9 +57,9 @@ func modeIn[T string | []byte](text T) treaty.Mode {
 	return 0
 }
 
-// modeOfNote is the mode that an object_info names: "mode" by its value, another by its own name unless its value
-// denies it.
-func modeOfNote(typ, value []byte) treaty.Mode {
+// modeOfObjectInfo returns the mode that an object_info entry declares, or 0. If typ is "mode", the value names the
+// mode. Otherwise typ itself may name one, unless the value is a negation such as "false".
+func modeOfObjectInfo(typ, value []byte) treaty.Mode {
 	if bytes.EqualFold(typ, []byte("mode")) {
 		return modeIn(value)
 	}

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an exercise or a simulation that becomes REAL, and a word that turns one into something real.
+// Would catch an exercise or a simulation that becomes REAL, and a text that upgrades a node's mode to REAL.
 func TestModes(t *testing.T) {
 	for w, m := range modeWords {
 		if got := ModeIn("a " + w + "!"); got != m {
@@ -62,7 +62,7 @@ func TestModes(t *testing.T) {
 	}
 }
 
-// Would catch a silence that nobody can read back, that is later than its arrival, or that a sensor can forge.
+// Would catch a silence record that cannot be parsed, is dated after its reception, or can be forged by a sensor.
 func TestSilence(t *testing.T) {
 	s := Silence{
 		Node: nodeID, Last: 1_700_000_000_000_000_000, At: 1_700_000_030_000_000_000,
@@ -92,7 +92,7 @@ func TestSilence(t *testing.T) {
 	}
 }
 
-// Places by GeoConvert of GeographicLib 2.1.2 (-g -p 6, and -u -p 4 the other way).
+// The expected positions come from GeoConvert of GeographicLib 2.1.2 (-g -p 6, and -u -p 4 for the reverse).
 func TestUTM(t *testing.T) {
 	for _, c := range []struct {
 		zone                   string
@@ -108,7 +108,7 @@ func TestUTM(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		lat, lon, err := z.place(c.x, c.y)
+		lat, lon, err := z.toLatLon(c.x, c.y)
 		if err != nil || math.Abs(lat-c.wantLat) > 2e-9 || math.Abs(lon-c.wantLon) > 2e-9 {
 			t.Errorf("%s %v %v: %.11f %.11f %v, want %v %v", c.zone, c.x, c.y, lat, lon, err, c.wantLat, c.wantLon)
 		}

@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// originals keeps a report's own numbers where they count from another datum than ours, or are not 1 sigma.
+// originals records in d the report's values as sent, if they use another datum than the detection or their errors are
+// not one sigma.
 func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	statistic := ""
 	if n.SigmaPerError != 1 {
@@ -51,7 +52,7 @@ func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	if l.Datum == 2 {
 		add("location.hae_m", l.Z, "m", "geoid", "")
 	}
-	// Errors in degrees may have been meant in metres: whoever wonders at a huge ellipse finds them here.
+	// A node may have meant metres for errors that are read as degrees. The originals then explain the huge ellipse.
 	if unit := [...]string{1: "deg", 2: "rad", 5: "m"}[l.System]; unit != "m" || statistic != "" {
 		add("location.cov_ee_m2", l.XError, unit, "", statistic)
 		if l.XError == nil || l.YError == nil || *l.XError != *l.YError {

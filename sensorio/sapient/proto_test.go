@@ -22,10 +22,10 @@ import (
 	_ "google.golang.org/protobuf/types/known/timestamppb" // sapient.proto imports it
 )
 
-// protoFile reads as much of the language of .proto files as sapient.proto uses.
+// A protoFile parses the subset of the .proto language that sapient.proto uses.
 type protoFile struct {
 	words []string
-	names map[string]bool // full names; true: a message
+	names map[string]bool // the full names of all types; true for a message
 	file  *descriptorpb.FileDescriptorProto
 }
 
@@ -80,7 +80,7 @@ func (p *protoFile) enum(scope string) *descriptorpb.EnumDescriptorProto {
 	for p.next(); p.words[0] != "}"; p.next() {
 		name := p.next()
 		p.next()
-		n, _ := strconv.Atoi(p.next()) // NewFile finds what is wrong
+		n, _ := strconv.Atoi(p.next()) // NewFile reports an invalid number
 		e.Value = append(e.Value, &descriptorpb.EnumValueDescriptorProto{Name: &name, Number: proto.Int32(int32(n))})
 	}
 	p.next()
@@ -150,7 +150,7 @@ var scalars = map[string]descriptorpb.FieldDescriptorProto_Type{
 	"bool": descriptorpb.FieldDescriptorProto_TYPE_BOOL,
 }
 
-// resolve gives the fields their types, looking from the inside outwards.
+// resolve sets each field's type, searching from the innermost scope outwards.
 func (p *protoFile) resolve(scope string, m *descriptorpb.DescriptorProto) {
 	scope += "." + m.GetName()
 	for _, f := range m.Field {
@@ -168,7 +168,7 @@ func (p *protoFile) resolve(scope string, m *descriptorpb.DescriptorProto) {
 				break
 			}
 			if s == "" {
-				break // NewFile finds it
+				break // NewFile reports the unknown type
 			}
 		}
 	}
@@ -177,7 +177,7 @@ func (p *protoFile) resolve(scope string, m *descriptorpb.DescriptorProto) {
 	}
 }
 
-// seenFields notes which fields of which messages are set.
+// seenFields records in seen the fields that are set in m and its nested messages.
 func seenFields(m protoreflect.Message, seen map[string]bool) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		seen[string(f.FullName())] = true
@@ -205,9 +205,9 @@ func allFields(ms protoreflect.MessageDescriptors) (out []string) {
 	return out
 }
 
-// Would catch a field number, a type or a name in which the decoder or the writer differs from sapient.proto: each
-// golden message is written by the protobuf library from its text, read by us, and written by us again where we write
-// it.
+// Would catch a field number, type or name in which the parser or the encoder differs from sapient.proto. The protobuf
+// library encodes each golden message from its text. This package parses it and, for the kinds that it sends, encodes
+// it again.
 func TestProto(t *testing.T) {
 	file := loadProto(t)
 	seen := map[string]bool{}
@@ -225,7 +225,7 @@ func TestProto(t *testing.T) {
 		if err != nil {
 			return fmt.Sprintf("%x\n%v\n", b, err)
 		}
-		if d.Cmd == "both" { // we write it too
+		if d.Cmd == "both" { // this package also encodes this kind of message
 			if w := Append(nil, &got); !bytes.Equal(w, b) {
 				t.Errorf("%s: we write\n%x, want\n%x", d.Pos, w, b)
 			}

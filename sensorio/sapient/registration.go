@@ -6,25 +6,27 @@ import (
 	"time"
 )
 
-// Registration is the part of it that is used here.
+// A Registration holds the fields of that message that this package uses.
 type Registration struct {
-	Types      []int         // node_definition 1: node_type
-	ICD        string        // icd_version 2
-	Name       string        // name 3
-	Interval   time.Duration // status_definition 6: between two status reports
-	Statistics []string      // mode_definition 7: geometric_error.type of each detection_definition
-	// mode_definition 7: the largest maximum_latency, for a status report may come after its mode began
+	Types      []int         // the node_type of each node_definition (field 1)
+	ICD        string        // icd_version (field 2)
+	Name       string        // field 3
+	Interval   time.Duration // the time between status reports, from status_definition (field 6)
+	Statistics []string      // the geometric_error.type of each detection_definition in field 7
+	// Latency is the largest maximum_latency of any mode_definition (field 7). The current mode is not used, because
+	// the status report that announces a mode may arrive late.
 	Latency time.Duration
-	// of UTM, such as 30N: that of the first detection_definition with one, or of the node's own place
+	// Zone is a UTM zone such as 30N. It comes from the first detection_definition that has one, or else from the
+	// definition of the node's own position.
 	Zone   string
-	Config []string // config_data 10: all its words, in order
+	Config []string // all texts of config_data (field 10), in order
 }
 
 func parseRegistration(b []byte) (*Registration, error) {
 	p := new(Registration)
 	r := reader{name: "Registration"}
 	var types, modes, configs int
-	home := "" // the zone of its own place
+	home := "" // the UTM zone of the node's own position
 	r.each(b, func(v value) {
 		switch v.num {
 		case 1:
@@ -35,7 +37,7 @@ func parseRegistration(b []byte) (*Registration, error) {
 						in.enum(v, "node_type", 20, &t)
 					}
 				})
-				in.need(t != 0, "node_type")
+				in.require(t != 0, "node_type")
 				p.Types = append(p.Types, t)
 			})
 		case 2:
@@ -51,13 +53,13 @@ func parseRegistration(b []byte) (*Registration, error) {
 		}
 	})
 	p.Zone = cmp.Or(p.Zone, home)
-	r.need(types > 0, "node_definition")
-	r.need(p.ICD != "", "icd_version")
-	r.need(p.Interval > 0, "status_definition.status_interval")
+	r.require(types > 0, "node_definition")
+	r.require(p.ICD != "", "icd_version")
+	r.require(p.Interval > 0, "status_definition.status_interval")
 	return p, r.err()
 }
 
-// units of Duration: nanoseconds to days.
+// units maps the unit codes of a SAPIENT Duration, from nanoseconds to days, to their lengths.
 var units = [...]time.Duration{
 	1: time.Nanosecond, time.Microsecond, time.Millisecond, time.Second, time.Minute, time.Hour, 24 * time.Hour,
 }
@@ -75,7 +77,7 @@ func (p *Registration) statusDefinition(b []byte, zone *string) error {
 	return r.err()
 }
 
-// duration reads a Duration of at least least, and at most a day.
+// duration parses a Duration message, which must lie between least and one day.
 func (r *reader) duration(v value, field string, least time.Duration, to *time.Duration) {
 	r.message(v, field, func(b []byte) error {
 		in := reader{name: field}
@@ -88,8 +90,8 @@ func (r *reader) duration(v value, field string, least time.Duration, to *time.D
 				in.single(v, "value", &many)
 			}
 		})
-		in.need(unit != 0, "units")
-		in.need(many != nil, "value")
+		in.require(unit != 0, "units")
+		in.require(many != nil, "value")
 		if err := in.err(); err != nil {
 			return err
 		}
@@ -103,8 +105,8 @@ func (r *reader) duration(v value, field string, least time.Duration, to *time.D
 	})
 }
 
-// zone reads the UTM zone of a LocationType. What is none says nothing: nodes that have no use for one write what they
-// like.
+// zone parses the UTM zone of a LocationType. An invalid zone is ignored, because nodes that do not use UTM write
+// arbitrary text there.
 func (r *reader) zone(v value, field string, to *string) {
 	r.message(v, field, func(b []byte) error {
 		in, text := reader{name: field}, ""
@@ -120,7 +122,7 @@ func (r *reader) zone(v value, field string, to *string) {
 	})
 }
 
-// modeDefinition looks for the latency, for the zone, and for what statistic the errors of reports are.
+// modeDefinition parses a mode_definition for its latency, its UTM zone and the statistic of its errors.
 func (p *Registration) modeDefinition(r *reader, b []byte) {
 	definitions := 0
 	r.each(b, func(v value) {
@@ -149,7 +151,7 @@ func (p *Registration) detectionDefinition(r *reader, b []byte) {
 						in.text(v, "type", &statistic)
 					}
 				})
-				if statistic != "" && len(p.Statistics) < maxParts {
+				if statistic != "" && len(p.Statistics) < maxRepeated {
 					p.Statistics = append(p.Statistics, statistic)
 				}
 				return in.err()
@@ -159,7 +161,7 @@ func (p *Registration) detectionDefinition(r *reader, b []byte) {
 	p.Zone = cmp.Or(p.Zone, zone)
 }
 
-// maxDepth bounds config_data within config_data.
+// maxDepth bounds the nesting of config_data.
 const maxDepth = 8
 
 func (p *Registration) configData(r *reader, b []byte, depth int) {

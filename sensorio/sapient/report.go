@@ -8,7 +8,7 @@ import (
 	"truceline/sensorio/internal/belief"
 )
 
-const maxPlace = 256 // bytes of a node_location, which goes with each message of its node
+const maxLocationSize = 256 // in bytes; node_location is stored with every message of its node
 
 func parseDetection(b []byte) (*DetectionReport, error) {
 	d := new(DetectionReport)
@@ -31,7 +31,7 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 		case 7:
 			r.single(v, "detection_confidence", &d.Confidence)
 		case 8, 10:
-			d.note(&r, v)
+			d.parseObjectInfo(&r, v)
 		case 9:
 			d.prediction = v.bytes
 		case 11:
@@ -57,20 +57,20 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 	return d, nil
 }
 
-// lost reports whether the report is that a track has ended: its place is an old one, and nobody has seen the object again.
+// lost reports whether the report announces the end of a track. Its position is then an old one, not a new sighting.
 func (d *DetectionReport) lost() bool { return strings.Contains(strings.ToLower(d.State), "lost") }
 
-// unobserved reports whether the state says that the node has computed the report, or takes it back.
+// unobserved reports whether the report's state marks it as predicted, extrapolated or retracted.
 func (d *DetectionReport) unobserved() bool {
 	state := strings.ToLower(d.State)
 	return strings.Contains(state, "predict") || strings.Contains(state, "coast") ||
 		strings.Contains(state, "extrapolat") || belief.StanceOf(state) == belief.Retracted
 }
 
-// note reads the mode from one track_info or object_info.
-func (d *DetectionReport) note(r *reader, v value) {
-	if d.notes++; v.typ != protowire.BytesType || d.notes > maxParts {
-		r.bad("object_info", "must be at most %d messages", maxParts)
+// parseObjectInfo parses one track_info or object_info entry, and records any mode that it declares.
+func (d *DetectionReport) parseObjectInfo(r *reader, v value) {
+	if d.notes++; v.typ != protowire.BytesType || d.notes > maxRepeated {
+		r.bad("object_info", "must be at most %d messages", maxRepeated)
 		return
 	}
 	var typ, val []byte
@@ -85,7 +85,7 @@ func (d *DetectionReport) note(r *reader, v value) {
 	})
 	r.errs = append(r.errs, in.errs...)
 	if d.Said == 0 {
-		d.Said = modeOfNote(typ, val)
+		d.Said = modeOfObjectInfo(typ, val)
 	}
 }
 
@@ -104,8 +104,8 @@ func parseRangeBearing(b []byte) (*RangeBearing, error) {
 			r.enum(v, "datum", 4, &p.Datum)
 		}
 	})
-	r.need(p.System != 0, "coordinate_system")
-	r.need(p.Datum != 0, "datum")
+	r.require(p.System != 0, "coordinate_system")
+	r.require(p.Datum != 0, "datum")
 	return p, r.err()
 }
 
@@ -126,10 +126,10 @@ func parseLocation(b []byte) (*Location, error) {
 			r.text(v, "utm_zone", &p.Zone)
 		}
 	})
-	r.need(p.X != nil, "x")
-	r.need(p.Y != nil, "y")
-	r.need(p.System != 0, "coordinate_system")
-	r.need(p.Datum != 0, "datum")
+	r.require(p.X != nil, "x")
+	r.require(p.Y != nil, "y")
+	r.require(p.System != 0, "coordinate_system")
+	r.require(p.Datum != 0, "datum")
 	return p, r.err()
 }
 
@@ -148,14 +148,14 @@ func parseStatus(b []byte) (*StatusReport, error) {
 			r.text(v, "mode", &s.Mode)
 		case 7:
 			r.message(v, "node_location", func(b []byte) (err error) { s.Place, err = parseLocation(b); return err })
-			if s.place = v.bytes; len(s.place) > maxPlace {
-				r.bad("node_location", "has %d bytes, at most %d", len(s.place), maxPlace)
+			if s.place = v.bytes; len(s.place) > maxLocationSize {
+				r.bad("node_location", "has %d bytes, at most %d", len(s.place), maxLocationSize)
 			}
 		case 10:
 			s.Obscuration = r.region(v, "obscuration", s.Obscuration)
 		case 11:
-			s.note(&r, v)
-		case 9, 12: // version 1.0 has it in 9
+			s.parseStatusEntry(&r, v)
+		case 9, 12: // protocol version 1.0 has coverage in field 9
 			s.Coverage = r.region(v, "coverage", s.Coverage)
 		}
 	})

@@ -7,24 +7,24 @@ import (
 	"truceline/treaty"
 )
 
-// Silence is the record that a node has not been heard for too long: the session writes it, it goes through the raw log
-// like a message, and it decodes to a status that the sensor is down. Nothing on the wire has this form.
+// A Silence is a record that a node has timed out. The session writes it, it passes through the raw log like a message,
+// and it decodes to a status that the sensor is down. No SAPIENT message has this form.
 type Silence struct {
 	Node string
-	// Last is when the node was heard last, or when waiting began; At is when patience ended.
+	// Last is when the node was last heard, or when the session began to wait for it. At is when it timed out.
 	Last, At treaty.Time
-	// Interval is how often it promised a status report.
+	// Interval is the node's declared time between status reports.
 	Interval time.Duration
 }
 
 const silenceForm = "node %s last %d at %d interval %d"
 
-// String is what goes into the raw log; times are ns.
+// String returns the record as it is stored in the raw log, with times in nanoseconds.
 func (s Silence) String() string {
 	return fmt.Sprintf(silenceForm, s.Node, int64(s.Last), int64(s.At), int64(s.Interval))
 }
 
-// ParseSilence reads what String writes, and nothing else.
+// ParseSilence parses the output of Silence.String, and rejects any other text.
 func ParseSilence(b []byte) (s Silence, err error) {
 	const most = 256
 	if len(b) > most {

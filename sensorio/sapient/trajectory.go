@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// isEnd reports whether a report is a weapon radar's location of a launch or an impact, as class says.
-func (n *Node) isEnd(p *DetectionReport, class treaty.EventClass) bool {
+// isEndOfRound reports whether p is a weapon radar's position report of the given class, which is launch or impact.
+func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 	if n.Modality != treaty.ModalityWeaponRadar || p.Location == nil {
 		return false
 	}
@@ -22,16 +22,17 @@ func (n *Node) isEnd(p *DetectionReport, class treaty.EventClass) bool {
 func (n *Node) predictsImpact(p *DetectionReport) bool {
 	state := strings.ToLower(p.State)
 	return (strings.Contains(state, "predict") || strings.Contains(state, "extrapolat")) &&
-		belief.StanceOf(state) != belief.Retracted && n.isEnd(p, treaty.ClassImpact)
+		belief.StanceOf(state) != belief.Retracted && n.isEndOfRound(p, treaty.ClassImpact)
 }
 
-// roundEnds turns the location of a predicted impact, or of a launch with a prediction_location, into a trajectory.
-func (n *Node) roundEnds(d *treaty.Detection, p *DetectionReport) error {
+// setTrajectory replaces d's location with a trajectory if p is a predicted impact, or a launch with a
+// prediction_location.
+func (n *Node) setTrajectory(d *treaty.Detection, p *DetectionReport) error {
 	var ends treaty.Trajectory
 	switch {
 	case n.predictsImpact(p):
 		ends.Impact = d.Location
-	case p.prediction != nil && n.isEnd(p, treaty.ClassLaunch):
+	case p.prediction != nil && n.isEndOfRound(p, treaty.ClassLaunch):
 		var at *Location
 		r := reader{name: "prediction_location"}
 		r.each(p.prediction, func(v value) {
@@ -39,7 +40,7 @@ func (n *Node) roundEnds(d *treaty.Detection, p *DetectionReport) error {
 				r.message(v, "location", func(b []byte) (err error) { at, err = parseLocation(b); return err })
 			}
 		})
-		r.need(at != nil, "location")
+		r.require(at != nil, "location")
 		if err := r.err(); err != nil {
 			return err
 		}

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// reportFields has the fields of each report that the decoder reads, and the names of the standard's other fields.
+// reportFields lists, for each kind of report, the field numbers that the decoder reads and the names of the other
+// fields.
 var reportFields = map[Kind]struct {
 	read   []protowire.Number
 	unread map[protowire.Number]string
@@ -29,7 +30,7 @@ var reportFields = map[Kind]struct {
 // Unused names the classes of a report that the configuration lacks, and the fields that the decoder does not read.
 func (c Decoder) Unused(raw sensorio.Raw) []string {
 	m, err := Parse(raw.Bytes)
-	if err != nil || c.why(&m, raw.Bytes) != "" {
+	if err != nil || c.skipReason(&m, raw.Bytes) != "" {
 		return nil
 	}
 	var names sensorio.UnusedNames
@@ -39,7 +40,7 @@ func (c Decoder) Unused(raw sensorio.Raw) []string {
 	}
 	fields := reportFields[m.Kind]
 	new(reader).each(m.Body, func(v value) {
-		predicts := v.num == 9 && m.Detection != nil && n.isEnd(m.Detection, treaty.ClassLaunch)
+		predicts := v.num == 9 && m.Detection != nil && n.isEndOfRound(m.Detection, treaty.ClassLaunch)
 		if !slices.Contains(fields.read, v.num) && !predicts {
 			names.Add(cmp.Or(fields.unread[v.num], fmt.Sprintf("field %d of a report", v.num)))
 		}

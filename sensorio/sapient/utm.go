@@ -12,17 +12,17 @@ type zone struct {
 	south  bool
 }
 
-// middle is the longitude of its central meridian, degrees.
-func (z zone) middle() float64 { return float64(z.number*6 - 183) }
+// centralMeridian returns the longitude of the zone's central meridian in degrees.
+func (z zone) centralMeridian() float64 { return float64(z.number*6 - 183) }
 
-// zoneOf is the standard zone of a place, without the exceptions of Norway and Svalbard.
+// zoneOf returns the standard zone of a position, ignoring the exceptions for Norway and Svalbard.
 func zoneOf(lat, lon float64) zone {
 	n := int(math.Floor((lon + 180) / 6))
 	return zone{number: min(max(n, 0), 59) + 1, south: lat < 0}
 }
 
-// parseZone reads utm_zone: a number and N or S for the hemisphere, as in "30N". Latitude bands are refused: their S
-// lies in the north.
+// parseZone parses a utm_zone: a number and the hemisphere N or S, as in "30N". Latitude bands are not accepted,
+// because band S lies in the northern hemisphere and would be ambiguous.
 func parseZone(s string) (z zone, err error) {
 	half := strings.ToUpper(s[max(0, len(s)-1):])
 	if n, err := fmt.Sscanf(s[:max(0, len(s)-1)], "%d", &z.number); n != 1 || err != nil || z.number < 1 || z.number > 60 ||
@@ -33,8 +33,8 @@ func parseZone(s string) (z zone, err error) {
 	return z, nil
 }
 
-// The series of Krueger 1912 for WGS 84 in the third flattening, to its fourth power (Karney 2011, eqs. 14, 36): good
-// to a micrometre within a zone. dConf goes from the conformal to the geodetic latitude.
+// The coefficients of Krueger's series (1912) for WGS 84, up to the fourth power of the third flattening (Karney 2011,
+// eqs. 14, 36). They are accurate to a micrometre within a zone. dConf converts conformal to geodetic latitude.
 var (
 	utmA = 6378137 / (1 + utmN) * (1 + utmN*utmN/4 + utmN*utmN*utmN*utmN/64)
 	beta = [...]float64{
@@ -54,8 +54,8 @@ var (
 // utmN is the third flattening of WGS 84, f / (2 - f).
 const utmN = 1 / 298.257223563 / (2 - 1/298.257223563)
 
-// place is where a grid reference lies, degrees; an easting or northing that no zone has is refused.
-func (z zone) place(easting, northing float64) (lat, lon float64, err error) {
+// toLatLon converts an easting and a northing in the zone to degrees. It rejects values outside the grid.
+func (z zone) toLatLon(easting, northing float64) (lat, lon float64, err error) {
 	if !(easting >= 0 && easting <= 1_000_000 && northing >= 0 && northing <= 10_000_000) {
 		return 0, 0, fmt.Errorf(
 			"x %v and y %v are not an easting and northing: x must be 0 to 1,000,000 m, y 0 to 10,000,000 m", easting,
@@ -77,6 +77,15 @@ func (z zone) place(easting, northing float64) (lat, lon float64, err error) {
 	for i, c := range dConf {
 		phi += float64(c * math.Sin(2*float64(i+1)*chi))
 	}
-	lon = z.middle() + math.Atan2(math.Sinh(e), math.Cos(x))*180/math.Pi
+	lon = z.centralMeridian() + math.Atan2(math.Sinh(e), math.Cos(x))*180/math.Pi
 	return phi * 180 / math.Pi, math.Mod(lon+540, 360) - 180, nil
+}
+
+// UTM converts an easting and a northing in a zone of the Universal Transverse Mercator grid to degrees. It is exported
+// for other formats that use the grid.
+func UTM(number int, south bool, easting, northing float64) (lat, lon float64, err error) {
+	if number < 1 || number > 60 {
+		return 0, 0, fmt.Errorf("UTM has zones 1 to 60, not %d", number)
+	}
+	return zone{number: number, south: south}.toLatLon(easting, northing)
 }

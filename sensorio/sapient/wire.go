@@ -10,15 +10,16 @@ import (
 	"truceline/treaty"
 )
 
-// reader takes the fields of one protobuf message by number. A field that is known and comes twice is refused, although
-// protobuf lets the last one win: two readers must not see two different reports.
+// A reader parses the fields of one protobuf message, and collects the errors. It rejects a known singular field that
+// appears twice, although protobuf lets the last one win, so that two parsers cannot read different reports from the
+// same bytes.
 type reader struct {
 	name string
-	seen uint64 // bit n: field n was there
+	seen uint64 // bit n is set once field n has been read
 	errs []error
 }
 
-// value is one field as it is on the wire.
+// A value is one protobuf field with its undecoded payload.
 type value struct {
 	num   protowire.Number
 	typ   protowire.Type
@@ -30,12 +31,13 @@ func (r *reader) bad(field, format string, args ...any) {
 	r.errs = append(r.errs, fmt.Errorf("%s.%s %s", r.name, field, fmt.Sprintf(format, args...)))
 }
 
-// maxWrongs is how many errors end the reading: a message may have a wrong field in every two bytes.
-const maxWrongs = 16
+// maxFieldErrors is the number of errors after which parsing stops. A hostile message could have one in every two
+// bytes.
+const maxFieldErrors = 16
 
-// each calls visit for every field; groups and broken tags end the reading.
+// each calls visit for every field of b. It stops at an invalid tag or a protobuf group.
 func (r *reader) each(b []byte, visit func(value)) {
-	for len(b) > 0 && len(r.errs) < maxWrongs {
+	for len(b) > 0 && len(r.errs) < maxFieldErrors {
 		num, typ, n := protowire.ConsumeTag(b)
 		if n < 0 {
 			r.errs = append(r.errs, fmt.Errorf("%s: broken field tag: send it again", r.name))
@@ -67,7 +69,8 @@ func (r *reader) each(b []byte, visit func(value)) {
 	}
 }
 
-// once reports whether a singular field is of the right kind and here for the first time.
+// once reports whether a singular field has the expected wire type and appears for the first time. If not, it records
+// an error.
 func (r *reader) once(v value, field string, typ protowire.Type) bool {
 	if v.typ != typ {
 		r.bad(field, "has wire type %d, must be %d", v.typ, typ)
@@ -108,7 +111,7 @@ func (r *reader) finite(f float64, field string, to **float64) {
 	*to = &f
 }
 
-// enum reads an enumeration. most is its highest value; 0 and gaps are refused by need and by who uses it.
+// enum parses an enumeration whose highest value is most. The caller must reject 0 and any unassigned values.
 func (r *reader) enum(v value, field string, most uint64, to *int) {
 	if !r.once(v, field, protowire.VarintType) {
 		return
@@ -128,7 +131,7 @@ func (r *reader) message(v value, field string, read func([]byte) error) {
 	}
 }
 
-func (r *reader) need(ok bool, field string) {
+func (r *reader) require(ok bool, field string) {
 	if !ok {
 		r.bad(field, "is mandatory: send it")
 	}

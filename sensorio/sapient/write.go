@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// ICD is what we say that we speak.
+// ICD is the interface control document version that our registration declares.
 const ICD = "BSI Flex 335 v2.0"
 
 // writer builds one protobuf message.
@@ -55,8 +55,8 @@ func (w *writer) flag(n protowire.Number, v bool) {
 	w.number(n, bit)
 }
 
-// Append writes a message without its frame: the envelope, and the content that is set. Of detections and statuses it
-// writes what a fusion node says, its own status.
+// Append appends m to the slice to, without a length prefix. It encodes only the fields that a fusion node sends. For
+// detection reports and alerts it copies Body.
 func Append(to []byte, m *Message) []byte {
 	w := writer(to)
 	w.message(1, func(w *writer) {
@@ -107,12 +107,12 @@ func (m *Message) fill(w *writer) {
 		w.text(2, m.Error.Text)
 		w.texts(3, m.Error.Messages)
 	default:
-		*w = append(*w, m.Body...) // a sensor's own content is passed on as it came
+		*w = append(*w, m.Body...) // forward a sensor's content unchanged
 	}
 }
 
-// fill writes the registration of a fusion node that reports nothing and takes no tasks: the fields that BSI Flex 335
-// v2 makes mandatory, with as little in them as it allows.
+// fill encodes the registration of a fusion node that reports no detections and accepts no tasks. It writes the fields
+// that BSI Flex 335 v2 makes mandatory, with minimal content.
 func (p *Registration) fill(w *writer) {
 	const (
 		seconds, permanent, area = 4, 1, 1
@@ -133,7 +133,7 @@ func (p *Registration) fill(w *writer) {
 		w.message(4, func(w *writer) { w.number(1, seconds); w.single(3, 0) })
 		w.message(11, func(w *writer) {
 			w.message(2, func(w *writer) {
-				w.bytes(1, []byte{area}) // packed
+				w.bytes(1, []byte{area}) // a packed repeated field
 				w.message(3, func(w *writer) { w.number(1, latLonDegrees); w.number(3, ellipsoid) })
 			})
 		})
@@ -145,14 +145,14 @@ func (p *Registration) fill(w *writer) {
 	})
 }
 
-// DefaultMode is the one mode that our own node has.
+// DefaultMode is the only operating mode of our fusion node.
 const DefaultMode = "Default"
 
 // crockford is the alphabet of a ULID.
 const crockford = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
-// ULID makes an identifier of a time and of what makes it one of its kind, such as our node and a counter. Random bits
-// would make a session's outputs differ from run to run.
+// ULID returns an identifier made from a time and a hash of a name, such as our node_id, and a counter. It uses no
+// random bits, so that a session's outputs are deterministic.
 func ULID(at treaty.Time, of string, count uint64) string {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64([]byte(of), count))
 	var b [16]byte
@@ -167,7 +167,7 @@ func ULID(at treaty.Time, of string, count uint64) string {
 	return string(out[:])
 }
 
-// OwnRegistration is that of a fusion node of ours.
+// OwnRegistration returns the registration that our fusion node sends to a middleware.
 func OwnRegistration(name string, interval time.Duration) *Registration {
 	const fusionNode = 20
 	return &Registration{

@@ -14,41 +14,44 @@ import (
 	"truceline/treaty"
 )
 
-// page is what a service answers to a question for Observations (18-088, 9.3.1).
+// A page is a service's response to a query for Observations (OGC 18-088, 9.3.1).
 type page struct {
 	Next  string            `json:"@iot.nextLink"`
 	Value []json.RawMessage `json:"value"`
 }
 
-// pageBegins finds a page: a list under value, before anything else that holds something.
+// pageBegins matches the start of a page: an object whose first nested value is a list named "value".
 var pageBegins = regexp.MustCompile(`^\s*\{[^{}\[\]]*"value"\s*:\s*\[`)
 
 const headBytes = 4096
 
 func isPage(text []byte) bool { return pageBegins.Match(text[:min(len(text), headBytes)]) }
 
-// Cut cuts a recording: Observations, each on a line, or over several as a service shows them; or a page of them.
+// Cut returns a Cutter that yields one message for each Observation in a recording. The recording holds one Observation
+// per line, a sequence of pretty-printed Observations, or a page.
 func Cut(r io.Reader) sensorio.Cutter {
 	br := bufio.NewReaderSize(textio.NewReader(r), headBytes)
-	_, _ = br.Peek(1) // what comes first tells; waiting for more could be for ever. A reader's error comes again
+	// Detect the layout from the first read alone, because waiting for more could block forever. A read error recurs
+	// later.
+	_, _ = br.Peek(1)
 	head, _ := br.Peek(br.Buffered())
 	line, next, _ := bytes.Cut(bytes.TrimLeft(head, " \t\r\n"), []byte{'\n'})
-	spread := bytes.HasPrefix(line, []byte{'{'}) && bytes.HasPrefix(bytes.TrimLeft(next, " \t\r\n"), []byte{'"'})
-	if !isPage(head) && !spread {
+	multiline := bytes.HasPrefix(line, []byte{'{'}) && bytes.HasPrefix(bytes.TrimLeft(next, " \t\r\n"), []byte{'"'})
+	if !isPage(head) && !multiline {
 		return sensorio.NewLineCutter(br, sensorio.LineCutter{Limit: MaxObservation})
 	}
-	c := &valueCutter{in: &allowance{r: br}, paged: isPage(head)}
+	c := &valueCutter{in: &limitedReader{r: br}, beforeList: isPage(head)}
 	c.d = json.NewDecoder(c.in)
 	return c
 }
 
-// allowance is a reader that ends when one value takes too much.
-type allowance struct {
+// A limitedReader fails with ErrTooLarge once it has read left bytes. The cutter resets left for each JSON value.
+type limitedReader struct {
 	r    io.Reader
 	left int
 }
 
-func (a *allowance) Read(p []byte) (int, error) {
+func (a *limitedReader) Read(p []byte) (int, error) {
 	if a.left <= 0 {
 		return 0, fmt.Errorf("%w: an Observation of over %d bytes", treaty.ErrTooLarge, MaxObservation)
 	}
@@ -57,17 +60,18 @@ func (a *allowance) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// valueCutter takes Observations out of a page, or one after the other where they go over several lines.
+// A valueCutter reads Observations from a page, or from a sequence of JSON values that span several lines.
 type valueCutter struct {
-	in *allowance
+	in *limitedReader
 	d  *json.Decoder
-	// paged: they are in a page, and its list is not open yet; listed: it is.
-	paged, listed bool
-	next          string // link of the page
-	done          bool
+	// For a page, beforeList is set until its list of Observations has been opened, and inList afterwards.
+	beforeList, inList bool
+	next               string // the page's @iot.nextLink
+	done               bool
 }
 
-// Next returns the next Observation; of a page that says in its link whose it is, as a page of one.
+// Next returns the next Observation. If the page's link names a Datastream, Next wraps the Observation in a page of
+// one, to preserve that link.
 func (c *valueCutter) Next() (sensorio.Piece, error) {
 	var o json.RawMessage
 	var err error
@@ -77,7 +81,7 @@ func (c *valueCutter) Next() (sensorio.Piece, error) {
 	if c.done {
 		return sensorio.Piece{}, io.EOF
 	}
-	if err != nil { // not wrapped: io.EOF would be the end of a whole file
+	if err != nil { // use %v, because a wrapped io.EOF would look like a clean end of the file
 		return sensorio.Piece{}, fmt.Errorf("%w: Observations: at byte %d: %v: save the page again",
 			treaty.ErrMalformed, c.d.InputOffset(), err)
 	}
@@ -89,27 +93,27 @@ func (c *valueCutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: o, Read: c.d.InputOffset()}, nil
 }
 
-// value is the next Observation as it stands there.
+// value returns the JSON text of the next Observation.
 func (c *valueCutter) value() (o json.RawMessage, err error) {
 	c.in.left = MaxObservation + headBytes
-	if c.paged {
+	if c.beforeList {
 		if err := c.openPage(); err != nil {
 			return nil, err
 		}
 	}
-	if c.listed && !c.d.More() {
-		_, err := c.d.Token() // the end of the list, or of a torn file
+	if c.inList && !c.d.More() {
+		_, err := c.d.Token() // consume the end of the list; this fails if the file is truncated
 		c.done = err == nil
 		return nil, err
 	}
 	err = c.d.Decode(&o)
-	c.done = errors.Is(err, io.EOF) && !c.listed
+	c.done = errors.Is(err, io.EOF) && !c.inList
 	return o, err
 }
 
-// openPage reads up to the first Observation of a page.
+// openPage consumes a page up to its first Observation.
 func (c *valueCutter) openPage() error {
-	c.paged, c.listed = false, true
+	c.beforeList, c.inList = false, true
 	if _, err := c.d.Token(); err != nil {
 		return err
 	}

@@ -20,8 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks an Observation. One that was posted also carries the address of the stream it was posted to, "" for
-// none.
+// MediaType is the media type of an Observation. For an Observation that was posted over HTTP, the parameter stream
+// holds the address of the Datastream in the request's path, which may be empty.
 const (
 	MediaType       = "application/json; profile=sensorthings"
 	streamParameter = "; stream="
@@ -29,26 +29,26 @@ const (
 
 func postedTo(stream string) string { return MediaType + streamParameter + stream }
 
-// MaxObservation bounds one message in bytes: an Observation with its Datastream and feature expanded takes some 4 KiB.
+// MaxObservation bounds an Observation in bytes. One with its Datastream and feature expanded takes about 4 KiB.
 const MaxObservation = 64 << 10
 
-// Decoder reads Observations: a pure function of the message and its configuration.
+// A Decoder converts Observations to detections. Its result depends only on the message and this configuration.
 type Decoder struct {
-	// Streams are those that may report, by their address.
+	// Streams lists the Datastreams that may report, keyed by their address, such as Datastreams(7).
 	Streams map[string]Stream
-	// Features are places by the id of a FeatureOfInterest, for observations that do not hold theirs.
+	// Features maps the ID of a FeatureOfInterest to its position, for Observations that do not embed the feature.
 	Features map[string]treaty.Position
-	// Unnamed is the stream of Observations that do not say theirs, as those of a saved page do not; "": they are
-	// refused.
+	// Unnamed is the address assumed for Observations that name no Datastream, as in a saved page. If it is empty, they
+	// are rejected.
 	Unnamed string
 	Mode    treaty.Mode
 	Trust   treaty.Trust
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "sensorthings/1" }
 
-// Check reports all problems of the decoder's configuration.
+// Check returns all errors in the decoder's configuration.
 func (d Decoder) Check() error {
 	var errs []error
 	if len(d.Streams) == 0 {
@@ -59,7 +59,7 @@ func (d Decoder) Check() error {
 		s := d.Streams[name]
 		err := s.check(name)
 		if err == nil {
-			x := s.start()
+			x := s.newDetection()
 			x.Time.Value, x.Mode, x.Trust = 1e18, d.Mode, d.Trust
 			for _, q := range s.Results {
 				if l := limits[q]; l != [2]int64{} {
@@ -87,16 +87,17 @@ func (d Decoder) Check() error {
 	return errors.Join(errs...)
 }
 
-// entity is what an Observation holds of another: its id, or all of it.
+// An entity is a Datastream or FeatureOfInterest to which an Observation refers, either by ID or expanded in full.
 type entity struct {
 	ID      json.RawMessage `json:"@iot.id"`
 	Link    string          `json:"@iot.selfLink"`
-	Feature json.RawMessage `json:"feature"` // of a FeatureOfInterest
+	Feature json.RawMessage `json:"feature"` // only in a FeatureOfInterest
 	Unit    unit            `json:"unitOfMeasurement"`
-	Units   []unit          `json:"unitOfMeasurements"` // of a MultiDatastream, one for each result
+	Units   []unit          `json:"unitOfMeasurements"` // only in a MultiDatastream, one for each result
 }
 
-// observation is 18-088, table 15, as far as we use it. What only some streams need is looked at only for those.
+// observation holds the fields of an Observation (OGC 18-088, table 15) that the decoder uses. Raw fields are parsed
+// only for the streams that need them.
 type observation struct {
 	ID              json.RawMessage            `json:"@iot.id"`
 	Phenomenon      string                     `json:"phenomenonTime"`
@@ -111,7 +112,7 @@ type observation struct {
 	Feature         entity                     `json:"FeatureOfInterest"`
 }
 
-// idOf is an id as an address writes it, without quotes; "" for none.
+// idOf returns an entity's ID without quotes, as an address contains it, or "" if there is none.
 func idOf(raw json.RawMessage) string {
 	if string(raw) == "null" {
 		return ""
@@ -119,14 +120,15 @@ func idOf(raw json.RawMessage) string {
 	return strings.Trim(string(raw), `"`)
 }
 
-// Decode reads one Observation, or those of a page. One that says that nothing happened is not a detection.
+// Decode converts an Observation, or a page of them, to detections. An Observation whose result denies its event yields
+// none.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	text, err := textio.Decode(r.Bytes, "")
 	if err != nil {
-		return nil, fmt.Errorf("of an Observation: %w", err)
+		return nil, fmt.Errorf("decode the text of an Observation: %w", err)
 	}
 	if !isPage(text) {
-		return d.one(text, &r, "")
+		return d.decodeObservation(text, &r, "")
 	}
 	var p page
 	if err := strictjson.Unmarshal(text, &p); err != nil {
@@ -134,7 +136,7 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	}
 	var errs []error
 	for i, o := range p.Value {
-		x, err := d.one(o, &r, p.Next)
+		x, err := d.decodeObservation(o, &r, p.Next)
 		if err != nil && len(p.Value) > 1 {
 			err = fmt.Errorf("item %d: %w", i+1, err)
 		}
@@ -143,8 +145,8 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// one reads one Observation. link is that of its page.
-func (d Decoder) one(text []byte, r *sensorio.Raw, link string) ([]treaty.Detection, error) {
+// decodeObservation converts one Observation. link is the @iot.nextLink of its page, if any.
+func (d Decoder) decodeObservation(text []byte, r *sensorio.Raw, link string) ([]treaty.Detection, error) {
 	if len(text) > MaxObservation {
 		return nil, fmt.Errorf("%w: an Observation of over %d bytes", treaty.ErrTooLarge, MaxObservation)
 	}
@@ -184,8 +186,8 @@ func (d Decoder) detection(
 	if !ok {
 		return x, false, fmt.Errorf("%w: no stream %q in the configuration", sensorio.ErrIdentity, name)
 	}
-	x = s.start()
-	// REAL is the smallest
+	x = s.newDetection()
+	// REAL is the smallest mode, so an Observation cannot upgrade itself to REAL.
 	x.Mode, x.Trust, x.Raw = max(d.Mode, o.mode()), d.Trust, treaty.HashOf(r.Bytes)
 	if id := idOf(o.ID); id != "" {
 		if x.NativeID = "Observations(" + id + ")"; len(x.NativeID) > treaty.MaxName {
@@ -197,8 +199,8 @@ func (d Decoder) detection(
 		field, at = "resultTime", o.ResultTime
 	}
 	if at == "" && strings.Contains(r.MediaType, streamParameter) {
-		x.Time.Value = r.Recv // as a service dates what sensors post to it (18-088, table 15)
-	} else if x.Time, err = when(at, x.Time.SigmaNs); err != nil {
+		x.Time.Value = r.Recv // a posted Observation defaults to its time of reception (18-088, table 15)
+	} else if x.Time, err = parseTime(at, x.Time.SigmaNs); err != nil {
 		return x, false, fmt.Errorf("%s: %w", field, err)
 	}
 	if s := at; s != "" && (strings.Contains(s, "/") || !strings.HasSuffix(s, "Z")) { // an interval, or not UTC
@@ -209,11 +211,11 @@ func (d Decoder) detection(
 			return x, false, err
 		}
 	}
-	said := o.MultiDatastream.Units
-	if said == nil {
-		said = []unit{o.Datastream.Unit}
+	statedUnits := o.MultiDatastream.Units
+	if statedUnits == nil {
+		statedUnits = []unit{o.Datastream.Unit}
 	}
-	for i, u := range said[:min(len(said), len(s.Results))] {
+	for i, u := range statedUnits[:min(len(statedUnits), len(s.Results))] {
 		if err := u.check(s.Results[i], s.Units); err != nil {
 			return x, false, err
 		}
@@ -228,25 +230,26 @@ func (d Decoder) detection(
 	return x, happened, err
 }
 
-// stream is the address of the Observation's stream, "" where nothing names one. All that name one must name the same.
+// stream returns the address of the Observation's Datastream, or "" if nothing names one. It returns an error if the
+// topic, the path, the links and the IDs do not all agree.
 func (o *observation) stream(r *sensorio.Raw, page string) (name string, err error) {
-	path, _ := url.QueryUnescape(r.Peer) // the topic, where it came over MQTT
+	path, _ := url.QueryUnescape(r.Peer) // over MQTT, the peer is the topic
 	_, posted, _ := strings.Cut(r.MediaType, streamParameter)
-	said := []string{addressIn(path), posted}
+	addresses := []string{addressIn(path), posted}
 	for _, link := range []string{page, o.StreamLink, o.MultiLink, o.Datastream.Link, o.MultiDatastream.Link} {
-		said = append(said, addressIn(link))
+		addresses = append(addresses, addressIn(link))
 	}
 	if id := idOf(o.Datastream.ID); id != "" {
-		said = append(said, "Datastreams("+id+")")
+		addresses = append(addresses, "Datastreams("+id+")")
 	}
 	if id := idOf(o.MultiDatastream.ID); id != "" {
-		said = append(said, "MultiDatastreams("+id+")")
+		addresses = append(addresses, "MultiDatastreams("+id+")")
 	}
-	for _, s := range said {
+	for _, s := range addresses {
 		switch {
 		case s == "" || s == name:
 		case name != "":
-			return "", fmt.Errorf("it is of %.80q and of %.80q", min(s, name), max(s, name))
+			return "", fmt.Errorf("it names two streams: it is of %.80q and of %.80q", min(s, name), max(s, name))
 		default:
 			name = s
 		}
@@ -254,9 +257,9 @@ func (o *observation) stream(r *sensorio.Raw, page string) (name string, err err
 	return name, nil
 }
 
-// when reads an instant or an interval. When a file or a broker brought it says nothing: pages are saved, and brokers
-// keep the last Observation.
-func when(s string, sigmaNs int64) (t treaty.TimeQuantity, err error) {
+// parseTime parses an instant or an interval, for which it returns the midpoint and a wider sigma. A missing time is an
+// error. The time of reception is no substitute, because pages are saved and brokers retain old Observations.
+func parseTime(s string, sigmaNs int64) (t treaty.TimeQuantity, err error) {
 	t.SigmaNs = sigmaNs
 	if s == "" {
 		return t, errors.New("is missing, and so is phenomenonTime: one of them must say when it was measured")
@@ -281,7 +284,7 @@ func when(s string, sigmaNs int64) (t treaty.TimeQuantity, err error) {
 	return t, nil
 }
 
-// geometry is a GeoJSON geometry, or a feature with one.
+// A geometry is a GeoJSON geometry, or a GeoJSON feature that contains one.
 type geometry struct {
 	Type        string          `json:"type"`
 	Coordinates json.RawMessage `json:"coordinates"`
@@ -289,7 +292,8 @@ type geometry struct {
 	CRS         *geojson.CRS    `json:"crs"`
 }
 
-// place is where the FeatureOfInterest is: by itself, or by its id in the configuration.
+// place returns the position of a FeatureOfInterest: from its embedded feature, or else from the configuration by its
+// ID.
 func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	if e.Feature == nil {
 		p, ok := d.Features[idOf(e.ID)]
@@ -330,7 +334,8 @@ func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	return p, p.Check()
 }
 
-// results puts the result, or each item of it, into a detection. It says whether anything happened.
+// results stores an Observation's result, or each element of it, in x. happened is false if the result denies the
+// event.
 func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened bool, err error) {
 	items := []json.RawMessage{raw}
 	if bytes.HasPrefix(raw, []byte{'['}) {
@@ -358,7 +363,7 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 		case !isNumber(v):
 			return false, fmt.Errorf("result: %.40s is not a number: want %s", v, q)
 		default:
-			if err := s.take(x, q, v); err != nil {
+			if err := s.setQuantity(x, q, v); err != nil {
 				return false, err
 			}
 		}
@@ -372,5 +377,5 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 	return happened, nil
 }
 
-// isNumber tells a JSON number from the other kinds of values.
+// isNumber reports whether the JSON value v is a number.
 func isNumber(v string) bool { return v[0] == '-' || v[0] >= '0' && v[0] <= '9' }

@@ -10,14 +10,13 @@ import (
 	"truceline/treaty"
 )
 
-// handler takes what sensors post.
+// handler accepts the Observations that sensors post.
 type handler struct{ in *sensorio.Intake }
 
-// Handler stands in for a service's Observations, for sources that are pushed to: a sensor that writes to a
-// SensorThings service is given this one's address instead. The request's path has the source's {id} and the {path}
-// behind the version: Observations, or Datastreams(7)/Observations. An Observation is kept, synced, before it is
-// answered with 201; what cannot be read is not kept, and the answer says why. There is nothing to ask: any other
-// request is refused.
+// Handler returns an HTTP handler that imitates the Observations endpoint of a SensorThings service, so that a sensor
+// can post to a push source. The route must define {id}, the source, and {path}, the part after the API version:
+// Observations or Datastreams(7)/Observations. The handler replies 201 only after the Observation is synced. An invalid
+// Observation is not stored, and the reply gives the reason. Queries and all other requests are refused.
 func Handler(in *sensorio.Intake) http.Handler { return handler{in} }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -41,7 +40,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "use POST: this node answers no queries", http.StatusMethodNotAllowed)
 		return
 	}
-	if _, password, ok := r.BasicAuth(); ok { // what the libraries for such services know; the token is the password
+	if _, password, ok := r.BasicAuth(); ok { // SensorThings clients use Basic auth, so accept the token as password
 		r.Header.Set("Authorization", "Bearer "+password)
 	}
 	peer, err := source.Authenticate(r)
@@ -65,7 +64,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	// Clients take the new entity's id from here (18-088, 10.2).
+	// Clients read the new entity's ID from the Location header (18-088, 10.2).
 	w.Header().Set("Location", "/v1/sources/"+r.PathValue("id")+"/v1.1/Observations('"+treaty.HashOf(body).String()+
 		"')")
 	w.WriteHeader(http.StatusCreated)

@@ -18,8 +18,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an answer 201 for what is not kept, an Observation in another's name, and a path that is read as another
-// stream.
+// Would catch status 201 for an Observation that is not stored, an Observation accepted for another source's sensor,
+// and a path that selects the wrong stream.
 func TestPost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := slog.New(slog.DiscardHandler)
@@ -27,7 +27,7 @@ func TestPost(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got []treaty.Detection // synctest.Wait orders what follows
+		var got []treaty.Detection // synctest.Wait synchronizes access to it
 		in, err := sensorio.NewIntake(sensorio.IntakeConfig{
 			RawLog: l, Clock: sensorio.RealClock(), Registerer: prometheus.NewRegistry(), Log: log,
 			Hand: func(_ context.Context, ds []treaty.Detection) error { got = append(got, ds...); return nil },
@@ -66,7 +66,8 @@ func TestPost(t *testing.T) {
 			},
 			{"POST", "civil/v1.1/Observations", "open sesame", `{"result":21.6,"Datastream":{"@iot.id":1}}`, 201, ""},
 			{"POST", "civil/v1.1/Observations", "open sesame", body, 400, "names its Datastream"},
-			{"POST", "civil/v1.1/Datastreams(2)/Observations", "open sesame", body, 400, "identity"}, // another's sensor
+			// a sensor of another source
+			{"POST", "civil/v1.1/Datastreams(2)/Observations", "open sesame", body, 400, "identity"},
 			{
 				"POST", "civil/v1.1/Datastreams(1)/Observations", "open sesame",
 				body + strings.Repeat(" ", MaxObservation), 400, "too large",

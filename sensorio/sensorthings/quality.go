@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// mode returns the mode that the parameters name, as in {"mode":"test"} or {"simulated":true}; 0 for none.
+// mode returns the mode that the parameters name, as in {"mode":"test"} or {"simulated":true}, or 0 if they name none.
 func (o *observation) mode() (m treaty.Mode) {
 	for name, value := range o.Parameters {
 		switch {
@@ -31,7 +31,7 @@ func (o *observation) doubted() bool {
 	return belief.StanceOf(text) != belief.Plain
 }
 
-// forecast reports whether the result was made before its phenomenon began, by more than rounding explains.
+// forecast reports whether resultTime precedes the phenomenon's time by more than rounding can explain.
 func (o *observation) forecast(at treaty.TimeQuantity) bool {
 	var made treaty.Time
 	if made.UnmarshalText([]byte(o.ResultTime)) != nil {
@@ -41,13 +41,13 @@ func (o *observation) forecast(at treaty.TimeQuantity) bool {
 }
 
 var (
-	// affirming results say that the event occurred, denying ones that it did not.
+	// affirming lists the results which mean that the event occurred, and denying those which mean that it did not.
 	affirming = strings.Fields("true yes on detected alarm event gunshot gunfire shot explosion blast bang fire smoke")
 	denying   = strings.Fields("false no off none")
 )
 
-// occurred returns the probability that a result gives its event: a number under 1 may be a detector's score. Other
-// texts than the known words and the name of the stream's class are refused, since they may deny the event.
+// occurred returns the probability of the event according to a result. A number below 1 is read as a detector's score.
+// Texts other than the known words and the name of the stream's class are rejected, since they may deny the event.
 func occurred(result string, class treaty.EventClass) (float64, error) {
 	word := strings.ToLower(strings.Trim(result, `"`))
 	n, isDecimal := ndjson.Decimal(word, 6)

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a detector that denies, doubts or forecasts an event and is taken to have heard a shot.
+// Would catch a denied, doubtful or forecast event that is treated as a detected shot.
 func TestDoubt(t *testing.T) {
 	s := station("ear:1", "event", "confidence")
 	s.Detection.Class = treaty.ClassShot

@@ -16,7 +16,7 @@ import (
 
 var received = treaty.TimeOf(time.Date(2026, 11, 22, 22, 10, 0, 0, time.UTC))
 
-// station is what a configuration knows of most streams here.
+// station returns the stream configuration that most tests use.
 func station(sensor treaty.SensorID, results ...Quantity) Stream {
 	return Stream{
 		Results: results, SigmaUrad: 87_266, PlaceSigmaMm: 50_000,
@@ -47,7 +47,7 @@ func decode(text string) ([]treaty.Detection, error) {
 	return decoder.Decode(sensorio.Raw{Recv: received, MediaType: MediaType, Bytes: []byte(text)})
 }
 
-// timed adds the time of reception to an Observation that says none.
+// timed adds a time to an Observation that has none.
 func timed(text string) string {
 	if strings.Contains(text, "phenomenonTime") {
 		return text
@@ -55,26 +55,25 @@ func timed(text string) string {
 	return strings.Replace(text, "{", `{"resultTime":"`+received.String()+`",`, 1)
 }
 
-// Would catch an Observation as others publish it that is refused, or read with another time or number.
+// Would catch a published third-party Observation that is rejected, or decoded with a wrong time or value.
 func TestPublished(t *testing.T) {
 	for name, c := range map[string]struct {
 		peer, text, native, at string
 		tempMC                 int64
 	}{
-		// What a client posts: Geodan/gost's and FROST's documentation.
+		// An Observation as a client posts it, from the documentation of Geodan/gost and FROST.
 		"by id": {
 			"", `{"phenomenonTime":"2016-11-18T11:04:15.790Z","resultTime":"2016-11-18T11:04:15.790Z","result":12.4,"Datastream":{"@iot.id":1},"FeatureOfInterest":{"@iot.id":1}}`,
 			"", "2016-11-18T11:04:15.79Z", 12_400,
 		},
-		// 18-088, table 15's example, as the broker of a service sends it to who listens to
-		// Datastreams(1)/Observations.
+		// The example of 18-088, table 15, as an MQTT broker sends it to subscribers of Datastreams(1)/Observations.
 		"by topic": {
 			mqtt.Origin{Topic: "v1.1/Datastreams(1)/Observations"}.String(), `{"@iot.id":1,"@iot.selfLink":"http://example.org/v1.1/Observations(1)",
 			"FeatureOfInterest@iot.navigationLink":"Observations(1)/FeatureOfInterest","Datastream@iot.navigationLink":"Observations(1)/Datastream",
 			"phenomenonTime":"2014-12-31T11:59:59.00+08:00","resultTime":"2014-12-31T11:59:59.00+08:00","result":30.4}`,
 			"Observations(1)", "2014-12-31T03:59:59Z", 30_400,
 		},
-		// The British Geological Survey's service, with a Datastream expanded into it.
+		// An Observation from the British Geological Survey's service, with its Datastream expanded.
 		"expanded": {
 			"", `{"@iot.id":211806245,"phenomenonTime":"2023-03-28T10:00:00.000Z","parameters":{"sen_id":211806245,"publish_yn":"Y"},"result":3.444444444444444,
 			"resultTime":"2023-03-28T10:00:00.000Z","resultQuality":{"reason":"Data Verified (manual check)","status":"9","quality":"Good","event_id":1040},
@@ -104,7 +103,7 @@ func TestPublished(t *testing.T) {
 	}
 }
 
-// Would catch a result that becomes another measurement, or one in another unit.
+// Would catch a result that is stored as the wrong measurement, or in the wrong unit.
 func TestResults(t *testing.T) {
 	urad := func(deg float64) int64 { return int64(math.Round(deg * math.Pi / 180 * 1e6)) }
 	for name, c := range map[string]struct {
@@ -165,7 +164,7 @@ func TestResults(t *testing.T) {
 	}
 }
 
-// Would catch an Observation that is taken for another stream's, or half read.
+// Would catch an Observation that is assigned to the wrong stream, or accepted although part of it is invalid.
 func TestRefusals(t *testing.T) {
 	topic := mqtt.Origin{Topic: "v1.1/Datastreams(2)/Observations"}.String()
 	for _, c := range []struct{ peer, text, want string }{
@@ -205,7 +204,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch an Observation of a saved answer that is lost, is dated by the file, or is taken for another stream's.
+// Would catch an Observation in a saved page that is lost, dated by its reception, or assigned to the wrong stream.
 func TestPages(t *testing.T) {
 	const one, two = `{"@iot.id":1,"phenomenonTime":"2026-11-22T22:00:00Z","result":1.5,"Datastream@iot.navigationLink":"x/Observations(1)/Datastream"}`,
 		`{"@iot.id":2,"resultTime":"2026-11-22T22:05:00Z","result":2.5}`
@@ -257,7 +256,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// Would catch a configuration that shows its mistake only when something is measured.
+// Would catch a mistake in the configuration that Check misses, so that it appears only with the first measurement.
 func TestCheck(t *testing.T) {
 	if err := decoder.Check(); err != nil {
 		t.Fatal(err)

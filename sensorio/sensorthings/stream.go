@@ -11,14 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Quantity is what a result is, with its unit.
+// A Quantity names the meaning and unit of a result, such as temp_c.
 type Quantity string
 
-// kind is the measurement that a quantity is of.
+// kind is the type of measurement to which a quantity belongs.
 type kind byte
 
 const (
-	ofAll kind = iota // goes with each of the others
+	anyKind kind = iota // combines with every other kind
 	weather
 	sound
 	direction
@@ -27,7 +27,7 @@ const (
 
 const windFrom Quantity = "wind_from_deg"
 
-// quantities are those that are known: what they are of, the decimal places to read, and what to set.
+// quantities describes each known quantity: its kind, the decimal places to parse, and how to store it in a detection.
 var quantities = map[Quantity]struct {
 	kind   kind
 	places int
@@ -40,23 +40,23 @@ var quantities = map[Quantity]struct {
 	"wind_m_s":  {weather, 3, func(d *treaty.Detection, v, _ int64) { d.Status.WindMmS = v }},
 	"wind_km_h": {weather, 3, func(d *treaty.Detection, v, _ int64) { d.Status.WindMmS = (v*10 + 18) / 36 }},
 	"wind_kn":   {weather, 3, func(d *treaty.Detection, v, _ int64) { d.Status.WindMmS = (v*1852 + 1800) / 3600 }},
-	// Degrees clockwise from true north; the wind's are where it comes from.
+	// Directions are in degrees clockwise from true north. A wind's direction is the one from which it blows.
 	windFrom:           {weather, 6, func(d *treaty.Detection, v, s int64) { d.Status.WindFrom = angle(v, s) }},
 	"back_azimuth_deg": {sound, 6, func(d *treaty.Detection, v, s int64) { d.Arrival.BackAzimuth = angle(v, s) }},
 	"azimuth_deg":      {direction, 6, func(d *treaty.Detection, v, s int64) { d.Bearing.Azimuth = *angle(v, s) }},
-	// level_db is the level of an impulse, re 20 uPa.
+	// level_db is the sound pressure level of an impulse, relative to 20 uPa.
 	"level_db": {sound, 2, func(d *treaty.Detection, v, _ int64) { d.Arrival.AmplitudeMB = v }},
 	// confidence is from 0 to 1.
-	"confidence": {ofAll, 6, func(d *treaty.Detection, v, _ int64) { d.Confidence = treaty.PPM(v) }},
-	// event: that it was heard at all; false and 0 say that nothing was. place: the same of what stands at the
-	// FeatureOfInterest.
+	"confidence": {anyKind, 6, func(d *treaty.Detection, v, _ int64) { d.Confidence = treaty.PPM(v) }},
+	// event states whether a sound was detected, and place whether an object is at the FeatureOfInterest. For both,
+	// false and 0 mean no.
 	"event": {sound, 0, nil},
 	"place": {place, 0, nil},
-	// other is passed over, in a MultiDatastream.
-	"other": {ofAll, 0, nil},
+	// other marks an element of a MultiDatastream that is ignored.
+	"other": {anyKind, 0, nil},
 }
 
-// limits of a value in steps of its decimal places.
+// limits holds the valid range of each quantity, in units of its last decimal place.
 var limits = map[Quantity][2]int64{
 	"wind_m_s": {0, 100_000}, "wind_km_h": {0, 360_000}, "wind_kn": {0, 194_000}, "confidence": {0, 1e6},
 	"level_db": {-10_000, 30_000},
@@ -65,30 +65,31 @@ var limits = map[Quantity][2]int64{
 }
 
 func angle(microDeg, sigmaUrad int64) *treaty.Angle {
-	// pi/180, to a third of a microradian in a turn
+	// The factor is pi/180, accurate to a third of a microradian over a full turn.
 	return &treaty.Angle{Urad: (microDeg*17_453_293 + 5e8) / 1e9, SigmaUrad: sigmaUrad}
 }
 
-// Stream is what the configuration knows of a Datastream.
+// A Stream is the configuration of one Datastream.
 type Stream struct {
-	// Results say what the result is; of a MultiDatastream, what each of its items is.
+	// Results names the quantity of the result or, for a MultiDatastream, of each of its elements.
 	Results []Quantity
-	// Detection is what its observations have in common: Sensor, Modality (not of weather), TimeSource and
+	// Detection is the template for the stream's detections. It sets Sensor, Modality (except for weather), TimeSource,
 	// Time.SigmaNs, Pose, Class and Confidence. The decoder fills in the rest.
 	Detection treaty.Detection
-	// SigmaUrad is the 1 sigma of directions, PlaceSigmaMm that of places.
+	// SigmaUrad is the sigma of directions, and PlaceSigmaMm the sigma of positions.
 	SigmaUrad, PlaceSigmaMm int64
-	// Units are the service's own words for the units of Results.
+	// Units lists additional spellings that the service uses for the units of Results.
 	Units []string
 }
 
-// address is how SensorThings writes a stream, at any place of a link, topic or path.
+// address matches the address of a Datastream, such as Datastreams(7), anywhere in a link, topic or path.
 var address = regexp.MustCompile(`(?:Multi)?Datastreams\([^()/]{1,64}\)`)
 
-// addressIn is the stream that a link, topic or path names, "" for none. Ids that are texts stand in quotes or not.
+// addressIn returns the Datastream address in a link, topic or path, or "" if there is none. It removes the optional
+// quotes around a textual ID.
 func addressIn(s string) string { return strings.ReplaceAll(address.FindString(s), "'", "") }
 
-// check says what is wrong with the configuration of a stream.
+// check returns the errors in the configuration of the stream with the given address.
 func (s *Stream) check(name string) error {
 	if addressIn(name) != name {
 		return fmt.Errorf("%q is not an address such as Datastreams(7) or MultiDatastreams(3), without quotes", name)
@@ -97,20 +98,20 @@ func (s *Stream) check(name string) error {
 		return fmt.Errorf("results: %d of them; a Datastream has one, a MultiDatastream one or more", len(s.Results))
 	}
 	var errs []error
-	of := ofAll
+	of := anyKind
 	for i, q := range s.Results {
 		k, ok := quantities[q]
 		switch {
 		case !ok:
 			errs = append(errs, fmt.Errorf("results: %q is unknown: use one of %s", q, strings.Join(names(), ", ")))
-		case k.kind != ofAll && of != ofAll && k.kind != of:
+		case k.kind != anyKind && of != anyKind && k.kind != of:
 			errs = append(errs, fmt.Errorf("results: %s does not go with those before it: one detection is one measurement", q))
 		case q != "other" && slices.Contains(s.Results[:i], q):
 			errs = append(errs, fmt.Errorf("results: %s comes twice", q))
 		}
 		of = max(of, k.kind)
 	}
-	if len(errs) == 0 && of == ofAll {
+	if len(errs) == 0 && of == anyKind {
 		errs = append(errs, errors.New("results: nothing in it is a measurement"))
 	}
 	speed := slices.ContainsFunc(s.Results, func(q Quantity) bool {
@@ -134,14 +135,14 @@ func names() (out []string) {
 	return out
 }
 
-// start makes the measurement that the results are of.
-func (s *Stream) start() treaty.Detection {
+// newDetection returns the stream's template with an empty measurement of the kind that its results need.
+func (s *Stream) newDetection() treaty.Detection {
 	d := s.Detection
 	for _, q := range s.Results {
 		switch quantities[q].kind {
 		case weather:
 			d.Status = &treaty.SensorStatus{System: "OK"}
-			// there is none for weather, and an acoustic status would say that it listens
+			// Weather has no modality of its own. An acoustic status would claim that the station listens for shots.
 			d.Modality = treaty.ModalityHuman
 		case sound:
 			d.Arrival = &treaty.Arrival{Phase: treaty.PhaseUnknown}
@@ -157,8 +158,8 @@ func (s *Stream) start() treaty.Detection {
 	return d
 }
 
-// take puts a number into a detection.
-func (s *Stream) take(d *treaty.Detection, q Quantity, number string) error {
+// setQuantity parses number as quantity q, checks its range, and stores it in d.
+func (s *Stream) setQuantity(d *treaty.Detection, q Quantity, number string) error {
 	k := quantities[q]
 	v, ok := ndjson.Decimal(number, k.places)
 	if l := limits[q]; !ok || v < l[0] || v > l[1] {

@@ -6,14 +6,15 @@ import (
 	"strings"
 )
 
-// unit is a Datastream's unitOfMeasurement (18-088, table 9): what a service knows of it, in words of its own.
+// unit is a Datastream's unitOfMeasurement (18-088, table 9). Its fields are free text.
 type unit struct {
 	Symbol     any `json:"symbol"`
 	Definition any `json:"definition"`
 	Name       any `json:"name"`
 }
 
-// units are the words for a quantity's unit, as plain makes them of UCUM, QUDT and what people write.
+// units lists the accepted spellings of each quantity's unit, after normalizeUnit. They come from UCUM, QUDT and common
+// usage.
 var units = map[Quantity][]string{
 	"temp_c": {"degc", "c", "cel", "celsius", "degreecelsius", "degreescelsius", "degreecentigrade", "centigrade", "℃"},
 	"temp_k": {"k", "kelvin", "degreekelvin"},
@@ -37,15 +38,15 @@ var units = map[Quantity][]string{
 
 var degrees = []string{"deg", "degree", "degrees", "arcdegree", "degreeangle", "degreesangle", "degt", "degn"}
 
-// others are units that no quantity here has.
-var others = []string{
+// unsupportedUnits lists well-known units that no supported quantity uses.
+var unsupportedUnits = []string{
 	"degf", "f", "fahrenheit", "degreefahrenheit", "degreesfahrenheit", "mph", "mi/h", "mii/h", "mileperhour",
 	"milesperhour", "ft/s", "rad",
 	"radian", "radians", "mil", "mils", "gon", "%", "percent", "pa", "pascal",
 }
 
-// plain takes away what the same unit is written with and without.
-func plain(text string) string {
+// normalizeUnit reduces the spelling of a unit to lower case, without a URL, prefix, spaces or brackets.
+func normalizeUnit(text string) string {
 	text = strings.ToLower(text)
 	if strings.HasPrefix(text, "http") {
 		text = text[strings.LastIndexAny(text, "/#:")+1:]
@@ -54,38 +55,39 @@ func plain(text string) string {
 	return strings.NewReplacer("°", "deg", "º", "deg", " ", "", "_", "", "[", "", "]", "").Replace(text)
 }
 
-// check holds what a Datastream says of its unit against what the configuration takes it for. Without a word there is
-// nothing to check.
+// check returns an error if the Datastream's unit contradicts the configured quantity q. known lists additional
+// accepted spellings. A Datastream that states no unit passes.
 func (u unit) check(q Quantity, known []string) error {
 	if units[q] == nil {
 		return nil
 	}
-	said := ""
+	stated := ""
 	for _, v := range []any{u.Symbol, u.Definition, u.Name} {
 		text, _ := v.(string)
 		if text = strings.TrimSpace(text); text == "" {
 			continue
 		}
-		if slices.Contains(units[q], plain(text)) || slices.Contains(known, text) {
+		if slices.Contains(units[q], normalizeUnit(text)) || slices.Contains(known, text) {
 			return nil
 		}
-		if said == "" {
-			said = text
+		if stated == "" {
+			stated = text
 		}
 	}
-	if said == "" {
+	if stated == "" {
 		return nil
 	}
-	of := func(q Quantity) string { of, _, _ := strings.Cut(string(q), "_"); return of } // a wind, or a temperature
+	of := func(q Quantity) string { of, _, _ := strings.Cut(string(q), "_"); return of } // such as "wind" or "temp"
 	for other, words := range units {
-		if other != windFrom && slices.Contains(words, plain(said)) && of(other) == of(q) {
+		if other != windFrom && slices.Contains(words, normalizeUnit(stated)) && of(other) == of(q) {
 			return fmt.Errorf("result: the Datastream says that it is in %q, and the configuration %s: write %s there",
-				said, q, other)
+				stated, q, other)
 		}
 	}
-	err := fmt.Errorf("result: the Datastream says that it is in %.40q, and the configuration %s: have the service convert it", said, q)
-	if slices.Contains(others, plain(said)) {
+	err := fmt.Errorf("result: the Datastream says that it is in %.40q, and the configuration %s: "+
+		"have the service convert it", stated, q)
+	if slices.Contains(unsupportedUnits, normalizeUnit(stated)) {
 		return err
 	}
-	return fmt.Errorf("%w, or if they are the same write units: [%.40q] there", err, said)
+	return fmt.Errorf("%w, or if they are the same write units: [%.40q] there", err, stated)
 }

@@ -8,15 +8,14 @@ import (
 	"truceline/sensorio"
 )
 
-// Would catch a temperature in degrees Fahrenheit that is taken for one in Celsius, and a word for Celsius that is
-// not understood.
+// Would catch degrees Fahrenheit being read as Celsius, and a spelling of Celsius that is rejected.
 func TestUnits(t *testing.T) {
 	for unit, want := range map[string]string{
 		`{"name":"Degree Fahrenheit","symbol":"degF","definition":"ucum:[degF]"}`: `is in "degF", and the configuration temp_c: have the service convert it`,
 		`{"symbol":"K"}`:      "write temp_k there",
 		`{"symbol":"Grad"}`:   `write units: ["Grad"]`,
 		`{"symbol":"°C"}`:     "",
-		`{"symbol":"Grad C"}`: "", // configured below
+		`{"symbol":"Grad C"}`: "", // accepted through Stream.Units
 		`{"symbol":null,"name":"deg C","definition":"http://unitsofmeasure.org/ucum.html#para-30"}`: "",
 		`{"symbol":"t","definition":"http://qudt.org/vocab/unit/DEG_C"}`:                            "",
 		`{"name":null,"symbol":"","definition":null}`:                                               "",

@@ -13,10 +13,9 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// apex is a port of Apex, dstl's middleware, as its clients find it. None acknowledges our registration. A Child port
-// is for sensors, and passes nothing of others on. Peer and Parent ports first say again what the nodes that are there
-// have said last, then pass on what they say. A port that speaks BSI Flex 335 v1.0, as most do unless they are
-// configured otherwise, refuses fields that only v2.0 has, with an Error of its own form.
+// apex imitates one port of Apex, Dstl's middleware. No port acknowledges our registration. A Child port is for
+// sensors, and forwards nothing. Peer and Parent ports first replay each node's last messages, and then forward new
+// ones. Most ports default to BSI Flex 335 v1.0, and reject fields of v2.0 with an Error in the v1.0 form.
 type apex struct {
 	role string
 	v1   bool
@@ -45,8 +44,8 @@ func (a apex) greet(e *edge) {
 	}
 }
 
-// Would catch a node that hangs up on a middleware which never acknowledges it, and seals that nobody listened; and one
-// that leaves its operator without a word about the port's version.
+// Would catch a Client that disconnects from a middleware that never acknowledges it, and so seals a false gap, and one
+// that does not log a port's wrong protocol version.
 func TestApex(t *testing.T) {
 	for _, a := range []apex{
 		{"Child", false},
@@ -88,7 +87,7 @@ func (a apex) meet(t *testing.T) {
 		until(sapient.KindStatusReport)
 	}
 	time.Sleep(10 * time.Minute)
-	until(0) // for ten minutes the node has said nothing, and that is known
+	until(0) // after ten minutes without a message, the node is reported silent
 	if a.role != "Child" {
 		e.say(&sapient.Message{Kind: sapient.KindDetectionReport, Body: bearing()})
 		until(sapient.KindDetectionReport)

@@ -17,25 +17,26 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// ClientConfig says which middleware, and as whom.
+// ClientConfig configures a Client.
 type ClientConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS with our client certificate and whom we trust; without it Plaintext must be set.
+	// TLS holds the client certificate and the trusted authorities. If it is nil, Plaintext must be set.
 	TLS       *tls.Config
 	Plaintext bool
-	// Session says who we are and which nodes behind the middleware we know.
+	// Session holds our node_id and the known nodes behind the middleware.
 	Session session.ChildConfig
 	Log     *slog.Logger
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c ClientConfig) Validate() error {
-	return problems(tlslink.CheckClient("middleware", c.Addr, c.TLS, c.Plaintext), c.Session.Self, c.Session.Interval)
+	return validateConfig(tlslink.CheckClient("middleware", c.Addr, c.TLS, c.Plaintext),
+		c.Session.Self, c.Session.Interval)
 }
 
-// problems are all of a configuration: those of the connection, and what is wrong with who we say we are.
-func problems(all []error, self string, interval time.Duration) error {
+// validateConfig checks our node_id and status interval, and joins any errors with the connection's errors in all.
+func validateConfig(all []error, self string, interval time.Duration) error {
 	if !sapient.IsNodeID(self) {
 		all = append(all, fmt.Errorf("node_id %q: our own must be a UUID of version 4 in lower case", self))
 	}
@@ -48,20 +49,20 @@ func problems(all []error, self string, interval time.Duration) error {
 	return errors.Join(all...)
 }
 
-// Client is a fusion node that connects to a middleware. One goroutine calls Connect, Read and Close. The intake calls
-// Connect again, with backoff, when the connection is lost or the middleware refuses us.
+// A Client is a fusion node that connects to a middleware. Connect, Read and Close must be called from one goroutine.
+// The intake calls Connect again, with backoff, if the connection is lost or the middleware rejects the registration.
 type Client struct {
 	cfg   ClientConfig
-	child *session.Child // under x.mu
+	child *session.Child // guarded by x.mu
 	x     *exchange
 
 	link *link
-	done chan struct{} // closed by Close: the reader may stop waiting for Read
+	done chan struct{} // closed by Close, to unblock the goroutines that wait for Read
 	lost chan struct{} // closed when the link has ended
 	work sync.WaitGroup
 }
 
-// NewClient makes one that is not connected yet.
+// NewClient returns a Client that is not connected yet.
 func NewClient(cfg ClientConfig) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -70,7 +71,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	return &Client{cfg: cfg, child: c, x: newExchange(c, cfg.Log)}, nil
 }
 
-// Measure registers metrics.
+// Measure registers the source's metrics.
 func (c *Client) Measure(reg prometheus.Registerer, source string) error {
 	return c.x.counts.measure(reg, source)
 }
@@ -91,18 +92,18 @@ func (c *Client) Connect(ctx context.Context) error {
 func (c *Client) start(k *link) {
 	c.link, c.done, c.lost = k, make(chan struct{}), make(chan struct{})
 	done, lost := c.done, c.lost
-	_, outs := c.x.open(k, 1) // the former one is gone: Close waited for it
+	_, outs := c.x.open(k, 1) // cannot fail: Close has waited for the previous link to end
 	_ = c.x.perform(outs, done)
 	c.work.Go(func() { defer close(lost); c.x.run(k, done) })
-	c.work.Go(func() { c.x.clock(done) })
+	c.work.Go(func() { c.x.runTicker(done) })
 }
 
-// Read returns the next message, with what to answer when it is kept.
+// Read returns the next message. Its Ack sends any reply once the message is stored.
 func (c *Client) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return c.x.read(ctx, c.lost)
 }
 
-// Close says goodbye, hangs up and waits for the reader.
+// Close sends a GOODBYE status, closes the connection and waits for its goroutines.
 func (c *Client) Close() error {
 	if c.link == nil {
 		return nil
@@ -111,13 +112,13 @@ func (c *Client) Close() error {
 	outs := c.child.Goodbye(now())
 	c.x.mu.Unlock()
 	for _, o := range outs {
-		c.x.post(o) // the writer closes behind it
+		c.x.post(o) // the writer closes the connection after sending the status
 	}
 	close(c.done)
 	if len(outs) > 0 {
 		select {
 		case <-c.link.gone:
-		case <-time.After(writeTime):
+		case <-time.After(writeTimeout):
 		}
 	}
 	c.link.hangUp()

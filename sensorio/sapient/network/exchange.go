@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	tick = time.Second
-	// stall is how long the raw log may make a link wait before nobody is called silent.
-	stall = 2 * time.Second
+	tickInterval = time.Second
+	// stallThreshold is how long a link may be blocked by the raw log before the nodes' timeouts are suspended.
+	stallThreshold = 2 * time.Second
 )
 
-// machine is either role of a session.
+// A machine is the state machine of a session: a session.Fusion or a session.Child.
 type machine interface {
 	Open(l session.Link, peer string, now treaty.Time) []session.Output
 	Lost(l session.Link, now treaty.Time) []session.Output
@@ -29,22 +29,22 @@ type machine interface {
 	Tick(now treaty.Time) []session.Output
 }
 
-// exchange carries out what a machine says. The machine's state outlives connections.
+// An exchange feeds network events to a machine, and performs its outputs. The machine's state outlives connections.
 type exchange struct {
-	in     chan message // to Read; without a buffer, so that senders wait
-	log    *slog.Logger
-	notes  *rate.Limiter // what peers can cause to be logged is bounded
-	counts *counts
+	in         chan message // messages for Read; unbuffered, to throttle the senders
+	log        *slog.Logger
+	logLimiter *rate.Limiter // limits the log lines that peers can cause
+	counts     *metrics
 
-	mu      sync.Mutex // of what follows
-	machine machine
-	links   map[session.Link]*link
-	next    session.Link
-	waiting map[session.Link]treaty.Time // links that wait for the raw log, and since when
-	ticked  treaty.Time                  // the latest tick
+	mu       sync.Mutex // guards the fields below
+	machine  machine
+	links    map[session.Link]*link
+	next     session.Link
+	waiting  map[session.Link]treaty.Time // the links that the raw log blocks, and since when
+	lastTick treaty.Time
 }
 
-// message is what Read returns.
+// A message is a result of Read: a raw message with its acknowledgement.
 type message struct {
 	raw sensorio.Raw
 	ack sensorio.Ack
@@ -55,18 +55,18 @@ func newExchange(m machine, log *slog.Logger) *exchange {
 		log = slog.New(slog.DiscardHandler)
 	}
 	return &exchange{
-		in: make(chan message), log: log, notes: rate.NewLimiter(1, 20), counts: newCounts(), machine: m,
+		in: make(chan message), log: log, logLimiter: rate.NewLimiter(1, 20), counts: newMetrics(), machine: m,
 		links: map[session.Link]*link{}, waiting: map[session.Link]treaty.Time{},
 	}
 }
 
 func now() treaty.Time { return treaty.TimeOf(time.Now()) }
 
-// open adds a link, unless there are most of them.
-func (x *exchange) open(k *link, most int) (ok bool, outs []session.Output) {
+// open registers a link, and returns the machine's outputs. ok is false if maxLinks links are already open.
+func (x *exchange) open(k *link, maxLinks int) (ok bool, outs []session.Output) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if len(x.links) >= most {
+	if len(x.links) >= maxLinks {
 		return false, nil
 	}
 	x.next++
@@ -76,7 +76,7 @@ func (x *exchange) open(k *link, most int) (ok bool, outs []session.Output) {
 	return true, x.machine.Open(k.id, k.peer, now())
 }
 
-// lost removes a link.
+// lost removes a link that has ended, and returns the machine's outputs.
 func (x *exchange) lost(k *link) []session.Output {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -85,11 +85,11 @@ func (x *exchange) lost(k *link) []session.Output {
 	return x.machine.Lost(k.id, now())
 }
 
-// run reads a link to its end. It returns when the link's goroutines have ended.
+// run serves a link until it ends, and returns after the link's goroutines have exited.
 func (x *exchange) run(k *link, done <-chan struct{}) {
 	var writer sync.WaitGroup
 	writer.Go(k.write)
-	_ = k.read(func(b []byte) error { // why it ended is of no use to anybody but the peer
+	_ = k.read(func(b []byte) error { // the link is closed whatever the error
 		x.mu.Lock()
 		outs := x.machine.Receive(k.id, b, now())
 		x.mu.Unlock()
@@ -101,11 +101,12 @@ func (x *exchange) run(k *link, done <-chan struct{}) {
 	_ = x.perform(outs, done)
 }
 
-// perform carries outputs out, in order. It blocks while the raw log is slow; an error means that done is closed.
+// perform executes the outputs in order. It blocks while the raw log is slow, and returns an error only if done is
+// closed.
 func (x *exchange) perform(outs []session.Output, done <-chan struct{}) error {
 	for _, o := range outs {
 		x.counts.event(o.Event)
-		if o.Note != "" && x.notes.Allow() {
+		if o.Note != "" && x.logLimiter.Allow() {
 			x.log.Info("SAPIENT", slog.String("note", o.Note))
 		}
 		if o.Keep == nil {
@@ -119,7 +120,7 @@ func (x *exchange) perform(outs []session.Output, done <-chan struct{}) error {
 	return nil
 }
 
-// deliver hands a message to Read; what is to be answered goes out with its acknowledgement.
+// deliver passes the message in o.Keep to Read. The replies in o are sent when the intake acknowledges the message.
 func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 	k := o.Keep
 	m := message{
@@ -133,7 +134,7 @@ func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 			outs := x.machine.Unkept(k.Link)
 			x.mu.Unlock()
 			for _, o := range outs {
-				x.post(o) // nothing of it is to be kept
+				x.post(o) // these outputs have no message to store
 			}
 			return nil
 		},
@@ -159,7 +160,8 @@ func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 	}
 }
 
-// post sends and closes. It never blocks: acknowledgements come from the goroutine that serves the raw log.
+// post queues the replies of o, and closes its link if requested. It must not block, because it runs on the goroutine
+// that writes the raw log.
 func (x *exchange) post(o session.Output) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -173,12 +175,12 @@ func (x *exchange) post(o session.Output) {
 	}
 }
 
-// clock ticks until done is closed.
-func (x *exchange) clock(done <-chan struct{}) {
+// runTicker calls tick once per tickInterval until done is closed.
+func (x *exchange) runTicker(done <-chan struct{}) {
 	x.mu.Lock()
-	x.ticked = now()
+	x.lastTick = now()
 	x.mu.Unlock()
-	t := time.NewTicker(tick)
+	t := time.NewTicker(tickInterval)
 	defer t.Stop()
 	for {
 		select {
@@ -192,16 +194,16 @@ func (x *exchange) clock(done <-chan struct{}) {
 	}
 }
 
-// tick looks at the time. When ticks are missing this process stood still, or the clock has jumped: what nodes sent may
-// still wait in their connections.
+// tick advances the machine's time. It first restarts the nodes' timeouts if this process was paused, the clock has
+// jumped or the raw log blocks a link, because the nodes' messages may then be waiting unread.
 func (x *exchange) tick(at treaty.Time) []session.Output {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	since := at.Sub(x.ticked)
-	hold := since < 0 || since > tick+stall
-	x.ticked = at
+	since := at.Sub(x.lastTick)
+	hold := since < 0 || since > tickInterval+stallThreshold
+	x.lastTick = at
 	for _, since := range x.waiting {
-		hold = hold || at.Sub(since) >= stall
+		hold = hold || at.Sub(since) >= stallThreshold
 	}
 	if hold {
 		x.machine.Hold(at)
@@ -209,7 +211,7 @@ func (x *exchange) tick(at treaty.Time) []session.Output {
 	return x.machine.Tick(at)
 }
 
-// read returns the next message for the intake; lost is closed when there will be none.
+// read returns the next message for the intake. It returns ErrNotConnected if lost is nil or closed.
 func (x *exchange) read(ctx context.Context, lost <-chan struct{}) (sensorio.Raw, sensorio.Ack, error) {
 	if lost == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected

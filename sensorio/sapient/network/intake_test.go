@@ -19,9 +19,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an acknowledgement of what a power cut would take back, and a detection or a silence that does not come
-// out of the intake as what it is: a node registers, reports, and falls silent, and the whole of it goes through the
-// raw log.
+// Would catch an acknowledgement of a message that a power cut could lose, and a detection or silence that the intake
+// delivers wrongly. A node registers, reports and falls silent, all through the raw log.
 func TestThroughTheIntake(t *testing.T) { synctest.Test(t, throughTheIntake) }
 
 // piped is a Server that listens in memory.
@@ -32,7 +31,7 @@ type piped struct {
 
 func (s piped) Connect(context.Context) error { s.tick(s.server.Accept(s.p)); return nil }
 
-// bearing is a report of one, 10 degrees from true north.
+// bearing returns a detection report with an azimuth of 10 degrees from true north.
 func bearing() []byte {
 	rb := protowire.AppendFixed64(protowire.AppendTag(nil, 2, protowire.Fixed64Type), 0x4024000000000000)
 	rb = protowire.AppendVarint(protowire.AppendTag(rb, 7, protowire.VarintType), 1)

@@ -13,35 +13,36 @@ import (
 )
 
 const (
-	// writeTime bounds one write; bodyTime how long a message may take from its first byte to its last.
-	writeTime = 10 * time.Second
-	bodyTime  = 30 * time.Second
-	// answers bounds what waits to be written to one peer.
-	answers = 256
+	// writeTimeout bounds one write. bodyTimeout bounds the time from a message's first byte to its last.
+	writeTimeout = 10 * time.Second
+	bodyTimeout  = 30 * time.Second
+	// sendQueueSize bounds the messages that wait to be written to one peer.
+	sendQueueSize = 256
 )
 
-// link is one connection: a reader, and a writer for what is sent.
+// A link is one connection, served by a reading and a writing goroutine.
 type link struct {
 	conn net.Conn
-	peer string // Raw.Peer
+	peer string // the peer's name, as in Raw.Peer
 	id   session.Link
-	out  chan []byte // nil: hang up after what is before it
+	out  chan []byte // the send queue; a nil element closes the connection
 	once sync.Once
 	gone chan struct{}
 }
 
 func newLink(c net.Conn, peer string) *link {
-	return &link{conn: c, peer: peer, out: make(chan []byte, answers), gone: make(chan struct{})}
+	return &link{conn: c, peer: peer, out: make(chan []byte, sendQueueSize), gone: make(chan struct{})}
 }
 
-// read hands messages over until the connection ends. Streams cannot be repaired: a frame that cannot be is the end.
+// read calls do for each message until the connection ends. An invalid frame ends it too, because the next frame cannot
+// be located.
 func (l *link) read(do func([]byte) error) error {
 	r := bufio.NewReaderSize(l.conn, 16<<10)
 	for {
 		if _, err := r.Peek(1); err != nil {
 			return err
 		}
-		_ = l.conn.SetReadDeadline(time.Now().Add(bodyTime))
+		_ = l.conn.SetReadDeadline(time.Now().Add(bodyTimeout))
 		b, err := sapient.ReadFrame(r)
 		if err != nil {
 			return err
@@ -53,7 +54,7 @@ func (l *link) read(do func([]byte) error) error {
 	}
 }
 
-// write sends what is queued until the link is hung up.
+// write sends the queued messages until the link is closed.
 func (l *link) write() {
 	for {
 		select {
@@ -73,12 +74,12 @@ func (l *link) frame(b []byte) error {
 	if err != nil {
 		return err
 	}
-	_ = l.conn.SetWriteDeadline(time.Now().Add(writeTime))
+	_ = l.conn.SetWriteDeadline(time.Now().Add(writeTimeout))
 	_, err = l.conn.Write(f)
 	return err
 }
 
-// send queues one message; a peer that does not read what it is sent is hung up on.
+// send queues one message. If the queue is full, the peer is not reading, and send closes the connection.
 func (l *link) send(b []byte) {
 	select {
 	case l.out <- b:
@@ -87,13 +88,13 @@ func (l *link) send(b []byte) {
 	}
 }
 
-// finish hangs up when what is queued has been written.
+// finish closes the connection after the queued messages have been written.
 func (l *link) finish() { l.send(nil) }
 
 func (l *link) hangUp() {
 	l.once.Do(func() { close(l.gone) })
-	_ = l.conn.Close() // it may have ended by itself
+	_ = l.conn.Close() // the connection may already be closed
 }
 
-// PeerName is Raw.Peer of who showed a certificate: "tls:" and its SHA-256.
+// PeerName returns the Raw.Peer of a TLS peer: "tls:" and the SHA-256 of its certificate.
 func PeerName(c tls.ConnectionState) string { return tlslink.PeerName(c) }

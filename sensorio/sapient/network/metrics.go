@@ -6,33 +6,33 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// counts are the metrics of one source, beside those that the intake has of every source.
-type counts struct {
+// metrics holds the SAPIENT-specific metrics of one source. The intake has the metrics that all sources share.
+type metrics struct {
 	links  prometheus.Gauge
 	events *prometheus.CounterVec
 }
 
-func newCounts() *counts {
-	return &counts{
+func newMetrics() *metrics {
+	return &metrics{
 		links: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "sapient_links",
 			Help: "Connections of SAPIENT nodes, or to a middleware.",
 		}),
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "sapient_events_total",
-			Help: "What SAPIENT sessions did: registered, refused, malformed, silent, goodbye, alert, task, peer_error.",
+			Help: "SAPIENT session events: registered, refused, malformed, silent, goodbye, alert, task, peer_error.",
 		}, []string{"event"}),
 	}
 }
 
-func (c *counts) event(e session.Event) {
+func (c *metrics) event(e session.Event) {
 	if e != "" {
 		c.events.WithLabelValues(string(e)).Inc()
 	}
 }
 
-// measure registers them under a source's id.
-func (c *counts) measure(reg prometheus.Registerer, source string) error {
+// measure registers the metrics with the source's ID as a label.
+func (c *metrics) measure(reg prometheus.Registerer, source string) error {
 	reg = prometheus.WrapRegistererWith(prometheus.Labels{"source": source}, reg)
 	for _, m := range []prometheus.Collector{c.links, c.events} {
 		if err := reg.Register(m); err != nil {

@@ -28,7 +28,7 @@ const (
 	ear = "22222222-2222-4222-8222-222222222222"
 )
 
-// pair is a certificate of its own authority, for both ends.
+// pair returns a self-signed certificate that is valid for both client and server, with its pool and its peer name.
 func pair(t *testing.T, name string) (tls.Certificate, *x509.CertPool, string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -86,7 +86,7 @@ func next(t *testing.T, s sensorio.Source) (sapient.Message, sensorio.Raw, senso
 	return m, r, ack
 }
 
-// edge is a node at the other end of a connection, played by the test.
+// edge is an edge node that the test controls, at the other end of a connection.
 type edge struct {
 	t *testing.T
 	net.Conn
@@ -137,8 +137,8 @@ func status(system int) *sapient.Message {
 	}
 }
 
-// Would catch an acknowledgement that is sent before the message is kept, or although it is not; a node that speaks with
-// another's certificate; and a client without one.
+// Would catch an acknowledgement that is sent before or without storing the message, a node that is accepted with
+// another node's certificate, and a client that is accepted without one.
 func TestServerOverTLS(t *testing.T) {
 	own, trust, _ := pair(t, "server")
 	good, goodPool, name := pair(t, "ear")
@@ -180,7 +180,7 @@ func TestServerOverTLS(t *testing.T) {
 	if r.Peer != name {
 		t.Errorf("peer %s, want %s", r.Peer, name)
 	}
-	_ = e.SetReadDeadline(time.Now()) // nothing can have come: it was not kept
+	_ = e.SetReadDeadline(time.Now()) // no reply is expected, because the message is not stored yet
 	if _, err := e.r.Peek(1); err == nil {
 		t.Error("acknowledged before it was kept")
 	}
@@ -188,7 +188,7 @@ func TestServerOverTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	e = redial(t, e, dial, good, s)
-	// One that cannot be kept ends the link without an answer.
+	// A message that cannot be stored closes the link without a reply.
 	e.say(registration(time.Minute))
 	_, _, ack = next(t, s)
 	if err := ack(t.Context(), errors.New("the disk is full")); err != nil {
@@ -212,7 +212,7 @@ func TestServerOverTLS(t *testing.T) {
 	}
 }
 
-// redial: a TLS connection whose read was interrupted is of no more use; it comes back, and is where it was.
+// redial reconnects an edge node and resumes its session. A TLS connection is unusable after an interrupted read.
 func redial(t *testing.T, e *edge, dial func(...tls.Certificate) *edge, cert tls.Certificate, s *Server) *edge {
 	t.Helper()
 	_ = e.Close()
@@ -235,7 +235,7 @@ func redial(t *testing.T, e *edge, dial func(...tls.Certificate) *edge, cert tls
 	return e
 }
 
-// Would catch a client of ours and a server of ours that do not understand each other, and a goodbye that is not said.
+// Would catch a Client and a Server that do not interoperate, and a missing GOODBYE.
 func TestClientAndServer(t *testing.T) {
 	own, trust, _ := pair(t, "server")
 	mine, minePool, name := pair(t, "child")
@@ -249,7 +249,7 @@ func TestClientAndServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // a second time: everything begins again
+	for range 2 { // the second pass checks reconnection
 		if err := c.Connect(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -274,7 +274,8 @@ func TestClientAndServer(t *testing.T) {
 	}
 }
 
-// Would catch a middleware's message that is lost or answered too early, and a client that does not notice its end.
+// Would catch a middleware's message that is lost or answered before it is stored, and a Client that misses a
+// disconnection.
 func TestClientOfMiddleware(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -326,7 +327,7 @@ func TestClientOfMiddleware(t *testing.T) {
 	}
 }
 
-// pipes is a listener of connections in memory.
+// pipes is a listener for in-memory connections.
 type pipes struct {
 	in   chan net.Conn
 	done chan struct{}
@@ -343,7 +344,7 @@ func (p *pipes) Accept() (net.Conn, error) {
 func (p *pipes) Close() error   { close(p.done); return nil }
 func (p *pipes) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 
-// Would catch a silence that nobody notices, one that is our own slowness, and goroutines that outlive Close.
+// Would catch a missed timeout, a timeout that our own slowness causes, and goroutines that outlive Close.
 func TestSilenceInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, err := NewServer(ServerConfig{
@@ -365,7 +366,7 @@ func TestSilenceInVirtualTime(t *testing.T) {
 		}
 		e.hear()
 		e.say(status(1))
-		time.Sleep(10 * time.Minute) // and nobody reads: the status waits, and the node is not silent for that
+		time.Sleep(10 * time.Minute) // while Read is not called the status waits, and the node must not time out
 		if m, _, _ := next(t, s); m.Status == nil {
 			t.Fatalf("%+v", m)
 		}
@@ -383,20 +384,20 @@ func TestSilenceInVirtualTime(t *testing.T) {
 	})
 }
 
-// Would catch a node that is called silent because this process stood still, or because the clock was set.
+// Would catch a node that is reported silent because this process was paused or the clock was set.
 func TestClockJumps(t *testing.T) {
 	for _, jump := range []time.Duration{time.Hour, -time.Hour} {
 		at := now()
 		f := session.NewFusion(session.FusionConfig{Self: us, Nodes: map[string]string{ear: ""}, Interval: 10 * time.Second}, at)
 		x := newExchange(f, nil)
-		x.ticked = at
+		x.lastTick = at
 		if outs := x.tick(at.Add(jump)); len(outs) > 0 {
 			t.Errorf("after a jump of %s: %+v", jump, outs)
 		}
 		at = at.Add(jump)
 		n := 0
 		for range 121 {
-			at = at.Add(tick)
+			at = at.Add(tickInterval)
 			n += len(x.tick(at))
 		}
 		if n != 1 {
@@ -405,7 +406,8 @@ func TestClockJumps(t *testing.T) {
 	}
 }
 
-// Would catch garbage that ends more than its own link, a peer that does not read and is waited for, and one link too many.
+// Would catch invalid input that closes other links than its own, blocking on a peer that does not read, and more links
+// than MaxClients.
 func TestBounds(t *testing.T) {
 	s, err := NewServer(ServerConfig{
 		Addr: "127.0.0.1:0", MaxClients: 2,
@@ -432,7 +434,7 @@ func TestBounds(t *testing.T) {
 		t.Errorf("%+v", m)
 	}
 	evil.say(status(1))
-	evil.hear() // it is served: both are
+	evil.hear() // both links are served
 	if _, err := dial().r.ReadByte(); err == nil {
 		t.Error("one link too many was served")
 	}
@@ -442,7 +444,7 @@ func TestBounds(t *testing.T) {
 	if _, err := evil.r.ReadByte(); err == nil {
 		t.Error("an endless frame was not hung up on")
 	}
-	// Errors in a row end the link.
+	// Consecutive errors close the link.
 	for range session.MaxErrors - 1 {
 		good.say(status(1))
 	}
@@ -456,7 +458,7 @@ func TestBounds(t *testing.T) {
 		t.Errorf("%d refusals, want at most %d", n, session.MaxErrors-1)
 	}
 	k := newLink(evil.Conn, "x")
-	for range answers {
+	for range sendQueueSize {
 		k.send([]byte{1})
 	}
 	select {
@@ -468,7 +470,7 @@ func TestBounds(t *testing.T) {
 	<-k.gone
 }
 
-// Would catch a configuration that is taken and cannot work, or is not safe.
+// Would catch an unusable or unsafe configuration that is accepted.
 func TestValidate(t *testing.T) {
 	good := session.FusionConfig{Self: us, Interval: time.Minute}
 	for name, err := range map[string]error{

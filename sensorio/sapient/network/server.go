@@ -17,37 +17,37 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// ServerConfig says where to listen, and for whom.
+// ServerConfig configures a Server.
 type ServerConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS must ask for client certificates, which name the peers. Without it a peer is named by its address ("tcp:" and
-	// the IP address), which proves little.
+	// TLS must request client certificates, which identify the peers. Without TLS a peer's name is "tcp:" and its IP
+	// address, which is weak authentication.
 	TLS *tls.Config
-	// MaxClients bounds the links at once; 0: 64.
+	// MaxClients bounds the number of simultaneous connections. The default is 64.
 	MaxClients int
-	// Session says who we are and which nodes may register.
+	// Session holds our node_id and the nodes that may register.
 	Session session.FusionConfig
 	Log     *slog.Logger
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c ServerConfig) Validate() error {
-	return problems(tlslink.CheckServer(c.Addr, c.TLS, c.MaxClients), c.Session.Self, c.Session.Interval)
+	return validateConfig(tlslink.CheckServer(c.Addr, c.TLS, c.MaxClients), c.Session.Self, c.Session.Interval)
 }
 
-// Server is the fusion node that edge nodes connect to. One goroutine calls Connect, Read and Close; Order may be
-// called from any.
+// A Server is a fusion node that accepts connections from edge nodes. Connect, Read and Close must be called from one
+// goroutine. Order is safe for concurrent use.
 type Server struct {
 	cfg    ServerConfig
-	fusion *session.Fusion // under x.mu
+	fusion *session.Fusion // guarded by x.mu
 	x      *exchange
 
 	server tlslink.Server
 	ticks  sync.WaitGroup
 }
 
-// NewServer makes one that does not listen yet.
+// NewServer returns a Server that is not listening yet.
 func NewServer(cfg ServerConfig) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -59,15 +59,15 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	return s, nil
 }
 
-// Measure registers metrics.
+// Measure registers the source's metrics.
 func (s *Server) Measure(reg prometheus.Registerer, source string) error {
 	return s.x.counts.measure(reg, source)
 }
 
-// Addr is where it listens, after Connect.
+// Addr returns the listening address. It is valid after Connect.
 func (s *Server) Addr() net.Addr { return s.server.Addr() }
 
-// Connect listens.
+// Connect starts listening.
 func (s *Server) Connect(ctx context.Context) error {
 	done, err := s.server.Listen(ctx, s.cfg.Addr)
 	if err != nil {
@@ -77,9 +77,9 @@ func (s *Server) Connect(ctx context.Context) error {
 	return nil
 }
 
-func (s *Server) tick(done <-chan struct{}) { s.ticks.Go(func() { s.x.clock(done) }) }
+func (s *Server) tick(done <-chan struct{}) { s.ticks.Go(func() { s.x.runTicker(done) }) }
 
-// serve runs one link.
+// serve handles one connection until it ends.
 func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 	k := newLink(c, peer)
 	ok, outs := s.x.open(k, s.cfg.MaxClients)
@@ -88,12 +88,12 @@ func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 	}
 }
 
-// Read returns the next message, with what to answer when it is kept.
+// Read returns the next message. Its Ack sends any reply once the message is stored.
 func (s *Server) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return s.x.read(ctx, s.server.Lost())
 }
 
-// Order gives a node a task, and says under which id its TaskAck will come into the raw log.
+// Order sends a task to a node, and returns the task's ID. The node's TaskAck appears in the raw log under that ID.
 func (s *Server) Order(node string, t sapient.Task) (taskID string, err error) {
 	s.x.mu.Lock()
 	id, outs, err := s.fusion.Order(node, t, now())
@@ -105,7 +105,7 @@ func (s *Server) Order(node string, t sapient.Task) (taskID string, err error) {
 	return id, err
 }
 
-// Close ends all links and waits for them.
+// Close closes all connections and waits for their goroutines.
 func (s *Server) Close() error {
 	err := s.server.Close()
 	s.ticks.Wait()

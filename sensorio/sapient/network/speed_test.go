@@ -11,8 +11,8 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// BenchmarkServer is what one detection costs over TCP on this machine, from a client's write to Read: the kernel, the
-// session and the hand-over. The raw log and the decoder come on top.
+// BenchmarkServer measures one detection over local TCP, from the client's write to Read. It includes the kernel and
+// the session, but not the raw log or the decoder.
 func BenchmarkServer(b *testing.B) {
 	s, err := NewServer(ServerConfig{
 		Addr: "127.0.0.1:0", Session: session.FusionConfig{

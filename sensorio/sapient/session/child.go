@@ -11,21 +11,23 @@ import (
 	"truceline/treaty"
 )
 
-// ChildConfig is what a Child needs.
+// ChildConfig configures a Child.
 type ChildConfig struct {
-	// Self is our node_id, Name what people there see.
+	// Self is our node_id, and Name is the name that the middleware displays for us.
 	Self, Name string
-	// Interval is how often we report our status, and how often nodes are expected to until they say.
+	// Interval is the time between our status reports. It is also the interval expected of a node until it registers.
 	Interval time.Duration
-	// Nodes are those behind the middleware that we know, as in FusionConfig.
+	// Nodes lists the known nodes behind the middleware, in the form of FusionConfig.Nodes.
 	Nodes map[string]string
 }
 
-// Child is a fusion node that connects to a middleware. It registers there, and hears the nodes behind: those the
-// middleware has admitted, so that their own registrations, which may be older than our connection, are not waited for.
-// Nor is the answer to ours: some ports of Apex pass all messages on and never give one. Until it comes we listen, and
-// report no status. A node that is not configured is heard and kept too, and the decoder passes it over. Not safe for
-// concurrent use.
+// A Child is the state machine of a fusion node that connects to a middleware, registers there, and receives the
+// messages of the nodes behind it. It is not safe for concurrent use.
+//
+// A Child does not wait for those nodes to register, because the middleware may have admitted them before this
+// connection. It also accepts messages before its own registration is acknowledged, because some ports of the
+// middleware Apex never acknowledge it; but it sends no status until then. Messages of unconfigured nodes are stored
+// too, and the decoder skips them.
 type Child struct {
 	cfg   ChildConfig
 	ids   []string
@@ -33,7 +35,7 @@ type Child struct {
 	link  Link
 	peer  string
 	phase phase
-	since treaty.Time // of the phase: registering, or the latest report of ours
+	since treaty.Time // when we registered or, once admitted, last sent our status
 	errs  int
 	count uint64
 }
@@ -43,20 +45,20 @@ type phase uint8
 const (
 	closed phase = iota
 	registering
-	listening // nobody has acknowledged our registration
+	listening // our registration has timed out without an acknowledgement
 	admitted
 )
 
-// NewChild is not connected yet.
+// NewChild returns a Child that has no link yet.
 func NewChild(cfg ChildConfig, now treaty.Time) *Child {
 	c := &Child{cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}}
 	for _, id := range c.ids {
-		c.nodes[id] = &node{peer: cfg.Nodes[id], interval: cfg.Interval, last: now}
+		c.nodes[id] = &node{peer: cfg.Nodes[id], interval: cfg.Interval, lastHeard: now}
 	}
 	return c
 }
 
-// Open registers us, on every link again.
+// Open starts a session on a new link by sending our registration.
 func (c *Child) Open(l Link, peer string, now treaty.Time) []Output {
 	c.link, c.peer, c.phase, c.since, c.errs = l, peer, registering, now, 0
 	return []Output{{Send: []Letter{letter(l, &sapient.Message{
@@ -65,7 +67,7 @@ func (c *Child) Open(l Link, peer string, now treaty.Time) []Output {
 	})}}}
 }
 
-// Lost notes that a link has ended.
+// Lost records that a link has ended.
 func (c *Child) Lost(l Link, _ treaty.Time) []Output {
 	if l == c.link {
 		c.link, c.phase = 0, closed
@@ -73,7 +75,7 @@ func (c *Child) Lost(l Link, _ treaty.Time) []Output {
 	return nil
 }
 
-// Unkept notes that a message could not be kept.
+// Unkept closes link l after one of its messages could not be stored.
 func (c *Child) Unkept(l Link) []Output {
 	if l == 0 {
 		return nil
@@ -81,21 +83,22 @@ func (c *Child) Unkept(l Link) []Output {
 	return []Output{{Close: l, Note: "a message could not be kept: the link is closed"}}
 }
 
-// Receive takes one message of the middleware.
+// Receive handles one message from the middleware.
 func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 	if l != c.link || c.phase == closed {
 		return nil
 	}
 	m, err := sapient.Parse(b)
 	if from := sapient.Sender(b); err != nil && from != "" && c.nodes[from] == nil {
-		// The middleware passes on what others write in their own way: that is between them and it.
+		// The malformed message is from an unconfigured node. Store it, but do not reply or count it against the
+		// middleware.
 		return []Output{{Keep: &Keep{Link: l, Peer: c.peer, MediaType: sapient.MediaType, Bytes: b}}}
 	}
 	if err != nil {
 		out := Output{
 			Keep: &Keep{Link: l, Peer: c.peer, MediaType: sapient.MediaType, Bytes: b}, Event: EventMalformed,
-			Send: []Letter{refusal(c.cfg.Self, "", l, now, b, words(err)...)},
-			Note: "the middleware sent an unreadable message: " + strings.Join(words(err), "; "),
+			Send: []Letter{errorReply(c.cfg.Self, "", l, now, b, errorTexts(err)...)},
+			Note: "the middleware sent an unreadable message: " + strings.Join(errorTexts(err), "; "),
 		}
 		if c.errs++; c.errs >= MaxErrors {
 			out.Close = l
@@ -105,7 +108,7 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 	c.errs = 0
 	switch m.Kind {
 	case sapient.KindRegistrationAck:
-		return c.answered(l, &m, now)
+		return c.handleRegistrationAck(l, &m, now)
 	case sapient.KindError:
 		out := Output{Event: EventPeerError, Note: fmt.Sprintf("the middleware reports errors: %s", m.Error)}
 		if m.Error.Text != "" {
@@ -113,10 +116,10 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 		}
 		return []Output{out}
 	case sapient.KindTaskAck, sapient.KindAlertAck:
-		return nil // between others: it is not for us, who give no tasks and no alerts
+		return nil // addressed to other nodes: a Child sends no tasks or alerts
 	}
 	n := c.nodes[m.Node]
-	if n == nil { // the middleware's own, or one that nobody has configured
+	if n == nil { // the middleware itself, or an unconfigured node
 		n = new(node)
 	}
 	if n.peer != "" && n.peer != c.peer {
@@ -128,10 +131,10 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 	out := Output{}
 	switch m.Kind {
 	case sapient.KindTask, sapient.KindAlert:
-		out = c.asked(l, &m, now)
+		out = c.handleRequest(l, &m, now)
 	case sapient.KindRegistration:
 		n.interval = m.Registration.Interval
-		out.Event, out.Note = EventRegistered, statistics(&m)
+		out.Event, out.Note = EventRegistered, statisticWarning(&m)
 	}
 	n.heard(&m, now)
 	if n.state == gone {
@@ -141,27 +144,28 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 	return []Output{out}
 }
 
-// answered takes the answer to our registration.
-func (c *Child) answered(l Link, m *sapient.Message, now treaty.Time) []Output {
+// handleRegistrationAck handles the middleware's reply to our registration.
+func (c *Child) handleRegistrationAck(l Link, m *sapient.Message, now treaty.Time) []Output {
 	if c.phase == admitted || m.Destination != "" && m.Destination != c.cfg.Self {
-		return nil // another's
+		return nil // a duplicate, or addressed to another node
 	}
 	if !m.RegistrationAck.Accepted {
 		return []Output{{
 			Close: l, Event: EventRefused,
 			Note: "the middleware refuses us: " +
-				strings.Join(words(fmt.Errorf("%.500q", m.RegistrationAck.Reasons)), " "),
+				strings.Join(errorTexts(fmt.Errorf("%.500q", m.RegistrationAck.Reasons)), " "),
 		}}
 	}
 	c.phase = admitted
 	return []Output{c.status(now, true, false), {Event: EventRegistered}}
 }
 
-// asked answers what is asked of us, when it is kept; what is asked of others, or said to all, is kept alone.
-func (c *Child) asked(l Link, m *sapient.Message, now treaty.Time) (out Output) {
+// handleRequest handles a task or an alert. It replies only if the message is addressed to us, rejecting a task and
+// accepting an alert. The reply is sent after the message is stored.
+func (c *Child) handleRequest(l Link, m *sapient.Message, now treaty.Time) (out Output) {
 	reply := &sapient.Message{Time: now, Node: c.cfg.Self, Destination: m.Node}
 	if m.Kind == sapient.KindTask {
-		out.Event, reply.Kind, reply.TaskAck = EventTask, sapient.KindTaskAck, rejected(m.Task)
+		out.Event, reply.Kind, reply.TaskAck = EventTask, sapient.KindTaskAck, rejectTask(m.Task)
 	} else {
 		out.Event, out.Note = EventAlert, fmt.Sprintf("node %s alerts: %.200q", m.Node, m.Alert.Description)
 		reply.Kind, reply.AlertAck = sapient.KindAlertAck,
@@ -173,7 +177,7 @@ func (c *Child) asked(l Link, m *sapient.Message, now treaty.Time) (out Output) 
 	return out
 }
 
-// status is a report of ours.
+// status returns the output that sends our own status report.
 func (c *Child) status(now treaty.Time, news, goodbye bool) Output {
 	c.count++
 	c.since = now
@@ -194,7 +198,7 @@ func (c *Child) status(now treaty.Time, news, goodbye bool) Output {
 	}
 }
 
-// Goodbye is what to say before closing the link.
+// Goodbye returns the outputs that send a GOODBYE status and close the link, or nil if we are not registered.
 func (c *Child) Goodbye(now treaty.Time) []Output {
 	if c.phase != admitted {
 		return nil
@@ -204,15 +208,15 @@ func (c *Child) Goodbye(now treaty.Time) []Output {
 	return []Output{out}
 }
 
-// Hold says that we could not listen, the raw log or this process being slow, or that the clock has jumped: what nodes
-// said meanwhile waits in their connections, and nobody counts as silent for it.
+// Hold restarts every node's timeout. Call it if the raw log or this process has stalled, or the clock has jumped: the
+// nodes' messages may then be waiting unread, and the nodes must not count as silent.
 func (c *Child) Hold(now treaty.Time) {
 	for _, n := range c.nodes {
 		n.hold(now)
 	}
 }
 
-// Tick looks at the time; call it at least once a second.
+// Tick handles timeouts and sends our status when it is due. Call it at least once a second.
 func (c *Child) Tick(now treaty.Time) (outs []Output) {
 	switch {
 	case c.phase == registering && now.Sub(c.since) > Patience:

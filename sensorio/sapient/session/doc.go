@@ -2,17 +2,17 @@
 // state machine. Fusion is the role that edge nodes connect to, and Child the role that connects to a middleware.
 //
 //	edge node                      Fusion                     raw log
-//	   | Registration ------------->|  known, by its peer? ------>|
-//	   |<-------- RegistrationAck   |<--------------- kept -------|
+//	   | Registration ------------->|  known, from its peer? ---->|
+//	   |<-------- RegistrationAck   |<------------- stored -------|
 //	   | StatusReport, every interval; DetectionReport ---------->|
 //	   | Alert -------------------->|---------------------------->|
-//	   |<--------------- AlertAck   |<--------------- kept -------|
+//	   |<--------------- AlertAck   |<------------- stored -------|
 //	   |<------------------- Task   |                             |
 //	   | TaskAck ------------------>|---------------------------->|
-//	   | (three intervals of nothing) silence ------------------->|  status: the sensor is down
+//	   | (three missed intervals)   | silence record ------------>|  status: the sensor is down
 //	   | StatusReport GOODBYE ----->|---------------------------->|
 //
 // The caller must store Output.Keep before it sends Output.Send. A node is accepted only from its bound peer, and only
-// after its registration. A message out of turn gets an Error, and an Error is never answered. The state is bounded by
+// after its registration. An unexpected message gets an Error, and an Error is never answered. The state is bounded by
 // the configured nodes, the links and MaxTasks.
 package session

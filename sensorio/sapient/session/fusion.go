@@ -11,74 +11,74 @@ import (
 	"truceline/treaty"
 )
 
-// FusionConfig is what a Fusion needs.
+// FusionConfig configures a Fusion.
 type FusionConfig struct {
 	// Self is our node_id.
 	Self string
-	// Nodes are those that may register, by node_id in lower case, with who may speak for each ("": anybody).
+	// Nodes maps the lower-case node_id of each node that may register to its authorized peer. "" allows any peer.
 	Nodes map[string]string
-	// Interval is how often a node is expected to report until it says how often it will.
+	// Interval is the time expected between a node's status reports until its registration declares one.
 	Interval time.Duration
 }
 
-// Fusion is the fusion node's side. It is not safe for concurrent use.
+// A Fusion is the state machine of a fusion node to which edge nodes connect. It is not safe for concurrent use.
 type Fusion struct {
 	cfg   FusionConfig
-	ids   []string // sorted
+	ids   []string // the keys of nodes, sorted
 	nodes map[string]*node
 	links map[Link]*linkState
-	tasks map[string]*order
-	count uint64 // of identifiers made
+	tasks map[string]*pendingTask
+	count uint64 // the number of task IDs generated
 }
 
-// linkState is what is known of one link.
+// linkState is the state of one open link.
 type linkState struct {
 	peer   string
 	since  treaty.Time
-	used   bool // some node has registered or come back on it
+	used   bool // a node has registered or resumed on this link
 	errors int
 }
 
-// order is a task that waits for its end.
-type order struct {
+// A pendingTask is a task that a node has not finished yet.
+type pendingTask struct {
 	node     string
 	accepted bool
-	deadline treaty.Time // for the first answer
+	deadline treaty.Time // the task is dropped if the node has not answered by then
 }
 
-// NewFusion begins to wait for its nodes.
+// NewFusion returns a Fusion whose timeouts for the configured nodes start at now.
 func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 	f := &Fusion{
 		cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}, links: map[Link]*linkState{},
-		tasks: map[string]*order{},
+		tasks: map[string]*pendingTask{},
 	}
 	for _, id := range f.ids {
-		f.nodes[id] = &node{peer: cfg.Nodes[id], interval: cfg.Interval, last: now}
+		f.nodes[id] = &node{peer: cfg.Nodes[id], interval: cfg.Interval, lastHeard: now}
 	}
 	return f
 }
 
-// Open notes a new link.
+// Open records a new link from the given peer.
 func (f *Fusion) Open(l Link, peer string, now treaty.Time) []Output {
 	f.links[l] = &linkState{peer: peer, since: now}
 	return nil
 }
 
-// Lost notes that a link has ended.
+// Lost records that a link has ended.
 func (f *Fusion) Lost(l Link, now treaty.Time) []Output {
 	delete(f.links, l)
 	for _, id := range f.ids {
 		if n := f.nodes[id]; n.link == l {
-			n.link, n.left = 0, now
+			n.link, n.lostAt = 0, now
 		}
 	}
 	return nil
 }
 
-// Unkept notes that a message of a link could not be kept: its nodes must register again, and say again what was not.
+// Unkept closes link l after one of its messages could not be stored. The link's nodes must register again and resend.
 func (f *Fusion) Unkept(l Link) []Output {
 	if l == 0 {
-		return nil // a record of ours: the node stops, and waits again when it starts
+		return nil // a silence record has no link; after a restart the timeout begins again
 	}
 	for _, id := range f.ids {
 		if n := f.nodes[id]; n.link == l {
@@ -88,7 +88,7 @@ func (f *Fusion) Unkept(l Link) []Output {
 	return []Output{{Close: l, Note: "a message could not be kept: its link is closed, so that it is sent again"}}
 }
 
-// Receive takes one message of a link.
+// Receive handles one message from link l.
 func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 	d := f.links[l]
 	if d == nil {
@@ -107,19 +107,20 @@ func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 	case !known || n.peer != "" && n.peer != d.peer:
 		return []Output{f.refuse(l, d, &m, b, now,
 			"node_id may not speak here: configure it with this peer, then register")}
-	case !f.present(n, l, d, now):
+	case !f.resume(n, l, d, now):
 		return []Output{f.refuse(l, d, &m, b, now,
 			"not registered: send a Registration and wait for its RegistrationAck")}
 	}
 	return f.accept(l, d, n, &m, b, now)
 }
 
-// present reports whether the node is registered, here or on a link that ended not long ago.
-func (f *Fusion) present(n *node, l Link, d *linkState, now treaty.Time) bool {
-	if !n.registered || n.link == 0 && now.Sub(n.left) > Away {
+// resume reports whether the node is registered, and if so binds it to link l. A registration survives the loss of its
+// link for the duration Away.
+func (f *Fusion) resume(n *node, l Link, d *linkState, now treaty.Time) bool {
+	if !n.registered || n.link == 0 && now.Sub(n.lostAt) > Away {
 		return false
 	}
-	if n.link != l { // it came back; its former link may not have noticed its end yet
+	if n.link != l { // the node has reconnected, possibly before we noticed that its old link ended
 		n.link, d.used = l, true
 	}
 	return true
@@ -141,13 +142,13 @@ func (f *Fusion) register(l Link, d *linkState, n *node, m *sapient.Message, b [
 		RegistrationAck: &sapient.RegistrationAck{Accepted: len(reasons) == 0, Reasons: reasons},
 	}
 	if len(reasons) > 0 {
-		out := f.tally(l, d)
+		out := f.countError(l, d)
 		out.Send, out.Event = []Letter{letter(l, ack)}, EventRefused
 		out.Note = fmt.Sprintf("node %s of peer %s is refused: %s", m.Node, d.peer, strings.Join(reasons, "; "))
 		return []Output{out}
 	}
 	var outs []Output
-	if n.link != 0 && n.link != l && !f.shared(n) {
+	if n.link != 0 && n.link != l && !f.sharesLink(n) {
 		outs = append(outs, Output{
 			Close: n.link,
 			Note:  "node " + m.Node + " registers on a new link: its old one is closed",
@@ -157,12 +158,13 @@ func (f *Fusion) register(l Link, d *linkState, n *node, m *sapient.Message, b [
 	n.interval = m.Registration.Interval
 	n.heard(m, now)
 	return append(outs, Output{
-		Keep: n.keep(l, d.peer, b), Send: []Letter{letter(l, ack)}, Event: EventRegistered, Note: statistics(m),
+		Keep: n.keep(l, d.peer, b), Send: []Letter{letter(l, ack)}, Event: EventRegistered, Note: statisticWarning(m),
 	})
 }
 
-// statistics warns of errors in reports that are not standard deviations: the standard leaves it to the registration.
-func statistics(m *sapient.Message) string {
+// statisticWarning returns a warning if a registration declares errors that are not standard deviations, and ""
+// otherwise.
+func statisticWarning(m *sapient.Message) string {
 	for _, s := range m.Registration.Statistics {
 		if !strings.EqualFold(s, "Standard Deviation") {
 			return fmt.Sprintf("node %s says its errors are %.100q: see that its sigma_per_error makes them one sigma",
@@ -172,8 +174,8 @@ func statistics(m *sapient.Message) string {
 	return ""
 }
 
-// shared reports whether another node speaks on this one's link.
-func (f *Fusion) shared(n *node) bool {
+// sharesLink reports whether another node uses the same link as n.
+func (f *Fusion) sharesLink(n *node) bool {
 	for _, o := range f.nodes {
 		if o != n && o.link == n.link {
 			return true
@@ -182,7 +184,7 @@ func (f *Fusion) shared(n *node) bool {
 	return false
 }
 
-// accept takes a message of a node that may speak.
+// accept handles a message from a node that is authorized and registered.
 func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
 	reply := &sapient.Message{Time: now, Node: f.cfg.Self, Destination: m.Node}
 	out := Output{}
@@ -202,7 +204,7 @@ func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []b
 		}
 		out.Event = EventTask
 	case sapient.KindTask:
-		reply.Kind, reply.TaskAck = sapient.KindTaskAck, rejected(m.Task)
+		reply.Kind, reply.TaskAck = sapient.KindTaskAck, rejectTask(m.Task)
 		out.Event = EventTask
 	case sapient.KindError:
 		out.Event, out.Note = EventPeerError, fmt.Sprintf("node %s reports errors: %s", m.Node, m.Error)
@@ -220,19 +222,19 @@ func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []b
 	return []Output{out}
 }
 
-// rejected answers a task that was given to us.
-func rejected(t *sapient.Task) *sapient.TaskAck {
+// rejectTask returns the reply to a task addressed to us. This fusion node accepts no tasks.
+func rejectTask(t *sapient.Task) *sapient.TaskAck {
 	return &sapient.TaskAck{
 		ID: t.ID, Status: sapient.TaskRejected,
 		Reasons: []string{"this node takes no tasks: it only records"},
 	}
 }
 
-// malformed answers what cannot be read. Where somebody who may speak has sent it, it is kept: the decoder refuses it
-// once more, and it goes to the dead letters.
+// malformed replies to an unparsable message with an Error. If a node has registered on the link, the message is also
+// stored, so that the decoder turns it into a dead letter.
 func (f *Fusion) malformed(l Link, d *linkState, to string, b []byte, err error, now treaty.Time) Output {
-	out := f.tally(l, d)
-	out.Send, out.Event = []Letter{refusal(f.cfg.Self, to, l, now, b, words(err)...)}, EventMalformed
+	out := f.countError(l, d)
+	out.Send, out.Event = []Letter{errorReply(f.cfg.Self, to, l, now, b, errorTexts(err)...)}, EventMalformed
 	out.Note = fmt.Sprintf("peer %s sent an unreadable message", d.peer)
 	if d.used {
 		out.Keep = &Keep{Link: l, Peer: d.peer, MediaType: sapient.MediaType, Bytes: b}
@@ -240,26 +242,27 @@ func (f *Fusion) malformed(l Link, d *linkState, to string, b []byte, err error,
 	return out
 }
 
-// refuse answers what is out of turn. Nothing of it is kept: anybody could fill the disk.
+// refuse replies to an unauthorized or unexpected message with an Error. The message is not stored, because otherwise
+// any peer could fill the disk.
 func (f *Fusion) refuse(l Link, d *linkState, m *sapient.Message, b []byte, now treaty.Time, reason string) Output {
-	if m.Kind == sapient.KindError { // two that answer errors with errors never end
+	if m.Kind == sapient.KindError { // never answer an Error, or two peers could exchange them forever
 		return Output{Event: EventPeerError, Note: fmt.Sprintf("peer %s reports errors: %s", d.peer, m.Error)}
 	}
-	out := f.tally(l, d)
-	out.Send, out.Event = []Letter{refusal(f.cfg.Self, m.Node, l, now, b, reason)}, EventRefused
+	out := f.countError(l, d)
+	out.Send, out.Event = []Letter{errorReply(f.cfg.Self, m.Node, l, now, b, reason)}, EventRefused
 	out.Note = fmt.Sprintf("peer %s, node %s: %s", d.peer, m.Node, reason)
 	return out
 }
 
-// tally counts an error of a link, and closes it when they are too many.
-func (f *Fusion) tally(l Link, d *linkState) (out Output) {
+// countError counts an error on link l. The returned output closes the link once there are MaxErrors in a row.
+func (f *Fusion) countError(l Link, d *linkState) (out Output) {
 	if d.errors++; d.errors >= MaxErrors {
 		out.Close = l
 	}
 	return out
 }
 
-// Order gives a node a task; the TaskAck is what comes in.
+// Order sends task t to node id, and returns the task's ID. The node answers later with a TaskAck.
 func (f *Fusion) Order(id string, t sapient.Task, now treaty.Time) (taskID string, outs []Output, err error) {
 	n := f.nodes[id]
 	switch {
@@ -270,21 +273,21 @@ func (f *Fusion) Order(id string, t sapient.Task, now treaty.Time) (taskID strin
 	}
 	f.count++
 	t.ID = sapient.ULID(now, f.cfg.Self, f.count)
-	f.tasks[t.ID] = &order{node: id, deadline: now.Add(Patience)}
+	f.tasks[t.ID] = &pendingTask{node: id, deadline: now.Add(Patience)}
 	return t.ID, []Output{{Event: EventTask, Send: []Letter{letter(n.link, &sapient.Message{
 		Time: now, Node: f.cfg.Self, Destination: id, Kind: sapient.KindTask, Task: &t,
 	})}}}, nil
 }
 
-// Hold says that we could not listen, the raw log or this process being slow, or that the clock has jumped: what nodes
-// said meanwhile waits in their connections, and nobody counts as silent for it.
+// Hold restarts every node's timeout. Call it if the raw log or this process has stalled, or the clock has jumped: the
+// nodes' messages may then be waiting unread, and the nodes must not count as silent.
 func (f *Fusion) Hold(now treaty.Time) {
 	for _, n := range f.nodes {
 		n.hold(now)
 	}
 }
 
-// Tick looks at the time; call it at least once a second.
+// Tick handles the timeouts of nodes, tasks and links. Call it at least once a second.
 func (f *Fusion) Tick(now treaty.Time) (outs []Output) {
 	for _, id := range f.ids {
 		if out, due := f.nodes[id].overdue(id, now); due {

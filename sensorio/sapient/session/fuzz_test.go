@@ -8,7 +8,7 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// lines are what FuzzSession draws from; {l} is a link.
+// lines are the history commands from which FuzzSession chooses. {l} stands for a link.
 var lines = [][]string{
 	{"open", "{l}", "tls:aa"},
 	{"open", "{l}", "tls:bb"},
@@ -37,9 +37,9 @@ var lines = [][]string{
 	{"say", "{l}", "hub", "Error", "text=x"},
 }
 
-// Would catch, in any order of events: a panic; an answer that goes out before what it answers is kept; a node that is
-// heard from another peer than its own, or before it has registered; an Error that is answered with an Error; a silence
-// of who spoke just now; and a message of ours that cannot be read.
+// Would catch, in any order of events: a panic; a reply that is sent before its request is stored; a node that is
+// accepted from the wrong peer or before it has registered; an Error in reply to an Error; a timeout of a node that has
+// just sent a message; and an outgoing message that does not parse.
 func FuzzSession(f *testing.F) {
 	f.Add(false, []byte{0, 9, 12, 15, 18, 5, 5, 2, 0, 12, 14, 15}, []byte("x"))
 	f.Add(true, []byte{0, 22, 9, 12, 15, 20, 5, 6, 2, 5, 5, 5}, []byte("x"))
@@ -56,7 +56,7 @@ func FuzzSession(f *testing.F) {
 			t.Fatal(err)
 		}
 		peers := map[session.Link]string{}
-		registered := map[string]bool{} // by node_id, with its own peer
+		registered := map[string]bool{} // the node_ids that have registered from their bound peer
 		heard := map[string]time.Duration{}
 		check := func(line []string, o session.Output) {
 			if k := o.Keep; k != nil && k.MediaType == sapient.MediaSilence {
@@ -106,7 +106,7 @@ func FuzzSession(f *testing.F) {
 			switch line[0] {
 			case "open":
 				if peers[link] != "" {
-					continue // a link opens once
+					continue // a link cannot be opened twice
 				}
 				peers[link] = line[2]
 			case "lost":

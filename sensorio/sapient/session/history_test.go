@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// Names that the histories use for node_ids; "us" is ours.
+// ids maps the names in the histories to node_ids. "us" is our own node.
 var ids = map[string]string{
 	"us": "11111111-1111-4111-8111-111111111111", "ear": "22222222-2222-4222-8222-222222222222",
 	"eye": "33333333-3333-4333-8333-333333333333", "stranger": "44444444-4444-4444-8444-444444444444",
@@ -32,10 +32,10 @@ func nameOf(id string) string {
 	return id
 }
 
-// ulid is one that a history calls by a word.
+// ulid returns the ULID for a name in a history.
 func ulid(word string) string { return sapient.ULID(0, word, 0) }
 
-// machine is either role.
+// machine is a Fusion or a Child.
 type machine interface {
 	Open(session.Link, string, treaty.Time) []session.Output
 	Lost(session.Link, treaty.Time) []session.Output
@@ -45,18 +45,18 @@ type machine interface {
 	Tick(treaty.Time) []session.Output
 }
 
-// stage is a machine and its clock.
+// stage holds the machine under test and its simulated clock.
 type stage struct {
 	m     machine
 	at    time.Duration
-	given map[string]string // tasks by the word that a history gives them
+	given map[string]string // task IDs, by their names in the history
 }
 
 const start = treaty.Time(1_800_000_000_000_000_000)
 
 func (s *stage) now() treaty.Time { return start.Add(s.at) }
 
-// The histories in testdata play messages line by line; testdata/README has the language.
+// The histories in testdata play messages line by line. testdata/README describes their commands.
 func TestHistories(t *testing.T) {
 	datadriven.Walk(t, filepath.Join("testdata", "histories"), func(t *testing.T, path string) {
 		s := &stage{}
@@ -90,7 +90,7 @@ func nodesOf(f []string) map[string]string {
 	return out
 }
 
-// play carries one line out; along the way it prints what comes before the line's end.
+// play executes one command of a history, and returns its outputs. It passes intermediate outputs to print.
 func (s *stage) play(f []string, print func(session.Output)) ([]session.Output, error) {
 	switch f[0] {
 	case "fusion", "child":
@@ -105,7 +105,7 @@ func (s *stage) play(f []string, print func(session.Output)) ([]session.Output, 
 			}, s.now())
 		}
 		return nil, nil
-	case "wait": // a second at a time
+	case "wait": // advance the clock one second at a time
 		d, err := time.ParseDuration(f[1])
 		if err != nil {
 			return nil, err
@@ -120,7 +120,7 @@ func (s *stage) play(f []string, print func(session.Output)) ([]session.Output, 
 	case "hold":
 		s.m.Hold(s.now())
 		return nil, nil
-	case "task": // task ear T1 Request
+	case "task": // for example: task ear T1 Request
 		id, outs, err := s.m.(*session.Fusion).Order(ids[f[1]], sapient.Task{Control: sapient.TaskStart, Request: f[3]},
 			s.now())
 		if err != nil {
@@ -145,7 +145,7 @@ func (s *stage) play(f []string, print func(session.Output)) ([]session.Output, 
 		return s.m.Unkept(l), nil
 	case "bytes":
 		return s.m.Receive(l, []byte(f[2]), s.now()), nil
-	case "say": // say 1 ear Kind key=value...
+	case "say": // for example: say 1 ear Kind key=value...
 		b, err := s.message(f[2], f[3], f[4:])
 		if err != nil {
 			return nil, err
@@ -155,7 +155,7 @@ func (s *stage) play(f []string, print func(session.Output)) ([]session.Output, 
 	return nil, fmt.Errorf("no such line")
 }
 
-// message builds what a node says.
+// message encodes a message of the given kind from a node, with the fields in words.
 func (s *stage) message(from, kind string, words []string) ([]byte, error) {
 	v := map[string]string{}
 	for _, w := range words {
@@ -180,7 +180,7 @@ func (s *stage) message(from, kind string, words []string) ([]byte, error) {
 		if v["config"] != "" {
 			m.Registration.Config = []string{v["config"]}
 		}
-		if v["errors"] != "" { // mode_definition, detection_definition, geometric_error, type
+		if v["errors"] != "" { // nest it as mode_definition.detection_definition.geometric_error.type
 			b := sapient.Append(nil, m)
 			body := []byte(v["errors"])
 			for _, n := range []protowire.Number{1, 7, 10, 7, 4} {
@@ -221,7 +221,8 @@ func (s *stage) message(from, kind string, words []string) ([]byte, error) {
 	return sapient.Append(nil, m), nil
 }
 
-// mergeContent adds to the content of a message what is in that of another, both the last field.
+// mergeContent appends the content of the message more to the content of message. In both, the content is the last
+// field.
 func mergeContent(message, more []byte) []byte {
 	for at := 0; ; {
 		num, typ, n := protowire.ConsumeTag(message[at:])
@@ -237,10 +238,10 @@ func mergeContent(message, more []byte) []byte {
 	}
 }
 
-// detection is the body of a report: an azimuth from true north.
+// detection returns the body of a detection report with an azimuth from true north.
 func detection() []byte {
 	var rb []byte
-	rb = protowire.AppendFixed64(protowire.AppendTag(rb, 2, protowire.Fixed64Type), 0x4024000000000000) // 10
+	rb = protowire.AppendFixed64(protowire.AppendTag(rb, 2, protowire.Fixed64Type), 0x4024000000000000) // 10.0
 	rb = protowire.AppendVarint(protowire.AppendTag(rb, 7, protowire.VarintType), 1)
 	rb = protowire.AppendVarint(protowire.AppendTag(rb, 8, protowire.VarintType), 1)
 	b := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), ulid("r"))
@@ -248,7 +249,7 @@ func detection() []byte {
 	return protowire.AppendBytes(protowire.AppendTag(b, 5, protowire.BytesType), rb)
 }
 
-// print writes an output in its order.
+// print writes the actions of an output in their order of execution.
 func (s *stage) print(to *strings.Builder, o session.Output) {
 	say := func(format string, args ...any) { fmt.Fprintf(to, "  %4s  %s\n", s.at, fmt.Sprintf(format, args...)) }
 	if k := o.Keep; k != nil {

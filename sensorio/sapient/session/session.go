@@ -9,95 +9,95 @@ import (
 	"truceline/treaty"
 )
 
-// The times of the standard (clause 6.2), and our own bounds.
+// The standard's timeouts (clause 6.2), and this package's limits.
 const (
-	// Patience is how long a registration may take, from either side, and how long a task may go unanswered.
+	// Patience is the timeout for a registration, in either direction, and for the first answer to a task.
 	Patience = 30 * time.Second
-	// Away is how long a node may be without a connection and come back without a new registration.
+	// Away is how long a node may be disconnected and still resume without a new registration.
 	Away = 2 * time.Minute
-	// Missed is how many intervals without a word make a node silent.
+	// Missed is the number of status intervals without a message after which a node counts as silent.
 	Missed = 3
-	// MaxTasks bounds the tasks that wait for their end.
+	// MaxTasks bounds the number of unfinished tasks.
 	MaxTasks = 256
-	// MaxErrors is how many messages of one link may be refused in a row before it is closed.
+	// MaxErrors is the number of consecutive rejected messages after which a link is closed.
 	MaxErrors = 32
-	// maxPacket bounds what an Error gives back of the message it is about, in bytes; maxWords each of its texts.
-	maxPacket, maxWords = 4096, 512
+	// maxPacket bounds the bytes of the offending message that an Error quotes. maxErrorText bounds each of its texts.
+	maxPacket, maxErrorText = 4096, 512
 )
 
-// Link is one connection, by a number that no other of this process has.
+// A Link identifies a connection. It is unique within the process, and never 0.
 type Link uint64
 
-// Output is what is to be done, in order: keep, then send, then close.
+// An Output lists actions for the caller to perform in this order: store Keep, send Send, close Close.
 type Output struct {
-	// Keep is to be in the raw log, synced, before Send goes out; nil: nothing.
+	// Keep, if not nil, must be synced to the raw log before Send is sent.
 	Keep *Keep
 	Send []Letter
-	// Close is a link to be closed after Send; 0: none.
+	// Close, if not 0, is the link to close after sending.
 	Close Link
-	// Note says in words what happened, for the log; empty: nothing that a person must know.
+	// Note, if not empty, is a message for the operator's log.
 	Note string
-	// Event counts in the metrics; empty: nothing.
+	// Event, if not empty, is the event to count in the metrics.
 	Event Event
 }
 
-// Keep is a message for the raw log.
+// A Keep is a message to store in the raw log.
 type Keep struct {
-	Link      Link // 0: ours, a record of silence
+	Link      Link // 0 for a silence record, which the session itself creates
 	Peer      string
 	MediaType string
 	Bytes     []byte
 }
 
-// Letter is a message without its frame, for one link.
+// A Letter is an outgoing message for one link, without its length prefix.
 type Letter struct {
 	Link  Link
 	Bytes []byte
 }
 
-// Event is what metrics count.
+// An Event is a kind of occurrence in a session. It is the value of a metric's label.
 type Event string
 
-// The events.
+// The events of a session.
 const (
 	EventRegistered Event = "registered"
-	EventRefused    Event = "refused"   // a registration, or a message out of turn
-	EventMalformed  Event = "malformed" // answered with an Error
+	EventRefused    Event = "refused"   // a rejected registration, or an unexpected message
+	EventMalformed  Event = "malformed" // an unparsable message
 	EventSilent     Event = "silent"
 	EventGoodbye    Event = "goodbye"
 	EventAlert      Event = "alert"
 	EventTask       Event = "task"
-	EventPeerError  Event = "peer_error" // an Error that came in
+	EventPeerError  Event = "peer_error" // the peer sent an Error
 )
 
-// state of a node.
+// state is the liveness of a node.
 type state uint8
 
 const (
-	expected state = iota // not registered yet, or not any more
+	expected state = iota // no message has arrived from the node yet
 	up
 	silent
-	gone // it said goodbye
+	gone // the node has sent a GOODBYE status
 )
 
-// node is what is known of one node now.
+// node is the session state of one SAPIENT node.
 type node struct {
-	peer  string // who may speak for it; empty: anybody
-	by    string // who spoke for it last
-	state state
-	// registered: accepted, and not away for too long.
+	peer     string // the only peer that may send for the node; empty for any
+	lastPeer string // the peer that sent the node's last message
+	state    state
+	// registered is set from an accepted registration until a GOODBYE or a failure to store a message.
 	registered bool
 	link       Link
 	interval   time.Duration
-	last       treaty.Time // heard, or waiting began
-	held       treaty.Time // we could listen again
-	left       treaty.Time // when link was lost; of use while link is 0
+	lastHeard  treaty.Time // the time of the last message, or the start of the session
+	heldAt     treaty.Time // when Hold last restarted the timeout
+	lostAt     treaty.Time // when the node's link ended; meaningful only while link is 0
 	said       sapient.Said
 }
 
-// heard notes a message.
+// heard updates the node's liveness and declarations after it has sent m.
 func (n *node) heard(m *sapient.Message, now treaty.Time) {
-	n.last = max(n.last, now)
+	n.lastHeard = max(n.lastHeard, now)
 	n.state = up
 	n.said.Note(m)
 	const goodbye = 5
@@ -106,46 +106,47 @@ func (n *node) heard(m *sapient.Message, now treaty.Time) {
 	}
 }
 
-// keep is m for the raw log, with what its node has declared.
+// keep returns the raw log entry for the node's message b, with the node's declarations in its media type.
 func (n *node) keep(l Link, peer string, b []byte) *Keep {
-	n.by = peer
+	n.lastPeer = peer
 	return &Keep{Link: l, Peer: peer, MediaType: n.said.MediaType(), Bytes: b}
 }
 
-// overdue reports whether the node has been silent for too long; it becomes silent by this.
+// overdue reports whether the node has just timed out. If so, it marks the node silent, and returns the output that
+// stores a silence record.
 func (n *node) overdue(id string, now treaty.Time) (out Output, due bool) {
 	wait := Missed * n.interval
 	if n.state == expected {
-		wait = max(wait, Away) // it may still be on its way
+		wait = max(wait, Away) // allow time for the first connection
 	}
-	if n.state == silent || n.state == gone || now.Sub(max(n.last, n.held)) <= wait {
+	if n.state == silent || n.state == gone || now.Sub(max(n.lastHeard, n.heldAt)) <= wait {
 		return out, false
 	}
 	n.state = silent
-	s := sapient.Silence{Node: id, Last: n.last, At: now, Interval: n.interval}
+	s := sapient.Silence{Node: id, Last: n.lastHeard, At: now, Interval: n.interval}
 	return Output{
-		Keep: &Keep{Peer: cmp.Or(n.peer, n.by), MediaType: sapient.MediaSilence, Bytes: []byte(s.String())},
+		Keep: &Keep{Peer: cmp.Or(n.peer, n.lastPeer), MediaType: sapient.MediaSilence, Bytes: []byte(s.String())},
 		Note: "node " + id + " is silent: its sensor counts as down", Event: EventSilent,
 	}, true
 }
 
-// hold begins a node's patience again. The clock may have been set back.
-func (n *node) hold(now treaty.Time) { n.held, n.last = now, min(n.last, now) }
+// hold restarts the node's timeout. It also clamps lastHeard, in case the clock was set back.
+func (n *node) hold(now treaty.Time) { n.heldAt, n.lastHeard = now, min(n.lastHeard, now) }
 
-// words are the texts of an Error about err.
-func words(err error) (out []string) {
+// errorTexts returns the first lines of err, truncated to fit an Error message.
+func errorTexts(err error) (out []string) {
 	const most = 8
 	for l := range strings.SplitSeq(err.Error(), "\n") {
 		if len(out) == most {
 			break
 		}
-		out = append(out, strings.ToValidUTF8(l[:min(len(l), maxWords)], ""))
+		out = append(out, strings.ToValidUTF8(l[:min(len(l), maxErrorText)], ""))
 	}
 	return out
 }
 
-// refusal is an Error about a message.
-func refusal(self, to string, l Link, now treaty.Time, packet []byte, reasons ...string) Letter {
+// errorReply returns an Error message that quotes packet and gives the reasons.
+func errorReply(self, to string, l Link, now treaty.Time, packet []byte, reasons ...string) Letter {
 	return letter(l, &sapient.Message{
 		Time: now, Node: self, Destination: to, Kind: sapient.KindError,
 		Error: &sapient.Error{Packet: packet[:min(len(packet), maxPacket)], Messages: reasons},

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// fullDetection is a report with as much in it as the standard's published sample, about 700 bytes.
+// fullDetection returns a report as large as the standard's published sample, about 700 bytes.
 func fullDetection() []byte {
 	b := detection()
 	pair := func(n protowire.Number, typ string, more []byte) {
@@ -32,8 +32,8 @@ func fullDetection() []byte {
 	return b
 }
 
-// BenchmarkDetections is what one detection costs between its connection and its record: the session reads it, the
-// decoder reads it once more, as from the raw log, converts and checks it. One goroutine, so detections/s is per core.
+// BenchmarkDetections measures the processing of one detection: the session parses it, and the decoder parses it again,
+// converts it and checks it. It uses one goroutine, so detections/s is per core.
 func BenchmarkDetections(b *testing.B) {
 	f := session.NewFusion(session.FusionConfig{
 		Self: ids["us"], Nodes: map[string]string{ids["ear"]: "tls:aa"}, Interval: 10 * time.Second,
