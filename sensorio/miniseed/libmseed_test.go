@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// peer compiles testdata/peer.c against libmseed, the reference library that nobody here wrote.
+// peer compiles testdata/peer.c against libmseed, the reference implementation, and returns the program's path.
 func peer(t *testing.T) string {
 	t.Helper()
 	cc, err := exec.LookPath("cc")
@@ -32,7 +32,7 @@ func peer(t *testing.T) string {
 	return bin
 }
 
-// text is the samples as peer prints and reads them.
+// text formats samples as the peer program prints and reads them.
 func text(s Samples) string {
 	b := new(strings.Builder)
 	for _, v := range s.Ints {
@@ -47,7 +47,7 @@ func text(s Samples) string {
 	return b.String()
 }
 
-// Would catch any byte that we and libmseed understand differently: it reads what we write, sample by sample.
+// Would catch a record of ours that libmseed reads differently, in any sample.
 func TestLibmseedReadsOurs(t *testing.T) {
 	bin, rng := peer(t), rand.New(rand.NewPCG(7, 8))
 	for _, e := range encodings {
@@ -79,7 +79,7 @@ func TestLibmseedReadsOurs(t *testing.T) {
 
 func head[T any](s []T, n int) []T { return s[:min(n, len(s))] }
 
-// Would catch the same the other way round: we read what libmseed writes.
+// Would catch a record written by libmseed that we read differently.
 func TestWeReadLibmseed(t *testing.T) {
 	bin, rng := peer(t), rand.New(rand.NewPCG(9, 10))
 	for _, e := range encodings {

@@ -37,7 +37,7 @@ func header(e Encoding, version uint8) Header {
 	return h
 }
 
-// wave is a series that takes every width of Steim: noise that grows, steps, and silence.
+// wave returns a series that needs every Steim word layout: growing noise, steps and silence.
 func wave(rng *rand.Rand, e Encoding, n int) Samples {
 	s := Samples{}
 	for i := range n {
@@ -51,7 +51,7 @@ func wave(rng *rand.Rand, e Encoding, n int) Samples {
 			s.Doubles = append(s.Doubles, v)
 		}
 	}
-	if len(s.Ints) > 50 && e != Int16 { // the ends of what 30 bits can step
+	if len(s.Ints) > 50 && e != Int16 { // add the largest differences that fit in 30 bits
 		s.Ints[20], s.Ints[21], s.Ints[22] = 0, 1<<29-1, -1
 	}
 	return s
@@ -142,7 +142,7 @@ func TestRates(t *testing.T) {
 	}
 }
 
-// Would catch a damaged or lying record that is read as samples.
+// Would catch a damaged or inconsistent record that is accepted.
 func TestRefusals(t *testing.T) {
 	ints := Samples{Ints: []int32{5, 6, 9, 400, -70000, 3, 3, 3, 3, 3, 3, 3}}
 	v2, _, err := Format2{}.Append2(nil, header(Steim2, 2), ints)
@@ -237,7 +237,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a header that cannot be said in a record but is written all the same.
+// Would catch a header that is written although the format cannot represent it.
 func TestWriteRefusals(t *testing.T) {
 	for name, do := range map[string]func(h *Header, s *Samples, f *Format2){
 		"length":     func(_ *Header, _ *Samples, f *Format2) { f.Length = 500 },
@@ -274,14 +274,14 @@ func TestWriteRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a time correction that is applied twice or not at all, and codes that a header pads.
+// Would catch a time correction that is applied twice or not at all, and padding that remains in the codes.
 func TestHeader2(t *testing.T) {
 	b, _, err := Format2{}.Append2(nil, header(Int32, 2), Samples{Ints: []int32{7}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := header(Int32, 2).Start
-	b[61] -= 100 // microseconds below 0, as some write them
+	b[61] -= 100 // a negative microsecond offset, as some digitisers write
 	if r, err := Parse(b); err != nil || r.Start != want-1e5 {
 		t.Errorf("-44 us give %d, %v", r.Start-want, err)
 	}
@@ -310,7 +310,7 @@ func TestHeader2(t *testing.T) {
 	}
 }
 
-// Would catch a reader that cannot read what a real instrument wrote (an infrasound channel, doubles, 4,096 bytes).
+// Would catch a failure to read a real instrument's recording (an infrasound channel, doubles, records of 4,096 bytes).
 func TestRealRecording(t *testing.T) {
 	f, err := os.Open(recordings.Path(t, "wire_samples/example_infrasound.mseed"))
 	if err != nil {
@@ -342,7 +342,7 @@ func TestRealRecording(t *testing.T) {
 	}
 }
 
-// Would catch bytes that make the reader panic, read outside its bounds, or write what it does not read back.
+// Would catch input that causes a panic or an out-of-bounds read, or that changes when it is written and read again.
 func FuzzParse(f *testing.F) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for _, e := range encodings {
@@ -373,7 +373,7 @@ func FuzzParse(f *testing.F) {
 		out, n, err := Append3(nil, r.Header, s, r.Length*8)
 		if err != nil {
 			if r.Encoding == Steim2 || r.Length*8 > MaxRecord/2 {
-				return // a step that wraps, or no room
+				return // a difference overflows, or the samples do not fit
 			}
 			t.Fatal(err)
 		}
@@ -402,7 +402,7 @@ func benchmark(b *testing.B, stream []byte) {
 	}
 }
 
-// A day of a hundred channels is some gigabytes: below 50 MB a second, replays would take longer than a coffee.
+// A day of a hundred channels is several gigabytes, so replays need at least 50 MB per second.
 func BenchmarkDecode(b *testing.B) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	for _, e := range encodings {

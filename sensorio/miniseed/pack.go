@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// packFixed writes as many samples of a fixed width as fit into b and returns how many.
+// packFixed writes as many fixed-width samples as fit into b, and returns their number.
 func packFixed(b []byte, e Encoding, s Samples, little bool) (int, error) {
 	order := binary.ByteOrder(binary.BigEndian)
 	if little {
@@ -33,18 +33,19 @@ func packFixed(b []byte, e Encoding, s Samples, little bool) (int, error) {
 	return n, nil
 }
 
-// division is one way to divide a Steim word: count differences of width bits each, under code in the frame's first
-// word and, for Steim 2, sub in the two highest bits of the word itself.
-type division struct {
+// A wordLayout is one way to divide a 32-bit Steim word: count differences of width bits each. code is the layout's
+// two-bit code in the frame's first word. If hasDnib is set (Steim 2 only), the word's own two highest bits hold dnib,
+// the decode nibble that selects among layouts with the same code.
+type wordLayout struct {
 	count, width int
-	code, sub    uint32
-	inWord       bool
+	code, dnib   uint32
+	hasDnib      bool
 }
 
-// The divisions from the densest on, as unpackSteim1 and unpackSteim2 read them.
+// The word layouts of Steim 1 and Steim 2, densest first. They match unpackSteim1 and unpackSteim2.
 var (
-	steim1Divisions = []division{{4, 8, 1, 0, false}, {2, 16, 2, 0, false}, {1, 32, 3, 0, false}}
-	steim2Divisions = []division{
+	steim1Layouts = []wordLayout{{4, 8, 1, 0, false}, {2, 16, 2, 0, false}, {1, 32, 3, 0, false}}
+	steim2Layouts = []wordLayout{
 		{7, 4, 3, 2, true},
 		{6, 5, 3, 1, true},
 		{5, 6, 3, 0, true},
@@ -55,38 +56,39 @@ var (
 	}
 )
 
-// packSteim writes as many samples as fit into the frames of b, and returns how many samples and how many bytes.
+// packSteim writes as many samples as fit into the frames of b, and returns the numbers of samples and bytes written.
 func packSteim(b []byte, x []int32, e Encoding, little bool) (samples, size int, err error) {
-	divisions := steim1Divisions
+	divisions := steim1Layouts
 	if e == Steim2 {
-		divisions = steim2Divisions
+		divisions = steim2Layouts
 	}
 	put := binary.BigEndian.PutUint32
 	if little {
 		put = binary.LittleEndian.PutUint32
 	}
-	for ; samples < len(x) && size+frame <= len(b); size += frame {
-		f := b[size : size+frame]
+	for ; samples < len(x) && size+frameSize <= len(b); size += frameSize {
+		f := b[size : size+frameSize]
 		clear(f)
 		codes, w := uint32(0), 1
 		if size == 0 {
 			w = 3
 		}
 		for ; w < frameWords && samples < len(x); w++ {
-			d, ok := divide(x, samples, divisions)
+			d, ok := densestLayout(x, samples, divisions)
 			if !ok {
-				return 0, 0, fmt.Errorf("miniSEED: the step to sample %d does not fit 30 bits, the most that steim2 holds: use int32 or steim1", samples)
+				return 0, 0, fmt.Errorf("miniSEED: the difference to sample %d does not fit 30 bits, "+
+					"the most that steim2 holds: use int32 or steim1", samples)
 			}
 			v := uint32(0)
 			for range d.count {
-				v = v<<d.width | uint32(step(x, samples))&uint32(1<<d.width-1)
+				v = v<<d.width | uint32(difference(x, samples))&uint32(1<<d.width-1)
 				samples++
 			}
-			if d.inWord {
-				v |= d.sub << 30
+			if d.hasDnib {
+				v |= d.dnib << 30
 			}
 			if little {
-				v = inOrder(v, d.code, e)
+				v = swapLittleEndian(v, d.code, e)
 			}
 			put(f[4*w:], v)
 			codes |= d.code << (30 - 2*w)
@@ -100,33 +102,33 @@ func packSteim(b []byte, x []int32, e Encoding, little bool) (samples, size int,
 	return samples, size, nil
 }
 
-// step is the difference before sample i; the one before the first is not known here and written as 0, which no reader
-// uses.
-func step(x []int32, i int) int32 {
+// difference returns x[i] - x[i-1]. For the first sample it returns 0, because its predecessor is unknown; readers
+// ignore that difference.
+func difference(x []int32, i int) int32 {
 	if i == 0 {
 		return 0
 	}
 	return x[i] - x[i-1]
 }
 
-// divide is the densest division that the steps from sample i on fit into.
-func divide(x []int32, i int, divisions []division) (division, bool) {
+// densestLayout returns the densest layout that can hold the differences from sample i on.
+func densestLayout(x []int32, i int, divisions []wordLayout) (wordLayout, bool) {
 next:
 	for _, d := range divisions {
 		if d.count > len(x)-i {
 			continue
 		}
 		for k := range d.count {
-			if v := step(x, i+k); v != v<<(32-d.width)>>(32-d.width) {
+			if v := difference(x, i+k); v != v<<(32-d.width)>>(32-d.width) {
 				continue next
 			}
 		}
 		return d, true
 	}
-	return division{}, false
+	return wordLayout{}, false
 }
 
-// pack writes samples in the header's encoding into b and returns how many, and how many bytes they take.
+// pack writes as many samples as fit into b in encoding e, and returns the numbers of samples and bytes written.
 func pack(b []byte, e Encoding, s Samples, little bool) (n, size int, err error) {
 	if err := s.check(e); err != nil {
 		return 0, 0, err
@@ -149,7 +151,7 @@ func (e Encoding) width() int {
 	return 4
 }
 
-// check reports whether the samples are of the encoding's kind.
+// check returns an error unless s is not empty and holds only the sample type that e encodes.
 func (s Samples) check(e Encoding) error {
 	var have int
 	switch e {
@@ -160,10 +162,10 @@ func (s Samples) check(e Encoding) error {
 	case Int16, Int32, Steim1, Steim2:
 		have = len(s.Ints)
 	default:
-		return fmt.Errorf("miniSEED: %s is not written here", e)
+		return fmt.Errorf("miniSEED: %s is not supported for writing", e)
 	}
 	if have == 0 || have != s.Len() {
-		return fmt.Errorf("%w: miniSEED: samples of the kind that %s packs, and no others, are needed",
+		return fmt.Errorf("%w: miniSEED: the samples are empty, or not all of the kind that %s packs",
 			treaty.ErrMalformed, e)
 	}
 	return nil

@@ -9,45 +9,45 @@ import (
 	"truceline/treaty"
 )
 
-// Reader reads record after record from a stream, with one record in memory at a time.
+// A Reader reads consecutive records from a stream, and holds one record in memory at a time.
 type Reader struct {
-	r    *bufio.Reader
-	n    int64 // bytes before what comes next
-	lost bool  // what comes next could not be read: its successor must be looked for
-	vain int64 // bytes that were looked at for records that there were not
+	r         *bufio.Reader
+	offset    int64 // the number of bytes consumed
+	outOfSync bool  // the data at offset is invalid, so Next must search for a record
+	wasted    int64 // the bytes examined in failed attempts to parse a record
 }
 
-// RecordError is what could not be read at a place. The records behind it can.
+// A RecordError reports invalid data at an offset. Reading can continue with the records after it.
 type RecordError struct {
-	At  int64 // byte
+	At  int64 // the byte offset in the stream
 	Err error
 }
 
 func (e *RecordError) Error() string { return fmt.Sprintf("at byte %d: %v", e.At, e.Err) }
 
-// Unwrap is the cause.
+// Unwrap returns the underlying error.
 func (e *RecordError) Unwrap() error { return e.Err }
 
-// maxVain bounds the bytes that are looked at in vain, beside twice those that were read: a file made of headers that
-// each promise a long record would cost a megabyte at every step.
-const maxVain = 64 << 20
+// maxWasted bounds the bytes examined in failed parses, in addition to twice the bytes consumed. Otherwise a file of
+// headers that each announce a long record would cost a megabyte of work for every header.
+const maxWasted = 64 << 20
 
-// NewReader reads from r.
+// NewReader returns a Reader that reads from r.
 func NewReader(r io.Reader) *Reader { return &Reader{r: bufio.NewReaderSize(r, MaxRecord)} }
 
-// Rest is the beginning of what comes next, at most 4,096 bytes: after a RecordError what could not be read, to be
-// kept.
+// Rest returns up to 4,096 unread bytes without consuming them. After a RecordError they are the start of the invalid
+// data, which the caller can store.
 func (r *Reader) Rest() []byte {
-	b, _ := r.r.Peek(4096) // what there is
+	b, _ := r.r.Peek(4096) // at the end of the input, fewer bytes are fine
 	return b
 }
 
-// Next is the next record; it stays valid until the call after this one. The error is io.EOF after the last. What is no
-// record that can be read is a RecordError, once, and the call after it goes on behind it; after any other error
-// nothing comes.
+// Next returns the next record, which is valid until the next call. It returns io.EOF after the last record. For
+// invalid data it returns a RecordError once, and the next call resumes at the following record. Any other error is
+// final.
 func (r *Reader) Next() (Record, error) {
-	if r.lost {
-		if err := r.seek(); err != nil {
+	if r.outOfSync {
+		if err := r.resync(); err != nil {
 			return Record{}, err
 		}
 	}
@@ -70,34 +70,34 @@ func (r *Reader) Next() (Record, error) {
 		default:
 			continue
 		}
-		r.lost, r.vain = true, r.vain+int64(len(b))
-		return Record{}, &RecordError{r.n, perr}
+		r.outOfSync, r.wasted = true, r.wasted+int64(len(b))
+		return Record{}, &RecordError{r.offset, perr}
 	}
 }
 
 func (r *Reader) skip(n int) error {
 	n, err := r.r.Discard(n)
-	r.n += int64(n)
+	r.offset += int64(n)
 	return err
 }
 
-// seek goes on to the next place that looks like a record, behind the one at hand. It may be anywhere: records of
-// version 3 have any length.
-func (r *Reader) seek() error {
-	if r.vain > maxVain+2*r.n {
+// resync skips to the next offset after the current one that looks like the start of a record. It tries every byte,
+// because records of version 3 can have any length.
+func (r *Reader) resync() error {
+	if r.wasted > maxWasted+2*r.offset {
 		return fmt.Errorf("%w: miniSEED: too much of the data is invalid: the rest from byte %d is not read",
-			treaty.ErrMalformed, r.n)
+			treaty.ErrMalformed, r.offset)
 	}
 	for from := 1; ; from = 0 {
 		b, err := r.r.Peek(4096)
 		for i := from; i+header2 <= len(b); i++ {
 			if Begins(b[i:]) {
-				r.lost = false
+				r.outOfSync = false
 				return r.skip(i)
 			}
 		}
 		if err != nil {
-			_ = r.skip(len(b)) // they are there
+			_ = r.skip(len(b)) // cannot fail after the Peek
 			return err
 		}
 		if err := r.skip(len(b) - header2 + 1); err != nil {
@@ -106,7 +106,8 @@ func (r *Reader) seek() error {
 	}
 }
 
-// Begins reports whether b, of 48 bytes or more, begins like a record: its first bytes and its time of day are possible.
+// Begins reports whether b begins like a record, judging by its first bytes and its time of day. It needs at least 48
+// bytes.
 func Begins(b []byte) bool {
 	if len(b) < header2 {
 		return false
@@ -115,7 +116,7 @@ func Begins(b []byte) bool {
 	switch {
 	case b[0] == 'M' && b[1] == 'S' && b[2] == 3:
 		clock = b[12:15]
-	case !numbered(b) || b[6] != 'D' && b[6] != 'R' && b[6] != 'Q' && b[6] != 'M' || b[7] != ' ' && b[7] != 0:
+	case !hasSequenceNumber(b) || b[6] != 'D' && b[6] != 'R' && b[6] != 'Q' && b[6] != 'M' || b[7] != ' ' && b[7] != 0:
 		return false
 	}
 	return clock[0] < 24 && clock[1] < 60 && clock[2] <= 60

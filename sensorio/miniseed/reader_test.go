@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a record that hides those behind it: a log, a blank one, a header of a SEED volume, one that is damaged,
-// and one whose header miscounts its blockettes.
+// Would catch an unusual record that stops the reading of later ones: a log, a blank record, a SEED volume header, a
+// damaged record, or one whose header miscounts its blockettes.
 func TestReaderGoesOn(t *testing.T) {
 	ints := Samples{Ints: []int32{3, 1, 4, 1, 5}}
 	good, _, err := Format2{}.Append2(nil, header(Int32, 2), ints)
@@ -28,8 +28,8 @@ func TestReaderGoesOn(t *testing.T) {
 	edit := func(b []byte, do func(b []byte)) []byte { b = bytes.Clone(b); do(b); return b }
 	for name, c := range map[string]struct {
 		between []byte
-		want    string // what the reader says of it
-		whole   bool   // it is a record all the same
+		want    string // the expected error or warning
+		whole   bool   // the record is still readable
 	}{
 		"text": {edit(good, func(b []byte) {
 			copy(b[15:], "LOG")
@@ -81,7 +81,7 @@ func TestReaderGoesOn(t *testing.T) {
 	}
 }
 
-// Would catch a log whose characters are taken for samples, and a miscount that is kept quiet.
+// Would catch a log whose characters are read as samples, and a wrong count of blockettes that gives no warning.
 func TestTextAndWarning(t *testing.T) {
 	b, _, err := Format2{}.Append2(nil, header(Int32, 2), Samples{Ints: []int32{1, 2}})
 	if err != nil {
@@ -105,7 +105,7 @@ func TestTextAndWarning(t *testing.T) {
 	}
 }
 
-// Would catch a file that is made to keep the reader busy: each header promises a long record, or many blockettes.
+// Would catch unbounded work on a crafted file in which each header announces a long record or many blockettes.
 func TestReaderEnds(t *testing.T) {
 	two, _, err := Format2{}.Append2(nil, header(Int32, 2), Samples{Ints: []int32{1}})
 	if err != nil {

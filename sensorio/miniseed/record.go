@@ -8,15 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// MaxRecord is the longest record taken, bytes: miniSEED 2 allows 2^16; ten minutes of a 100 Hz channel as floats of 64
-// bits in miniSEED 3 are 480 kB, so 1 MiB leaves room for the longest packets that digitisers send.
+// MaxRecord bounds a record in bytes. miniSEED 2 allows 2^16. In miniSEED 3, ten minutes of 64-bit floats at 100 Hz
+// take 480 kB, so 1 MiB covers the longest records that digitisers send.
 const MaxRecord = 1 << 20
 
-// Encoding is how samples are packed, with the numbers that both versions share.
+// An Encoding is the format of a record's samples. Both versions of miniSEED use the same numbers.
 type Encoding uint8
 
-// The encodings of SEED blockette 1000 and of miniSEED 3: Text is a digitiser's log and has no samples, the others
-// have.
+// The encodings of SEED blockette 1000 and of miniSEED 3. A Text record holds a digitiser's log instead of samples.
 const (
 	Text    Encoding = 0
 	Int16   Encoding = 1
@@ -47,8 +46,8 @@ func (e Encoding) String() string {
 	return fmt.Sprintf("encoding %d", uint8(e))
 }
 
-// capacity is how many samples, or characters, n bytes of the encoding can hold at most; 0 for an encoding that is not
-// known.
+// capacity returns the most samples, or characters, that n bytes of the encoding can hold. It returns 0 for an
+// unsupported encoding.
 func (e Encoding) capacity(n int) int {
 	switch e {
 	case Text:
@@ -67,53 +66,53 @@ func (e Encoding) capacity(n int) int {
 	return 0
 }
 
-// NoQuality is a TimingQuality that nobody gave.
+// NoQuality is the TimingQuality of a record that states none.
 const NoQuality = -1
 
-// Header is what a record says about its samples.
+// A Header holds a record's metadata.
 type Header struct {
 	Version uint8 // 2 or 3
 	Source  SourceID
 	// Start is the time of the first sample, with the header's time correction applied.
 	Start treaty.Time
-	// Rate is samples per second, 0 for records without a series in time.
+	// Rate is the number of samples per second, or 0 if the record is not a time series.
 	Rate     float64
 	Samples  int
 	Encoding Encoding
 
-	// TimeQuestionable and ClockLocked are the flags of the same name. TimingQuality is per cent, vendor specific
-	// (blockette 1001, FDSN.Time.Quality), or NoQuality.
+	// TimeQuestionable and ClockLocked are the standard's flags of those names. TimingQuality is a vendor-specific
+	// percentage (blockette 1001, FDSN.Time.Quality), or NoQuality.
 	TimeQuestionable bool
 	ClockLocked      bool
 	TimingQuality    int8
 
-	// Quality ('D', 'R', 'Q' or 'M') and Sequence (0 to 999,999) are of version 2 only.
+	// Quality ('D', 'R', 'Q' or 'M') and Sequence (0 to 999,999) exist only in version 2.
 	Quality  byte
 	Sequence uint32
-	// Publication and Extra are of version 3 only: the publication version, and the extra headers, one JSON object as
-	// it stands in the record, nil for none.
+	// Publication and Extra exist only in version 3. Publication is the publication version. Extra is the unparsed JSON
+	// object of the extra headers, or nil.
 	Publication uint8
 	Extra       json.RawMessage
 }
 
-// Record is one record: its header and its packed samples, a part of the bytes it was read from.
+// A Record is a header with its packed samples. It refers to the bytes from which it was parsed.
 type Record struct {
 	Header
-	Length int // of the whole record, bytes
-	// Warning says what is wrong with a record that can be read all the same; "" for nothing.
+	Length int // the size of the whole record in bytes
+	// Warning describes a defect that does not prevent reading the record, or is empty.
 	Warning string
 	// Calibration and Glitches are the digitiser's flags for calibration signals, and for spikes or glitches.
 	Calibration, Glitches bool
 
 	whole   []byte
 	payload []byte
-	little  bool // byte order of payload
+	little  bool // payload is little-endian
 }
 
-// Bytes is the record as it was read.
+// Bytes returns the encoded record.
 func (r *Record) Bytes() []byte { return r.whole }
 
-// At is the time of sample i, to the nanosecond.
+// At returns the time of sample i, rounded to the nanosecond.
 func (h *Header) At(i int) treaty.Time {
 	if i == 0 || !(h.Rate > 0) {
 		return h.Start
@@ -121,7 +120,7 @@ func (h *Header) At(i int) treaty.Time {
 	return h.Start + treaty.Time(math.Round(float64(i)/h.Rate*1e9))
 }
 
-// Next is when the record after this one begins, where nothing is missing in between.
+// Next returns the time at which the following record begins if there is no gap.
 func (h *Header) Next() treaty.Time { return h.At(h.Samples) }
 
 // Samples holds the samples of one record: exactly one of the slices is in use, by the record's encoding.
@@ -131,10 +130,10 @@ type Samples struct {
 	Doubles []float64 // Float64
 }
 
-// Len is the number of samples.
+// Len returns the number of samples.
 func (s Samples) Len() int { return len(s.Ints) + len(s.Floats) + len(s.Doubles) }
 
-// From is the samples from number i on.
+// From returns the samples from index i on.
 func (s Samples) From(i int) Samples {
 	return Samples{tail(s.Ints, i), tail(s.Floats, i), tail(s.Doubles, i)}
 }
@@ -157,9 +156,9 @@ func (s Samples) AppendFloats(dst []float64) []float64 {
 	return append(dst, s.Doubles...)
 }
 
-// Parse reads the record at the beginning of b without unpacking its samples; what follows it in b is left alone. The
-// record refers to b. The error wraps treaty.ErrMalformed or ErrTooLarge, or is ErrShort where b ends inside the
-// record.
+// Parse parses the record at the start of b, without unpacking its samples, and ignores any bytes after it. The record
+// refers to b. The error is ErrShort if b ends inside the record, and otherwise wraps treaty.ErrMalformed or
+// treaty.ErrTooLarge.
 func Parse(b []byte) (Record, error) {
 	parse := parse2
 	if len(b) >= 3 && b[0] == 'M' && b[1] == 'S' && b[2] == 3 {
@@ -181,7 +180,7 @@ func (r *Record) Decode(s *Samples) error {
 	case Text:
 		err = malformed("text has no samples")
 	case Steim1, Steim2:
-		s.Ints, err = steim(s.Ints, r.payload, r.Samples, r.little, r.Encoding)
+		s.Ints, err = unpackSteim(s.Ints, r.payload, r.Samples, r.little, r.Encoding)
 	default:
 		unpackFixed(s, r.payload, r.Encoding, r.Samples, r.little)
 	}
@@ -191,7 +190,7 @@ func (r *Record) Decode(s *Samples) error {
 	return nil
 }
 
-// checkPayload reports whether the samples can lie in n bytes.
+// checkPayload returns an error unless the header's number of samples fits in n bytes of a supported encoding.
 func (h *Header) checkPayload(n int) error {
 	if h.Samples == 0 {
 		return nil
@@ -210,7 +209,7 @@ func (e Encoding) known() bool {
 	return e == Text || e == Int16 || e == Int32 || e == Float32 || e == Float64 || e == Steim1 || e == Steim2
 }
 
-// maxRate bounds sample rates, Hz: one beyond a sample each picosecond is not a rate.
+// maxRate bounds sample rates, in Hz. More than one sample per picosecond indicates a corrupt header.
 const maxRate = 1e12
 
 func malformed(format string, args ...any) error {

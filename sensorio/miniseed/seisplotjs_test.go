@@ -35,11 +35,11 @@ func seisplotjs(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// stream is one series as records of a version, and what should be read from them.
+// stream encodes a series as records of the given version, and returns the lines that seisplotjs should print for them.
 func stream(t *testing.T, version uint8, e Encoding, s Samples) (b []byte, want []string) {
 	t.Helper()
 	h := header(e, version)
-	h.Start -= h.Start % 1e6 // the library counts milliseconds
+	h.Start -= h.Start % 1e6 // seisplotjs has millisecond resolution
 	for s.Len() > 0 {
 		var n int
 		var err error
@@ -58,7 +58,7 @@ func stream(t *testing.T, version uint8, e Encoding, s Samples) (b []byte, want 
 	return b, want
 }
 
-// Would catch any byte of version 2 or 3 that we and seisplotjs understand differently: it reads what we write.
+// Would catch a record of ours, in version 2 or 3, that seisplotjs reads differently.
 func TestSeisplotjsReadsOurs(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
 	for _, version := range []uint8{2, 3} {
@@ -84,7 +84,8 @@ func TestSeisplotjsReadsOurs(t *testing.T) {
 	}
 }
 
-// sameLine compares word by word; floats as numbers, which every language writes in its own way.
+// sameLine compares two lines word by word. It compares floats by value, because Go and JavaScript format them
+// differently.
 func sameLine(a, b string) bool {
 	x, y := strings.Fields(a), strings.Fields(b)
 	if len(x) != len(y) {
@@ -96,7 +97,7 @@ func sameLine(a, b string) bool {
 		}
 		v, err1 := strconv.ParseFloat(x[i], 64)
 		w, err2 := strconv.ParseFloat(y[i], 64)
-		// A float of 32 bits is written with 9 digits here and with 17 there.
+		// Go prints a 32-bit float with 9 digits, and JavaScript with 17.
 		if err1 != nil || err2 != nil || v != w && float32(v) != float32(w) {
 			return false
 		}
@@ -104,7 +105,7 @@ func sameLine(a, b string) bool {
 	return true
 }
 
-// Would catch the same the other way round: we read the records of version 3 that seisplotjs writes, CRC and all.
+// Would catch a version 3 record written by seisplotjs that we read differently, or whose CRC we reject.
 func TestWeReadSeisplotjs(t *testing.T) {
 	rng := rand.New(rand.NewPCG(13, 14))
 	for _, e := range encodings {

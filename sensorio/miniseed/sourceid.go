@@ -11,7 +11,7 @@ type SourceID struct {
 
 const sidPrefix = "FDSN:"
 
-// maxCode is the longest of each code.
+// maxCode bounds the length of each code in a SourceID.
 const maxCode = 8
 
 func (id SourceID) String() string {
@@ -19,7 +19,7 @@ func (id SourceID) String() string {
 		"_")
 }
 
-// Channel is the SEED channel code, "" where the three codes are not one letter each.
+// Channel returns the SEED channel code, or "" unless band, source and subsource are one letter each.
 func (id SourceID) Channel() string {
 	if len(id.Band) != 1 || len(id.Source) != 1 || len(id.Subsource) != 1 {
 		return ""
@@ -27,7 +27,7 @@ func (id SourceID) Channel() string {
 	return id.Band + id.Source + id.Subsource
 }
 
-// ParseSourceID reads the text form.
+// ParseSourceID parses an identifier of the form FDSN:NET_STA_LOC_B_S_SS.
 func ParseSourceID(s string) (SourceID, error) {
 	rest, ok := strings.CutPrefix(s, sidPrefix)
 	if !ok || len(rest) > 6*maxCode+5 {
@@ -41,9 +41,9 @@ func ParseSourceID(s string) (SourceID, error) {
 	return id, id.Check()
 }
 
-// Check reports whether the codes are made of A to Z, 0 to 9 and, in station and location, '-'. Band, source and subsource
-// may be lower case, as vendors use it. An empty network or station is taken: recordings without them exist, and a
-// channel must be told from another by what else binds it.
+// Check returns an error unless the codes consist of A to Z and 0 to 9. Station and location may also contain '-'.
+// Band, source and subsource may be lower case, as some vendors write them. Network and station may be empty, because
+// such recordings exist; the caller must then distinguish channels by other means.
 func (id SourceID) Check() error {
 	for _, c := range []struct {
 		name, code string
@@ -73,12 +73,12 @@ func (id SourceID) Check() error {
 	return nil
 }
 
-// SEED is the source identifier of the codes of a version 2 header.
+// SEED returns the source identifier for the four codes of a version 2 header.
 func SEED(network, station, location, channel string) (SourceID, error) {
 	if len(channel) != 3 {
 		return SourceID{}, malformed("channel %.8q is not three letters", channel)
 	}
-	if location == "--" { // how tools write the empty location
+	if location == "--" { // many tools write the empty location as "--"
 		location = ""
 	}
 	id := SourceID{network, station, location, channel[:1], channel[1:2], channel[2:]}

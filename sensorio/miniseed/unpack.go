@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// unpackFixed reads n samples of a fixed width; the caller has checked that they are there.
+// unpackFixed appends n fixed-width samples from b to s. The caller has checked that b is long enough.
 func unpackFixed(s *Samples, b []byte, e Encoding, n int, little bool) {
 	order := binary.ByteOrder(binary.BigEndian)
 	if little {
@@ -37,25 +37,25 @@ func unpackFixed(s *Samples, b []byte, e Encoding, n int, little bool) {
 	}
 }
 
-// A Steim payload is a run of frames (SEED manual, appendix B): 16 words of 4 bytes, the first of them 16 codes of 2
-// bits that say how each word is divided. Words 1 and 2 of the first frame are the first and the last sample; all
-// others are differences between one sample and the one before it.
+// A Steim payload is a sequence of frames (SEED manual, appendix B). A frame has 16 words of 4 bytes. Its first word
+// holds 16 two-bit codes, which give the layout of each word. Words 1 and 2 of the first frame hold the first and the
+// last sample. All other words hold differences between consecutive samples.
 const (
-	frame      = 64
+	frameSize  = 64
 	frameWords = 16
 )
 
-// steimCapacity is how many samples n bytes can hold at most, with perWord differences in a word.
+// steimCapacity returns the most samples that n bytes can hold, with perWord differences in each word.
 func steimCapacity(n, perWord int) int {
-	frames := n / frame
+	frames := n / frameSize
 	if frames == 0 {
 		return 0
 	}
 	return (frames*(frameWords-1) - 2) * perWord
 }
 
-// steim unpacks n samples.
-func steim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, error) {
+// unpackSteim appends n samples from the Steim frames in b to dst.
+func unpackSteim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, error) {
 	if n == 0 {
 		return dst, nil
 	}
@@ -67,11 +67,11 @@ func steim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, erro
 	var d [7]int32
 	done := 0
 	for f := 0; done < n; f++ {
-		if len(b) < frame {
+		if len(b) < frameSize {
 			return dst[:base], malformed("the frames end after %d of %d samples", done, n)
 		}
-		words := b[:frame:frame]
-		b = b[frame:]
+		words := b[:frameSize:frameSize]
+		b = b[frameSize:]
 		codes, w := word(words, little), 1
 		if f == 0 {
 			first, last = int32(word(words[4:], little)), int32(word(words[8:], little))
@@ -84,7 +84,7 @@ func steim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, erro
 			}
 			v, k := word(words[4*w:], little), 0
 			if little {
-				v = inOrder(v, code, e)
+				v = swapLittleEndian(v, code, e)
 			}
 			if e == Steim1 {
 				k = unpackSteim1(&d, code, v)
@@ -94,7 +94,7 @@ func steim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, erro
 			if k == 0 {
 				return dst[:base], malformed("frame %d, word %d: no such division of a word", f, w)
 			}
-			if done == 0 { // the first difference is against the record before this one
+			if done == 0 { // the first difference refers to the previous record, so cancel it
 				x = first - d[0]
 			}
 			for i := 0; i < k && done < n; i++ {
@@ -117,10 +117,10 @@ func word(b []byte, little bool) uint32 {
 	return binary.BigEndian.Uint32(b)
 }
 
-// inOrder undoes, or does, what little endian writers make of words that are divided into bytes, and in Steim 1 into
-// halves: the parts stay in the order of time, and only the bytes within each part change places. It is its own
-// inverse.
-func inOrder(v, code uint32, e Encoding) uint32 {
+// swapLittleEndian converts a Steim word between little-endian and big-endian order of its differences. In words of
+// 8-bit differences, and of 16-bit ones in Steim 1, little-endian writers keep the differences in time order and swap
+// only the bytes within each. The function is its own inverse.
+func swapLittleEndian(v, code uint32, e Encoding) uint32 {
 	switch {
 	case code == 1:
 		return bits.ReverseBytes32(v)
@@ -130,7 +130,8 @@ func inOrder(v, code uint32, e Encoding) uint32 {
 	return v
 }
 
-// unpackSteim1 is the number of differences: code 1 is four differences of 8 bits, 2 two of 16, 3 one of 32.
+// unpackSteim1 stores the differences of word w in d, and returns their number. Code 1 means four differences of 8
+// bits, code 2 two of 16 bits, and code 3 one of 32 bits.
 func unpackSteim1(d *[7]int32, code, w uint32) int {
 	switch code {
 	case 1:
@@ -144,8 +145,9 @@ func unpackSteim1(d *[7]int32, code, w uint32) int {
 	return 1
 }
 
-// unpackSteim2 is the number of differences, 0 for a code that there is not: code 1 is four differences of 8 bits; with
-// 2 and 3 the two highest bits of the word divide further: 30, 2 x 15, 3 x 10; 5 x 6, 6 x 5, 7 x 4 bits.
+// unpackSteim2 stores the differences of word w in d, and returns their number, or 0 for an invalid layout. Code 1
+// means four differences of 8 bits. Otherwise the word's two highest bits select the layout: 1 x 30, 2 x 15 or 3 x 10
+// bits for code 2, and 5 x 6, 6 x 5 or 7 x 4 bits for code 3.
 func unpackSteim2(d *[7]int32, code, w uint32) int {
 	if code == 1 {
 		return unpackSteim1(d, code, w)

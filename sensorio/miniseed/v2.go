@@ -10,20 +10,21 @@ import (
 	"truceline/treaty"
 )
 
-// ErrShort: the bytes end inside the record; with more of them it may be whole.
+// ErrShort is returned if the input ends inside a record. Parsing may succeed with more bytes.
 var ErrShort = errors.New("the miniSEED record is cut off")
 
-// ErrBlank: a record without anything in it. Recorders fill what they have reserved with them.
+// ErrBlank is returned for an empty record, with which recorders fill preallocated space.
 var ErrBlank = errors.New("a blank miniSEED record")
 
 const (
 	header2 = 48
-	// maxBlockettes bounds the chain, so that a record costs little to refuse: data records have up to five.
+	// maxBlockettes bounds the chain of blockettes (optional header blocks), and so the work on an invalid record. Real
+	// data records have at most five.
 	maxBlockettes = 32
 	minLength2    = 7  // 2^7 = 128 bytes
 	maxLength2    = 16 // 2^16 = 65,536 bytes
 
-	// activity and I/O flags, data quality flags (fields 12, 13 and 14 of the fixed header)
+	// Bits of the activity, I/O and data quality flags (fields 12, 13 and 14 of the fixed header).
 	actCalibration   = 0x01
 	actTimeCorrected = 0x02
 	ioClockLocked    = 0x20
@@ -33,7 +34,7 @@ const (
 	tick             = 100 * time.Microsecond // unit of BTIME fractions and of the time correction
 	firstYear        = 1900
 	lastYear         = 2199
-	blocketteHead    = 4 // type and offset of the next
+	blocketteHead    = 4 // a blockette's type, and the offset of the next blockette
 	blockette100Len  = 12
 	blockette1000Len = 8
 	blockette1001Len = 8
@@ -44,10 +45,10 @@ func parse2(b []byte) (Record, error) {
 	if len(b) < header2 {
 		return Record{}, ErrShort
 	}
-	if !numbered(b) {
+	if !hasSequenceNumber(b) {
 		return Record{}, malformed("the record begins with neither a sequence number nor MS 3")
 	}
-	if len(padded(b[6:header2])) == 0 {
+	if len(trimPadding(b[6:header2])) == 0 {
 		return Record{}, fmt.Errorf("%w: %w", treaty.ErrMalformed, ErrBlank)
 	}
 	r := Record{Header: Header{Version: 2, Quality: b[6], TimingQuality: NoQuality}}
@@ -60,12 +61,13 @@ func parse2(b []byte) (Record, error) {
 		return Record{}, malformed("quality indicator %q is not one of D, R, Q, M", q)
 	}
 	var err error
-	if r.Source, err = SEED(padded(b[18:20]), padded(b[8:13]), padded(b[13:15]), padded(b[15:18])); err != nil {
+	if r.Source, err = SEED(trimPadding(b[18:20]), trimPadding(b[8:13]), trimPadding(b[13:15]),
+		trimPadding(b[15:18])); err != nil {
 		return Record{}, err
 	}
 	order := binary.ByteOrder(binary.BigEndian)
 	if y := order.Uint16(b[20:]); y < firstYear || y > lastYear {
-		order = binary.LittleEndian // a year reads as a year in one order only
+		order = binary.LittleEndian // the byte order is not stated, but the year is plausible in only one
 	}
 	if err := r.fixed2(b, order); err != nil {
 		return Record{}, err
@@ -73,8 +75,9 @@ func parse2(b []byte) (Record, error) {
 	return r.body2(b, order)
 }
 
-// numbered reports whether b begins as a version 2 record does: with six digits, or what stands for them.
-func numbered(b []byte) bool {
+// hasSequenceNumber reports whether b begins with the sequence number of a version 2 record: six digits, spaces or zero
+// bytes.
+func hasSequenceNumber(b []byte) bool {
 	for _, c := range b[:6] {
 		if !(c >= '0' && c <= '9' || c == ' ' || c == 0) {
 			return false
@@ -83,9 +86,9 @@ func numbered(b []byte) bool {
 	return true
 }
 
-// fixed2 reads the numbers of the fixed header.
+// fixed2 parses the start time, sample count, rate and flags of a version 2 fixed header.
 func (r *Record) fixed2(b []byte, order binary.ByteOrder) error {
-	t, err := calendar(int(order.Uint16(b[20:])), int(order.Uint16(b[22:])), b[24], b[25], b[26])
+	t, err := calendarTime(int(order.Uint16(b[20:])), int(order.Uint16(b[22:])), b[24], b[25], b[26])
 	if err != nil {
 		return err
 	}
@@ -105,8 +108,8 @@ func (r *Record) fixed2(b []byte, order binary.ByteOrder) error {
 	return nil
 }
 
-// body2 follows the blockettes and cuts out the payload. The chain is what counts, not the header's number of
-// blockettes: digitisers write that wrong, and the records are whole.
+// body2 parses the chain of blockettes, and locates the payload. It follows the chain and ignores the header's count of
+// blockettes, which some digitisers write wrongly in otherwise valid records.
 func (r *Record) body2(b []byte, order binary.ByteOrder) (Record, error) {
 	begin, at := int(order.Uint16(b[44:])), int(order.Uint16(b[46:]))
 	end, count := header2, 0
@@ -149,7 +152,8 @@ func (r *Record) body2(b []byte, order binary.ByteOrder) (Record, error) {
 	return *r, r.checkPayload(len(r.payload))
 }
 
-// blockette reads one blockette at the beginning of b and returns the length that is known of it.
+// blockette parses the blockette at the start of b, and returns its length. For an unknown type it returns only the
+// length of the blockette's header.
 func (r *Record) blockette(b []byte, order binary.ByteOrder) (int, error) {
 	kind, n := order.Uint16(b), 0
 	switch kind {
@@ -159,7 +163,7 @@ func (r *Record) blockette(b []byte, order binary.ByteOrder) (int, error) {
 		n = blockette1000Len
 	case 1001:
 		n = blockette1001Len
-	default: // its length is its own business: the offset of the next is what counts
+	default: // the length is unknown, but the header gives the offset of the next blockette
 		return blocketteHead, nil
 	}
 	if len(b) < n {
@@ -190,8 +194,8 @@ func (r *Record) blockette(b []byte, order binary.ByteOrder) (int, error) {
 	return n, nil
 }
 
-// padded is a code with the blanks and zeros that fill it cut off.
-func padded(b []byte) string {
+// trimPadding returns b as a string without trailing spaces and zero bytes.
+func trimPadding(b []byte) string {
 	n := len(b)
 	for n > 0 && (b[n-1] == ' ' || b[n-1] == 0) {
 		n--
@@ -199,9 +203,9 @@ func padded(b []byte) string {
 	return string(b[:n])
 }
 
-// calendar is the time of a year, day of the year, hour, minute and second; second 60 is a leap second, which UTC as
-// counted here has no own name for: it is the second after it.
-func calendar(year, day int, hour, minute, second uint8) (treaty.Time, error) {
+// calendarTime converts a year, day of the year, hour, minute and second to a time. treaty.Time has no leap seconds, so
+// second 60 becomes the first second of the next minute.
+func calendarTime(year, day int, hour, minute, second uint8) (treaty.Time, error) {
 	if year < firstYear || year > lastYear || day < 1 || day > 366 || hour > 23 || minute > 59 || second > 60 {
 		return 0, malformed("start %d, day %d, %02d:%02d:%02d is not a time", year, day, hour, minute, second)
 	}
@@ -212,7 +216,7 @@ func calendar(year, day int, hour, minute, second uint8) (treaty.Time, error) {
 	return treaty.TimeOf(t), nil
 }
 
-// seedRate is the rate of SEED's factor and multiplier (fields 10 and 11 of the fixed header).
+// seedRate returns the sample rate for SEED's rate factor and multiplier (fields 10 and 11 of the fixed header).
 func seedRate(factor, multiplier int16) float64 {
 	f, m := float64(factor), float64(multiplier)
 	switch {

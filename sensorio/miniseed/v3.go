@@ -21,15 +21,15 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// crc3 is the CRC-32C of a record, with the field of the CRC itself taken as zeros.
+// crc3 returns the CRC-32C of a version 3 record, computed with zeros in the CRC field.
 func crc3(b []byte) uint32 {
 	c := crc32.Update(0, castagnoli, b[:28])
 	c = crc32.Update(c, castagnoli, make([]byte, 4))
 	return crc32.Update(c, castagnoli, b[32:])
 }
 
-// parse3 reads a version 3 record (FDSN miniSEED 3, "Record layout and fields"): all numbers little endian, but Steim
-// frames big endian.
+// parse3 parses a version 3 record (FDSN miniSEED 3, "Record layout and fields"). All numbers are little-endian, except
+// in Steim frames.
 func parse3(b []byte) (Record, error) {
 	if len(b) < header3 {
 		return Record{}, ErrShort
@@ -49,7 +49,7 @@ func parse3(b []byte) (Record, error) {
 		return Record{}, malformed("CRC-32C is %08x, the record says %08x", got, want)
 	}
 	samples := le.Uint32(b[24:])
-	if samples > MaxRecord*2 { // more than the densest encoding can hold: 1.64 samples a byte
+	if samples > MaxRecord*2 { // even the densest encoding holds only 1.64 samples per byte
 		return Record{}, malformed("%d samples in a record of %d bytes", samples, length)
 	}
 	r := Record{
@@ -59,7 +59,7 @@ func parse3(b []byte) (Record, error) {
 		},
 		Length: int(length),
 	}
-	start, err := calendar(int(le.Uint16(b[8:])), int(le.Uint16(b[10:])), b[12], b[13], b[14])
+	start, err := calendarTime(int(le.Uint16(b[8:])), int(le.Uint16(b[10:])), b[12], b[13], b[14])
 	if err != nil {
 		return Record{}, err
 	}
@@ -69,11 +69,11 @@ func parse3(b []byte) (Record, error) {
 	}
 	r.Start = start + treaty.Time(ns)
 	rate := math.Float64frombits(le.Uint64(b[16:]))
-	if rate < 0 { // a period in seconds
+	if rate < 0 { // a negative value is a sample period in seconds
 		rate = -1 / rate
 	}
 	if !(rate >= 0 && rate <= maxRate) {
-		return Record{}, malformed("sample rate %v", rate)
+		return Record{}, malformed("sample rate %v is out of range", rate)
 	}
 	r.Rate = rate
 	if r.Source, err = ParseSourceID(string(b[header3 : header3+sid])); err != nil {
@@ -81,7 +81,7 @@ func parse3(b []byte) (Record, error) {
 	}
 	r.Calibration = b[3]&flag3Calibration != 0
 	if extra > 0 {
-		if err := r.extra(b[header3+sid : header3+sid+extra]); err != nil {
+		if err := r.parseExtraHeaders(b[header3+sid : header3+sid+extra]); err != nil {
 			return Record{}, err
 		}
 	}
@@ -90,8 +90,8 @@ func parse3(b []byte) (Record, error) {
 	return r, r.checkPayload(len(r.payload))
 }
 
-// extra checks the extra headers and reads the timing quality and the flags from them.
-func (r *Record) extra(b []byte) error {
+// parseExtraHeaders validates the JSON of the extra headers, and reads the timing quality and the flags from it.
+func (r *Record) parseExtraHeaders(b []byte) error {
 	var v struct {
 		FDSN struct {
 			Flags struct{ Spikes, Glitches bool }

@@ -9,16 +9,17 @@ import (
 	"truceline/treaty"
 )
 
-// Format2 is the shape of version 2 records to write.
+// Format2 holds the options for writing version 2 records.
 type Format2 struct {
-	// Length is the record length in bytes, a power of 2 from 128 to 65,536; 0: 512, which SeedLink version 3 needs.
+	// Length is the record length in bytes, a power of 2 from 128 to 65,536. The default is 512, which SeedLink version
+	// 3 requires.
 	Length int
-	// LittleEndian writes numbers and frames little endian, as few do.
+	// LittleEndian selects little-endian numbers and frames, which are uncommon.
 	LittleEndian bool
 }
 
-// Append2 appends one version 2 record to dst: h.Samples, Version and Extra are not looked at, and as many of the
-// samples as fit are packed. It returns how many. Start must be a whole microsecond, the most that version 2 can say.
+// Append2 appends one version 2 record with as many samples as fit, and returns their number. It ignores h.Samples,
+// h.Version and h.Extra. h.Start must be a whole microsecond, which is the resolution of version 2.
 func (f Format2) Append2(dst []byte, h Header, s Samples) ([]byte, int, error) {
 	length := f.Length
 	if length == 0 {
@@ -39,14 +40,14 @@ func (f Format2) Append2(dst []byte, h Header, s Samples) ([]byte, int, error) {
 	b := dst[at:]
 	begin := 64
 	factor, multiplier, exact := h.seedFactors()
-	if !exact { // blockette 100 follows the two others
+	if !exact { // make room for blockette 100, which holds the exact rate
 		begin = 128
 	}
 	if begin >= length {
 		return dst[:at], 0, fmt.Errorf("miniSEED: a rate of %v Hz needs blockette 100 and records of 256 bytes or more",
 			h.Rate)
 	}
-	n, _, err := pack(b[begin:min(length, begin+f.most(h.Encoding))], h.Encoding, s, f.LittleEndian)
+	n, _, err := pack(b[begin:min(length, begin+f.maxPayload(h.Encoding))], h.Encoding, s, f.LittleEndian)
 	if err != nil {
 		return dst[:at], 0, err
 	}
@@ -54,7 +55,7 @@ func (f Format2) Append2(dst []byte, h Header, s Samples) ([]byte, int, error) {
 	if f.LittleEndian {
 		order = binary.LittleEndian
 	}
-	f.head(b, order, h, exp, exact)
+	f.putHeader(b, order, h, exp, exact)
 	order.PutUint16(b[30:], uint16(n))
 	order.PutUint16(b[32:], uint16(factor))
 	order.PutUint16(b[34:], uint16(multiplier))
@@ -62,18 +63,19 @@ func (f Format2) Append2(dst []byte, h Header, s Samples) ([]byte, int, error) {
 	return dst, n, nil
 }
 
-// most is how many bytes of samples a record may hold so that their number fits its 16 bits.
-func (f Format2) most(e Encoding) int {
+// maxPayload returns the largest payload in bytes whose number of samples is sure to fit the header's 16-bit count.
+func (f Format2) maxPayload(e Encoding) int {
 	switch e {
 	case Steim1, Steim2:
-		return 65_535 / 7 / (frameWords - 1) * frame
+		return 65_535 / 7 / (frameWords - 1) * frameSize
 	}
 	return 65_535 * e.width()
 }
 
-// head writes the fixed header and the blockettes: 1000 at 48; at 56 blockette 1001, where there is a timing quality or
-// a part of 100 us to say (without a quality it then says 0 %); at 64 blockette 100 where the rate needs it.
-func (f Format2) head(b []byte, order binary.ByteOrder, h Header, exp int, exact bool) {
+// putHeader writes the fixed header and the blockettes. Blockette 1000 is at offset 48. Blockette 1001 is at 56 if
+// there is a timing quality, or if the start is not a multiple of 100 us; an unknown quality is then written as 0 %.
+// Blockette 100 is at 64 unless the rate is exact without it.
+func (f Format2) putHeader(b []byte, order binary.ByteOrder, h Header, exp int, exact bool) {
 	copy(b, fmt.Sprintf("%06d%c ", h.Sequence, h.Quality))
 	copy(b[8:], fmt.Sprintf("%-5s%-2s%3s%-2s", h.Source.Station, h.Source.Location, h.Source.Channel(),
 		h.Source.Network))
@@ -112,7 +114,7 @@ func (f Format2) head(b []byte, order binary.ByteOrder, h Header, exp int, exact
 	}
 }
 
-// check2 reports whether version 2 can hold the header.
+// check2 returns an error unless a version 2 record can represent the header.
 func (h *Header) check2() error {
 	if err := h.Source.Check(); err != nil {
 		return err
@@ -126,11 +128,11 @@ func (h *Header) check2() error {
 	case h.Sequence > 999_999:
 		return malformed("sequence number %d, at most 999999", h.Sequence)
 	case h.Start%1000 != 0:
-		return malformed("the start is not a whole microsecond: version 2 cannot say more, round it")
+		return malformed("the start is not a whole microsecond: version 2 has no finer resolution, so round it")
 	case !(h.Rate >= 0 && h.Rate <= maxRate):
-		return malformed("rate %v Hz", h.Rate)
+		return malformed("rate %v Hz is out of range", h.Rate)
 	case h.TimingQuality < NoQuality || h.TimingQuality > 100:
-		return malformed("timing quality %d %%", h.TimingQuality)
+		return malformed("timing quality %d %% is out of range", h.TimingQuality)
 	}
 	return h.checkYear()
 }
@@ -142,7 +144,7 @@ func (h *Header) checkYear() error {
 	return nil
 }
 
-// seedFactors are factor and multiplier for the rate, and whether they give it exactly.
+// seedFactors returns SEED's factor and multiplier for the rate, and reports whether they represent it exactly.
 func (h *Header) seedFactors() (factor, multiplier int16, exact bool) {
 	if h.Rate == 0 {
 		return 0, 0, true
@@ -156,9 +158,9 @@ func (h *Header) seedFactors() (factor, multiplier int16, exact bool) {
 	return int16(max(1, min(math.Round(h.Rate), math.MaxInt16))), 1, false
 }
 
-// Append3 appends one version 3 record of at most room bytes of samples to dst, and returns how many samples it holds.
-// h.Samples, Version, Quality and Sequence are not looked at. The timing quality is what h.Extra says about it; the
-// rate is written as given.
+// Append3 appends one version 3 record with at most room bytes of samples, and returns the number of samples in it. It
+// ignores h.Samples, h.Version, h.Quality and h.Sequence. The timing quality comes only from h.Extra, and the rate is
+// written as given.
 func Append3(dst []byte, h Header, s Samples, room int) ([]byte, int, error) {
 	if err := h.Source.Check(); err != nil {
 		return dst, 0, err
@@ -173,10 +175,10 @@ func Append3(dst []byte, h Header, s Samples, room int) ([]byte, int, error) {
 			treaty.ErrTooLarge, head, room, MaxRecord)
 	}
 	if !(h.Rate >= 0 && h.Rate <= maxRate) {
-		return dst, 0, malformed("rate %v Hz", h.Rate)
+		return dst, 0, malformed("rate %v Hz is out of range", h.Rate)
 	}
 	if len(h.Extra) > 0 {
-		if err := new(Record).extra(h.Extra); err != nil {
+		if err := new(Record).parseExtraHeaders(h.Extra); err != nil {
 			return dst, 0, err
 		}
 	}

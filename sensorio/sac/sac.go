@@ -1,5 +1,5 @@
-// Package sac reads evenly sampled seismograms in SAC, versions 6 and 7, of either byte order. Memory is bounded by the
-// file's length. Spectra and the header's events and picks are not read.
+// Package sac reads evenly sampled seismograms in the SAC (Seismic Analysis Code) format, versions 6 and 7, in either
+// byte order. Memory is bounded by the file's length. Spectra and the header's events and picks are not read.
 package sac
 
 import (
@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Trace is what a file holds.
+// A Trace is the time series in a SAC file.
 type Trace struct {
 	Channel miniseed.SourceID
 	Start   treaty.Time
@@ -21,21 +21,22 @@ type Trace struct {
 	Samples []float32
 }
 
-// The header is 70 floats, 40 integers and 192 characters, with a word for what is not known.
+// The header consists of 70 floats, 40 integers and 192 characters of strings. The value -12345 means undefined.
 const (
 	headerBytes = 632
-	integers    = 280 // where they begin
-	words       = 440
+	integersAt  = 280 // the byte offset of the integers
+	stringsAt   = 440
 	unknown     = "-12345"
 )
 
-// order is the byte order of a header, nil where it is none: its version says it.
-func order(b []byte) binary.ByteOrder {
+// byteOrder returns the byte order in which the header's version field reads as 6 or 7, or nil if b is not a SAC
+// header.
+func byteOrder(b []byte) binary.ByteOrder {
 	if len(b) < headerBytes {
 		return nil
 	}
 	for _, o := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if v := o.Uint32(b[integers+4*6:]); v == 6 || v == 7 {
+		if v := o.Uint32(b[integersAt+4*6:]); v == 6 || v == 7 {
 			return o
 		}
 	}
@@ -43,16 +44,16 @@ func order(b []byte) binary.ByteOrder {
 }
 
 // Begins reports whether a file that begins with head is SAC.
-func Begins(head []byte) bool { return order(head) != nil }
+func Begins(head []byte) bool { return byteOrder(head) != nil }
 
-// Decode reads a file.
+// Decode parses a whole SAC file.
 func Decode(b []byte) (t Trace, err error) {
-	o := order(b)
+	o := byteOrder(b)
 	if o == nil {
 		return t, fmt.Errorf("%w: SAC: no header of version 6 or 7", treaty.ErrMalformed)
 	}
 	float := func(i int) float64 { return float64(math.Float32frombits(o.Uint32(b[4*i:]))) }
-	integer := func(i int) int { return int(int32(o.Uint32(b[integers+4*i:]))) }
+	integer := func(i int) int { return int(int32(o.Uint32(b[integersAt+4*i:]))) }
 	word := func(at int) string {
 		w := strings.Trim(string(b[at:at+8]), " \x00")
 		if w == unknown {
@@ -76,13 +77,13 @@ func Decode(b []byte) (t Trace, err error) {
 		return t, fmt.Errorf("%w: SAC: the start time is missing: set NZYEAR to NZMSEC, and B",
 			treaty.ErrMalformed)
 	}
-	t.Channel, err = miniseed.SEED(word(words+8*21), word(words), word(words+8*3), word(words+8*20))
+	t.Channel, err = miniseed.SEED(word(stringsAt+8*21), word(stringsAt), word(stringsAt+8*3), word(stringsAt+8*20))
 	if err != nil {
 		return t, fmt.Errorf("SAC: KNETWK, KSTNM, KHOLE and KCMPNM do not name a channel: %w", err)
 	}
 	zero := time.Date(integer(0), 1, integer(1), integer(2), integer(3), integer(4), integer(5)*1e6, time.UTC)
 	t.Start = treaty.TimeOf(zero).Add(time.Duration(math.Round(begin*1e6)) * time.Microsecond)
-	t.Rate = math.Round(1e4/step) / 1e4 // a step of 0.01 is not exact as a float of 4 bytes
+	t.Rate = math.Round(1e4/step) / 1e4 // round, because an interval such as 0.01 s is inexact as a float32
 	t.Samples = make([]float32, n)
 	for i := range t.Samples {
 		t.Samples[i] = math.Float32frombits(o.Uint32(b[headerBytes+4*i:]))

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// realFile is a recording that others made: an infrasound element in Utah, 20 minutes at 100 Hz.
+// realFile returns a third-party recording: 20 minutes at 100 Hz from an infrasound element in Utah.
 func realFile(t testing.TB) []byte {
 	b, err := os.ReadFile(recordings.Path(t, "infrasound_hrr5/YJ.BRP1..EDF.SAC"))
 	if err != nil {
@@ -22,18 +22,18 @@ func realFile(t testing.TB) []byte {
 	return b
 }
 
-// turned is the same file of a machine of the other byte order.
+// turned returns the same file in the opposite byte order.
 func turned(b []byte) []byte {
 	b = slices.Clone(b)
 	for i := 0; i+4 <= len(b); i += 4 {
-		if i < words || i >= headerBytes {
+		if i < stringsAt || i >= headerBytes {
 			slices.Reverse(b[i : i+4])
 		}
 	}
 	return b
 }
 
-// Would catch a real file that is read as another channel's, at another time or with other samples.
+// Would catch a real file that is read with a wrong channel, start time or samples.
 func TestReal(t *testing.T) {
 	b := realFile(t)
 	for name, b := range map[string][]byte{"little endian": b, "big endian": turned(b)} {
@@ -47,27 +47,27 @@ func TestReal(t *testing.T) {
 			t.Errorf("%s: %s at %v Hz, %d samples from %s", name, got.Channel, got.Rate, len(got.Samples), got.Start)
 		}
 		low, high := slices.Min(got.Samples), slices.Max(got.Samples)
-		if float64(low) != -32800 || float64(high) != 60082 { // as its header says
+		if float64(low) != -32800 || float64(high) != 60082 { // the extremes stated in the file's header
 			t.Errorf("%s: samples from %v to %v", name, low, high)
 		}
 	}
 }
 
-// Would catch a file that is cut off, a spectrum, and one without a time or a name, that are taken for a recording.
+// Would catch a file that is accepted although it is truncated, is a spectrum, or lacks a time or a channel name.
 func TestRefused(t *testing.T) {
 	good := realFile(t)
 	le := binary.LittleEndian
 	for want, change := range map[string]func(b []byte) []byte{
 		"no header":         func(b []byte) []byte { return b[:headerBytes-1] },
 		"there is room for": func(b []byte) []byte { return b[:len(b)-1] },
-		"no evenly sampled": func(b []byte) []byte { le.PutUint32(b[integers+4*15:], 2); return b },
+		"no evenly sampled": func(b []byte) []byte { le.PutUint32(b[integersAt+4*15:], 2); return b },
 		"the start time is missing": func(b []byte) []byte {
-			le.PutUint32(b[integers:],
+			le.PutUint32(b[integersAt:],
 				uint32(math.MaxUint32-12344))
 			return b
 		},
-		"do not name":        func(b []byte) []byte { copy(b[words+8*20:], unknown+"  "); return b },
-		"samples, and there": func(b []byte) []byte { le.PutUint32(b[integers+4*9:], math.MaxInt32); return b },
+		"do not name":        func(b []byte) []byte { copy(b[stringsAt+8*20:], unknown+"  "); return b },
+		"samples, and there": func(b []byte) []byte { le.PutUint32(b[integersAt+4*9:], math.MaxInt32); return b },
 	} {
 		if _, err := Decode(change(slices.Clone(good))); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, not %q", err, want)
@@ -75,16 +75,16 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// Would catch a file from anywhere that stops the program.
+// Would catch a panic on arbitrary input.
 func FuzzDecode(f *testing.F) {
 	b := make([]byte, headerBytes+8)
 	le := binary.LittleEndian
 	le.PutUint32(b, math.Float32bits(0.01))
 	for i, v := range map[int]uint32{0: 2026, 1: 175, 6: 6, 9: 2, 15: 1, 35: 1} {
-		le.PutUint32(b[integers+4*i:], v)
+		le.PutUint32(b[integersAt+4*i:], v)
 	}
-	copy(b[words:], "AAA     ")
-	copy(b[words+8*20:], "HHZ     UA      ")
+	copy(b[stringsAt:], "AAA     ")
+	copy(b[stringsAt+8*20:], "HHZ     UA      ")
 	if _, err := Decode(b); err != nil {
 		f.Fatal(err)
 	}

@@ -11,13 +11,13 @@ import (
 	"truceline/internal/durable"
 )
 
-// Book is a file of sequence numbers: for each station the last record that is safe here. It is written at most once in
-// saveEvery, so after a crash a few records come again.
+// A Book is a file that holds, for each station, the sequence number of the last record that is durably stored. It is
+// saved only periodically, so after a crash the server resends a few records.
 type Book struct {
 	path string
 
 	mu      sync.Mutex
-	last    map[string]uint64 // "3 NET_STA" or "4 NET_STA": the versions number differently
+	last    map[string]uint64 // keyed by "3 NET_STA" or "4 NET_STA": each protocol version has its own numbers
 	unsaved int
 	saved   time.Time
 }
@@ -28,7 +28,7 @@ const (
 	maxBook     = 1 << 20
 )
 
-// OpenBook reads the book at path; one that is not there yet is empty.
+// OpenBook reads the book at path. A missing file yields an empty book.
 func OpenBook(path string) (*Book, error) {
 	b := &Book{path: path, last: map[string]uint64{}}
 	text, err := durable.ReadFile(path, maxBook)
@@ -54,7 +54,7 @@ func (b *Book) get(key string) (uint64, bool) {
 	return seq, ok
 }
 
-// set notes that everything up to seq is safe, and writes the book now and then.
+// set records that all records up to seq are stored. It saves the book after saveRecords updates or saveEvery.
 func (b *Book) set(key string, seq uint64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -66,7 +66,7 @@ func (b *Book) set(key string, seq uint64) error {
 	return nil
 }
 
-// Save writes the book.
+// Save writes the book to disk if it has changed.
 func (b *Book) Save() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -77,7 +77,7 @@ func (b *Book) Save() error {
 }
 
 func (b *Book) save() error {
-	b.saved = time.Now() // also after a failure: a full disk is not written to a thousand times a second
+	b.saved = time.Now() // set even if the write fails, to delay the retry on a full disk
 	text, err := json.MarshalIndent(b.last, "", " ")
 	if err != nil {
 		return err

@@ -12,52 +12,53 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks one miniSEED record of either version.
+// MediaType is the media type of one miniSEED record of either version.
 const MediaType = "application/vnd.fdsn.mseed"
 
-// Station is what is asked of one station.
+// A Station names a station and the channels to request from it.
 type Station struct {
 	Network, Code string
-	// Select are the channels; empty: all.
+	// Select lists the channels to request. If it is empty, all are requested.
 	Select []Selector
 }
 
-// ID is the station as version 4 names it.
+// ID returns the station's identifier in the form of version 4, NET_STA.
 func (s Station) ID() string { return s.Network + "_" + s.Code }
 
-// Selector is a pattern of channels: a channel of three characters, '?' for any, and a location, "*" for any and "" for
-// the empty one.
+// A Selector is a pattern of channels. Channel has three characters, of which '?' matches any. Location is a location
+// code, "*" for any location, or "" for the empty one.
 type Selector struct{ Location, Channel string }
 
-// Config is one connection.
+// Config configures the connection to one SeedLink server.
 type Config struct {
-	// Address is host:port; the port is 18000, or 18500 for TLS.
+	// Address is host:port. The usual port is 18000, or 18500 for TLS.
 	Address string
-	// Dial opens the connection; nil: TCP to Address. TLS and proxies go here.
+	// Dial opens the connection, for example through TLS or a proxy. The default is TCP to Address.
 	Dial func(ctx context.Context) (net.Conn, error)
-	// Stations are asked for, 1 to 1,000.
+	// Stations lists the 1 to 1,000 stations to request.
 	Stations []Station
-	// Version is 3 or 4; 0: 4 where the server speaks it.
+	// Version is the protocol version, 3 or 4. If it is 0, version 4 is used if the server supports it.
 	Version int
-	// From is where data begin at the very first connection; 0: with the next record. Servers hold hours to days.
+	// From is the start time for stations without a saved sequence number. If it is 0, they start with the next new
+	// record. Servers typically hold hours to days of data.
 	From treaty.Time
-	// Book holds the sequence numbers; it must be there, and belong to this server alone.
+	// Book holds the sequence numbers. It is required, and must not be shared with another server.
 	Book *Book
-	// Timeout is how long a server may be silent: after half of it it is asked for a sign of life. 0: 2 minutes. It
-	// also bounds the handshake, together with 5 seconds for each station.
+	// Timeout is how long the server may be silent; the default is 2 minutes. A keepalive is sent after half of it. The
+	// handshake may take Timeout plus 5 seconds for each station.
 	Timeout time.Duration
-	// Log says which stations the server does not give; nil: nobody does.
+	// Log, if not nil, receives a warning for each station that the server refuses.
 	Log *slog.Logger
 }
 
 const (
-	defaultTimeout = 2 * time.Minute
-	perStation     = 5 * time.Second
-	maxStations    = 1000
-	maxSelect      = 64
+	defaultTimeout      = 2 * time.Minute
+	handshakePerStation = 5 * time.Second
+	maxStations         = 1000
+	maxSelect           = 64
 )
 
-// Validate reports all problems.
+// Validate returns all errors in the configuration.
 func (c Config) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("seedlink: "+format, args...)) }
@@ -65,7 +66,7 @@ func (c Config) Validate() error {
 		bad("address %q: %v; give host:port, the port is 18000, or 18500 with TLS", c.Address, err)
 	}
 	if c.Version != 0 && c.Version != 3 && c.Version != 4 {
-		bad("version %d: 3, 4, or 0 for what the server speaks", c.Version)
+		bad("version %d: use 3, 4, or 0 for the highest that the server supports", c.Version)
 	}
 	if c.Book == nil {
 		bad("no file for the sequence numbers: without one, each start loses its position")
@@ -78,7 +79,7 @@ func (c Config) Validate() error {
 	}
 	seen := map[string]bool{}
 	for _, s := range c.Stations {
-		if !code(s.Network, 8) || !code(s.Code, 8) || seen[s.ID()] {
+		if !isCode(s.Network, 8) || !isCode(s.Code, 8) || seen[s.ID()] {
 			bad("station %q is listed twice, or its codes are not 1 to 8 of A-Z and 0-9", s.ID())
 		}
 		seen[s.ID()] = true
@@ -86,8 +87,8 @@ func (c Config) Validate() error {
 			bad("station %s: %d selectors, at most %d", s.ID(), len(s.Select), maxSelect)
 		}
 		for _, x := range s.Select {
-			location := x.Location == "*" || x.Location == "" || code(x.Location, 2)
-			if !location || len(x.Channel) != 3 || !code(strings.ReplaceAll(x.Channel, "?", "X"), 3) {
+			location := x.Location == "*" || x.Location == "" || isCode(x.Location, 2)
+			if !location || len(x.Channel) != 3 || !isCode(strings.ReplaceAll(x.Channel, "?", "X"), 3) {
 				bad("station %s: selector %+v: a location of 2 characters, * or nothing, and a channel of 3, ? for any",
 					s.ID(), x)
 			}
@@ -96,7 +97,7 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-func code(s string, most int) bool {
+func isCode(s string, most int) bool {
 	for _, r := range []byte(s) {
 		if !(r >= 'A' && r <= 'Z' || r >= '0' && r <= '9') {
 			return false
@@ -105,15 +106,15 @@ func code(s string, most int) bool {
 	return len(s) >= 1 && len(s) <= most
 }
 
-// three is the selector as version 3 writes it: LLCCC, without LL for the empty location.
-func (s Selector) three() string {
+// formatV3 returns the selector in the syntax of version 3: LLCCC, or CCC for the empty location.
+func (s Selector) formatV3() string {
 	if s.Location == "*" {
 		return "??" + s.Channel
 	}
 	return s.Location + s.Channel
 }
 
-// four is the selector as version 4 writes it: LOC_B_S_SS.
-func (s Selector) four() string {
+// formatV4 returns the selector in the syntax of version 4: LOC_B_S_SS.
+func (s Selector) formatV4() string {
 	return fmt.Sprintf("%s_%c_%c_%c", s.Location, s.Channel[0], s.Channel[1], s.Channel[2])
 }

@@ -12,17 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// maxReply is the longest line of a server.
+// maxReply bounds a line from the server, in bytes.
 const maxReply = 4096
 
-// shake is a handshake under way.
-type shake struct {
+// A handshaker sends SeedLink commands and reads their replies.
+type handshaker struct {
 	conn net.Conn
 	r    *bufio.Reader
 }
 
-// line reads one line of the server.
-func (h shake) line() (string, error) {
+// line reads one line from the server.
+func (h handshaker) line() (string, error) {
 	var b []byte
 	for {
 		part, err := h.r.ReadSlice('\n')
@@ -38,20 +38,20 @@ func (h shake) line() (string, error) {
 	}
 }
 
-func (h shake) send(format string, args ...any) error {
+func (h handshaker) send(format string, args ...any) error {
 	_, err := fmt.Fprintf(h.conn, format+"\r\n", args...)
 	return err
 }
 
-// refusal is an answer that is not OK: the connection stands, and other commands may be taken.
+// A refusal is a reply other than OK. The connection remains usable for further commands.
 type refusal struct{ answer, command string }
 
 func (r refusal) Error() string {
 	return fmt.Sprintf("the server answers %q to %q", r.answer, r.command)
 }
 
-// ask sends a command that is answered by OK or ERROR.
-func (h shake) ask(format string, args ...any) error {
+// ask sends a command, and returns a refusal unless the server replies OK.
+func (h handshaker) ask(format string, args ...any) error {
 	if err := h.send(format, args...); err != nil {
 		return err
 	}
@@ -65,8 +65,9 @@ func (h shake) ask(format string, args ...any) error {
 	return nil
 }
 
-// hello finds the version to speak: the highest that both know, or the one that is wanted.
-func (h shake) hello(want int) (int, error) {
+// hello negotiates the protocol version. It returns want or, if want is 0, the highest version that the server
+// supports.
+func (h handshaker) hello(want int) (int, error) {
 	if err := h.send("HELLO"); err != nil {
 		return 0, err
 	}
@@ -74,7 +75,7 @@ func (h shake) hello(want int) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if _, err := h.line(); err != nil { // who runs it
+	if _, err := h.line(); err != nil { // the second line names the server's operator
 		return 0, err
 	}
 	if !strings.HasPrefix(strings.ToUpper(first), "SEEDLINK") {
@@ -96,21 +97,21 @@ func (h shake) hello(want int) (int, error) {
 	if err := h.ask("SLPROTO 4.0"); err != nil {
 		return 0, fmt.Errorf("version %s: %w", four, err)
 	}
-	// a courtesy: a server that does not like it may say so, and a broken line will show
+	// USERAGENT is optional, so ignore a refusal. A broken connection fails the next command.
 	_ = h.ask("USERAGENT truceline/1")
 	return 4, nil
 }
 
-// begin asks for a station's data, from the record last on if there is one, which then comes once more: servers differ
-// in whether they begin with the number that is named or after it, and a record twice is better than one lost.
-func (h shake) begin(version int, s Station, last uint64, have bool, from treaty.Time) error {
+// requestStation requests a station's data. If have is true, it asks to start at sequence number last, not after it.
+// Servers differ in whether they include the named record, and a duplicate is better than a loss.
+func (h handshaker) requestStation(version int, s Station, last uint64, have bool, from treaty.Time) error {
 	if version == 3 {
-		return h.begin3(s, last, have, from)
+		return h.requestStationV3(s, last, have, from)
 	}
 	if err := h.ask("STATION %s", s.ID()); err != nil {
 		return err
 	}
-	if err := h.choose(s.Select, Selector.four); err != nil {
+	if err := h.selectChannels(s.Select, Selector.formatV4); err != nil {
 		return err
 	}
 	switch {
@@ -122,9 +123,9 @@ func (h shake) begin(version int, s Station, last uint64, have bool, from treaty
 	return h.ask("DATA")
 }
 
-// choose asks for channels of the station at hand. Those that it does not have leave the others; if it has none, all
-// would come.
-func (h shake) choose(list []Selector, text func(Selector) string) error {
+// selectChannels sends SELECT for each selector of the current station. It tolerates refusals unless all selectors are
+// refused, in which case the server would send every channel.
+func (h handshaker) selectChannels(list []Selector, text func(Selector) string) error {
 	var errs []error
 	for _, x := range list {
 		err := h.ask("SELECT %s", text(x))
@@ -140,11 +141,11 @@ func (h shake) choose(list []Selector, text func(Selector) string) error {
 	return errors.Join(errs...)
 }
 
-func (h shake) begin3(s Station, last uint64, have bool, from treaty.Time) error {
+func (h handshaker) requestStationV3(s Station, last uint64, have bool, from treaty.Time) error {
 	if err := h.ask("STATION %s %s", s.Code, s.Network); err != nil {
 		return err
 	}
-	if err := h.choose(s.Select, Selector.three); err != nil {
+	if err := h.selectChannels(s.Select, Selector.formatV3); err != nil {
 		return err
 	}
 	switch {

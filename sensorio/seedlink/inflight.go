@@ -7,97 +7,99 @@ import (
 	"truceline/sensorio"
 )
 
-// key is a station's name in the book.
+// key returns a station's key in the book.
 func (s *Source) key(station string) string { return fmt.Sprintf("%d %s", s.version, station) }
 
-// place is where a station's stream goes on.
-type place struct {
-	seq   uint64
-	known bool
-	safe  bool // the record seq itself need not come again
+// A resumePoint is the sequence number at which a station's stream resumes.
+type resumePoint struct {
+	seq    uint64
+	known  bool
+	stored bool // record seq itself was already delivered, so a repeat of it can be skipped
 }
 
-// resume is behind what was handed out, or before that, behind what the book says.
-func (s *Source) resume(station string) place {
+// resume returns the point at which a station's stream resumes. In order of preference, that is the last record that
+// Read returned, the last one in the book, or the first one that failed to be stored.
+func (s *Source) resume(station string) resumePoint {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	key := s.key(station)
-	if l := s.lines[key]; l != nil {
-		return place{l.last, true, true}
+	if l := s.queues[key]; l != nil {
+		return resumePoint{l.last, true, true}
 	}
 	if seq, ok := s.cfg.Book.get(key); ok {
-		return place{seq, true, true}
+		return resumePoint{seq, true, true}
 	}
-	seq, ok := s.again[key]
-	return place{seq, ok, false}
+	seq, ok := s.firstUnstored[key]
+	return resumePoint{seq, ok, false}
 }
 
-// hand notes that a record is handed out, and is how it is acknowledged.
-func (s *Source) hand(p packet) sensorio.Ack {
+// trackRecord adds a record to its station's queue of unacknowledged records, and returns its Ack.
+func (s *Source) trackRecord(p packet) sensorio.Ack {
 	key := s.key(p.station)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	l := s.lines[key]
+	l := s.queues[key]
 	if l == nil {
-		l = &line{}
-		s.lines[key] = l
+		l = &stationQueue{}
+		s.queues[key] = l
 	}
 	l.last = p.seq
-	l.flight = append(l.flight, record{seq: p.seq})
-	s.flying++
-	number, round := l.base+len(l.flight)-1, s.round
-	return func(_ context.Context, err error) error { return s.landed(key, number, round, err) }
+	l.unacked = append(l.unacked, record{seq: p.seq})
+	s.inFlight++
+	number, round := l.base+len(l.unacked)-1, s.generation
+	return func(_ context.Context, err error) error { return s.acknowledge(key, number, round, err) }
 }
 
-// landed takes an acknowledgement. The book moves over what is safe without a hole.
-func (s *Source) landed(key string, number, round int, err error) error {
+// acknowledge handles the Ack of a station's record. It advances the book only over an unbroken run of stored records.
+func (s *Source) acknowledge(key string, number, round int, err error) error {
 	s.mu.Lock()
-	if round != s.round {
+	if round != s.generation {
 		s.mu.Unlock()
-		return nil // it was asked for again since
+		return nil // a stale Ack: the record has since been requested again
 	}
 	if err != nil {
-		s.lost = fmt.Errorf("a record was not kept and is to be sent again: %w", err)
+		s.storeErr = fmt.Errorf("a record was not kept, and will be requested again: %w", err)
 		s.mu.Unlock()
 		return nil
 	}
-	l := s.lines[key]
-	l.flight[number-l.base].done = true
+	l := s.queues[key]
+	l.unacked[number-l.base].done = true
 	n := 0
-	for n < len(l.flight) && l.flight[n].done {
+	for n < len(l.unacked) && l.unacked[n].done {
 		n++
 	}
 	if n == 0 {
 		s.mu.Unlock()
 		return nil
 	}
-	safe := l.flight[n-1].seq
-	l.flight, l.base, s.flying = l.flight[n:], l.base+n, s.flying-n
+	safe := l.unacked[n-1].seq
+	l.unacked, l.base, s.inFlight = l.unacked[n:], l.base+n, s.inFlight-n
 	s.mu.Unlock()
 	return s.cfg.Book.set(key, safe)
 }
 
-// waiting says why no more may be read: a record was not kept, or too many are in flight.
-func (s *Source) waiting() error {
+// checkInFlight returns an error if reading must stop: a record could not be stored, or too many are unacknowledged.
+func (s *Source) checkInFlight() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.lost == nil && s.flying >= maxFlight {
-		return fmt.Errorf("%d records are not acknowledged", s.flying)
+	if s.storeErr == nil && s.inFlight >= maxInFlight {
+		return fmt.Errorf("%d records are not acknowledged", s.inFlight)
 	}
-	return s.lost
+	return s.storeErr
 }
 
-// forget begins a connection: where a record was not kept, with what the book says, else with what was handed out.
-func (s *Source) forget() {
+// rewindAfterLoss prepares a new connection. If a record could not be stored, it discards the queues, so that the
+// streams resume from the book instead of from the last record returned.
+func (s *Source) rewindAfterLoss() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.lost != nil {
-		for key, l := range s.lines {
-			if len(l.flight) > 0 {
-				s.again[key] = l.flight[0].seq
+	if s.storeErr != nil {
+		for key, l := range s.queues {
+			if len(l.unacked) > 0 {
+				s.firstUnstored[key] = l.unacked[0].seq
 			}
 		}
-		s.lines, s.lost, s.flying = map[string]*line{}, nil, 0
-		s.round++
+		s.queues, s.storeErr, s.inFlight = map[string]*stationQueue{}, nil, 0
+		s.generation++
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an onset that does not reach the sealer, or reaches it twice, through the real intake and its raw log,
-// with a server that drops its connections and a node that is stopped and started.
+// Would catch an onset that reaches the sealer twice or never. The test uses the real intake and raw log, a server that
+// drops connections, and a node that restarts.
 func TestIntake(t *testing.T) {
 	id := miniseed.SourceID{Network: "XX", Station: "AAA", Band: "H", Source: "H", Subsource: "Z"}
 	sensor := picker.Sensor{
@@ -87,7 +87,7 @@ func TestIntake(t *testing.T) {
 			}
 		}
 		sent := make(chan bool)
-		go func() { // the station, and its bad line
+		go func() { // the station produces records, and its connection keeps failing
 			defer close(sent)
 			for i, r := range records {
 				rec, err := miniseed.Parse(r)
@@ -118,8 +118,8 @@ func TestIntake(t *testing.T) {
 				t.Errorf("the onset at %v s is lost", e)
 			}
 		}
-		// The sealer was not told what is sealed, so after a start the raw log hands over again; it must be the same
-		// onset.
+		// The test never marks detections as sealed, so the raw log delivers them again after a restart. A repeat must
+		// be the same onset.
 		if len(got) != len(events) {
 			t.Errorf("%d onsets of %d: %v", len(got), len(events), got)
 		}

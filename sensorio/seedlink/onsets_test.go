@@ -17,8 +17,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an onset that is lost or told twice between a server whose connections break and the detections: the
-// whole way from SeedLink by package waveform, with the node's start again in between.
+// Would catch an onset that is lost or duplicated on the way from SeedLink through package waveform, despite broken
+// connections and restarts of the node.
 func TestOnsets(t *testing.T) {
 	id := miniseed.SourceID{Network: "XX", Station: "AAA", Band: "H", Source: "H", Subsource: "Z"}
 	sensor := picker.Sensor{
@@ -54,7 +54,7 @@ func TestOnsets(t *testing.T) {
 			switch i % 9 {
 			case 4: // the connection breaks
 				s.cut()
-			case 8: // the node starts again
+			case 8: // the node restarts
 				if err := src.Close(); err != nil {
 					t.Fatal(err)
 				}
@@ -72,7 +72,7 @@ func TestOnsets(t *testing.T) {
 					continue
 				}
 				if err != nil {
-					break // nothing more for now; what was waiting is given up with the connection
+					break // no more data for now; pending records are dropped with the connection
 				}
 				ds, err := waveform.Decoder{}.Decode(raw)
 				if err != nil {
@@ -106,7 +106,7 @@ func TestOnsets(t *testing.T) {
 	})
 }
 
-// shots is noise with events at the given seconds, as records of 512 bytes.
+// shots returns records of 512 bytes that hold noise, with events at the given seconds.
 func shots(t testing.TB, id miniseed.SourceID, begin treaty.Time, seconds int, events []float64) (out [][]byte) {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(1, 1))

@@ -13,28 +13,28 @@ import (
 	"truceline/treaty"
 )
 
-// packet is one packet of a server.
+// A packet is one SeedLink packet from the server.
 type packet struct {
 	station string // NET_STA
 	seq     uint64
-	record  []byte // nil for an answer to INFO, and other things that are not records
+	record  []byte // nil if the payload is not a miniSEED record, as in a reply to INFO
 }
 
 const (
 	record3  = 512
 	header3  = 8
 	header4  = 17
-	fixedID3 = 20 // bytes of a record up to the end of its codes
-	// maxPayload is the longest packet that is read over; what is longer is not a server.
+	fixedID3 = 20 // the offset in a version 2 record at which its network code ends
+	// maxPayload bounds the payload of a packet. A larger length indicates a corrupt stream.
 	maxPayload = 64 << 20
 )
 
 var (
-	errServer = errors.New("the server reports an error and ends")
-	errEnd    = errors.New("the server ends")
+	errServer = errors.New("the server reports an error and ends the stream")
+	errEnd    = errors.New("the server ends the stream")
 )
 
-// readPacket reads a packet of a protocol version: each has two bytes that nothing else begins with.
+// readPacket reads a packet of either protocol version, which it identifies by the first two bytes.
 func readPacket(r *bufio.Reader) (packet, error) {
 	b, err := r.Peek(2)
 	if err != nil {
@@ -53,8 +53,8 @@ func readPacket(r *bufio.Reader) (packet, error) {
 	return packet{}, fmt.Errorf("%w: a packet begins with %q, not SL or SE", treaty.ErrMalformed, b)
 }
 
-// readPacket3: "SL", six hexadecimal digits, a record of 512 bytes. INFO answers have "INFO" and two more for the
-// digits.
+// readPacket3 reads a version 3 packet: "SL", a sequence number of six hexadecimal digits, and a record of 512 bytes.
+// In a reply to INFO, "INFO" and two more characters replace the number.
 func readPacket3(r *bufio.Reader) (packet, error) {
 	b := make([]byte, header3+record3)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -73,7 +73,8 @@ func readPacket3(r *bufio.Reader) (packet, error) {
 	return packet{text(18, fixedID3) + "_" + text(8, 13), seq, b}, nil
 }
 
-// readPacket4: "SE", format, subformat, payload length, sequence number, station (specification, "Data Transfer").
+// readPacket4 reads a version 4 packet: "SE", format, subformat, payload length, sequence number, station and payload
+// (specification, "Data Transfer").
 func readPacket4(r *bufio.Reader) (packet, error) {
 	var b [header4]byte
 	if _, err := io.ReadFull(r, b[:]); err != nil {
@@ -91,15 +92,14 @@ func readPacket4(r *bufio.Reader) (packet, error) {
 	p := packet{station: string(id), seq: le.Uint64(b[8:])}
 	keep := min(length, rawlog.MaxRaw)
 	if b[2] != '2' && b[2] != '3' {
-		keep = 0 // JSON answers to INFO, and formats that were not asked for
+		keep = 0 // discard other formats, such as the JSON replies to INFO
 	} else {
 		p.record = make([]byte, keep)
 		if _, err := io.ReadFull(r, p.record); err != nil {
 			return packet{}, err
 		}
 	}
-	// A record that does not fit the raw log is cut off there: the decoder will say so, and the rest of the stream goes
-	// on.
+	// Truncate a record that is too large for the raw log. The decoder reports it, and the stream stays in sync.
 	_, err := io.CopyN(io.Discard, r, length-keep)
 	return p, err
 }

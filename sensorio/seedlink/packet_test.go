@@ -12,7 +12,7 @@ import (
 	"truceline/sensorio/rawlog"
 )
 
-// Would catch one odd packet that stops a stream for ever.
+// Would catch one unusual packet that stops a stream forever.
 func TestOddPackets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(true)
@@ -23,7 +23,7 @@ func TestOddPackets(t *testing.T) {
 		cfg := config(t, s, filepath.Join(t.TempDir(), "book"))
 		cfg.Stations, cfg.From = cfg.Stations[:1], 0
 		c := source(t, cfg)
-		if err := cfg.Book.set("4 XX_AAA", 1); err != nil { // so that all come, the first as one that is known
+		if err := cfg.Book.set("4 XX_AAA", 1); err != nil { // resume at record 1, which the source skips as a repeat
 			t.Fatal(err)
 		}
 		s.add("XX_AAA", 5, make([]byte, rawlog.MaxRaw+5000), "2D")
@@ -63,7 +63,7 @@ func TestOddPackets(t *testing.T) {
 	}
 }
 
-// Would catch bytes of a server that make the client panic or hold more than a packet.
+// Would catch server data that makes the client panic or buffer more than one packet.
 func FuzzPacket(f *testing.F) {
 	f.Add(frame(true, "XX_AAA", stored{seq: 9, record: []byte("record"), format: "2D"}))
 	f.Add(frame(false, "", stored{seq: 9, record: make([]byte, 512)}))

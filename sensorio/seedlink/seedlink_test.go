@@ -48,7 +48,7 @@ func source(t testing.TB, cfg Config) *Source {
 	return s
 }
 
-// number is what wave wrote into a record.
+// number returns the number that the helper wave stored in a record's samples.
 func number(t testing.TB, raw sensorio.Raw) int {
 	t.Helper()
 	r, err := miniseed.Parse(raw.Bytes)
@@ -62,7 +62,7 @@ func number(t testing.TB, raw sensorio.Raw) int {
 	return int(s.Ints[0])
 }
 
-// take reads n records, acknowledges them, and gives their numbers.
+// take reads n records, acknowledges them, and returns their numbers.
 func take(t testing.TB, s *Source, n int) (got []int) {
 	t.Helper()
 	for range n {
@@ -78,8 +78,7 @@ func take(t testing.TB, s *Source, n int) (got []int) {
 	return got
 }
 
-// Would catch a word of the handshake that a server does not understand, in either version, at the first connection and
-// when resuming.
+// Would catch a wrong handshake command in either protocol version, on the first connection or when resuming.
 func TestHandshake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, four := range []bool{false, true} {
@@ -139,8 +138,8 @@ func TestHandshake(t *testing.T) {
 	})
 }
 
-// Would catch a record that is lost or comes twice when the connection breaks or the node starts again, with servers
-// that begin at the number that is named and with those that begin after it, over the turn of 24 bits.
+// Would catch a record that is lost or duplicated when the connection breaks or the node restarts. It covers servers
+// that resume at the named sequence number and after it, and the wraparound of 24-bit numbers.
 func TestResume(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, four := range []bool{false, true} {
@@ -177,7 +176,7 @@ func TestResume(t *testing.T) {
 				s.cut()
 				add(4)
 				add(5)
-				cfg.Book = book(t, path) // the node starts again
+				cfg.Book = book(t, path) // the node restarts
 				c = source(t, cfg)
 				if err := c.Connect(t.Context()); err != nil {
 					t.Fatal(err)
@@ -195,8 +194,8 @@ func TestResume(t *testing.T) {
 	})
 }
 
-// Would catch a sequence number that is written down before its record is safe: what is not acknowledged, or refused,
-// comes again, after a crash and without one.
+// Would catch a sequence number that is saved before its record is stored. Unacknowledged and refused records must be
+// resent, with or without a crash.
 func TestAcknowledge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(true)
@@ -235,7 +234,7 @@ func TestAcknowledge(t *testing.T) {
 			}
 		}
 		full := errors.New("the disk is full")
-		// The first record ever is refused: no number is known, and it must come again all the same.
+		// The very first record is refused. It must be resent although the book has no number yet.
 		if got := read(2); !slices.Equal(got, []int{0, 1}) {
 			t.Errorf("%v", got)
 		}
@@ -249,11 +248,11 @@ func TestAcknowledge(t *testing.T) {
 		if got := read(4); !slices.Equal(got, []int{0, 1, 2, 3}) {
 			t.Errorf("after the refusal: %v", got)
 		}
-		if err := old[0](t.Context(), nil); err != nil { // of before: it counts no more
+		if err := old[0](t.Context(), nil); err != nil { // an Ack from before the rewind must be ignored
 			t.Fatal(err)
 		}
 		ack(0, nil)
-		ack(3, nil) // 1 and 2 are still on their way
+		ack(3, nil) // records 1 and 2 are still unacknowledged
 		if seq, ok := cfg.Book.get("4 XX_AAA"); !ok || seq != 100 {
 			t.Errorf("the book says %d, %v", seq, ok)
 		}
@@ -277,7 +276,7 @@ func TestAcknowledge(t *testing.T) {
 	})
 }
 
-// Would catch a connection that hangs for ever, and one that is given up though the server only has nothing to say.
+// Would catch a dead connection that never times out, and an idle but healthy one that is closed.
 func TestSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, four := range []bool{false, true} {
@@ -319,7 +318,7 @@ func TestSilence(t *testing.T) {
 	})
 }
 
-// Would catch a server that keeps the handshake open, or a refusal that is taken for consent.
+// Would catch a handshake that never times out, and a refusal that is treated as OK.
 func TestBadServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for want, change := range map[string]func(s *server, c *Config){
@@ -328,7 +327,7 @@ func TestBadServers(t *testing.T) {
 			"a line of more": func(s *server, _ *Config) {
 				s.greetings = []string{strings.Repeat("x", 10000), "x"}
 			},
-			// and no second line
+			// The greeting lacks its second line.
 			"deadline exceeded": func(s *server, _ *Config) { s.greetings = []string{"SeedLink v3.1"} },
 			"station XX_BBB":    func(s *server, _ *Config) { clear(s.rings) },
 			`to "DATA`:          func(s *server, _ *Config) { s.rejects = "DATA" },
@@ -353,8 +352,7 @@ func TestBadServers(t *testing.T) {
 	})
 }
 
-// Would catch a station, or a channel, that the server does not have and that silences all others, or is left out
-// without a word.
+// Would catch a station or channel that the server lacks and that blocks all others, or is dropped without a warning.
 func TestUnknownStation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, four := range []bool{false, true} {
@@ -368,7 +366,7 @@ func TestUnknownStation(t *testing.T) {
 				change(s)
 				var log bytes.Buffer
 				cfg := config(t, s, filepath.Join(t.TempDir(), "book"))
-				slices.Reverse(cfg.Stations) // the one that is refused comes first
+				slices.Reverse(cfg.Stations) // put the refused station first
 				cfg.From, cfg.Log = 1, slog.New(slog.NewTextHandler(&log, nil))
 				c := source(t, cfg)
 				if err := c.Connect(t.Context()); err != nil {
@@ -389,7 +387,7 @@ func TestUnknownStation(t *testing.T) {
 	})
 }
 
-// Would catch a courtesy that a server refuses and that ends the handshake.
+// Would catch a handshake that fails because the server refuses the optional USERAGENT command.
 func TestUserAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(true)
@@ -406,7 +404,7 @@ func TestUserAgent(t *testing.T) {
 	})
 }
 
-// Would catch a configuration or a file of numbers that is taken though it cannot work.
+// Would catch an invalid configuration or book that is accepted.
 func TestRefusals(t *testing.T) {
 	dir := t.TempDir()
 	for want, change := range map[string]func(*Config){

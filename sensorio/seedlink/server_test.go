@@ -18,13 +18,13 @@ import (
 	"truceline/treaty"
 )
 
-// server is a small SeedLink server that keeps to the specification of version 4 and to the habits of version 3: one
-// ring for each station, commands in any case, answers OK or ERROR.
+// server is a small SeedLink server that follows the specification of version 4 and the conventions of version 3. It
+// has a ring buffer for each station, accepts commands in any letter case, and replies OK or ERROR.
 type server struct {
-	four      bool        // it speaks version 4
-	after     bool        // it begins after the number that DATA names, as some do
-	mute      atomic.Bool // it does not answer INFO
-	rejects   string      // a command that it does not like
+	four      bool        // support version 4
+	after     bool        // resume after the number that DATA names, as some servers do
+	mute      atomic.Bool // do not answer INFO
+	rejects   string      // a command to refuse
 	greetings []string
 
 	mu       sync.Mutex
@@ -46,7 +46,7 @@ func newServer(four bool) *server {
 	return &server{four: four, rings: map[string][]stored{}, changed: make(chan struct{})}
 }
 
-// add puts a record behind the others of its station.
+// add appends a record to its station's ring.
 func (s *server) add(station string, seq uint64, record []byte, format string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -59,7 +59,7 @@ func (s *server) add(station string, seq uint64, record []byte, format string) {
 	s.changed = make(chan struct{})
 }
 
-// dial is a Config.Dial.
+// dial implements Config.Dial.
 func (s *server) dial(context.Context) (net.Conn, error) {
 	client, conn := net.Pipe()
 	s.mu.Lock()
@@ -74,7 +74,7 @@ func (s *server) dial(context.Context) (net.Conn, error) {
 	return client, nil
 }
 
-// hang ends all connections, cut waits until they are gone.
+// hang closes all connections.
 func (s *server) hang() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -89,7 +89,7 @@ func (s *server) cut() {
 	s.done.Wait()
 }
 
-// heard is the commands since the last call.
+// heard returns the commands received since the last call.
 func (s *server) heard() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,10 +98,10 @@ func (s *server) heard() []string {
 	return c
 }
 
-// asked is a station that a client asked for.
+// asked is a station that a client has requested.
 type asked struct {
 	station string
-	next    int // in the ring
+	next    int // the index in the ring of the next record to send
 	started bool
 }
 
@@ -168,7 +168,7 @@ func (s *server) serve(conn net.Conn) {
 	}
 }
 
-// start finds where a station's stream begins.
+// start sets the position in the ring at which a station's stream begins.
 func (s *server) start(a *asked, four bool, w []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -263,7 +263,7 @@ func (s *server) stream(conn net.Conn, r *bufio.Reader, four bool, wants []*aske
 	}
 }
 
-// frame is a packet.
+// frame encodes a record as a packet of version 3 or 4.
 func frame(four bool, station string, x stored) []byte {
 	if !four {
 		return append(fmt.Appendf(nil, "SL%06X", x.seq), x.record...)
@@ -275,7 +275,7 @@ func frame(four bool, station string, x stored) []byte {
 	return append(append(b, station...), x.record...)
 }
 
-// wave is a record of a station: one second at 100 Hz, its number in the samples.
+// wave returns a station's record of one second at 100 Hz, whose samples encode number.
 func wave(t testing.TB, network, station string, number int, version uint8) []byte {
 	t.Helper()
 	h := miniseed.Header{

@@ -19,26 +19,26 @@ type Source struct {
 	cfg      Config
 	stations map[string]bool
 
-	// of the goroutine that calls Connect, Read and Close
-	conn    net.Conn
-	r       *bufio.Reader
-	version int
-	fresh   map[string]bool // stations that have sent nothing since Connect
+	// These fields belong to the goroutine that calls Connect, Read and Close.
+	conn      net.Conn
+	r         *bufio.Reader
+	version   int
+	mayRepeat map[string]bool // stations whose next record may repeat the one at their resume point
 
-	mu    sync.Mutex
-	lines map[string]*line  // by the book's key
-	again map[string]uint64 // the first record that was not kept, of lines of which the book knows nothing
-	lost  error             // why a record was not kept: everything from it on must be sent again
-	// counts the times that records were lost, so that acknowledgements of before count no more
-	round  int
-	flying int
+	mu            sync.Mutex
+	queues        map[string]*stationQueue // keyed like the book
+	firstUnstored map[string]uint64        // each station's first record that failed to be stored
+	storeErr      error                    // set if a record could not be stored, which forces a resend
+	// generation is incremented at each rewind, which invalidates the outstanding Acks.
+	generation int
+	inFlight   int
 }
 
-// line is what was handed out of one station and is not safe yet, in order.
-type line struct {
-	last   uint64 // handed out
-	flight []record
-	base   int // number of flight[0] since the beginning
+// A stationQueue holds one station's records that Read has returned but the book does not cover yet, in order.
+type stationQueue struct {
+	last    uint64 // the sequence number of the last record returned
+	unacked []record
+	base    int // the number of records removed from the front of unacked
 }
 
 type record struct {
@@ -46,10 +46,10 @@ type record struct {
 	done bool
 }
 
-// maxFlight bounds the records that are handed out and not acknowledged: the intake's queue holds 1,000.
-const maxFlight = 10_000
+// maxInFlight bounds the unacknowledged records. It is well above the 1,000 that the intake's queue holds.
+const maxInFlight = 10_000
 
-// New is a source; it does not connect yet.
+// New returns a Source that is not connected yet.
 func New(cfg Config) (*Source, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -65,79 +65,83 @@ func New(cfg Config) (*Source, error) {
 			return new(net.Dialer).DialContext(ctx, "tcp", cfg.Address)
 		}
 	}
-	s := &Source{cfg: cfg, stations: map[string]bool{}, lines: map[string]*line{}, again: map[string]uint64{}}
+	s := &Source{
+		cfg: cfg, stations: map[string]bool{}, queues: map[string]*stationQueue{},
+		firstUnstored: map[string]uint64{},
+	}
 	for _, x := range cfg.Stations {
 		s.stations[x.ID()] = true
 	}
 	return s, nil
 }
 
-// Connect dials and shakes hands.
+// Connect dials the server and performs the handshake.
 func (s *Source) Connect(ctx context.Context) error {
-	s.drop()
-	// Each station takes a few round trips, of a second where the server is far and slow.
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout+time.Duration(len(s.cfg.Stations))*perStation)
+	s.disconnect()
+	// Each station takes a few round trips, which can last a second each with a distant, slow server.
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout+time.Duration(len(s.cfg.Stations))*handshakePerStation)
 	defer cancel()
 	conn, err := s.cfg.Dial(ctx)
 	if err != nil {
 		return fmt.Errorf("seedlink %s: %w", s.cfg.Address, err)
 	}
 	s.conn, s.r = conn, bufio.NewReaderSize(conn, 64<<10)
-	defer s.watch(ctx)()
+	defer s.closeOnCancel(ctx)()
 	if err := s.handshake(); err != nil {
-		s.drop()
+		s.disconnect()
 		return fmt.Errorf("seedlink %s: %w", s.cfg.Address, errors.Join(err, ctx.Err()))
 	}
 	return nil
 }
 
 func (s *Source) handshake() (err error) {
-	h := shake{s.conn, s.r}
+	h := handshaker{s.conn, s.r}
 	if s.version, err = h.hello(s.cfg.Version); err != nil {
 		return err
 	}
-	s.forget()
-	s.fresh = map[string]bool{}
-	var without []error
+	s.rewindAfterLoss()
+	s.mayRepeat = map[string]bool{}
+	var refusals []error
 	for _, x := range s.cfg.Stations {
 		at := s.resume(x.ID())
-		err := h.begin(s.version, x, at.seq, at.known, s.cfg.From)
+		err := h.requestStation(s.version, x, at.seq, at.known, s.cfg.From)
 		if err != nil {
 			err = fmt.Errorf("station %s: %w", x.ID(), err)
 		}
 		if _, refused := errors.AsType[refusal](err); refused {
-			without = append(without, err)
+			refusals = append(refusals, err)
 			continue
 		}
 		if err != nil {
 			return err
 		}
-		s.fresh[x.ID()] = at.safe
+		s.mayRepeat[x.ID()] = at.stored
 	}
-	if len(without) == len(s.cfg.Stations) {
-		return errors.Join(without...)
+	if len(refusals) == len(s.cfg.Stations) {
+		return errors.Join(refusals...)
 	}
-	for _, err := range without {
+	for _, err := range refusals {
 		s.cfg.Log.Warn("the server refuses a station, which has no data until the next connection: check its name",
 			slog.String("server", s.cfg.Address), slog.Any("error", err))
 	}
 	return h.send("END")
 }
 
-// watch closes the connection when ctx is done, which ends all waiting on it; the function it returns ends the watch.
-func (s *Source) watch(ctx context.Context) func() bool {
+// closeOnCancel closes the connection when ctx is done, which unblocks any I/O on it. The returned function cancels
+// that.
+func (s *Source) closeOnCancel(ctx context.Context) func() bool {
 	conn := s.conn
 	return context.AfterFunc(ctx, func() { _ = conn.Close() })
 }
 
-// Read is the next record.
+// Read returns the next record.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	if s.conn == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected
 	}
 	p, err := s.next(ctx)
 	if err != nil {
-		s.drop()
+		s.disconnect()
 		if ctx.Err() != nil {
 			return sensorio.Raw{}, nil, ctx.Err()
 		}
@@ -145,17 +149,17 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 	raw := sensorio.Raw{Peer: s.cfg.Address, MediaType: MediaType, Bytes: p.record}
 	if !s.stations[p.station] {
-		// Not asked for, or its codes cannot be read: the decoder judges it like any other, but it moves nothing in the
-		// book.
+		// The station was not requested, or its codes are unreadable. Pass the record to the decoder, but do not track
+		// it in the book.
 		return raw, nil, nil
 	}
-	return raw, s.hand(p), nil
+	return raw, s.trackRecord(p), nil
 }
 
-// next is the next packet that is a record and not the one that a resumed stream repeats.
+// next returns the next packet that holds a record. It skips the duplicate with which a resumed stream may begin.
 func (s *Source) next(ctx context.Context) (packet, error) {
 	for {
-		if err := s.waiting(); err != nil {
+		if err := s.checkInFlight(); err != nil {
 			return packet{}, err
 		}
 		p, err := s.packet(ctx)
@@ -165,8 +169,8 @@ func (s *Source) next(ctx context.Context) (packet, error) {
 		if p.record == nil {
 			continue
 		}
-		first := s.fresh[p.station]
-		s.fresh[p.station] = false
+		first := s.mayRepeat[p.station]
+		s.mayRepeat[p.station] = false
 		if first && s.resume(p.station).seq == p.seq {
 			continue
 		}
@@ -174,11 +178,11 @@ func (s *Source) next(ctx context.Context) (packet, error) {
 	}
 }
 
-// packet reads a packet. A server that is silent for half of the timeout is asked for a sign of life, once.
+// packet reads one packet. If the server is silent for half of the timeout, packet sends one keepalive (INFO ID).
 func (s *Source) packet(ctx context.Context) (packet, error) {
-	defer s.watch(ctx)()
+	defer s.closeOnCancel(ctx)()
 	for asked := false; ; asked = true {
-		_ = s.conn.SetDeadline(time.Now().Add(s.cfg.Timeout / 2)) // fails on a closed connection only, as Peek will
+		_ = s.conn.SetDeadline(time.Now().Add(s.cfg.Timeout / 2)) // if the connection is closed, Peek fails too
 		_, err := s.r.Peek(1)
 		switch {
 		case err == nil:
@@ -191,21 +195,21 @@ func (s *Source) packet(ctx context.Context) (packet, error) {
 			return packet{}, fmt.Errorf("silent for %s", s.cfg.Timeout)
 		}
 		_ = s.conn.SetDeadline(time.Now().Add(s.cfg.Timeout / 2))
-		if err := (shake{conn: s.conn}).send("INFO ID"); err != nil {
+		if err := (handshaker{conn: s.conn}).send("INFO ID"); err != nil {
 			return packet{}, err
 		}
 	}
 }
 
-// Close ends the connection and writes the book.
+// Close closes the connection and saves the book.
 func (s *Source) Close() error {
-	s.drop()
+	s.disconnect()
 	return s.cfg.Book.Save()
 }
 
-func (s *Source) drop() {
+func (s *Source) disconnect() {
 	if s.conn != nil {
-		_ = s.conn.Close() // nothing is lost by it: what was not acknowledged comes again
+		_ = s.conn.Close() // nothing is lost: the server resends unacknowledged records
 	}
 	s.conn, s.r = nil, nil
 }

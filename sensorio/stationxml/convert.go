@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// inventory is the document in our terms.
+// inventory converts the document to an Inventory. Invalid channels are omitted and listed in Problems.
 func (d *document) inventory() (*Inventory, error) {
 	if len(d.Source) > maxText {
 		return nil, malformed("a source of %d bytes, at most %d", len(d.Source), maxText)
@@ -21,7 +21,7 @@ func (d *document) inventory() (*Inventory, error) {
 	if created, err := timeOf("Created", d.Created); err != nil {
 		inv.Problems = append(inv.Problems, err)
 	} else {
-		inv.Created = kept(created)
+		inv.Created = boundedTime(created)
 	}
 	bad := 0
 	for _, n := range d.Networks {
@@ -42,17 +42,18 @@ func (d *document) inventory() (*Inventory, error) {
 	if bad > maxProblems {
 		inv.Problems = append(inv.Problems, malformed("%d more channels cannot be used", bad-maxProblems))
 	}
-	inv.Problems = append(inv.Problems, inv.order()...)
+	inv.Problems = append(inv.Problems, inv.sortAndDropOverlaps()...)
 	if len(inv.Channels) == 0 && len(inv.Problems) > 0 {
-		return nil, errors.Join(inv.Problems[:min(len(inv.Problems), fewProblems)]...)
+		return nil, errors.Join(inv.Problems[:min(len(inv.Problems), maxFatalProblems)]...)
 	}
 	return inv, nil
 }
 
-// maxProblems are listed, and fewProblems told of a document that is good for nothing.
+// maxProblems bounds the invalid channels that an Inventory lists. maxFatalProblems bounds those in the error for a
+// document without any valid channel.
 const (
-	maxProblems = 100
-	fewProblems = 10
+	maxProblems      = 100
+	maxFatalProblems = 10
 )
 
 func (c *channel) channel(network, station string) (out Channel, err error) {
@@ -67,7 +68,7 @@ func (c *channel) channel(network, station string) (out Channel, err error) {
 		from *number
 		to   *int64
 		unit *big.Rat
-		in   string // the unit that the standard fixes
+		in   string // the unit that the standard prescribes
 	}{
 		{"Latitude", c.Latitude, &out.LatE7, e7, "DEGREES"},
 		{"Longitude", c.Longitude, &out.LonE7, e7, "DEGREES"},
@@ -103,7 +104,8 @@ func (c *channel) channel(network, station string) (out Channel, err error) {
 	return out, out.check()
 }
 
-// fixed reads the number as a count of unit.
+// fixed returns the number as a multiple of unit. It rejects a unit attribute other than in, and a datum other than WGS
+// 84.
 func (n *number) fixed(name string, unit *big.Rat, in string) (int64, error) {
 	if n.Unit != "" && !strings.EqualFold(n.Unit, in) {
 		return 0, malformed("%s in %.20q: the standard has %s", name, n.Unit, in)
@@ -114,7 +116,7 @@ func (n *number) fixed(name string, unit *big.Rat, in string) (int64, error) {
 	return fixed(name, n.Text, unit)
 }
 
-// angle is an angle in microradians, nil for none.
+// angle returns the number in microradians, or nil if n is nil.
 func (n *number) angle(name string) (*int64, error) {
 	if n == nil {
 		return nil, nil
@@ -123,10 +125,10 @@ func (n *number) angle(name string) (*int64, error) {
 	return &v, err
 }
 
-// sigma is the larger of the errors of latitude and longitude, in mm: a degree is taken as 111.32 km on both, which is
-// too much for longitude and so on the safe side.
+// sigma returns the largest stated error of latitude and longitude, in mm. It uses 111.32 km per degree for both, which
+// safely overestimates the error in longitude.
 func (c *channel) sigma() (sigma int64, err error) {
-	unit := big.NewRat(1, 111_320_000) // degrees of a millimetre
+	unit := big.NewRat(1, 111_320_000) // one millimetre in degrees
 	for _, n := range []*number{c.Latitude, c.Longitude} {
 		for _, s := range []string{n.Plus, n.Minus} {
 			if s == "" {
@@ -151,7 +153,7 @@ func (s *sensitivity) sensitivity() (out *Sensitivity, err error) {
 	return out, err
 }
 
-// document is the inventory in the standard's terms: stations in the order of their codes.
+// document converts the inventory to the XML structure, with networks and stations sorted by their codes.
 func (inv *Inventory) document() (*document, error) {
 	sorted := Inventory{Source: inv.Source, Channels: slices.Clone(inv.Channels)}
 	if len(sorted.Channels) > maxChannels || len(inv.Source) > maxText {
@@ -163,14 +165,14 @@ func (inv *Inventory) document() (*document, error) {
 			return nil, err
 		}
 	}
-	if err := errors.Join(sorted.order()...); err != nil {
+	if err := errors.Join(sorted.sortAndDropOverlaps()...); err != nil {
 		return nil, err
 	}
 	d := &document{Version: "1.2", Source: inv.Source, Created: date(inv.Created)}
 	for _, c := range sorted.Channels {
-		n := last(&d.Networks, func(n *network) bool { return n.Code == c.ID.Network })
+		n := lastOrAppend(&d.Networks, func(n *network) bool { return n.Code == c.ID.Network })
 		n.Code = c.ID.Network
-		s := last(&n.Stations, func(s *station) bool { return s.Code == c.ID.Station })
+		s := lastOrAppend(&n.Stations, func(s *station) bool { return s.Code == c.ID.Station })
 		if s.Code == "" {
 			s.Code, s.Site.Name = c.ID.Station, c.ID.Station
 			s.Latitude.Text, s.Longitude.Text, s.Elevation.Text = text(c.LatE7, e7), text(c.LonE7, e7),
@@ -181,8 +183,9 @@ func (inv *Inventory) document() (*document, error) {
 	return d, nil
 }
 
-// last is the last of list, or a new one behind it where the last is not the one.
-func last[T any](list *[]T, is func(*T) bool) *T {
+// lastOrAppend returns the last element of list if it satisfies is. Otherwise it appends a zero element and returns
+// that.
+func lastOrAppend[T any](list *[]T, is func(*T) bool) *T {
 	if n := len(*list); n == 0 || !is(&(*list)[n-1]) {
 		var fresh T
 		*list = append(*list, fresh)

@@ -11,37 +11,38 @@ import (
 	"truceline/treaty"
 )
 
-// Inventory is the channels of one document, by source identifier and then by time.
+// An Inventory holds the channels of one document, sorted by source identifier and then by time.
 type Inventory struct {
-	// Source is who made the document, Created when, 0 where it does not say.
+	// Source is the document's author. Created is its creation time, or 0 if that is not stated.
 	Source   string
 	Created  treaty.Time
 	Channels []Channel
-	// Problems are the channels, or epochs of them, that the document has and this has not, and why.
+	// Problems has an error for each channel or epoch of the document that was omitted as invalid.
 	Problems []error
 }
 
-// Channel is one epoch of a channel.
+// A Channel is one epoch of a channel: its metadata during a period in which they do not change.
 type Channel struct {
 	ID miniseed.SourceID
-	// Begin and End are when this is valid; an End of 0 is open.
+	// Begin and End bound the epoch. An End of 0 means that it is open-ended.
 	Begin, End treaty.Time
-	// LatE7 and LonE7 are in 1e-7 degree (WGS-84), ElevationMm is that of the sensor itself above sea level, and
-	// DepthMm how much higher the ground is above it.
+	// LatE7 and LonE7 are in 1e-7 degree (WGS-84). ElevationMm is the sensor's own height above sea level, and DepthMm
+	// its depth below the ground.
 	LatE7, LonE7, ElevationMm, DepthMm int64
-	// SigmaMm is the uncertainty of the horizontal position, the larger of the errors that are given; 0 where none is.
+	// SigmaMm is the largest stated error of the horizontal position, or 0 if none is stated.
 	SigmaMm int64
-	// Azimuth is clockwise from north and Dip downwards from the horizon, in microradians, where they are given.
+	// Azimuth is clockwise from north, and Dip downwards from the horizontal, in microradians. Each is nil if not
+	// stated.
 	Azimuth, Dip *int64
-	// Rate is samples per second, 0 for channels that are not series in time.
+	// Rate is the number of samples per second, or 0 if the channel is not a time series.
 	Rate float64
 	// Sensitivity is nil where none is given.
 	Sensitivity *Sensitivity
 }
 
-// Sensitivity says that one Input is Value Outputs at Frequency.
+// A Sensitivity is a channel's gain: Value units of Output for each unit of Input, measured at Frequency.
 type Sensitivity struct {
-	Value, Frequency float64 // Hz
+	Value, Frequency float64 // Frequency is in Hz
 	Input, Output    string  // such as "m/s", "Pa" and "count"
 }
 
@@ -50,7 +51,7 @@ const (
 	maxText     = 1024
 )
 
-// Find is the epoch of a channel at a time.
+// Find returns the epoch of a channel that contains the time at, and reports whether there is one.
 func (inv *Inventory) Find(id miniseed.SourceID, at treaty.Time) (Channel, bool) {
 	for _, c := range inv.Epochs(id) {
 		if at >= c.Begin && (c.End == 0 || at < c.End) {
@@ -60,7 +61,7 @@ func (inv *Inventory) Find(id miniseed.SourceID, at treaty.Time) (Channel, bool)
 	return Channel{}, false
 }
 
-// Epochs are those of one channel, by time.
+// Epochs returns all epochs of a channel, sorted by time.
 func (inv *Inventory) Epochs(id miniseed.SourceID) []Channel {
 	first, _ := slices.BinarySearchFunc(inv.Channels, id, func(c Channel, id miniseed.SourceID) int {
 		return compareID(c.ID, id)
@@ -72,8 +73,8 @@ func (inv *Inventory) Epochs(id miniseed.SourceID) []Channel {
 	return inv.Channels[first:n:n]
 }
 
-// Pose is where the sensor stands, given the height of sea level above the ellipsoid there (the geoid's undulation). A
-// position without an error gets sigma, the caller's judgement.
+// Pose returns the sensor's position. undulationMm is the geoid's height above the ellipsoid there. sigmaMm is the
+// default for a position without a stated error.
 func (c Channel) Pose(undulationMm, sigmaMm int64) treaty.Pose {
 	if c.SigmaMm > 0 {
 		sigmaMm = c.SigmaMm
@@ -84,12 +85,12 @@ func (c Channel) Pose(undulationMm, sigmaMm int64) treaty.Pose {
 	}
 }
 
-// Height is what the inventory says of it, as Pose converts it.
+// Height returns the inventory's elevation above sea level, as the original of the height that Pose computes.
 func (c Channel) Height() treaty.Original {
 	return treaty.Original{Field: "hae_m", Value: fmt.Sprintf("%v m", float64(c.ElevationMm)/1000), Datum: "MSL"}
 }
 
-// Pascals is the sound pressure of one count, for channels whose sensitivity is from Pa to counts; else 0.
+// Pascals returns the sound pressure of one count, or 0 unless the channel's sensitivity converts Pa to counts.
 func (c Channel) Pascals() float64 {
 	s := c.Sensitivity
 	if s == nil || !strings.EqualFold(s.Input, "Pa") || !strings.HasPrefix(strings.ToLower(s.Output), "count") {
@@ -98,7 +99,7 @@ func (c Channel) Pascals() float64 {
 	return 1 / math.Abs(s.Value)
 }
 
-// check bounds one channel.
+// check returns an error unless the channel's codes and numbers are valid.
 func (c *Channel) check() error {
 	bad := func(format string, args ...any) error {
 		return fmt.Errorf("%w: StationXML: channel %s: %s", treaty.ErrMalformed, c.ID, fmt.Sprintf(format, args...))
@@ -107,45 +108,46 @@ func (c *Channel) check() error {
 		return err
 	}
 	if c.ID.Network == "" || c.ID.Station == "" || c.ID.Channel() == "" {
-		return bad("it needs a network, a station and a channel code of three")
+		return bad("it needs a network, a station and a channel code of three characters")
 	}
 	if c.Begin < 0 || c.End < 0 || c.End != 0 && c.End <= c.Begin {
 		return bad("it is valid from %s to %s", c.Begin, c.End)
 	}
-	// 12 km are deeper than any hole; the position itself is judged as it would stand in a detection.
+	// No borehole is deeper than 12 km. Latitude and longitude get the same check as in a detection.
 	if c.DepthMm < -1e6 || c.DepthMm > 12e6 || c.ElevationMm < -12e6 || c.ElevationMm > 10e6 || c.SigmaMm < 0 ||
 		c.SigmaMm > 1e9 {
-		return bad("elevation %d mm, depth %d mm or error %d mm is not a sensor's", c.ElevationMm, c.DepthMm, c.SigmaMm)
+		return bad("elevation %d mm, depth %d mm or error %d mm is not a sensor's: correct the inventory",
+			c.ElevationMm, c.DepthMm, c.SigmaMm)
 	}
 	if err := (treaty.Position{LatE7: c.LatE7, LonE7: c.LonE7}).Check(); err != nil {
 		return bad("%v", err)
 	}
 	if a := c.Azimuth; a != nil && (*a < 0 || *a > 6_283_186) {
-		return bad("azimuth %d microradians", *a)
+		return bad("azimuth %d microradians is out of range", *a)
 	}
 	if d := c.Dip; d != nil && (*d < -1_570_797 || *d > 1_570_797) {
-		return bad("dip %d microradians", *d)
+		return bad("dip %d microradians is out of range", *d)
 	}
 	if !(c.Rate >= 0 && c.Rate <= 1e6) {
-		return bad("%v samples a second", c.Rate)
+		return bad("%v samples a second is out of range", c.Rate)
 	}
 	if s := c.Sensitivity; s != nil {
 		if !(math.Abs(s.Value) <= math.MaxFloat64) || s.Value == 0 || !(math.Abs(s.Frequency) <= 1e9) ||
 			len(s.Input) > maxText || len(s.Output) > maxText {
-			return bad("sensitivity %+v", *s)
+			return bad("invalid sensitivity %+v", *s)
 		}
 	}
 	return nil
 }
 
-// order sorts the channels and takes out the epochs that overlap: where the sensor stood then, nobody can say. Those
-// are its errors.
-func (inv *Inventory) order() (errs []error) {
+// sortAndDropOverlaps sorts the channels, and removes all epochs that overlap, because the sensor's position is
+// ambiguous during them. It returns an error for each overlap.
+func (inv *Inventory) sortAndDropOverlaps() (errs []error) {
 	slices.SortStableFunc(inv.Channels, func(a, b Channel) int {
 		return cmp.Or(compareID(a.ID, b.ID), cmp.Compare(a.Begin, b.Begin))
 	})
 	overlaps := make([]bool, len(inv.Channels))
-	last := 0 // which of those before ends last
+	last := 0 // the index of the earlier epoch that ends latest
 	for i := 1; i < len(inv.Channels); i++ {
 		a, b := &inv.Channels[last], &inv.Channels[i]
 		if a.ID == b.ID && (a.End == 0 || a.End > b.Begin) {
@@ -164,8 +166,8 @@ func (inv *Inventory) order() (errs []error) {
 	return errs
 }
 
-// compareID orders identifiers as their texts are, without writing those: a large inventory is compared millions of
-// times.
+// compareID orders identifiers like their String forms, without building those strings: sorting a large inventory takes
+// millions of comparisons.
 func compareID(a, b miniseed.SourceID) int {
 	text := func(a, b string) int { return strings.Compare(a+"_", b+"_") }
 	return cmp.Or(text(a.Network, b.Network), text(a.Station, b.Station), text(a.Location, b.Location),

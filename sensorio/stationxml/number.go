@@ -12,13 +12,13 @@ import (
 	"truceline/treaty"
 )
 
-// plain is an xsd:double that a document has reason to hold: the exponent is bounded before big.Rat sees it.
-var plain = regexp.MustCompile(`^[+-]?[0-9]{1,20}(\.[0-9]{0,30})?([eE][+-]?[0-9]{1,2})?$`)
+// numberPattern matches an xsd:double of reasonable size. It bounds the exponent, which big.Rat would otherwise expand.
+var numberPattern = regexp.MustCompile(`^[+-]?[0-9]{1,20}(\.[0-9]{0,30})?([eE][+-]?[0-9]{1,2})?$`)
 
-// fixed returns a number as a count of unit, rounded half away from zero.
+// fixed parses text and returns it as a multiple of unit, rounded half away from zero.
 func fixed(name, text string, unit *big.Rat) (int64, error) {
 	text = strings.TrimSpace(text)
-	if !plain.MatchString(text) {
+	if !numberPattern.MatchString(text) {
 		return 0, malformed("%s: %.40q is not a number", name, text)
 	}
 	v, ok := decimal.ParseIn(text, unit)
@@ -28,31 +28,31 @@ func fixed(name, text string, unit *big.Rat) (int64, error) {
 	return v, nil
 }
 
-// Units: a 1e-7 degree, a millimetre, and a microradian of degrees.
+// This package's integer units, expressed in the document's degrees and metres.
 var (
 	e7         = big.NewRat(1, 1e7)
 	millimetre = big.NewRat(1, 1000)
-	// 180 / pi e-6 degrees to 14 digits: 360 degrees are right to 1e-7 microradian.
+	// One microradian is 180/pi * 1e-6 degree. With 14 digits, a full turn is accurate to 1e-7 microradian.
 	microradian = big.NewRat(57295779513082, 1e18)
 )
 
-// text is a count of unit as a decimal of at most 12 places that fixed reads back.
+// text formats v multiples of unit as a decimal of at most 12 places. It is the inverse of fixed.
 func text(v int64, unit *big.Rat) string {
 	s := new(big.Rat).Mul(new(big.Rat).SetInt64(v), unit).FloatString(12)
 	return strings.TrimRight(strings.TrimRight(s, "0"), ".")
 }
 
-// layouts of times: xsd:dateTime; without a zone it is UTC, as the standard says.
+// layouts lists the accepted forms of xsd:dateTime. A time without a zone is UTC, as the standard specifies.
 var layouts = []string{"2006-01-02T15:04:05.999999999Z07:00", "2006-01-02T15:04:05.999999999", "2006-01-02"}
 
-// Documents write 2599 or 9999 for "until further notice". Records are of 1970 or later, so what began before has
-// always been so.
+// Epochs are unbounded outside these years. Documents write years such as 2599 or 9999 for "until further notice", and
+// no record is older than 1970.
 const (
 	firstYear = 1970
 	openEnded = 2200
 )
 
-// epoch reads from when to when a channel is valid; 0 is open.
+// epoch parses the start and end dates of a channel. A result of 0 means unbounded.
 func epoch(from, to string) (begin, end treaty.Time, err error) {
 	b, err := timeOf("startDate", from)
 	if err != nil {
@@ -69,18 +69,18 @@ func epoch(from, to string) (begin, end treaty.Time, err error) {
 	case !e.IsZero() && !e.After(b):
 		return 0, 0, malformed("it is valid from %s to %s", from, to)
 	}
-	return kept(b), kept(e), nil
+	return boundedTime(b), boundedTime(e), nil
 }
 
-// kept is a time as it is kept here, 0 for one beyond all records.
-func kept(t time.Time) treaty.Time {
+// boundedTime converts t, or returns 0 (unbounded) if its year is before firstYear or from openEnded on.
+func boundedTime(t time.Time) treaty.Time {
 	if y := t.Year(); y < firstYear || y >= openEnded {
 		return 0
 	}
 	return treaty.TimeOf(t)
 }
 
-// timeOf reads a time, the zero one for none.
+// timeOf parses a time. It returns the zero time for empty text.
 func timeOf(name, text string) (t time.Time, err error) {
 	if text = strings.TrimSpace(text); text == "" {
 		return t, nil
@@ -93,7 +93,7 @@ func timeOf(name, text string) (t time.Time, err error) {
 	return t, malformed("%s: %.40q is not a time such as 2026-11-23T12:00:00Z", name, text)
 }
 
-// date is a time as epoch reads it, "" for 0.
+// date formats t for a document, or returns "" if t is 0.
 func date(t treaty.Time) string {
 	if t == 0 {
 		return ""
@@ -101,9 +101,9 @@ func date(t treaty.Time) string {
 	return time.Unix(0, int64(t)).UTC().Format(layouts[0])
 }
 
-// float reads a number that is used as one.
+// float parses a finite floating-point number.
 func float(name, s string) (float64, error) {
-	if s = strings.TrimSpace(s); !plain.MatchString(s) {
+	if s = strings.TrimSpace(s); !numberPattern.MatchString(s) {
 		return 0, malformed("%s: %.40q is not a number", name, s)
 	}
 	r, ok := new(big.Rat).SetString(s)

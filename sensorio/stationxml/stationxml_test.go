@@ -19,7 +19,7 @@ import (
 
 func at(year int) treaty.Time { return treaty.TimeOf(time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)) }
 
-// example is as data centres write it: names of other namespaces, comments, responses, epochs.
+// example is a document as data centres write it, with foreign namespaces, comments, responses and several epochs.
 const example = `<?xml version="1.0" encoding="UTF-8"?>
 <!-- made by hand -->
 <FDSNStationXML xmlns="http://www.fdsn.org/xml/station/1" xmlns:iris="http://www.fdsn.org/xml/station/1/iris" schemaVersion="1.1">
@@ -104,7 +104,7 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-// Would catch a document that is refused for its encoding, and one whose letters come out as others.
+// Would catch a document that is rejected for its encoding, or whose characters are decoded wrongly.
 func TestEncodings(t *testing.T) {
 	const source = "Gézieh Žluť"
 	text := strings.Replace(example, "<Source>Test", "<Source>"+source, 1)
@@ -125,7 +125,7 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-// Would catch a station that is older than the times here, and is refused for it.
+// Would catch a station that is rejected because its epoch began before 1970.
 func TestOldStation(t *testing.T) {
 	inv, err := Decode(strings.NewReader(strings.Replace(example, `startDate="2010-01-01T00:00:00" end`, `startDate="1962-05-01" end`, 1)))
 	if err != nil || len(inv.Problems) > 0 || inv.Channels[0].Begin != 0 || inv.Channels[0].End == 0 {
@@ -133,13 +133,13 @@ func TestOldStation(t *testing.T) {
 	}
 }
 
-// Would catch anything that writing loses.
+// Would catch any value that Encode loses.
 func TestRoundTrip(t *testing.T) {
 	inv, err := Decode(strings.NewReader(example))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range 200 { // numbers whose digits do not end
+	for i := range 200 { // values without a finite decimal expansion in the document's units
 		a, d := int64(i)*31_415, int64(i)*7853-785_398
 		inv.Channels = append(inv.Channels, Channel{
 			ID: miniseed.SourceID{
@@ -161,7 +161,7 @@ func TestRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if errs := inv.order(); errs != nil {
+	if errs := inv.sortAndDropOverlaps(); errs != nil {
 		t.Fatal(errs)
 	}
 	if !reflect.DeepEqual(again, inv) {
@@ -178,7 +178,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch a document that is taken though it is none, lies, or is made to hurt.
+// Would catch an invalid, inconsistent or malicious document that is accepted.
 func TestRefusals(t *testing.T) {
 	edit := func(old, fresh string) string {
 		if !strings.Contains(example, old) {
@@ -244,7 +244,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// endless is a document with a comment that does not end.
+// endless is a reader of a document with an infinite comment.
 type endless struct{ begun bool }
 
 func (e *endless) Read(b []byte) (int, error) {
@@ -255,7 +255,7 @@ func (e *endless) Read(b []byte) (int, error) {
 	return copy(b, strings.Repeat(" ", len(b))), nil
 }
 
-// Would catch a document that makes the reader panic, or that is read and cannot be written and read again.
+// Would catch a document that causes a panic, or that decodes but does not survive encoding and decoding again.
 func FuzzDecode(f *testing.F) {
 	f.Add(example)
 	f.Fuzz(func(t *testing.T, s string) {

@@ -18,10 +18,10 @@ import (
 const (
 	namespace = "http://www.fdsn.org/xml/station/1"
 	maxFile   = 64 << 20
-	maxDepth  = 24 // Network / Station / Channel / Response / Stage / FIR / NumeratorCoefficient are 8
+	maxDepth  = 24 // a real document needs 8 levels, down to the coefficients of a filter
 )
 
-// The shape of a document, as far as it is looked at.
+// The parts of the StationXML schema that this package reads and writes.
 type (
 	document struct {
 		XMLName  xml.Name  `xml:"http://www.fdsn.org/xml/station/1 FDSNStationXML"`
@@ -62,7 +62,7 @@ type (
 	number struct {
 		Text  string `xml:",chardata"`
 		Unit  string `xml:"unit,attr,omitempty"`
-		Datum string `xml:"datum,attr,omitempty"` // of latitude and longitude
+		Datum string `xml:"datum,attr,omitempty"` // only for latitude and longitude
 		Plus  string `xml:"plusError,attr,omitempty"`
 		Minus string `xml:"minusError,attr,omitempty"`
 	}
@@ -80,17 +80,17 @@ type (
 	}
 )
 
-// guard lets through what a document may hold: elements of its namespace, to a depth.
-type guard struct {
+// A tokenFilter skips elements of other namespaces, rejects DTDs, and enforces the limits on depth and channels.
+type tokenFilter struct {
 	xml.TokenReader
 	depth int
-	skip  int // depth of an element of another namespace, which is stepped over
-	// parts are the networks, stations and channels so far: each takes more memory than text.
+	skip  int // the depth of the foreign element being skipped, or 0
+	// parts counts the networks, stations and channels. They are limited because each takes more memory than its text.
 	parts int
 }
 
 // Token implements xml.TokenReader.
-func (g *guard) Token() (xml.Token, error) {
+func (g *tokenFilter) Token() (xml.Token, error) {
 	for {
 		t, err := g.TokenReader.Token()
 		if err != nil {
@@ -124,22 +124,22 @@ func (g *guard) Token() (xml.Token, error) {
 	}
 }
 
-// Decode reads a document.
+// Decode reads a StationXML document.
 func Decode(r io.Reader) (*Inventory, error) { return decode(r, maxFile) }
 
-func decode(r io.Reader, most int64) (*Inventory, error) {
-	limited := &io.LimitedReader{R: &tags{Reader: r}, N: most + 1}
+func decode(r io.Reader, maxBytes int64) (*Inventory, error) {
+	limited := &io.LimitedReader{R: &tagLimiter{Reader: r}, N: maxBytes + 1}
 	var d document
 	raw := xml.NewDecoder(transform.NewReader(limited, unicode.BOMOverride(transform.Nop)))
-	raw.CharsetReader = inUTF8
-	dec := xml.NewTokenDecoder(&guard{TokenReader: raw})
+	raw.CharsetReader = charsetReader
+	dec := xml.NewTokenDecoder(&tokenFilter{TokenReader: raw})
 	err := dec.Decode(&d)
 	if err == nil {
-		err = end(dec)
+		err = checkEnd(dec)
 	}
 	switch {
 	case limited.N == 0:
-		return nil, fmt.Errorf("%w: StationXML of more than %d bytes", treaty.ErrTooLarge, most)
+		return nil, fmt.Errorf("%w: StationXML of more than %d bytes", treaty.ErrTooLarge, maxBytes)
 	case errors.Is(err, treaty.ErrMalformed), errors.Is(err, treaty.ErrTooLarge):
 		return nil, err
 	case err != nil:
@@ -150,9 +150,9 @@ func decode(r io.Reader, most int64) (*Inventory, error) {
 	return d.inventory()
 }
 
-// tags bounds what lies between < and >: each attribute takes many times the memory of its text, and is there before
-// anybody is asked.
-type tags struct {
+// A tagLimiter bounds the length of each tag. encoding/xml allocates all attributes of a tag, at many times their text
+// size, before tokenFilter can inspect it.
+type tagLimiter struct {
 	io.Reader
 	inside int // bytes since the last <, 0 outside of a tag
 }
@@ -160,7 +160,7 @@ type tags struct {
 const maxTag = 64 << 10
 
 // Read implements io.Reader.
-func (t *tags) Read(b []byte) (int, error) {
+func (t *tagLimiter) Read(b []byte) (int, error) {
 	n, err := t.Reader.Read(b)
 	for rest := b[:n]; len(rest) > 0; {
 		if t.inside == 0 {
@@ -183,9 +183,9 @@ func (t *tags) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// inUTF8 reads a document in the encoding that its header declares. UTF-16 has been read by its first bytes, without
-// which the header itself could not be.
-func inUTF8(name string, in io.Reader) (io.Reader, error) {
+// charsetReader converts a document from its declared encoding to UTF-8. UTF-16 is passed through, because decode has
+// already converted it by its byte-order mark.
+func charsetReader(name string, in io.Reader) (io.Reader, error) {
 	if strings.HasPrefix(strings.ToLower(name), "utf-16") {
 		return in, nil
 	}
@@ -196,8 +196,8 @@ func inUTF8(name string, in io.Reader) (io.Reader, error) {
 	return e.NewDecoder().Reader(in), nil
 }
 
-// end reports whether anything but space follows the document.
-func end(dec *xml.Decoder) error {
+// checkEnd returns an error if anything other than white space and comments follows the root element.
+func checkEnd(dec *xml.Decoder) error {
 	for {
 		t, err := dec.Token()
 		switch c, text := t.(xml.CharData); {

@@ -16,48 +16,49 @@ import (
 	"truceline/treaty"
 )
 
-// Config is what a recording does not say itself.
+// Config configures Cut with the facts that a recording does not contain.
 type Config struct {
-	// Raw is the form of raw PCM; nil for a WAV file.
+	// Raw is the sample format of raw PCM, or nil for a WAV file.
 	Raw *Format
 	// Start is when the first sample was taken.
 	Start treaty.Time
-	// StartSigma is how well Start is known, beside the sensors' clocks; 0: to the tick.
+	// StartSigma is the uncertainty of Start, in addition to that of the sensors' clocks. 0 means that Start is exact.
 	StartSigma time.Duration
-	// Now is for live sound, in the place of Start: its samples are dated by their coming.
+	// Now is the clock for live audio, whose samples are dated by their arrival. Set either Now or Start.
 	Now func() treaty.Time
-	// Sensors are the channels in their order.
+	// Sensors has one sensor for each channel, in order.
 	Sensors []picker.Sensor
-	// Guest stands in for Sensors in a file that somebody only looks at; its number is added to the name.
+	// Guest is a template for the channels that Sensors lacks, for a file that is only inspected. A number is appended
+	// to its ID.
 	Guest *picker.Sensor
-	// Before and After are how much of the sound around a pulse goes with its message; 0: 0.1 s and 0.4 s, enough to
-	// hear, and to pick again, a shot and its echo. A message waits for what comes after.
+	// Before and After are the durations of audio that are stored before and after each pulse. The defaults of 0.1 s
+	// and 0.4 s suffice to hear a shot and its echo, and to pick them again. Each message is delayed by After.
 	Before, After time.Duration
 }
 
-// What Before and After may be, so that a message of ordinary sound (16 kHz, 16 bits) holds both whole.
+// The limits of Before and After. At 16 kHz and 16 bits, the longest excerpt still fits in one message.
 const (
-	leastAround = 100 * time.Millisecond
-	mostAround  = 10 * time.Second
-	// mostLiveAfter is how long live sound may wait: what is sealed later than others can have shown theirs is no
-	// independent evidence.
-	mostLiveAfter = time.Second
+	minExcerpt = 100 * time.Millisecond
+	maxExcerpt = 10 * time.Second
+	// maxLiveAfter bounds After for live audio. A detection that is sealed after other nations could have revealed
+	// theirs is not independent evidence.
+	maxLiveAfter = time.Second
 )
 
-// CheckAround refuses a Before or After that no message holds, or for which live sound waits too long.
+// CheckAround returns an error if Before or After is out of range. The limit on After is stricter for live audio.
 func (c *Config) CheckAround(live bool) error {
 	var errs []error
 	for _, a := range []struct {
 		name string
 		long time.Duration
 		most time.Duration
-	}{{"before", c.Before, mostAround}, {"after", c.After, mostAround}} {
+	}{{"before", c.Before, maxExcerpt}, {"after", c.After, maxExcerpt}} {
 		if live && a.name == "after" {
-			a.most = mostLiveAfter
+			a.most = maxLiveAfter
 		}
-		if a.long != 0 && (a.long < leastAround || a.long > a.most) {
+		if a.long != 0 && (a.long < minExcerpt || a.long > a.most) {
 			errs = append(errs, fmt.Errorf("%s: %s: a pulse is kept with %s to %s of the sound %s it", a.name, a.long,
-				leastAround, a.most, a.name))
+				minExcerpt, a.most, a.name))
 		}
 	}
 	return errors.Join(errs...)
@@ -74,7 +75,7 @@ func (c Config) validate(channels int) ([]picker.Sensor, error) {
 		return nil, fmt.Errorf("wav: %d channels and %d sensors: name one for each", channels, len(sensors))
 	}
 	if (c.Start > 0) == (c.Now != nil) {
-		return nil, errors.New("wav: a recording needs the time of its first sample, live sound a clock")
+		return nil, errors.New("wav: set either the time of its first sample for a recording, or a clock for live sound")
 	}
 	for _, s := range sensors {
 		if err := s.Validate(); err != nil {
@@ -88,37 +89,37 @@ func (c Config) validate(channels int) ([]picker.Sensor, error) {
 	return sensors, nil
 }
 
-// Cut cuts sound into messages for Decoder: a pulse, or a time in which a microphone was dead, with the sound around
-// it. The same recording gives the same messages; live sound does not.
+// Cut returns a Cutter that finds pulses and microphone outages in audio. It yields each as a message for Decoder, with
+// an excerpt of the audio. The messages are deterministic for a recording, but not for live audio.
 func Cut(r io.Reader, cfg Config) sensorio.Cutter {
 	cfg.Before, cfg.After = cmp.Or(cfg.Before, 100*time.Millisecond), cmp.Or(cfg.After, 400*time.Millisecond)
 	return &cutter{cfg: cfg, from: r}
 }
 
 type cutter struct {
-	cfg     Config
-	from    io.Reader
-	pulses  *Pulses // nil before the first Next
-	sensors []picker.Sensor
-	live    *live
-	tape    tape
-	wait    []waiting
-	dead    []dead        // by channel
-	said    []treaty.Time // by channel: the turn in which it last said that it works
-	out     []sensorio.Piece
-	err     error
-	began   treaty.Original // what the first sample's time was converted from
+	cfg           Config
+	from          io.Reader
+	pulses        *Pulses // nil before the first Next
+	sensors       []picker.Sensor
+	live          *liveClock
+	buffer        buffer
+	pending       []pendingDetection
+	dead          []deadRun     // indexed by channel
+	statusPeriod  []treaty.Time // for each channel, the period of its last heartbeat status
+	out           []sensorio.Piece
+	err           error
+	startOriginal treaty.Original // the local time from which the start was converted, if any
 }
 
-// waiting is a detection whose sound is not all there yet.
-type waiting struct {
+// A pendingDetection is a detection that waits for the rest of its audio excerpt.
+type pendingDetection struct {
 	channel int
-	at      int64 // frame
+	at      int64 // the detection's frame number
 	d       treaty.Detection
 }
 
-// dead is a run of samples that say nothing.
-type dead struct {
+// A deadRun is a run of unusable samples: constant, or not finite.
+type deadRun struct {
 	from treaty.Time
 	lost int
 }
@@ -157,64 +158,65 @@ func (c *cutter) begin() (err error) {
 		name = filepath.Base(f.Name())
 	}
 	if c.cfg.Raw == nil && c.cfg.Now == nil && (r.hasTrigger || triggeredName.MatchString(name)) {
-		r.triggered()
+		r.enableTriggered()
 	}
 	if c.cfg.Now != nil {
-		c.live = &live{now: c.cfg.Now, start: c.cfg.Now()}
+		c.live = &liveClock{now: c.cfg.Now, start: c.cfg.Now()}
 		start = c.live.start
 	} else if name != "" {
-		c.began = came(name, start)
+		c.startOriginal = localTimeOriginal(name, start)
 	}
-	c.dead, c.said, c.tape.Format = make([]dead, r.Channels), make([]treaty.Time, r.Channels), r.Format
+	c.dead, c.statusPeriod, c.buffer.Format = make([]deadRun, r.Channels), make([]treaty.Time, r.Channels), r.Format
 	c.pulses, err = NewPulses(r, start, picker.Acoustic(float64(r.Rate)))
 	return err
 }
 
-// block listens to the next block of all channels.
+// block processes the next block of samples of all channels, and queues the messages that are complete.
 func (c *cutter) block() {
 	p := c.pulses
 	from := p.time(p.done)
-	before := len(c.wait)
+	before := len(c.pending)
 	c.err = p.Next(func(ch int, k picker.Pick) {
 		at := p.frame(k.Time)
 		if c.live != nil {
 			if k.Time = c.live.date(k.Time); k.Time == 0 {
 				return
 			}
-			k.Cell = k.Time // the next stream counts its cells from another beginning
+			k.Cell = k.Time // a restarted stream would align its cells differently, so use the exact time
 		}
-		c.wait = append(c.wait, waiting{ch, at, c.sensors[ch].Detection(k, treaty.Hash{})})
+		c.pending = append(c.pending, pendingDetection{ch, at, c.sensors[ch].Detection(k, treaty.Hash{})})
 	})
 	if c.live != nil {
-		c.live.came(p.time(p.done))
+		c.live.observe(p.time(p.done))
 	}
-	if n := p.r.leftOut; n > 0 {
-		c.leftOut(before, treaty.Gap{
-			Begin: from, End: from + p.long(n), Lost: uint64(n),
+	if n := p.r.omittedFrames; n > 0 {
+		c.reportOmitted(before, treaty.Gap{
+			Begin: from, End: from + p.duration(n), Lost: uint64(n),
 			Cause: "quiet that the triggered recorder left out",
 		})
-		from += p.long(n)
+		from += p.duration(n)
 	}
-	c.tape.add(p.r.last(p.done - c.tape.next))
+	c.buffer.add(p.r.last(p.done - c.buffer.next))
 	last := c.err != nil
 	for ch, j := range p.joints {
-		c.silence(ch, j.Flat+j.Bad, from, last)
-		c.works(ch)
+		c.trackDeadRun(ch, j.Flat+j.Bad, from, last)
+		c.emitHeartbeat(ch)
 	}
-	c.wait = slices.DeleteFunc(c.wait, func(w waiting) bool {
-		if !last && c.tape.next < w.at+c.tape.frames(c.cfg.After) {
+	c.pending = slices.DeleteFunc(c.pending, func(w pendingDetection) bool {
+		if !last && c.buffer.next < w.at+c.buffer.frames(c.cfg.After) {
 			return false
 		}
-		c.say(w)
+		c.emit(w)
 		return true
 	})
 	if !last {
-		c.tape.forget(c.oldest())
+		c.buffer.discardBefore(c.oldest())
 	}
 }
 
-// works tells of a live microphone that it works. A recording tells it of no time that still matters.
-func (c *cutter) works(ch int) {
+// emitHeartbeat queues an OK status for a live, working microphone if one is due. Recordings get no such status,
+// because it would describe the past.
+func (c *cutter) emitHeartbeat(ch int) {
 	if c.live == nil || c.dead[ch].lost > 0 {
 		return
 	}
@@ -222,38 +224,38 @@ func (c *cutter) works(ch int) {
 	if at == 0 {
 		return
 	}
-	d, turn, due := c.sensors[ch].Works(at, c.said[ch])
+	d, turn, due := c.sensors[ch].Works(at, c.statusPeriod[ch])
 	if !due {
 		return
 	}
 	b, err := encode(&d, nil)
 	if err != nil {
-		c.err = errors.Join(c.err, fmt.Errorf("wav: say that %q works: %w", d.Sensor, err))
+		c.err = errors.Join(c.err, fmt.Errorf("wav: encode the status of %q: %w", d.Sensor, err))
 		return
 	}
-	c.said[ch] = turn
-	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.tape.next * int64(c.tape.frame())})
+	c.statusPeriod[ch] = turn
+	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.buffer.next * int64(c.buffer.frameSize())})
 }
 
-// leftOut tells of quiet in which the recorder wrote nothing. The first waiting detections were made before it, and
-// no sound from behind it belongs to them.
-func (c *cutter) leftOut(waiting int, g treaty.Gap) {
-	for _, w := range c.wait[:waiting] {
-		c.say(w)
+// reportOmitted reports the gap g, in which a triggered recorder stored no audio, on every channel. The first n pending
+// detections precede the gap. They are emitted at once, so that their excerpts do not include audio from after it.
+func (c *cutter) reportOmitted(n int, g treaty.Gap) {
+	for _, w := range c.pending[:n] {
+		c.emit(w)
 	}
-	c.wait = slices.Delete(c.wait, 0, waiting)
-	c.tape.b = c.tape.b[:0]
+	c.pending = slices.Delete(c.pending, 0, n)
+	c.buffer.b = c.buffer.b[:0]
 	for ch := range c.sensors {
 		c.gap(ch, g)
 	}
 }
 
-// OpenGapCause is the cause of a gap that has not ended yet.
+// OpenGapCause is the cause of a microphone outage that is still in progress. It is signed: do not reword it.
 const OpenGapCause = "samples stand still, or are no numbers"
 
-// silence tells when a microphone dies, and when it has come back, once each and not with every block in between. lost
-// are the samples of the block from a time that say nothing.
-func (c *cutter) silence(ch, lost int, from treaty.Time, last bool) {
+// trackDeadRun reports a gap when a channel's outage begins and another when it ends, but none for the blocks in
+// between. lost is the number of unusable samples in the current block, which starts at from.
+func (c *cutter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
 	until := c.pulses.time(c.pulses.done)
 	was := &c.dead[ch]
 	if lost > 0 {
@@ -274,7 +276,7 @@ func (c *cutter) silence(ch, lost int, from treaty.Time, last bool) {
 			Begin: was.from, End: from, Lost: uint64(was.lost),
 			Cause: "samples stood still, or were no numbers",
 		})
-		*was = dead{}
+		*was = deadRun{}
 	}
 }
 
@@ -284,20 +286,20 @@ func (c *cutter) gap(ch int, g treaty.Gap) {
 	}
 	d := c.sensors[ch].Detection(picker.Pick{Time: g.Begin}, treaty.Hash{})
 	d.NativeID, d.Arrival, d.Gap = fmt.Sprintf("gap-%d-%d", g.Begin, g.End), nil, &g
-	c.wait = append(c.wait, waiting{ch, c.pulses.done, d})
+	c.pending = append(c.pending, pendingDetection{ch, c.pulses.done, d})
 }
 
-// oldest is the first frame that a message may still need.
+// oldest returns the earliest frame that an excerpt may still need.
 func (c *cutter) oldest() int64 {
-	at := c.tape.next - c.tape.frames(pickedWithin)
-	for _, w := range c.wait {
+	at := c.buffer.next - c.buffer.frames(maxPickLatency)
+	for _, w := range c.pending {
 		at = min(at, w.at)
 	}
-	return at - c.tape.frames(c.cfg.Before)
+	return at - c.buffer.frames(c.cfg.Before)
 }
 
-func (c *cutter) say(w waiting) {
-	w.d.AddOriginal(c.began)
+func (c *cutter) emit(w pendingDetection) {
+	w.d.AddOriginal(c.startOriginal)
 	b, err := encode(&w.d, c.excerpt(w.channel, w.at))
 	if err != nil {
 		if c.err == nil || errors.Is(c.err, io.EOF) {
@@ -305,39 +307,40 @@ func (c *cutter) say(w waiting) {
 		}
 		return
 	}
-	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.tape.next * int64(c.tape.frame())})
+	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.buffer.next * int64(c.buffer.frameSize())})
 }
 
-// live dates the samples of a stream by their coming. None can have come before it was taken, so of the last blocks the
-// one with the least delay says most; what that one took too is the clock's sigma to cover. A stream that loses samples
-// is early by them until all of those blocks have gone by.
-type live struct {
+// A liveClock dates the samples of a live stream by their arrival. No sample arrives before it was taken, so the
+// smallest delay among the recent blocks is the best estimate of the stream's offset. The sensor's clock sigma must
+// cover the latency that remains. After a stream loses samples, its times are too early until liveBlocks more blocks
+// have arrived.
+type liveClock struct {
 	now    func() treaty.Time
 	start  treaty.Time
-	delays [liveBlocks]treaty.Time // against a stream that began at start and never waits
+	delays [liveBlocks]treaty.Time // each block's arrival time minus its time by sample count
 	blocks int
 }
 
 const (
-	// liveBlocks of blockFrames are 22 s at 12 kHz.
+	// liveBlocks is the number of recent blocks whose delays are compared: 22 s at 12 kHz.
 	liveBlocks = 64
-	// liveSettle blocks are heard before anything is reported: what a pipe had in store when it was opened is older
-	// than it looks.
+	// liveSettle is the number of blocks to read before reporting anything. The data that a pipe had buffered when it
+	// was opened is older than its arrival suggests.
 	liveSettle = 16
 )
 
-// came notes that all samples before end, in the stream's own time, are here now.
-func (l *live) came(end treaty.Time) {
+// observe records the arrival of a block. end is the block's end time by sample count.
+func (l *liveClock) observe(end treaty.Time) {
 	l.delays[l.blocks%liveBlocks] = l.now() - end
 	l.blocks++
 }
 
-func (l *live) shift() treaty.Time {
+func (l *liveClock) shift() treaty.Time {
 	return slices.Min(l.delays[:min(l.blocks, liveBlocks)])
 }
 
-// date is the time of what the stream's own time says, 0 while it cannot be told.
-func (l *live) date(t treaty.Time) treaty.Time {
+// date converts a time by sample count to clock time. It returns 0 during the first liveSettle blocks.
+func (l *liveClock) date(t treaty.Time) treaty.Time {
 	if l.blocks < liveSettle {
 		return 0
 	}
@@ -345,44 +348,44 @@ func (l *live) date(t treaty.Time) treaty.Time {
 }
 
 const (
-	// pickedWithin is more than a picker and a trigger take from an onset to its pick.
-	pickedWithin = 100 * time.Millisecond
-	// maxSound bounds the samples of one message, bytes: as text they fit into one of the raw log.
+	// maxPickLatency is an upper bound on the delay between an onset and the picker's report of it.
+	maxPickLatency = 100 * time.Millisecond
+	// maxSound bounds an excerpt in bytes, so that its base64 form fits in one message of the raw log.
 	maxSound = 700 << 10
 )
 
-// tape is the last frames of a recording, as they came.
-type tape struct {
+// A frameBuffer holds the most recent frames of a recording in their original encoding.
+type buffer struct {
 	Format
 	b    []byte
-	next int64 // the frame after the last
+	next int64 // the number of the frame after the last buffered one
 }
 
-func (t *tape) frames(d time.Duration) int64 { return int64(d.Seconds() * float64(t.Rate)) }
+func (t *buffer) frames(d time.Duration) int64 { return int64(d.Seconds() * float64(t.Rate)) }
 
-func (t *tape) add(b []byte) {
+func (t *buffer) add(b []byte) {
 	t.b = append(t.b, b...)
-	t.next += int64(len(b) / t.frame())
+	t.next += int64(len(b) / t.frameSize())
 }
 
-// first is the frame that the tape begins with.
-func (t *tape) first() int64 { return t.next - int64(len(t.b)/t.frame()) }
+// first returns the number of the oldest buffered frame.
+func (t *buffer) first() int64 { return t.next - int64(len(t.b)/t.frameSize()) }
 
-func (t *tape) forget(before int64) {
+func (t *buffer) discardBefore(before int64) {
 	if n := before - t.first(); n > 0 {
-		t.b = append(t.b[:0], t.b[n*int64(t.frame()):]...)
+		t.b = append(t.b[:0], t.b[n*int64(t.frameSize()):]...)
 	}
 }
 
-// excerpt is a WAV file of one channel around a frame.
+// excerpt returns a mono WAV file with a channel's audio around frame at.
 func (c *cutter) excerpt(channel int, at int64) []byte {
-	t := &c.tape
+	t := &c.buffer
 	from := max(t.first(), at-t.frames(c.cfg.Before))
 	w := t.Encoding.bytes()
 	to := min(t.next, at+t.frames(c.cfg.After), from+int64(maxSound/w))
 	out := bytes.NewBuffer(header(t.Rate, t.Encoding, int(max(0, to-from))))
 	for i := from; i < to; i++ {
-		s := t.b[int(i-t.first())*t.frame()+channel*w:][:w]
+		s := t.b[int(i-t.first())*t.frameSize()+channel*w:][:w]
 		if t.BigEndian {
 			s = slices.Clone(s)
 			slices.Reverse(s)

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a pulse that is lost, moved or ascribed to the wrong channel on its way, and sound that is not its own.
+// Would catch a pulse that is lost, misdated or assigned to the wrong channel, and an excerpt of the wrong audio.
 func TestCut(t *testing.T) {
 	const rate, seconds = 8000, 3
 	var b []byte
@@ -36,7 +36,7 @@ func TestCut(t *testing.T) {
 	raw := &Format{Rate: rate, Channels: 2, Encoding: Int16}
 	for _, cfg := range []Config{
 		{Start: start, Sensors: sensors},
-		{Start: start - 44*1e9/4/rate, Raw: raw, Sensors: sensors}, // the header as 11 frames
+		{Start: start - 44*1e9/4/rate, Raw: raw, Sensors: sensors}, // read as raw PCM, the header is 11 frames
 		{Start: start, Sensors: sensors, Before: time.Second, After: 700 * time.Millisecond},
 	} {
 		found := map[treaty.SensorID]int{}
@@ -53,7 +53,7 @@ func TestCut(t *testing.T) {
 			if found[d.Sensor]++; d.Time.Value < want-500_000 || d.Time.Value > want+500_000 {
 				t.Errorf("%+v, not at %s", d, want)
 			}
-			// The sound that goes with it is the channel's own around the pulse, and shows it again.
+			// The excerpt must be the channel's own audio, and picking it again must find the pulse.
 			var kept message
 			if err := json.Unmarshal(m, &kept); err != nil {
 				t.Fatal(err)
@@ -129,8 +129,8 @@ func messages(t testing.TB, r io.Reader, cfg Config) (out [][]byte) {
 	}
 }
 
-// noise is seconds of one channel of 16 bits with a pulse at each of the given samples, and silence to the last bit in
-// between two.
+// noise returns 16-bit mono noise with a pulse at each of the given samples, and digital silence from deadFrom to
+// deadTo.
 func noise(samples, deadFrom, deadTo int, pulses ...int) (b []byte) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range samples {
@@ -148,7 +148,7 @@ func noise(samples, deadFrom, deadTo int, pulses ...int) (b []byte) {
 	return b
 }
 
-// Would catch a dead microphone whose silence passes for quiet.
+// Would catch a dead microphone whose silence is treated as quiet instead of as a gap.
 func TestDead(t *testing.T) {
 	const rate = 8000
 	start := treaty.TimeOf(time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC))
@@ -176,10 +176,10 @@ func TestDead(t *testing.T) {
 	}
 }
 
-// slowly is live sound: what a pipe had in store comes at once, the rest as it is taken, some of it late.
+// slowly simulates live audio. The pipe's backlog arrives at once, and the rest in real time, some of it late.
 type slowly struct {
 	b     []byte
-	taken func(read int) treaty.Time // when the last of so many bytes was
+	taken func(read int) treaty.Time // returns when the last of the first read bytes was recorded
 	now   treaty.Time
 	read  int
 }
@@ -194,7 +194,7 @@ func (s *slowly) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// Would catch live sound that is dated by when its program was started, or by how late its blocks come.
+// Would catch live audio that is dated by the start of its program, or by the arrival of late blocks.
 func TestLive(t *testing.T) {
 	const rate, pulse = 8000, 30 * 8000
 	begin := treaty.TimeOf(time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC))
@@ -205,7 +205,7 @@ func TestLive(t *testing.T) {
 			return s.now
 		}, Raw: &Format{Rate: rate, Channels: 1, Encoding: Int16}, Sensors: []picker.Sensor{microphone("a")},
 	})
-	if len(ms) != 1 { // the first pulse came while nobody could tell the time yet
+	if len(ms) != 1 { // the first pulse came before the clock had settled
 		t.Fatalf("%d messages", len(ms))
 	}
 	ds, err := Decoder{}.Decode(sensorio.Raw{Bytes: ms[0]})
@@ -217,7 +217,7 @@ func TestLive(t *testing.T) {
 	}
 }
 
-// Would catch a name whose digits are taken for a time that they are not, and a local time that is taken for UTC.
+// Would catch digits in a file name that are mistaken for a time, and a local time that is mistaken for UTC.
 func TestTimeInName(t *testing.T) {
 	east := 2 * time.Hour
 	for name, want := range map[string]string{
@@ -245,7 +245,7 @@ func TestTimeInName(t *testing.T) {
 		"20260512_081500_Z.wav":                          "2026-05-12T08:15:00Z",
 		"20260512_081500Zolote.wav":                      "2026-05-12T06:15:00Z",
 		"20260512_081500_Z7.wav":                         "2026-05-12T06:15:00Z",
-		"20260512_081500-0042.wav":                       "2026-05-12T06:15:00Z", // the 42nd
+		"20260512_081500-0042.wav":                       "2026-05-12T06:15:00Z", // a recording's number, not an offset
 		"20260512_081500 [19.2052 +152.8719].wav":        "2026-05-12T06:15:00Z",
 		"20260512_081500+48.0123+37.8.wav":               "2026-05-12T06:15:00Z",
 		"20260512_081500T.WAV":                           "2026-05-12T06:15:00Z",
@@ -270,7 +270,7 @@ func TestTimeInName(t *testing.T) {
 		"20260512_061500Z.WAV":         "{   }", "20260512_081700.WAV": "{   }", "20250512_081500.WAV": "{   }",
 		"x.wav": "{   }",
 	} {
-		if got := fmt.Sprint(came(name, start)); got != want {
+		if got := fmt.Sprint(localTimeOriginal(name, start)); got != want {
 			t.Errorf("%s: it came as %s", name, got)
 		}
 	}
@@ -279,7 +279,7 @@ func TestTimeInName(t *testing.T) {
 	}
 }
 
-// Would catch sound that makes the cutter panic or give what its decoder refuses.
+// Would catch audio that makes the cutter panic, or produce a message that the decoder rejects.
 func FuzzCut(f *testing.F) {
 	f.Add(noise(12000, 3000, 9000, 10000), uint8(Int16), false)
 	f.Add(bytes.Repeat([]byte{0, 0, 0xc0, 0x7f}, 500), uint8(Float32), true)

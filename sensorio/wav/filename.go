@@ -12,17 +12,17 @@ import (
 )
 
 var (
-	// A date and a time of day as recorders write them into names: 20260512_081500, 2026-05-12T08-15-00.250.
+	// A date and time as recorders write them in file names: 20260512_081500, 2026-05-12T08-15-00.250.
 	timeInName = regexp.MustCompile(`(?:^|\D)(\d{4})-?(\d\d)-?(\d\d)[T_ -]?(\d\d)[-:]?(\d\d)[-:]?(\d\d)(?:[.,](\d{1,9}))?(?:\D|$)`)
-	// 2026-05-12 8.15.00 PM, 20260512_081500pm. AM before a digit names a recorder.
+	// A time on the 12-hour clock: 2026-05-12 8.15.00 PM, 20260512_081500pm. AM followed by a digit is a recorder's
+	// name.
 	twelveHours = regexp.MustCompile(
 		`(?i)(\d{4}-?\d\d-?\d\d)(?:[T_ -]| at )?(\d\d?)[-:._]?(\d\d)[-:._]?(\d\d(?:[.,]\d{1,9})?)[ _\x{a0}\x{202f}-]?([AP])\.?M([^a-z\d]|$)`)
-	// 20260512_081500_250
-	numberBehind = regexp.MustCompile(`^_(\d{3})(?:\D|$)`)
+	// Three digits after the time, as in 20260512_081500_250.
+	trailingNumber = regexp.MustCompile(`^_(\d{3})(?:\D|$)`)
 )
 
-// localTime finds the time of day and date in a name as it stands there, without regard to its offset, and what follows
-// it.
+// localTime returns the date and time in a file name, ignoring any UTC offset, and the rest of the name after them.
 func localTime(name string) (s stamp, rest string, ok bool) {
 	name = in24Hours(name)
 	m := timeInName.FindStringSubmatchIndex(name)
@@ -36,9 +36,9 @@ func localTime(name string) (s stamp, rest string, ok bool) {
 	if m[14] >= 0 {
 		fraction, end = name[m[14]:m[15]], m[15]
 	}
-	ok = s.set("20060102150405", digits, fraction) // else digits that are not a time
+	ok = s.set("20060102150405", digits, fraction) // false if the digits are not a valid time
 	rest = name[end:]
-	if m := numberBehind.FindStringSubmatch(rest); m != nil && fraction == "" {
+	if m := trailingNumber.FindStringSubmatch(rest); m != nil && fraction == "" {
 		s.number, _ = strconv.Atoi(m[1])
 	}
 	return s, rest, ok
@@ -50,7 +50,7 @@ func in24Hours(name string) string {
 	if m == nil {
 		return name
 	}
-	hour, _ := strconv.Atoi(m[2]) // digits
+	hour, _ := strconv.Atoi(m[2]) // the pattern matches only digits
 	if hour < 1 || hour > 12 {
 		return name
 	}
@@ -60,7 +60,7 @@ func in24Hours(name string) string {
 	return strings.Replace(name, m[0], fmt.Sprintf("%s_%02d%s%s%s", m[1], hour, m[3], m[4], m[6]), 1)
 }
 
-// stampInName finds the time in a file's name, with the offset from UTC that the name states.
+// stampInName returns the time in a file name, with the UTC offset that the name states, if any.
 func stampInName(name string) (s stamp, ok bool, err error) {
 	s, rest, ok := localTime(name)
 	if !ok {
@@ -70,9 +70,9 @@ func stampInName(name string) (s stamp, ok bool, err error) {
 	return s, true, err
 }
 
-// TimeInName finds the time in a file's name, which is that of the first sample with the recorders that write one. An
-// offset from UTC that the name states counts, whoever else gives one; for a name that states none, offset is what
-// local times are ahead of UTC, nil where nobody said it. ok is false for names without a time.
+// TimeInName returns the time in a file name, which recorders set to the time of the first sample. A UTC offset in the
+// name takes precedence. Otherwise offset gives local time minus UTC, and it is an error if offset is nil. ok is false
+// if the name contains no time.
 func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err error) {
 	s, ok, err := stampInName(name)
 	if !ok || err != nil {
@@ -86,9 +86,9 @@ func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err
 	return t, true, err
 }
 
-// came is the name itself where its time is start in a local time: whole quarters of an hour away, as all local times
-// are.
-func came(name string, start treaty.Time) treaty.Original {
+// localTimeOriginal returns the file name as the original of a detection's time, if the name gives start in a local
+// time other than UTC. That is the case if the two differ by a valid UTC offset. Otherwise it returns the zero value.
+func localTimeOriginal(name string, start treaty.Time) treaty.Original {
 	s, _, ok := localTime(name)
 	apart := s.local.Sub(start.Std())
 	offset := apart.Round(15 * time.Minute)
@@ -98,7 +98,7 @@ func came(name string, start treaty.Time) treaty.Original {
 	return treaty.Original{Field: "time", Value: name, Datum: localtime.Text(offset)}
 }
 
-// ParseEncoding reads the form of raw samples as sox and ffmpeg write it: s16le, f32be, u8.
+// ParseEncoding parses a raw sample format in the notation of sox and ffmpeg, such as s16le, f32be or u8.
 func ParseEncoding(s string) (e Encoding, bigEndian bool, err error) {
 	base, big := strings.CutSuffix(s, "be")
 	if !big {
@@ -109,5 +109,5 @@ func ParseEncoding(s string) (e Encoding, bigEndian bool, err error) {
 			return Encoding(i + 1), big, nil
 		}
 	}
-	return 0, false, fmt.Errorf("encoding %q: use u8, or s16, s24, s32, f32, f64 with le or be behind it, such as s16le", s)
+	return 0, false, fmt.Errorf("encoding %q: use u8, or s16, s24, s32, f32, f64 followed by le or be, such as s16le", s)
 }

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a live microphone whose silence proves nothing, as it never says that it works and how far it hears; one
-// that is dead and says so all the same; and one that claims a reach that nobody knows.
+// Would catch a live microphone that never sends a status with its range, so that its silence proves nothing; a dead
+// one that still sends a status; and one that claims a range that is not configured.
 func TestLiveMicrophoneSaysThatItWorks(t *testing.T) {
 	const rate, minute = 2000, 60 * 2000
 	begin := treaty.TimeOf(time.Date(2026, 11, 23, 12, 1, 0, 0, time.UTC))
@@ -19,7 +19,7 @@ func TestLiveMicrophoneSaysThatItWorks(t *testing.T) {
 		deadTo int
 		words  int
 	}{
-		"known":         {9000, 0, 3}, // soon after 12:01, and after 12:10 and 12:20
+		"known":         {9000, 0, 3}, // statuses soon after 12:01, 12:10 and 12:20
 		"unknown":       {0, 0, 0},
 		"dead to 12:15": {9000, 14 * minute, 2},
 	} {

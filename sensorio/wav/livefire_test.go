@@ -16,17 +16,17 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a picker that does not hear what the devices of the live-fire test reported from the same sound: 18 files
-// of 10 s from 12 kHz microphones. A reported pulse is found where a pick lies within 5 ms of it; reported times are
-// whole milliseconds. Of the 111 reported pulses 48 are labelled as shots; the others, and our own others, are echoes
-// and the town.
+// Would catch a picker that misses the pulses that the devices of the live-fire test reported in the same audio: 18
+// files of 10 s from 12 kHz microphones. A reported pulse counts as found if a pick lies within 5 ms of it; reported
+// times are whole milliseconds. Of the 111 reported pulses, 48 are labelled as shots. The rest, and our extra picks,
+// are echoes and urban noise.
 func TestLiveFire(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(recordings.Path(t, "livefire_pittsburgh"), "*/*/*.wav"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no sound in the recordings: %v", err)
 	}
 	var shots, shotsFound, strong, strongFound, reported, reportedFound, picks, picksReported, loud, loudReported int
-	var misses []float64 // ms, of shots
+	var misses []float64 // the timing errors for shots, in ms
 	for _, file := range files {
 		var meta struct {
 			Serial string    `json:"serial_number"`

@@ -10,10 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks the messages of this package: a detection with the sound around it.
+// MediaType is the media type of this package's messages: a detection with an audio excerpt.
 const MediaType = "application/json; profile=sound"
 
-// message is one pulse or gap: a canonical line, and a WAV file of its channel that anybody can listen to.
+// A message is one pulse, gap or status. It holds the detection in canonical NDJSON, and a playable WAV excerpt of its
+// channel.
 type message struct {
 	Detection json.RawMessage `json:"detection"`
 	Sound     []byte          `json:"sound"`
@@ -27,13 +28,13 @@ func encode(d *treaty.Detection, sound []byte) ([]byte, error) {
 	return json.Marshal(message{line, sound})
 }
 
-// Decoder reads the messages of Cut.
+// Decoder decodes the messages that Cut produces.
 type Decoder struct{}
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "sound/1" }
 
-// Decode reads one message.
+// Decode returns the detection in a message.
 func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	var m message
 	if err := json.Unmarshal(r.Bytes, &m); err != nil {
@@ -47,7 +48,7 @@ func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{d}, nil
 }
 
-// header is that of a WAV file of one channel.
+// header returns the header of a mono WAV file.
 func header(rate int, e Encoding, samples int) []byte {
 	w, tag := e.bytes(), 1
 	if e >= Float32 {

@@ -12,29 +12,28 @@ import (
 )
 
 const (
-	// maxChunks and maxComment bound what is looked at for a comment: recorders write a handful of chunks, and a few
-	// words into each.
+	// maxChunks and maxComment bound the search for metadata. Real recorders write only a few short chunks.
 	maxChunks  = 1000
 	maxComment = 64 << 10
 )
 
-// How recorders write into a file when it was begun.
+// Patterns for the start time that recorders write into a file's metadata.
 var (
-	// AudioMoth, in LIST: Recorded at 08:15:00.250 12/05/2026 (UTC+2) by AudioMoth ...
+	// AudioMoth's comment in the LIST chunk: Recorded at 08:15:00.250 12/05/2026 (UTC+2) by AudioMoth ...
 	recordedAt = regexp.MustCompile(`Recorded at (\d\d:\d\d:\d\d)(?:\.(\d+))? (\d\d/\d\d/\d{4}) \(UTC([^)]{0,12})\)`)
-	// GUANO, in guan; and Wildlife Acoustics, in wamd
-	begun = regexp.MustCompile(`(?s)(?:Timestamp: *|\x05\x00....)(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?([ -~]{0,16})`)
-	// the creation date of LIST: editors write one too, so it counts only with its offset
+	// The timestamp of GUANO metadata in the guan chunk, or of Wildlife Acoustics in the wamd chunk.
+	guanoTimestamp = regexp.MustCompile(`(?s)(?:Timestamp: *|\x05\x00....)(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?([ -~]{0,16})`)
+	// The creation date (ICRD) in the LIST chunk. Editors write one too, so it counts only if it has a UTC offset.
 	created = regexp.MustCompile(`(?s)ICRD....(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?( ?(?:[Z+-]|UTC|GMT)[ -~]{0,12})`)
-	// what follows the time of either
-	offsetBehind = regexp.MustCompile(`^ ?\(?(?:UTC|GMT|Z|(?:UTC|GMT)?([+-])(\d\d?)(?::?(\d\d))?(?::00)?)(?:[ ),;]|$)`)
-	mayBeOffset  = regexp.MustCompile(`^ ?\(?(?:[+-]|UTC|GMT)`)
-	// EBU Tech 3285 allows any of - _ : space and full stop between the numbers
+	// The UTC offset that may follow a time.
+	trailingOffset = regexp.MustCompile(`^ ?\(?(?:UTC|GMT|Z|(?:UTC|GMT)?([+-])(\d\d?)(?::?(\d\d))?(?::00)?)(?:[ ),;]|$)`)
+	mayBeOffset    = regexp.MustCompile(`^ ?\(?(?:[+-]|UTC|GMT)`)
+	// EBU Tech 3285 allows a hyphen, underscore, colon, space or full stop between the numbers of a date or time.
 	separators = regexp.MustCompile(`[-_: .]`)
 )
 
-// Recorded finds when a WAV file was begun, by what its recorder wrote into it, before the samples or behind them. ok
-// is false where that is not said with an offset from UTC, and for other files.
+// Recorded returns the start time in a WAV file's metadata, which may precede or follow the samples. ok is false if the
+// file is not WAV, or has no start time with a UTC offset.
 func Recorded(r io.ReadSeeker) (at treaty.Time, ok bool) {
 	s, ok := stampInFile(r)
 	if !ok || s.offset == nil || s.err != nil {
@@ -43,7 +42,7 @@ func Recorded(r io.ReadSeeker) (at treaty.Time, ok bool) {
 	return treaty.TimeOf(s.local.Add(-*s.offset)), true
 }
 
-// stampInFile finds what a recorder wrote into its file of when that was begun.
+// stampInFile returns the start time in a WAV file's metadata, and reports whether there is one.
 func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 	var head [12]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil || string(head[8:]) != "WAVE" {
@@ -60,7 +59,7 @@ func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 		switch kind := string(head[:4]); kind {
 		case "LIST", "guan", "wamd", "bext", "fmt ":
 			b := make([]byte, min(n, maxComment))
-			got, _ := io.ReadFull(r, b) // a comment that is cut off may say it all the same
+			got, _ := io.ReadFull(r, b) // a truncated chunk may still contain the time
 			b = b[:got]
 			if s, ok := stampIn(b); ok {
 				return s, true
@@ -80,9 +79,9 @@ func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 	return timecode(broadcast, rate)
 }
 
-// timecode reads when the first sample was taken out of a bext chunk (EBU Tech 3285), which counts samples since
-// midnight. Editors write there when they made the file, and count from the beginning of their project: only where
-// both agree has a recorder written them.
+// timecode returns the time of the first sample from a bext chunk (EBU Tech 3285), whose TimeReference counts samples
+// since midnight. It accepts the chunk only if TimeReference agrees with the origination time. Otherwise an editor
+// wrote it, with the time of export and an offset into its project.
 func timecode(b []byte, rate int64) (s stamp, ok bool) {
 	const date, samples, end = 320, 338, 346
 	if len(b) < end || rate == 0 || !s.set("20060102150405", separators.ReplaceAllString(string(b[date:samples]), ""), "") {
@@ -104,7 +103,7 @@ func timecode(b []byte, rate int64) (s stamp, ok bool) {
 	return s, true
 }
 
-// stampIn finds the time in a comment.
+// stampIn searches the bytes of a metadata chunk for a start time.
 func stampIn(b []byte) (s stamp, ok bool) {
 	text := func(m [][]byte) (out []string) {
 		for _, part := range m {
@@ -117,7 +116,7 @@ func stampIn(b []byte) (s stamp, ok bool) {
 		s.setOffset("UTC" + m[4])
 		return s, s.set("15:04:05 02/01/2006", m[1]+" "+m[3], m[2])
 	}
-	m := text(begun.FindSubmatch(b))
+	m := text(guanoTimestamp.FindSubmatch(b))
 	if m == nil {
 		m = text(created.FindSubmatch(b))
 	}
@@ -128,10 +127,10 @@ func stampIn(b []byte) (s stamp, ok bool) {
 	return s, true
 }
 
-// setOffset reads the text behind a time. An offset that cannot be read is an error, because the configured zone may be
-// hours away from it.
+// setOffset parses the UTC offset in the text that follows a time. An unreadable offset is recorded as an error,
+// because falling back to the configured zone could be hours off.
 func (s *stamp) setOffset(text string) {
-	if m := offsetBehind.FindStringSubmatch(text); m != nil {
+	if m := trailingOffset.FindStringSubmatch(text); m != nil {
 		s.offset = offsetOf(m[1], m[2], m[3])
 	}
 	if s.offset == nil && (mayBeOffset.MatchString(text) || zoneName.MatchString(text)) {

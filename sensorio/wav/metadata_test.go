@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Would catch an offset from UTC that a recorder wrote into its file and nobody reads: the shot is hours off.
+// Would catch a UTC offset in the metadata that is ignored, which would misdate a shot by hours.
 func TestRecorded(t *testing.T) {
 	samples, format := chunk("data", make([]byte, 7)), pcm(1, 1, 8000, 8)
 	for name, c := range map[string]struct {

@@ -9,22 +9,23 @@ import (
 	"truceline/treaty"
 )
 
-// stamp is a time that a recorder wrote into a file's name or comments.
+// A stamp is a start time that a recorder wrote into a file's name or metadata.
 type stamp struct {
-	local  time.Time      // by the clock on its wall
-	unit   time.Duration  // of its last digit
-	offset *time.Duration // from UTC; nil: it does not say
-	// byAudioMoth: those begin on the second, or say at which millisecond.
+	local  time.Time      // the wall-clock time, represented as if it were UTC
+	unit   time.Duration  // the resolution of local
+	offset *time.Duration // the UTC offset, or nil if none is stated
+	// byAudioMoth is set for an AudioMoth, which starts exactly on the second unless it states milliseconds.
 	byAudioMoth bool
-	// number follows the second behind an underscore: milliseconds with AudioMoth, and others count recordings with
-	// it. -1: none does.
+	// number is the three digits after the time in a name, or -1. An AudioMoth writes milliseconds there, and other
+	// recorders the recording's number.
 	number int
-	// timeReference is the first sample's time in a bext chunk whose origination time, local, disagrees with it.
+	// timeReference is the first sample's time in a bext chunk, set only if it disagrees with the origination time in
+	// local.
 	timeReference time.Time
-	err           error // why the offset cannot be read
+	err           error // set if the stated offset is unreadable
 }
 
-// set reads a time of whole seconds and the digits of their fraction.
+// set parses a time in whole seconds and the digits of its fraction, and reports whether they are valid.
 func (s *stamp) set(layout, text, fraction string) bool {
 	fraction = fraction[:min(len(fraction), 9)]
 	t, err := time.Parse(layout+".000000000", text+"."+(fraction + "000000000")[:9])
@@ -38,22 +39,22 @@ func (s *stamp) set(layout, text, fraction string) bool {
 // Start is when the first sample of a recording was taken.
 type Start struct {
 	At treaty.Time
-	// Sigma is what the recorder leaves open: one that writes whole seconds may have begun anywhere in them.
+	// Sigma is the uncertainty from the timestamp's resolution: half of its last digit.
 	Sigma time.Duration
 }
 
-// StartOf finds when a recording was begun, by its file's name and by what its recorder wrote into it; file is nil
-// where it cannot be read twice. zone is for local times that do not say their offset from UTC. ok is false where
-// nobody says a time.
+// StartOf returns the start time of a recording, from its file name and its metadata. file is nil if the input cannot
+// be read twice. zone applies to local times without a UTC offset. ok is false if neither the name nor the metadata has
+// a time.
 func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok bool, err error) {
 	inName, named, err := stampInName(name)
 	if err != nil {
 		return at, true, err
 	}
 	var inside stamp
-	told := false
+	hasMetadata := false
 	if file != nil {
-		inside, told = stampInFile(file)
+		inside, hasMetadata = stampInFile(file)
 	}
 	s := inName
 	switch {
@@ -62,11 +63,11 @@ func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok
 	case named && !inside.timeReference.IsZero() && inside.local.Sub(inName.local).Abs() <= 2*time.Second:
 		return at, true, fmt.Errorf("the name of %s says %s, and its TimeReference %s: it may be a later part of a "+
 			"split recording; set start", name, inName, inside.timeReference.Format("15:04:05.999"))
-	case named && told:
-		if s, err = together(name, inName, inside); err != nil {
+	case named && hasMetadata:
+		if s, err = mergeStamps(name, inName, inside); err != nil {
 			return at, true, err
 		}
-	case told:
+	case hasMetadata:
 		s = inside
 	case !named:
 		return at, false, nil
@@ -78,7 +79,7 @@ func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok
 	return Start{utc, s.unit / 2}, true, err
 }
 
-// utc is the time by its own offset, or else by the zone.
+// utc converts the stamp to UTC, using its own offset or else zone.
 func (s stamp) utc(name string, zone localtime.Zone) (treaty.Time, error) {
 	if s.offset != nil {
 		zone = localtime.Fixed(*s.offset)
@@ -95,13 +96,14 @@ func (s stamp) utc(name string, zone localtime.Zone) (treaty.Time, error) {
 	return treaty.TimeOf(s.local.Add(-offset)), nil
 }
 
-// together is what a file's name and the comment in it say of one beginning: the finer time, with the offset that
-// either states. Where one of them states none, they may be whole quarters of an hour apart.
-func together(name string, n, c stamp) (stamp, error) {
+// mergeStamps combines the stamp n from a file's name with the stamp c from its metadata. It keeps the finer time, and
+// the offset that either states. The two must agree, except that they may differ by a multiple of 15 minutes if exactly
+// one states an offset.
+func mergeStamps(name string, n, c stamp) (stamp, error) {
 	if c.byAudioMoth && c.unit == time.Second && n.number >= 0 {
 		n.local, n.unit = n.local.Add(time.Duration(n.number)*time.Millisecond), time.Millisecond
 	}
-	var shift time.Duration // from the name's clock to the comment's
+	var shift time.Duration // converts the name's local time to the metadata's
 	if n.offset != nil && c.offset != nil {
 		shift = *c.offset - *n.offset
 	}

@@ -9,13 +9,13 @@ import (
 	"truceline/internal/localtime"
 )
 
-// Would catch a part of a second that a recorder wrote and nobody reads, and a second that is taken for exact.
+// Would catch a fraction of a second that is ignored, and a time in whole seconds that is treated as exact.
 func TestStartOf(t *testing.T) {
 	moth := func(at string) []byte {
 		return chunk("LIST", []byte("INFOICMT\x00\x01\x00\x00Recorded at "+at+" by AudioMoth 24F3"))
 	}
 	guano := func(at string) []byte { return chunk("guan", []byte("GUANO|Version: 1.0\nTimestamp: "+at+"\n")) }
-	bext := func(samples uint64) []byte { // at 8 kHz
+	bext := func(samples uint64) []byte { // the sample rate is 8 kHz
 		b := append(make([]byte, 320), "2026-05-1208:15:07"...)
 		return chunk("bext", append(le.AppendUint64(b, samples), make([]byte, 256)...))
 	}
@@ -25,7 +25,7 @@ func TestStartOf(t *testing.T) {
 	}{
 		"20260512_081500.WAV":          {nil, "2026-05-12T05:15:00Z 500ms"},
 		"20260512_081500.250.wav":      {nil, "2026-05-12T05:15:00.25Z 500µs"},
-		"20260512_081500_250.wav":      {nil, "2026-05-12T05:15:00Z 500ms"}, // or the 250th
+		"20260512_081500_250.wav":      {nil, "2026-05-12T05:15:00Z 500ms"}, // 250 may be a recording's number
 		"20260512_081507.WAV":          {moth("08:15:07.640 12/05/2026 (UTC)"), "2026-05-12T08:15:07.64Z 500µs"},
 		"20260512_081508.WAV":          {moth("08:15:08 12/05/2026 (UTC+2)"), "2026-05-12T06:15:08Z 0s"},
 		"20260512_081509_900.WAV":      {moth("08:15:09.900 12/05/2026 (UTC)"), "2026-05-12T08:15:09.9Z 500µs"},
@@ -33,14 +33,14 @@ func TestStartOf(t *testing.T) {
 		"SMU1_20260512_081500.wav":     {guano("2026-05-12T08:15:00.125"), "2026-05-12T05:15:00.125Z 500µs"},
 		"SMU2_20260512_081500.wav":     {guano("2026-05-12T08:15:00+02:00"), "2026-05-12T06:15:00Z 500ms"},
 		"20260512T081500+0200_REC.wav": {guano("2026-05-12T06:15:00.125"), "2026-05-12T06:15:00.125Z 500µs"},
-		// a clock set to UTC
+		// The recorder's clock is set to UTC.
 		"ZOOM0001.WAV":              {guano("2026-05-12 08:15:00.5"), "2026-05-12T05:15:00.5Z 50ms"},
 		"20261025_033000.wav":       {nil, "comes twice in Europe/Kyiv"},
 		"20260329_033000.wav":       {nil, "does not exist in Europe/Kyiv"},
 		"20260329_033000_+0300.wav": {nil, "2026-03-29T00:30:00Z 500ms"},
 		"20260512_081600.wav":       {guano("2026-05-12 08:15:00"), "set start"},
 		"20260512_071500.wav":       {guano("2026-05-12 08:15:00"), "set start"},
-		// two clocks, and neither says of where
+		// The name and the metadata disagree, so the start is ambiguous.
 		"20260512T071500+0200_REC.wav":       {guano("2026-05-12T08:15:00+02:00"), "set start"},
 		"20260512T071500+0200_REC again.wav": {guano("2026-05-12T08:15:00.5+03:00"), "2026-05-12T05:15:00.5Z 50ms"},
 		"ZOOM0003.WAV":                       {bext(8*3600*8000 + 907*8000 + 5120), "2026-05-12T05:15:07.64Z 500ns"},

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// quiet is the block that stands for so many left out.
+// quiet returns the marker for the given number of omitted blocks.
 func quiet(blocks uint32) (b []byte) {
 	for i := range 32 {
 		digit := int16(-1)
@@ -23,7 +23,7 @@ func quiet(blocks uint32) (b []byte) {
 		}
 		b = le.AppendUint16(b, uint16(digit))
 	}
-	return append(b, make([]byte, leftOutBlock-len(b))...)
+	return append(b, make([]byte, omittedBlockSize-len(b))...)
 }
 
 func trigger() []byte { return chunk("LIST", []byte("by AudioMoth. Amplitude threshold was 512.")) }
@@ -35,7 +35,7 @@ type recorderFile struct {
 
 func (f recorderFile) Name() string { return f.name }
 
-// Would catch the last bits of a fade that are taken for a count of omitted blocks, and so move every later pulse.
+// Would catch the tail of a fade being mistaken for a marker, which would shift every later pulse.
 func TestFadeIsNoMark(t *testing.T) {
 	t.Parallel()
 	const rate, start, unmoved = 8000, treaty.Time(1e18), 2032 * time.Millisecond
@@ -65,8 +65,8 @@ func TestFadeIsNoMark(t *testing.T) {
 	}
 }
 
-// Would catch a shot that is dated early by all the quiet that a triggered recorder left out before it, and that
-// quiet for heard.
+// Would catch a shot that is dated too early by the audio that a triggered recorder omitted, and omitted audio that is
+// not reported as a gap.
 func TestLeftOut(t *testing.T) {
 	const rate = 8000
 	start := treaty.TimeOf(time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC))
@@ -98,7 +98,7 @@ func TestLeftOut(t *testing.T) {
 			t.Errorf("%s: %+v, want the 12 s that were left out", name, gaps)
 		}
 	}
-	// A damaged file, and one that ends in quiet.
+	// Test a marker with an implausible count, and a file that ends with a marker.
 	for blocks, want := range map[uint32]error{1 << 31: treaty.ErrMalformed, 1: io.EOF} {
 		c := Cut(bytes.NewReader(riff(pcm(1, 1, rate, 16), trigger(), chunk("data", quiet(blocks)))), Config{
 			Start:   start,
@@ -106,7 +106,7 @@ func TestLeftOut(t *testing.T) {
 		})
 		_, err := c.Next()
 		if blocks == 1 {
-			_, err = c.Next() // behind the gap
+			_, err = c.Next() // read past the gap
 		}
 		if !errors.Is(err, want) {
 			t.Errorf("%d blocks: %v, not %v", blocks, err, want)
@@ -114,8 +114,7 @@ func TestLeftOut(t *testing.T) {
 	}
 }
 
-// Would catch a file that makes the reader of comments or of left out quiet panic, go on without end, or give what
-// the decoder refuses.
+// Would catch a file whose metadata or markers cause a panic, an endless loop, or a message that the decoder rejects.
 func FuzzFile(f *testing.F) {
 	f.Add("20260512_081500T.WAV", riff(pcm(1, 1, 8000, 16), trigger(), chunk("data", append(noise(2000, 0, 0, 1000),
 		quiet(250)...))))

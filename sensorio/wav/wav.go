@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Encoding is the form of one sample.
+// An Encoding is the numeric format of one sample.
 type Encoding uint8
 
 // The encodings: unsigned bytes, signed integers and IEEE floats.
@@ -26,7 +26,7 @@ const (
 	Float64
 )
 
-// bytes is the width of a sample, 0 for no encoding.
+// bytes returns the size of one sample, or 0 for an invalid encoding.
 func (e Encoding) bytes() int {
 	if int(e) >= len(widths) {
 		return 0
@@ -36,9 +36,9 @@ func (e Encoding) bytes() int {
 
 var widths = [...]int{0, 1, 2, 3, 4, 4, 8}
 
-// Format is the form of the samples.
+// A Format describes the samples of a recording.
 type Format struct {
-	Rate     int // samples a second of each channel
+	Rate     int // samples per second in each channel
 	Channels int
 	Encoding Encoding
 	// BigEndian is for raw PCM; WAV is little endian.
@@ -48,15 +48,15 @@ type Format struct {
 const (
 	maxRate     = 200_000
 	maxChannels = 64
-	// maxSkip bounds what is read over between the header and the samples: comments, cue lists, pictures.
+	// maxSkip bounds the bytes of other chunks before the samples, such as comments, cue lists and pictures.
 	maxSkip = 16 << 20
-	// maxFormat is the longest format chunk: 40 bytes of WAVEFORMATEXTENSIBLE, and room for a vendor.
+	// maxFormat bounds the format chunk: 40 bytes of WAVEFORMATEXTENSIBLE, and room for vendor extensions.
 	maxFormat = 128
 )
 
-func (f Format) frame() int { return f.Channels * f.Encoding.bytes() }
+func (f Format) frameSize() int { return f.Channels * f.Encoding.bytes() }
 
-// Validate reports whether samples of this form are read here.
+// Validate returns an error unless the format is supported.
 func (f Format) Validate() error {
 	if f.Rate < 1 || f.Rate > maxRate || f.Channels < 1 || f.Channels > maxChannels || f.Encoding.bytes() == 0 {
 		return malformed("%d channels at %d Hz of encoding %d: 1 to %d channels at 1 to %d Hz of a known one",
@@ -66,21 +66,22 @@ func (f Format) Validate() error {
 	return nil
 }
 
-// Reader reads frames: one sample of each channel.
+// A Reader reads the frames of a recording. A frame is one sample of each channel.
 type Reader struct {
 	Format
 	r    io.Reader
-	left int64 // bytes of samples, -1 for as many as come
-	torn bool  // the last frame may be a part of one
+	left int64 // the remaining bytes of samples, or -1 to read until EOF
+	torn bool  // tolerate an incomplete last frame
 	buf  []byte
-	// ahead is r where quiet may be left out, and leftOut how many frames of it were, before those of the last Read.
-	ahead   *bufio.Reader
-	leftOut int64
+	// For a triggered recording, ahead buffers r so that markers can be found, and omittedFrames is the number of
+	// frames that the recorder omitted before the frames of the last Read.
+	ahead         *bufio.Reader
+	omittedFrames int64
 	// hasTrigger is set if a comment before the samples states a trigger.
 	hasTrigger bool
 }
 
-// NewRaw reads raw PCM until it ends.
+// NewRaw returns a Reader for raw PCM in format f.
 func NewRaw(r io.Reader, f Format) (*Reader, error) {
 	if err := f.Validate(); err != nil {
 		return nil, err
@@ -88,11 +89,11 @@ func NewRaw(r io.Reader, f Format) (*Reader, error) {
 	return &Reader{Format: f, r: r, left: -1}, nil
 }
 
-// NewReader reads the header of a WAV file.
+// NewReader reads the header of a WAV file, and returns a Reader for its samples.
 func NewReader(r io.Reader) (*Reader, error) {
 	var head [12]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
-		return nil, cut("its header", err)
+		return nil, readError("its header", err)
 	}
 	id, size := string(head[:4]), int64(binary.LittleEndian.Uint32(head[4:]))
 	if err := textio.Foreign(head[:]); err != nil {
@@ -101,7 +102,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if id != "RIFF" && id != "RF64" || string(head[8:]) != "WAVE" {
 		return nil, malformed("it begins with %q and %q, not RIFF or RF64 and WAVE", id, head[8:])
 	}
-	out, data := &Reader{r: r}, int64(-1) // the size of the samples by ds64
+	out, data := &Reader{r: r}, int64(-1) // data is the samples' size from the ds64 chunk, or -1
 	at := int64(len(head))
 	for skipped, chunks := int64(0), 0; ; chunks++ {
 		if chunks == maxChunks {
@@ -109,7 +110,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 		}
 		var chunk [8]byte
 		if _, err := io.ReadFull(r, chunk[:]); err != nil {
-			return nil, cut("its chunks, before any samples", err)
+			return nil, readError("its chunks, before any samples", err)
 		}
 		n := int64(binary.LittleEndian.Uint32(chunk[4:]))
 		at += int64(len(chunk))
@@ -122,13 +123,13 @@ func NewReader(r io.Reader) (*Reader, error) {
 			}
 			b := make([]byte, n+n%2) // chunks are padded to even lengths
 			if _, err := io.ReadFull(r, b); err != nil {
-				return nil, cut("chunk "+name, err)
+				return nil, readError("chunk "+name, err)
 			}
 			var err error
 			if name == "fmt " {
 				out.Format, err = format(b[:n])
 			} else {
-				size, data, err = sizes(b[:n])
+				size, data, err = parseDS64(b[:n])
 			}
 			if err != nil {
 				return nil, err
@@ -143,7 +144,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 				to = &comment
 			}
 			if _, err := io.CopyN(to, r, n+n%2); err != nil {
-				return nil, cut("a chunk", err)
+				return nil, readError("a chunk", err)
 			}
 			out.hasTrigger = out.hasTrigger || triggeredComment.Match(comment.Bytes())
 		}
@@ -151,15 +152,16 @@ func NewReader(r io.Reader) (*Reader, error) {
 	}
 }
 
-// unknown reports whether a size is what writers put into a header until they know: nothing, or about the most that fits
-// 32 bits or 31. Those that write to a pipe (ffmpeg, sox, arecord), or lose their power, leave it so.
-func unknown(size int64) bool {
+// isPlaceholderSize reports whether a size is one that writers put in a header until they know the real one: 0, or
+// nearly the maximum of 31 or 32 bits. It remains there if the writer used a pipe (ffmpeg, sox, arecord) or lost power.
+func isPlaceholderSize(size int64) bool {
 	const about = 8192
 	return size == 0 || size >= 1<<32-about && size < 1<<32 || size >= 1<<31-about && size <= 1<<31
 }
 
-// begin is at the first sample: n bytes of them by the chunk, data by ds64, inside a file whose first at bytes were
-// read and which has size bytes behind the first 8.
+// begin validates the sizes at the start of the data chunk, and sets the number of bytes to read. n is the size in the
+// chunk's header, and data the size from ds64. size is the RIFF size, which excludes the first 8 bytes, and at is the
+// current file offset.
 func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 	if r.Rate == 0 {
 		return malformed("samples before any format")
@@ -172,24 +174,24 @@ func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 			n = data
 		}
 	}
-	more := !unknown(size) && size+8 > at+n+n%2 // chunks behind the samples, so that those have an end
+	more := !isPlaceholderSize(size) && size+8 > at+n+n%2 // other chunks follow the samples, so n must be the real size
 	switch {
 	case n == 0 && more:
 		return malformed("the header says that there are no samples, and that %d bytes follow it: have a sound editor write it again", size+8-at)
-	case unknown(n) && !more:
+	case isPlaceholderSize(n) && !more:
 		r.left, r.torn = -1, true
 		return nil
-	case n > size && !unknown(size):
+	case n > size && !isPlaceholderSize(size):
 		return malformed("%d bytes of samples in a file of %d", n, size)
-	case n%int64(r.frame()) != 0:
-		return malformed("%d bytes of samples are not whole frames of %d", n, r.frame())
+	case n%int64(r.frameSize()) != 0:
+		return malformed("%d bytes of samples are not whole frames of %d", n, r.frameSize())
 	}
 	r.left = n
 	return nil
 }
 
-// sizes reads ds64: the file's size and that of its samples, 64 bits each.
-func sizes(b []byte) (size, data int64, err error) {
+// parseDS64 parses the ds64 chunk of an RF64 file: the 64-bit sizes of the file and of its samples.
+func parseDS64(b []byte) (size, data int64, err error) {
 	if len(b) < 28 {
 		return 0, 0, malformed("chunk ds64 of %d bytes, at least 28", len(b))
 	}
@@ -200,10 +202,10 @@ func sizes(b []byte) (size, data int64, err error) {
 	return int64(s), int64(d), nil
 }
 
-// extensible is the rest of the GUID of a format whose tag is its first two bytes (Microsoft, mmreg.h).
+// extensible is the common suffix of the subformat GUIDs, whose first two bytes are a format tag (Microsoft, mmreg.h).
 const extensible = "\x00\x00\x00\x00\x10\x00\x80\x00\x00\xaa\x00\x38\x9b\x71"
 
-// format reads WAVEFORMATEX, and WAVEFORMATEXTENSIBLE where all bits of a sample are in use.
+// format parses a format chunk: WAVEFORMATEX, or WAVEFORMATEXTENSIBLE if all bits of a sample are valid.
 func format(b []byte) (Format, error) {
 	if len(b) < 16 {
 		return Format{}, malformed("a format of %d bytes, at least 16", len(b))
@@ -232,26 +234,27 @@ func format(b []byte) (Format, error) {
 	if err := f.Validate(); err != nil {
 		return Format{}, err
 	}
-	if int(le.Uint16(b[12:])) != f.frame() || int64(le.Uint32(b[8:])) != int64(f.Rate)*int64(f.frame()) {
+	if int(le.Uint16(b[12:])) != f.frameSize() || int64(le.Uint32(b[8:])) != int64(f.Rate)*int64(f.frameSize()) {
 		return Format{}, malformed("block size %d or byte rate %d do not fit %d channels", le.Uint16(b[12:]),
 			le.Uint32(b[8:]), f.Channels)
 	}
 	return f, nil
 }
 
-// Read fills each channel's slice in dst, all of one length, and returns how many samples each got. At the end it is
-// io.EOF; where a file ends before its samples do, an error that wraps io.ErrUnexpectedEOF, after those that are there.
+// Read reads frames into dst, which has one slice of equal length for each channel, and returns their number. It
+// returns io.EOF at the end. For a truncated file it returns the remaining frames and an error that wraps
+// io.ErrUnexpectedEOF.
 func (r *Reader) Read(dst [][]float64) (int, error) {
 	if len(dst) != r.Channels {
 		return 0, fmt.Errorf("wav: %d channels asked of %d", len(dst), r.Channels)
 	}
-	want := int64(len(dst[0])) * int64(r.frame())
+	want := int64(len(dst[0])) * int64(r.frameSize())
 	if r.left >= 0 {
 		want = min(want, r.left)
 	}
 	if r.ahead != nil {
 		var err error
-		if want, err = r.upToQuiet(want); err != nil {
+		if want, err = r.skipMarkers(want); err != nil {
 			return 0, err
 		}
 	}
@@ -263,8 +266,8 @@ func (r *Reader) Read(dst [][]float64) (int, error) {
 	}
 	b := r.buf[:want]
 	n, err := io.ReadFull(r.r, b)
-	if err == io.ErrUnexpectedEOF && r.left < 0 && (r.torn || n%r.frame() == 0) {
-		err = nil // the next read is at the end
+	if err == io.ErrUnexpectedEOF && r.left < 0 && (r.torn || n%r.frameSize() == 0) {
+		err = nil // the next Read returns io.EOF
 	}
 	if err == io.EOF && r.left > 0 {
 		err = io.ErrUnexpectedEOF
@@ -272,16 +275,16 @@ func (r *Reader) Read(dst [][]float64) (int, error) {
 	if r.left > 0 {
 		r.left -= int64(n)
 	}
-	frames := n / r.frame()
-	r.unpack(dst, b[:frames*r.frame()])
+	frames := n / r.frameSize()
+	r.unpack(dst, b[:frames*r.frameSize()])
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = cut("its samples", err)
+		err = readError("its samples", err)
 	}
 	return frames, err
 }
 
-// last is the frames of the last Read, as they came; the next Read overwrites them.
-func (r *Reader) last(frames int64) []byte { return r.buf[:frames*int64(r.frame())] }
+// last returns the encoded frames of the last Read. The next Read overwrites them.
+func (r *Reader) last(frames int64) []byte { return r.buf[:frames*int64(r.frameSize())] }
 
 // unpack turns whole frames into fractions of full scale.
 func (r *Reader) unpack(dst [][]float64, b []byte) {
@@ -322,7 +325,7 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: WAV: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-func cut(where string, err error) error {
+func readError(where string, err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("%w: WAV: the file ends in %s: %w", treaty.ErrMalformed, where, io.ErrUnexpectedEOF)
 	}

@@ -26,7 +26,7 @@ func riff(chunks ...[]byte) []byte {
 	return append(le.AppendUint32([]byte("RIFF"), uint32(len(body))), body...)
 }
 
-// pcm is a format chunk.
+// pcm returns a format chunk.
 func pcm(tag, channels, rate, bits int) []byte {
 	b := le.AppendUint16(nil, uint16(tag))
 	b = le.AppendUint16(b, uint16(channels))
@@ -36,12 +36,12 @@ func pcm(tag, channels, rate, bits int) []byte {
 	return chunk("fmt ", le.AppendUint16(b, uint16(bits)))
 }
 
-// all is everything in r, channel by channel.
+// all reads every sample of r, by channel.
 func all(r *Reader) (out [][]float64, err error) {
 	out = make([][]float64, r.Channels)
 	block := make([][]float64, r.Channels)
 	for c := range block {
-		block[c] = make([]float64, 3) // small, so that blocks meet
+		block[c] = make([]float64, 3) // a small block, to exercise the boundaries between reads
 	}
 	for {
 		n, err := r.Read(block)
@@ -72,7 +72,7 @@ func equal(t *testing.T, name string, got [][]float64, want ...[]float64) {
 
 // Would catch a width, sign, byte order or channel order that is read wrongly.
 func TestEncodings(t *testing.T) {
-	fixed := func(vs ...int) (b []byte) { // 16 bits
+	fixed := func(vs ...int) (b []byte) { // encodes 16-bit samples
 		for _, v := range vs {
 			b = le.AppendUint16(b, uint16(v))
 		}
@@ -129,8 +129,8 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-// Would catch a recording that is refused, or cut short, because its recorder wrote to a pipe and never learned the
-// length; and comments behind the samples that are taken for sound.
+// Would catch a recording that is rejected or truncated because its header has a placeholder size, as when it was
+// written to a pipe, and metadata after the samples that is read as audio.
 func TestUnknownLength(t *testing.T) {
 	samples := []byte{0, 0x40, 0, 0x20, 0, 0x10}
 	sized := func(file, data uint32, chunks ...[]byte) []byte {
@@ -173,7 +173,7 @@ func TestUnknownLength(t *testing.T) {
 	}
 }
 
-// rf64 is an RF64 file that says it holds size bytes of samples.
+// rf64 returns an RF64 file whose header claims size bytes of samples.
 func rf64(size uint64, samples []byte) []byte {
 	ds := le.AppendUint64(nil, size+1000)
 	ds = le.AppendUint64(ds, size)
@@ -183,7 +183,7 @@ func rf64(size uint64, samples []byte) []byte {
 	return append(append(b, "data\xff\xff\xff\xff"...), samples...)
 }
 
-// Would catch RF64's size that is not believed, or believed too much.
+// Would catch an RF64 size that is ignored, or that is trusted although the file is shorter.
 func TestRF64(t *testing.T) {
 	r, err := NewReader(bytes.NewReader(rf64(4, []byte{0, 0x40, 0, 0x20, 99, 99})))
 	if err != nil {
@@ -204,7 +204,7 @@ func TestRF64(t *testing.T) {
 	equal(t, "RF64, cut", got, []float64{0.5})
 }
 
-// Would catch a header that is believed against the file.
+// Would catch a header that is accepted although it contradicts the file.
 func TestRefusals(t *testing.T) {
 	data := chunk("data", []byte{1, 2, 3, 4})
 	good := riff(pcm(1, 1, 8000, 16), data)

@@ -11,67 +11,69 @@ import (
 	"truceline/treaty"
 )
 
-// held is a record that is not acknowledged yet.
-type held struct {
+// A heldRecord is a record whose acknowledgement is being delayed.
+type heldRecord struct {
 	ack   sensorio.Ack
 	end   treaty.Time
-	order int // in which the records came
+	order int // the record's index in order of arrival, across all channels
 }
 
-// lane is what is held of one channel.
+// A lane holds the unacknowledged records of one channel, or of all elements of an array.
 type lane struct {
-	queue []held
-	end   treaty.Time // of the record that came last
-	need  treaty.Time // how far it must have gone on behind a record
-	open  int         // onsets that were found and are not kept yet
+	queue    []heldRecord
+	end      treaty.Time // the end time of the latest record
+	lookback treaty.Time // a record is needed until the channel has advanced this far past it
+	unstored int         // the number of detections that are not stored yet
 }
 
-// hold keeps the acknowledgements of records back, channel by channel. While an onset of a channel is not kept, nothing
-// of it is acknowledged: to find the onset again, a picker would need what came before.
-type hold struct {
-	mu    sync.Mutex
-	lanes map[miniseed.SourceID]*lane
-	came  int   // records so far
-	round int   // counts restarts, so that acknowledgements of before count no more
-	lost  error // why an onset was not kept
+// An ackQueue delays the acknowledgement of records until the pickers no longer need them. While a lane has a detection
+// that is not stored, none of its records is acknowledged, because after a crash the picker would need them to find
+// that detection again.
+type ackQueue struct {
+	mu         sync.Mutex
+	lanes      map[miniseed.SourceID]*lane
+	added      int   // the number of records added so far
+	generation int   // incremented at each restart, which invalidates the outstanding Acks
+	storeErr   error // set if a detection could not be stored
 }
 
-// maxBehind is how many records may come after one that is held back. A channel that has ended would hold its last ones
-// for ever, and with them its station's sequence number: after this many others they go, though a crash just then might
-// cost the channel's last onset. They are looked for once in sweepEvery.
+// A held record is released once maxBehind later records have arrived; this is checked every sweepEvery records.
+// Otherwise a channel that has stopped would hold its last records forever, and block its station's sequence number. A
+// crash just after such a release may lose that channel's last onset.
 const (
 	maxBehind  = 4096
 	sweepEvery = 256
 )
 
-var errAgain = errors.New("the picker begins again and needs it again")
+var errResend = errors.New("the picker has restarted and needs the record again")
 
-// restart gives back everything that is held, to be sent again.
-func (h *hold) restart(ctx context.Context) {
+// restart rejects all held records, so that their source resends them.
+func (h *ackQueue) restart(ctx context.Context) {
 	h.mu.Lock()
 	lanes := h.lanes
-	h.lanes, h.lost = map[miniseed.SourceID]*lane{}, nil
-	h.round++
+	h.lanes, h.storeErr = map[miniseed.SourceID]*lane{}, nil
+	h.generation++
 	h.mu.Unlock()
 	for _, l := range lanes {
 		for _, r := range l.queue {
 			if r.ack != nil {
-				_ = r.ack(ctx, errAgain) // a refusal needs no answer
+				_ = r.ack(ctx, errResend) // the result of a negative acknowledgement does not matter
 			}
 		}
 	}
 }
 
-// failed is why an onset was not kept, nil where all were.
-func (h *hold) failed() error {
+// failed returns the error from storing a detection, or nil if none has failed.
+func (h *ackQueue) failed() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.lost
+	return h.storeErr
 }
 
-// add holds a record back, with which a number of onsets were found.
-func (h *hold) add(
-	ctx context.Context, id miniseed.SourceID, end, need treaty.Time, onsets int, ack sensorio.Ack,
+// add holds a record in lane id, and acknowledges the records that are no longer needed. onsets is the number of
+// detections that the record has produced.
+func (h *ackQueue) add(
+	ctx context.Context, id miniseed.SourceID, end, lookback treaty.Time, onsets int, ack sensorio.Ack,
 ) error {
 	h.mu.Lock()
 	l := h.lanes[id]
@@ -79,60 +81,62 @@ func (h *hold) add(
 		l = &lane{}
 		h.lanes[id] = l
 	}
-	l.end, l.need, l.open = end, need, l.open+onsets
-	l.queue = append(l.queue, held{ack, end, h.came})
-	h.came++
-	acks := h.passed(l)
-	if h.came%sweepEvery == 0 {
-		acks = append(acks, h.old()...)
+	l.end, l.lookback, l.unstored = end, lookback, l.unstored+onsets
+	l.queue = append(l.queue, heldRecord{ack, end, h.added})
+	h.added++
+	acks := h.releaseUnneeded(l)
+	if h.added%sweepEvery == 0 {
+		acks = append(acks, h.releaseStale()...)
 	}
 	h.mu.Unlock()
 	return acknowledge(ctx, acks)
 }
 
-// hand is the acknowledgement of an onset of a channel.
-func (h *hold) hand(id miniseed.SourceID) sensorio.Ack {
+// onsetAck returns the Ack for one detection of lane id. Calling it may release the lane's records.
+func (h *ackQueue) onsetAck(id miniseed.SourceID) sensorio.Ack {
 	h.mu.Lock()
-	round := h.round
+	round := h.generation
 	h.mu.Unlock()
 	return func(ctx context.Context, err error) error {
 		h.mu.Lock()
-		if round != h.round {
+		if round != h.generation {
 			h.mu.Unlock()
 			return nil
 		}
 		if err != nil {
-			h.lost = fmt.Errorf("an onset was not kept: %w", err)
+			h.storeErr = fmt.Errorf("an onset was not kept: %w", err)
 			h.mu.Unlock()
 			return nil
 		}
 		l := h.lanes[id]
-		l.open--
-		acks := h.passed(l)
+		l.unstored--
+		acks := h.releaseUnneeded(l)
 		h.mu.Unlock()
 		return acknowledge(ctx, acks)
 	}
 }
 
-// passed takes what is no longer needed out of a lane. h.mu is held.
-func (h *hold) passed(l *lane) (acks []sensorio.Ack) {
-	for l.open == 0 && h.lost == nil && len(l.queue) > 0 && l.queue[0].end+l.need <= l.end {
+// releaseUnneeded removes the records that the picker no longer needs from a lane, and returns their Acks. h.mu must be
+// held.
+func (h *ackQueue) releaseUnneeded(l *lane) (acks []sensorio.Ack) {
+	for l.unstored == 0 && h.storeErr == nil && len(l.queue) > 0 && l.queue[0].end+l.lookback <= l.end {
 		acks = append(acks, l.take())
 	}
 	return acks
 }
 
-// old takes out what too many records came after, of lanes that wait for no onset. h.mu is held.
-func (h *hold) old() (acks []sensorio.Ack) {
+// releaseStale removes the records that are more than maxBehind records old from all lanes without unstored detections,
+// and returns their Acks. h.mu must be held.
+func (h *ackQueue) releaseStale() (acks []sensorio.Ack) {
 	for _, l := range h.lanes {
-		for l.open == 0 && h.lost == nil && len(l.queue) > 0 && l.queue[0].order < h.came-maxBehind {
+		for l.unstored == 0 && h.storeErr == nil && len(l.queue) > 0 && l.queue[0].order < h.added-maxBehind {
 			acks = append(acks, l.take())
 		}
 	}
 	return acks
 }
 
-// take takes the oldest record out of a lane.
+// take removes the lane's oldest record, and returns its Ack.
 func (l *lane) take() sensorio.Ack {
 	ack := l.queue[0].ack
 	l.queue = l.queue[1:]

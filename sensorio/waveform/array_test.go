@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// infrasound is an array of four elements, a kilometre across.
+// infrasound returns an array of four elements, one kilometre across.
 func infrasound() Array {
 	s := sensor("array")
 	s.Modality, s.Phase = treaty.ModalityAcoustic, treaty.PhaseInfrasound
@@ -35,8 +35,8 @@ func infrasound() Array {
 	return a
 }
 
-// plane is what element i records of plane waves from an azimuth at given seconds, at the speed of sound: 20 Hz, one
-// record in 20 s. The clock of its digitiser starts a part of a sample later.
+// plane returns the records of element i for plane sound waves from an azimuth, arriving at the given seconds. The
+// records hold 20 s at 20 Hz. The element's digitiser starts a fraction of a sample late.
 func plane(t testing.TB, a Array, i int, azimuth float64, seconds int, events ...float64) (out []sensorio.Raw) {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(uint64(i), 7))
@@ -79,8 +79,8 @@ func arraySource(t testing.TB, s *store) *Source {
 	return src
 }
 
-// Would catch a back azimuth that is mirrored, turned or too sure, elements whose clocks start apart, an onset that is
-// lost because one element is down, and a crash that loses one.
+// Would catch a mirrored, rotated or overconfident back azimuth, an ignored offset between the elements' clocks, and an
+// onset that is lost when one element fails or the node crashes.
 func TestArray(t *testing.T) {
 	a := infrasound()
 	azimuths := []float64{10, 95, 200, 333}
@@ -93,7 +93,7 @@ func TestArray(t *testing.T) {
 		for i := range a.Elements {
 			parts = append(parts, plane(t, a, i, az, 400, 100, 250))
 		}
-		parts[2] = parts[2][:9] // down after 180 s
+		parts[2] = parts[2][:9] // this element fails after 180 s
 		records := merge(parts...)
 		want := map[string]treaty.Detection{}
 		if strays := drain(t, arraySource(t, newStore(records)), want); len(strays) > 0 || len(want) != 2 {
@@ -114,7 +114,7 @@ func TestArray(t *testing.T) {
 			s := newStore(records[:stop])
 			got := map[string]treaty.Detection{}
 			src := arraySource(t, s)
-			for range stop { // until the power fails: what waits then is not told
+			for range stop { // read until the simulated crash, which discards the pending onsets
 				raw, ack, err := src.Read(t.Context())
 				if err != nil || s.next == stop {
 					break
@@ -137,7 +137,7 @@ func TestArray(t *testing.T) {
 	}
 }
 
-// Would catch a direction that is made of noise.
+// Would catch a back azimuth that is computed from pure noise.
 func TestNoDirection(t *testing.T) {
 	a := infrasound()
 	records := merge(plane(t, a, 0, 0, 400, 100), plane(t, a, 1, 0, 400), plane(t, a, 2, 0, 400),
@@ -154,7 +154,7 @@ func TestNoDirection(t *testing.T) {
 	}
 }
 
-// Would catch an array that cannot work and is taken.
+// Would catch an invalid array that is accepted.
 func TestArrayRefusals(t *testing.T) {
 	for want, change := range map[string]func(c *Config){
 		"no channels": func(c *Config) { c.Arrays = nil },

@@ -10,29 +10,29 @@ import (
 	"truceline/treaty"
 )
 
-// The words of treaty.SensorStatus.Clock.
+// The values of treaty.SensorStatus.Clock.
 const (
 	locked   = "LOCKED"
 	holdover = "HOLDOVER"
 	unlocked = "UNLOCKED"
 )
 
-// clock is what a channel's records have said of its digitiser's clock.
+// clock is the state of a digitiser's clock, as inferred from a channel's records.
 type clock struct {
-	state string // "" while nothing is known
-	flags bool   // they have said once by a flag that it is locked, so a missing flag means something
+	state       string // "" while unknown
+	sawLockFlag bool   // a record has set ClockLocked, so the flag's absence is meaningful
 }
 
-// next is the state after one more record. Many digitisers never set the flag, and the timing quality is a vendor's own
-// per cent, of which only the ends are plain: 100 is as good as it gets, and below 50 nobody speaks of a lock.
+// next returns the clock's state after a record with header h. Many digitisers never set the lock flag, and the timing
+// quality is vendor-specific. So only its extremes are used: 100 means locked, and below 50 means not locked.
 func (c *clock) next(h *miniseed.Header) string {
-	c.flags = c.flags || h.ClockLocked
+	c.sawLockFlag = c.sawLockFlag || h.ClockLocked
 	switch q := h.TimingQuality; {
 	case h.TimeQuestionable:
 		return unlocked
 	case h.ClockLocked:
 		return locked
-	case c.flags, c.state != "" && q != miniseed.NoQuality && q < 50:
+	case c.sawLockFlag, c.state != "" && q != miniseed.NoQuality && q < 50:
 		return holdover
 	case q == 100, c.state == unlocked:
 		return locked
@@ -40,8 +40,9 @@ func (c *clock) next(h *miniseed.Header) string {
 	return c.state
 }
 
-// clocked is the status record of a clock that has changed its state with a record; false: it has not.
-func (st *stream) clocked(rec *miniseed.Record, sensor *picker.Sensor) (d treaty.Detection, changed bool) {
+// updateClock updates the clock's state from a record. If the state has changed, it returns a status detection and
+// true.
+func (st *stream) updateClock(rec *miniseed.Record, sensor *picker.Sensor) (d treaty.Detection, changed bool) {
 	was := st.clock.state
 	if st.clock.state = st.clock.next(&rec.Header); st.clock.state == was {
 		return d, false
@@ -55,25 +56,25 @@ func (st *stream) clocked(rec *miniseed.Record, sensor *picker.Sensor) (d treaty
 	return d, true
 }
 
-// speakers lists the channels of each sensor by their names. The first of them that holds speaks for its clock: the
-// components of one digitiser share it, and their records change at different times.
-func (s *Source) speakers() {
-	s.voices = map[treaty.SensorID][]*stream{}
+// indexReporters lists each sensor's picked streams, sorted by channel name. Only the first valid one reports the
+// sensor's status: the channels of a digitiser share its clock, but their records show a change at different times.
+func (s *Source) indexReporters() {
+	s.reporters = map[treaty.SensorID][]*stream{}
 	for _, all := range s.streams {
 		for _, st := range all {
 			if st.picker != nil {
-				s.voices[st.Sensor.ID] = append(s.voices[st.Sensor.ID], st)
+				s.reporters[st.Sensor.ID] = append(s.reporters[st.Sensor.ID], st)
 			}
 		}
 	}
-	for _, all := range s.voices {
+	for _, all := range s.reporters {
 		slices.SortFunc(all, func(a, b *stream) int { return cmp.Compare(a.lane.String(), b.lane.String()) })
 	}
 }
 
-func (s *Source) speaks(st *stream, at treaty.Time) bool {
-	for _, first := range s.voices[st.Sensor.ID] {
-		if first.holds(at) {
+func (s *Source) reportsStatus(st *stream, at treaty.Time) bool {
+	for _, first := range s.reporters[st.Sensor.ID] {
+		if first.validAt(at) {
 			return first == st
 		}
 	}

@@ -14,10 +14,11 @@ import (
 	"truceline/treaty"
 )
 
-// Cut finds in a file of miniSEED what a Source would, for those who look at files: cfg.Records is not asked. Channels
-// that nobody configured, text and blank records are passed over, and a file of nothing else is refused.
+// Cut returns a Cutter that yields the messages that a Source would produce from a miniSEED file. It ignores
+// cfg.Records. It skips unconfigured channels, text records and blank records, but returns an error if the file has
+// only unconfigured channels.
 func Cut(r io.Reader, cfg Config) (sensorio.Cutter, error) {
-	count := &counter{Reader: r}
+	count := &countingReader{Reader: r}
 	cfg.Records = &File{Path: "the file", file: io.NopCloser(nil), r: miniseed.NewReader(count)}
 	s, err := New(cfg)
 	if err != nil {
@@ -26,41 +27,41 @@ func Cut(r io.Reader, cfg Config) (sensorio.Cutter, error) {
 	if err := s.begin(); err != nil {
 		return nil, err
 	}
-	s.held.restart(context.Background())
-	return &cutter{s: s, read: count, others: map[string]bool{}}, nil
+	s.acks.restart(context.Background())
+	return &cutter{s: s, read: count, unconfigured: map[string]bool{}}, nil
 }
 
 type cutter struct {
-	s      *Source
-	read   *counter
-	others map[string]bool // channels that nobody configured
-	heard  bool            // one that is
+	s             *Source
+	read          *countingReader
+	unconfigured  map[string]bool // the names of the skipped channels
+	sawConfigured bool            // the file has data of a configured channel
 }
 
-// counter counts the bytes that were read.
-type counter struct {
+// A countingReader counts the bytes read through it.
+type countingReader struct {
 	io.Reader
 	n int64
 }
 
-func (c *counter) Read(b []byte) (int, error) {
+func (c *countingReader) Read(b []byte) (int, error) {
 	n, err := c.Reader.Read(b)
 	c.n += int64(n)
 	return n, err
 }
 
-// fewChannels are as many as somebody reads.
-const fewChannels = 20
+// maxListedChannels bounds the unconfigured channels that an error lists.
+const maxListedChannels = 20
 
 // Next returns the next onset, gap, or record that cannot be used.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	for {
 		raw, ack, err := c.s.Read(context.Background())
 		if errors.Is(err, sensorio.ErrEnd) {
-			if len(c.others) > 0 && !c.came() {
+			if len(c.unconfigured) > 0 && !c.sawConfiguredChannel() {
 				return sensorio.Piece{}, fmt.Errorf("%w: none of its channels is configured: it has %s",
 					treaty.ErrMalformed,
-					strings.Join(slices.Sorted(maps.Keys(c.others)), ", "))
+					strings.Join(slices.Sorted(maps.Keys(c.unconfigured)), ", "))
 			}
 			return sensorio.Piece{}, io.EOF
 		}
@@ -68,19 +69,19 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 			return sensorio.Piece{}, err
 		}
 		if ack != nil {
-			if err := ack(context.Background(), nil); err != nil { // nothing is sent again from a file
+			if err := ack(context.Background(), nil); err != nil { // acknowledge at once: a file cannot resend
 				return sensorio.Piece{}, err
 			}
 		}
-		if raw.MediaType == MediaType || !c.passes(raw.Bytes) {
-			c.heard = true
+		if raw.MediaType == MediaType || !c.skips(raw.Bytes) {
+			c.sawConfigured = true
 			return sensorio.Piece{Bytes: raw.Bytes, Read: c.read.n}, nil
 		}
 	}
 }
 
-// passes reports whether a record is nobody's mistake.
-func (c *cutter) passes(b []byte) bool {
+// skips reports whether b is a record that can be skipped without an error: blank, text, or of an unconfigured channel.
+func (c *cutter) skips(b []byte) bool {
 	rec, err := miniseed.Parse(b)
 	if err != nil {
 		return errors.Is(err, miniseed.ErrBlank)
@@ -88,18 +89,18 @@ func (c *cutter) passes(b []byte) bool {
 	if c.s.streams[rec.Source] != nil && rec.Encoding != miniseed.Text {
 		return false
 	}
-	if rec.Encoding != miniseed.Text && len(c.others) < fewChannels {
-		c.others[rec.Source.String()] = true
+	if rec.Encoding != miniseed.Text && len(c.unconfigured) < maxListedChannels {
+		c.unconfigured[rec.Source.String()] = true
 	}
 	return true
 }
 
-// came reports whether a configured channel has had a record.
-func (c *cutter) came() bool {
+// sawConfiguredChannel reports whether the file has had a record of a configured channel.
+func (c *cutter) sawConfiguredChannel() bool {
 	for _, all := range c.s.streams {
 		for _, st := range all {
-			c.heard = c.heard || st.end != 0
+			c.sawConfigured = c.sawConfigured || st.end != 0
 		}
 	}
-	return c.heard
+	return c.sawConfigured
 }

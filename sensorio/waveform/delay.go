@@ -9,36 +9,38 @@ import (
 	"truceline/treaty"
 )
 
-// Delay is by how much later a wave comes to a station than the accord's speeds say, and how sure that is: 1 sigma. A
-// Sigma of 0 means that nobody knows.
+// A Delay is a station correction: how much later a wave arrives than the accord's wave speeds predict, with its sigma.
+// A Sigma of 0 means that the delay is unknown.
 type Delay struct {
 	By    time.Duration `yaml:"by"`
 	Sigma time.Duration `yaml:"sigma"`
 }
 
-// Delays are a seismic station's: what the ground below it, and on the way from the region that it listens to, adds.
-// Package blast finds them.
+// Delays holds a seismic station's corrections for P and S waves. They account for the ground below the station and
+// along the path from the monitored region. Package blast estimates them.
 type Delays struct {
 	P Delay `yaml:"p"`
 	S Delay `yaml:"s"`
 }
 
 const (
-	// sAfterP is how long after a P wave its S wave comes at most: at 250 km, from where attribution takes no more.
-	sAfterP = 30 * time.Second
-	// Rock that is slower than an accord says by a tenth holds an S wave up by 7 s on 250 km.
+	// maxSMinusP is the longest time between a P wave and its S wave. It corresponds to 250 km, the greatest distance
+	// that attribution uses.
+	maxSMinusP = 30 * time.Second
+	// Rock that is 10 % slower than the accord assumes delays an S wave by 7 s over 250 km, so 10 s is a generous
+	// limit.
 	maxDelay, maxDelaySigma = 10 * time.Second, time.Second
 )
 
-// Correct takes the delay out of an onset's detection, and leaves the time of the recording beside it. before is when
-// the channel's onset before this one was, by the recording; 0: there was none.
+// Correct subtracts the station's delay from the time of an onset's detection, and keeps the recorded time as an
+// original. before is the recorded time of the channel's previous onset, or 0 if there was none.
 //
-// A picker does not know which wave it has found. An onset soon after another one counts as an S wave. Where the one
-// before was chance, P and S waves both get the delay of S: the time between them, which says how far off it was, stays
-// as recorded. So it does where no delay of S is known, and all get that of P.
+// A picker cannot tell P waves from S waves, so an onset soon after another counts as an S wave. If the earlier onset
+// was noise, both the P and the S wave get the S delay. If the S delay is unknown, both get the P delay. In either case
+// the S-P time, which gives the distance, stays as recorded.
 func (s Delays) Correct(d *treaty.Detection, before treaty.Time) {
 	by := s.P
-	if s.S.Sigma > 0 && before != 0 && d.Time.Value.Sub(before) <= sAfterP {
+	if s.S.Sigma > 0 && before != 0 && d.Time.Value.Sub(before) <= maxSMinusP {
 		by = s.S
 	}
 	if by.Sigma == 0 {
@@ -52,7 +54,7 @@ func (s Delays) Correct(d *treaty.Detection, before treaty.Time) {
 	d.Time.SigmaNs = int64(math.Ceil(math.Hypot(float64(d.Time.SigmaNs), float64(by.Sigma))))
 }
 
-// Recorded is when the recording has an onset, whether its time was corrected or not.
+// Recorded returns the time of an onset in the recording, before any correction by Correct.
 func Recorded(d *treaty.Detection) treaty.Time {
 	for _, o := range d.Originals {
 		if t, err := time.Parse(time.RFC3339, o.Value); o.Field == "time" && err == nil {
@@ -62,7 +64,7 @@ func Recorded(d *treaty.Detection) treaty.Time {
 	return d.Time.Value
 }
 
-// Validate reports all problems.
+// Validate returns all errors in the delays.
 func (s Delays) Validate() error {
 	if s == (Delays{}) {
 		return nil

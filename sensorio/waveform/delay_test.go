@@ -20,7 +20,7 @@ var groundDelays = Delays{P: Delay{200 * time.Millisecond, 30 * time.Millisecond
 	40 * time.Millisecond,
 }}
 
-// delayed are the channels, the first with delays.
+// delayed returns the test channels, with station delays on the first.
 func delayed() map[miniseed.SourceID]Channel {
 	all := channels()
 	a := all[chanA]
@@ -29,8 +29,8 @@ func delayed() map[miniseed.SourceID]Channel {
 	return all
 }
 
-// Would catch a delay that is taken out of the wrong wave, twice, or in the wrong direction; one that makes an onset
-// surer than it is; and a detection that no longer says when the recording has the wave.
+// Would catch a delay that is applied to the wrong wave, twice or with the wrong sign; a sigma that omits the delay's
+// uncertainty; and a detection that loses its recorded time.
 func TestDelays(t *testing.T) {
 	records := merge(series(t, chanA, 110, 1, 20, 30, 75, 100), series(t, chanB, 110, 2, 20))
 	open := func(s *store) *Source {
@@ -62,7 +62,8 @@ func TestDelays(t *testing.T) {
 	if len(late) > 0 || len(want) != 5 {
 		t.Errorf("%d onsets, not found: %v", len(want), late)
 	}
-	// An onset that is first found after a crash is the same wave. What was kept before it is not taken again.
+	// An onset that is first found after a crash must get the same correction. Onsets stored before the crash are
+	// ignored.
 	for stop := range len(records) {
 		s := newStore(records[:stop])
 		kept, after := map[string]treaty.Detection{}, map[string]treaty.Detection{}
@@ -77,7 +78,7 @@ func TestDelays(t *testing.T) {
 	}
 }
 
-// Would catch one delay for all waves where only P's is known: the time between them, which is the distance, must stay.
+// Would catch a changed S-P time, and so a changed distance, when only the P delay is known.
 func TestDelayOfPAlone(t *testing.T) {
 	all := delayed()
 	a := all[chanA]
@@ -107,12 +108,12 @@ func TestDelayOfPAlone(t *testing.T) {
 	}
 }
 
-// Would catch the delays of another place, which a station that was moved takes along.
+// Would catch delays that are applied to a station's other sites after it has been moved.
 func TestDelaysStay(t *testing.T) {
 	inv := stationxml.Inventory{Channels: []stationxml.Channel{
 		{ID: chanA, Begin: begin - 1e18, End: begin, LatE7: 47e7, LonE7: 38e7, Rate: 100},
 		{ID: chanA, Begin: begin, End: begin + 1e18, LatE7: 48e7, LonE7: 38e7, Rate: 100},
-		{ID: chanA, Begin: begin + 1e18, LatE7: 48e7, LonE7: 38e7, Rate: 200}, // another digitiser
+		{ID: chanA, Begin: begin + 1e18, LatE7: 48e7, LonE7: 38e7, Rate: 200}, // same site, new digitiser
 	}}
 	dir := t.TempDir()
 	f, err := os.Create(filepath.Join(dir, "stations.xml"))
@@ -142,7 +143,7 @@ func TestDelaysStay(t *testing.T) {
 	}
 }
 
-// Would catch a wrong delay that a node takes, and then moves every onset by.
+// Would catch an implausible delay that is accepted, and then shifts every onset.
 func TestDelaysRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"{p: {by: 200ms, sigma: 30ms}}":                      "",

@@ -15,9 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// Config reads the inventory, from dir where its path is relative, and is what a Source needs but its records. Each
-// record is placed where its channel stood when it was made. at is the node's start: Channels, and the first Array of
-// each sensor, are those of then.
+// Config reads the inventory and returns a Source's configuration, complete except for Records. A relative path is
+// resolved against dir. The result covers all epochs, so that each record gets the position valid at its time. at is
+// the node's start time: Channels, and each sensor's first Array, hold the epoch valid then.
 func (o *Options) Config(dir string, mode treaty.Mode, trust treaty.Trust, at treaty.Time) (cfg Config, err error) {
 	path := o.Inventory
 	if !filepath.IsAbs(path) {
@@ -57,7 +57,7 @@ func (o *Options) Config(dir string, mode treaty.Mode, trust treaty.Trust, at tr
 	return cfg, errors.Join(errs...)
 }
 
-// builder makes channels of options and an inventory.
+// A builder combines the options and the inventory into Channels and Arrays.
 type builder struct {
 	*Options
 	inv   *stationxml.Inventory
@@ -66,7 +66,7 @@ type builder struct {
 	at    treaty.Time
 }
 
-// epochs are those of a channel that the inventory has.
+// epochs returns the inventory's epochs of the named channel. It is an error if there are none.
 func (b builder) epochs(name string) (all []stationxml.Channel, id miniseed.SourceID, err error) {
 	if id, err = miniseed.ParseSourceID(name); err != nil {
 		return nil, id, err
@@ -81,25 +81,25 @@ func (b builder) epochs(name string) (all []stationxml.Channel, id miniseed.Sour
 	return nil, id, err
 }
 
-// channel is a channel at all places where it stood, that of the node's start first.
+// channel returns a Channel for each distinct epoch of l's channel, starting with the one valid at the node's start.
 func (b builder) channel(l Listen) (out []Channel, id miniseed.SourceID, err error) {
 	all, id, err := b.epochs(l.Channel)
 	for _, where := range all {
-		ch := b.heard(l, where)
+		ch := b.channelInEpoch(l, where)
 		if n := len(out); n > 0 && out[n-1].Until == ch.From && out[n-1].same(ch) {
-			out[n-1].Until = ch.Until // something else has changed
+			out[n-1].Until = ch.Until // merge epochs that differ only in metadata that is not used
 			continue
 		}
 		out = append(out, ch)
 	}
-	out = present(out, b.at, func(c Channel) Channel { return c })
+	out = currentFirst(out, b.at, func(c Channel) Channel { return c })
 	for i := range out {
 		out[i].Delays = out[i].delaysAt(out[0].Sensor.Pose)
 	}
 	return out, id, err
 }
 
-// delaysAt are a station's delays if it stood at a place: elsewhere it had others.
+// delaysAt returns the channel's delays if its pose is p, and none otherwise: delays are valid only for one site.
 func (c Channel) delaysAt(p treaty.Pose) Delays {
 	if c.Sensor.Pose != p {
 		return Delays{}
@@ -107,8 +107,8 @@ func (c Channel) delaysAt(p treaty.Pose) Delays {
 	return c.Delays
 }
 
-// heard is how a channel is heard in one epoch.
-func (b builder) heard(l Listen, where stationxml.Channel) Channel {
+// channelInEpoch returns the Channel for l during the epoch where.
+func (b builder) channelInEpoch(l Listen, where stationxml.Channel) Channel {
 	k := kinds[l.As]
 	return Channel{
 		Sensor: picker.Sensor{
@@ -122,23 +122,24 @@ func (b builder) heard(l Listen, where stationxml.Channel) Channel {
 	}
 }
 
-// same reports whether nothing but the times differs.
+// same reports whether c and d are equal apart from their periods of validity.
 func (c Channel) same(d Channel) bool {
 	c.From, c.Until = d.From, d.Until
 	return c == d
 }
 
-// present puts what holds at a time first, or else what held last.
-func present[T any](all []T, at treaty.Time, channel func(T) Channel) []T {
+// currentFirst returns all with the element valid at the time at moved to the front. If none is valid, it moves the
+// last one.
+func currentFirst[T any](all []T, at treaty.Time, channel func(T) Channel) []T {
 	for i, x := range all {
-		if c := channel(x); c.holds(at) || i == len(all)-1 {
+		if c := channel(x); c.validAt(at) || i == len(all)-1 {
 			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 		}
 	}
 	return nil
 }
 
-// array is an array in all shapes that it had: one for each time in which no element was moved, and all stood.
+// array returns an Array for each period in which all elements of l have an epoch and none of them changes.
 func (b builder) array(l Listen) (out []Array, err error) {
 	var changes []treaty.Time
 	for _, name := range l.Channels {
@@ -157,13 +158,13 @@ func (b builder) array(l Listen) (out []Array, err error) {
 	changes = slices.Compact(changes)
 	var last error
 	for i, from := range changes {
-		a, err := b.shape(l, from)
+		a, err := b.arrayAt(l, from)
 		a.From, a.Until = from, 0
 		if i+1 < len(changes) {
 			a.Until = changes[i+1]
 		}
 		switch n := len(out); {
-		case err != nil && a.holds(b.at):
+		case err != nil && a.validAt(b.at):
 			return nil, err
 		case err != nil:
 			last = err
@@ -176,15 +177,15 @@ func (b builder) array(l Listen) (out []Array, err error) {
 	if len(out) == 0 {
 		return nil, last
 	}
-	out = present(out, b.at, func(a Array) Channel { return a.Channel })
+	out = currentFirst(out, b.at, func(a Array) Channel { return a.Channel })
 	for i := range out {
 		out[i].Delays = out[i].delaysAt(out[0].Sensor.Pose)
 	}
 	return out, nil
 }
 
-// shape is an array at a time.
-func (b builder) shape(l Listen, at treaty.Time) (a Array, err error) {
+// arrayAt returns the array's geometry at the given time.
+func (b builder) arrayAt(l Listen, at treaty.Time) (a Array, err error) {
 	var origin stationxml.Channel
 	for i, name := range l.Channels {
 		id, err := miniseed.ParseSourceID(name)
@@ -196,19 +197,19 @@ func (b builder) shape(l Listen, at treaty.Time) (a Array, err error) {
 			return a, fmt.Errorf("waveform: array %q: the inventory has no channel %s at %s", l.Sensor, id, at)
 		}
 		if i == 0 {
-			a.Channel, origin = b.heard(l, where), where
+			a.Channel, origin = b.channelInEpoch(l, where), where
 		} else if where.Rate != origin.Rate {
 			return a, fmt.Errorf("waveform: array %q: %s has %v Hz, its first element %v", l.Sensor, id, where.Rate,
 				origin.Rate)
 		}
-		a.Elements = append(a.Elements, Element{id, local(origin, where)})
+		a.Elements = append(a.Elements, Element{id, eastNorth(origin, where)})
 	}
 	return a, nil
 }
 
-// local is where a channel stands from another, in metres along the ellipsoid's radii of curvature (WGS-84): right to a
-// millimetre in a kilometre, and arrays are not larger than some.
-func local(from, to stationxml.Channel) picker.Element {
+// eastNorth returns the offset from one channel to another in metres, using the WGS-84 radii of curvature at the first.
+// The approximation suits arrays, which span a few kilometres at most.
+func eastNorth(from, to stationxml.Channel) picker.Element {
 	lat := float64(from.LatE7) / 1e7 * math.Pi / 180
 	s := 1 - wgs84.Ecc2*math.Sin(lat)*math.Sin(lat)
 	radian := math.Pi / 180 / 1e7

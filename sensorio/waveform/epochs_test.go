@@ -13,15 +13,16 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a shot that is heard from where the sensor stands when the node starts, and not from where it stood; one
-// that is heard while nobody knows where the sensor was; and records that are missing around a move, and nobody misses.
+// Would catch an onset that gets the sensor's current position instead of the one at its time, an onset from a period
+// without a known position, and missing records around a move that yield no gap.
 func TestMoved(t *testing.T) {
 	move := begin + 30e9
 	epoch := func(from, until treaty.Time, lat int64, rate float64) stationxml.Channel {
 		return stationxml.Channel{ID: chanA, Begin: from, End: until, LatE7: lat, LonE7: 38e7, Rate: rate}
 	}
 	inv := stationxml.Inventory{Channels: []stationxml.Channel{
-		epoch(0, begin-1e18, 45e7, 100), epoch(begin-1e18, begin+10e9, 47e7, 100), epoch(begin+10e9, move, 47e7, 100), // something else has changed
+		// The second and third epochs have the same position, and differ only in other metadata.
+		epoch(0, begin-1e18, 45e7, 100), epoch(begin-1e18, begin+10e9, 47e7, 100), epoch(begin+10e9, move, 47e7, 100),
 		epoch(move, begin+60e9, 48e7, 100), epoch(begin+90e9, 0, 49e7, 100),
 	}}
 	dir := t.TempDir()
@@ -35,7 +36,7 @@ func TestMoved(t *testing.T) {
 	}
 	o := options(t, strings.Replace(sample[:strings.Index(sample, "arrays")], "UA_AAA", "XX_AAA", 1))
 	records := series(t, chanA, 120, 1, 8, 20, 40, 75, 100)
-	records = slices.DeleteFunc(records, func(r sensorio.Raw) bool { // the sensor is carried
+	records = slices.DeleteFunc(records, func(r sensorio.Raw) bool { // no records while the sensor is being moved
 		rec, err := miniseed.Parse(r.Bytes)
 		return err != nil || rec.Start < move && rec.Next() > move-3e9
 	})
@@ -76,13 +77,13 @@ func TestMoved(t *testing.T) {
 			places[40] != want[40] || places[100] != want[100] {
 			t.Errorf("%s: %v, want %v", name, places, want)
 		}
-		if gaps != 2 { // while it was carried, and while nobody knew where it was
+		if gaps != 2 { // one for the move, and one for the period without a known position
 			t.Errorf("%s: %d gaps", name, gaps)
 		}
 	}
 }
 
-// Would catch an array whose shape is that of another year: it points at somebody else.
+// Would catch an array that uses the geometry of another epoch, which would give a wrong back azimuth.
 func TestMovedArray(t *testing.T) {
 	dir := stations(t)
 	f, err := os.Open(filepath.Join(dir, "stations.xml"))
@@ -120,7 +121,7 @@ func TestMovedArray(t *testing.T) {
 		t.Fatalf("%d shapes, %v", len(cfg.Arrays), err)
 	}
 	for i, want := range []float64{2000, 1000} {
-		if a := cfg.Arrays[i]; a.Elements[1].East < want-2 || a.Elements[1].East > want+2 || a.holds(begin) != (i == 0) {
+		if a := cfg.Arrays[i]; a.Elements[1].East < want-2 || a.Elements[1].East > want+2 || a.validAt(begin) != (i == 0) {
 			t.Errorf("shape %d: %+v, want an element %v m east", i, a, want)
 		}
 	}

@@ -12,10 +12,10 @@ import (
 	"truceline/sensorio/miniseed"
 )
 
-// mediaRecord is the media type of one miniSEED record, as package seedlink has it too.
+// mediaRecord is the media type of one miniSEED record. It equals seedlink.MediaType.
 const mediaRecord = "application/vnd.fdsn.mseed"
 
-// File reads the records of a file of miniSEED, once, to its end.
+// A File is a source that reads the records of a miniSEED file once.
 type File struct {
 	Path string
 
@@ -23,7 +23,7 @@ type File struct {
 	r    *miniseed.Reader
 }
 
-// Connect opens the file. One that has been read to its end is not read again.
+// Connect opens the file. A second call returns ErrEnd, so that the file is not read twice.
 func (f *File) Connect(context.Context) error {
 	if f.file != nil {
 		return sensorio.ErrEnd
@@ -36,8 +36,8 @@ func (f *File) Connect(context.Context) error {
 	return nil
 }
 
-// Read is the next record. Of what cannot be read as one the beginning is handed on, to become a dead letter, and the
-// next record is that behind it.
+// Read returns the next record. For invalid data it returns the first bytes, which become a dead letter, and the next
+// call resumes at the following record.
 func (f *File) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	if f.r == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected

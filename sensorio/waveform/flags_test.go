@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a calibration pulse or a glitch that passes for an explosion, and a flag that outlasts its record.
+// Would catch a calibration pulse or a glitch that is treated as an explosion, and a flag that affects later records.
 func TestRecordFlags(t *testing.T) {
 	t.Parallel()
 	records := series(t, chanA, 70, 1, 20, 40, 60)

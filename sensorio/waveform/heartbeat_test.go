@@ -9,11 +9,11 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a station whose silence proves nothing: its records come, but it does not say that it works, or only
-// once.
+// Would catch a station that delivers records but sends no heartbeat status, or only one, so that its silence proves
+// nothing.
 func TestStationSaysThatItWorks(t *testing.T) {
 	var records []sensorio.Raw
-	for i := range 7 { // one every five minutes
+	for i := range 7 { // one record every five minutes
 		h := miniseed.Header{
 			Source: chanA, Quality: 'D', Start: begin.Add(time.Duration(i) * 5 * time.Minute),
 			Rate: 100, Encoding: miniseed.Int32, TimingQuality: miniseed.NoQuality,

@@ -12,32 +12,32 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks the messages of this package: a detection with the records around it.
+// MediaType is the media type of this package's messages: a detection with the records around it.
 const MediaType = "application/json; profile=waveform"
 
-// message is one onset or gap.
+// A message is one onset, gap or status, as it is stored in the raw log.
 type message struct {
-	// Detection is a canonical line.
+	// Detection is the detection in canonical NDJSON.
 	Detection json.RawMessage `json:"detection"`
-	// Records are the channel's miniSEED records around it, oldest first.
+	// Records holds the miniSEED records around the detection as evidence, oldest first.
 	Records [][]byte `json:"records"`
 }
 
-// maxEvidence bounds the records of one message, bytes: 128 records of 512. As text they stay far below what the raw
-// log takes.
+// maxEvidence bounds the records of one message in bytes: 128 records of 512 bytes. In base64 they stay far below the
+// raw log's limit.
 const maxEvidence = 64 << 10
 
-// Decoder reads the messages of this package, and says of miniSEED records that come by themselves what is wrong with
-// them.
+// Decoder decodes this package's messages. For a bare miniSEED record it returns an error that explains why the record
+// was not picked.
 type Decoder struct{}
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "waveform/1" }
 
-// Decode reads one message.
+// Decode returns the detection in a message.
 func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
-	if r.MediaType != MediaType || !bytes.HasPrefix(r.Bytes, []byte("{")) { // as no record begins
-		return nil, stray(r.Bytes)
+	if r.MediaType != MediaType || !bytes.HasPrefix(r.Bytes, []byte("{")) { // no miniSEED record begins with a brace
+		return nil, strayRecordError(r.Bytes)
 	}
 	var m message
 	if err := json.Unmarshal(r.Bytes, &m); err != nil {
@@ -56,8 +56,8 @@ func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{d}, nil
 }
 
-// stray says why a record was not picked.
-func stray(b []byte) error {
+// strayRecordError returns the reason why a record was not picked: it is invalid, or its channel is not configured.
+func strayRecordError(b []byte) error {
 	r, err := miniseed.Parse(b)
 	if err != nil {
 		return errors.Join(treaty.ErrMalformed, err)

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Options are what is listened to, as a configuration file says it: channels by name, and where they stand by
-// StationXML.
+// Options is the configuration file's form of a waveform source. It names the channels, and a StationXML file with
+// their positions.
 //
 //	inventory: stations.xml
 //	geoid_m: 24.5
@@ -21,37 +21,38 @@ import (
 //	channels: [{channel: "FDSN:UA_AAA__H_H_Z", sensor: "seismic:aaa", as: seismic}]
 //	arrays: [{sensor: "infrasound:malyn", as: infrasound, channels: ["FDSN:UA_I1__B_D_F", "FDSN:UA_I2__B_D_F", "FDSN:UA_I3__B_D_F"]}]
 type Options struct {
-	// Inventory is a file of StationXML.
+	// Inventory is the path of a StationXML file.
 	Inventory string `yaml:"inventory"`
-	// GeoidM is the height of sea level above the ellipsoid there, metres; PoseSigmaM the uncertainty of positions for
-	// which the inventory gives none, metres.
+	// GeoidM is the geoid's height above the ellipsoid in the area. PoseSigmaM is the default sigma of positions for
+	// which the inventory states no error.
 	GeoidM     float64 `yaml:"geoid_m"`
 	PoseSigmaM float64 `yaml:"pose_sigma_m"`
 	Clock      Clock   `yaml:"clock"`
-	// Channels and Arrays are what is listened to.
+	// Channels lists the single channels to monitor, and Arrays the arrays.
 	Channels []Listen `yaml:"channels"`
 	Arrays   []Listen `yaml:"arrays"`
 }
 
-// Clock is how the digitisers know the time, and how well.
+// Clock describes the digitisers' time source and its accuracy.
 type Clock struct {
 	Source treaty.TimeSource `yaml:"source"`
 	Sigma  time.Duration     `yaml:"sigma"`
-	// Questionable is the sigma while records say that their time is questionable; 0: a second.
+	// Questionable is the sigma for records whose time is flagged as questionable. The default is one second.
 	Questionable time.Duration `yaml:"questionable"`
 }
 
-// Listen is a channel, or the channels of an array with the one first that is picked.
+// Listen configures one sensor: a single channel, or the channels of an array, of which the first is picked.
 type Listen struct {
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	As       string          `yaml:"as"` // seismic, infrasound or acoustic
 	Channel  string          `yaml:"channel"`
 	Channels []string        `yaml:"channels"`
-	// Delays are a seismic station's, as truceline sensor delay finds them. They count where it stands now.
+	// Delays holds a seismic station's corrections, as truceline sensor delay estimates them. They apply only at the
+	// station's current position.
 	Delays Delays `yaml:"delays"`
 }
 
-// kinds are the words of Listen.As.
+// kinds maps each value of Listen.As to its detection fields and picker settings.
 var kinds = map[string]struct {
 	modality treaty.Modality
 	phase    treaty.Phase
@@ -63,7 +64,7 @@ var kinds = map[string]struct {
 	"acoustic":   {treaty.ModalityAcoustic, treaty.PhaseUnknown, treaty.ClassUndetermined, picker.Acoustic},
 }
 
-// Validate reports all problems that show without the inventory.
+// Validate returns all errors that can be found without reading the inventory.
 func (o *Options) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("waveform: "+format, args...)) }

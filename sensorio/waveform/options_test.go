@@ -24,7 +24,7 @@ channels: [{channel: "FDSN:UA_AAA__H_H_Z", sensor: "seismic:aaa", as: seismic}]
 arrays: [{sensor: "infrasound:malyn", as: infrasound, channels: ["FDSN:UA_I0__B_D_F", "FDSN:UA_I1__B_D_F", "FDSN:UA_I2__B_D_F"]}]
 `
 
-// stations writes an inventory of the sample's channels into a folder.
+// stations writes an inventory of the sample configuration's channels into a temporary folder.
 func stations(t testing.TB) string {
 	t.Helper()
 	inv := stationxml.Inventory{Source: "test"}
@@ -67,8 +67,7 @@ func options(t testing.TB, text string) *Options {
 	return o
 }
 
-// Would catch a channel that is put in the wrong place, or heard as something else, on its way from two files to a
-// source.
+// Would catch a channel that gets a wrong position or modality when the options and the inventory are combined.
 func TestOptions(t *testing.T) {
 	o := options(t, sample)
 	if err := o.Validate(); err != nil {
@@ -102,7 +101,7 @@ func TestOptions(t *testing.T) {
 	}
 }
 
-// Would catch options that are taken and cannot work.
+// Would catch invalid options that are accepted.
 func TestOptionsRefusals(t *testing.T) {
 	dir := stations(t)
 	for want, change := range map[string][2]string{

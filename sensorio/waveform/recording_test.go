@@ -12,13 +12,13 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a real infrasound recording that does not go through: 65 minutes of one channel at 20 Hz.
+// Would catch a failure to process a real infrasound recording: 65 minutes of one channel at 20 Hz.
 func TestRealRecording(t *testing.T) {
 	b, err := os.ReadFile(recordings.Path(t, "wire_samples/example_infrasound.mseed"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < len(b); i += 4096 { // whoever gave it has set its dates to 1970, when no detection may be
+	for i := 0; i < len(b); i += 4096 { // the file is dated 1970, which is invalid for a detection, so redate it
 		binary.BigEndian.PutUint16(b[i+20:], 2020)
 	}
 	path := filepath.Join(t.TempDir(), "a.mseed")

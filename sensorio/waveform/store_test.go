@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// series is seconds of a channel at 100 Hz as records, with an event at each of the given seconds.
+// series returns records of a channel at 100 Hz for the given duration, with an event at each of the given seconds.
 func series(t testing.TB, id miniseed.SourceID, seconds int, seed uint64, events ...float64) (out []sensorio.Raw) {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(seed, seed))
@@ -53,12 +53,12 @@ func merge(all ...[]sensorio.Raw) []sensorio.Raw {
 	return out
 }
 
-// store is a source of records that keeps what was not acknowledged, as a SeedLink server and its client's book do.
+// store is a source that resends unacknowledged records after a reconnection, as SeedLink does.
 type store struct {
 	records []sensorio.Raw
 	next    int
 	acked   []bool
-	book    int // all records before it are safe
+	book    int // all records before this index are acknowledged
 	nacks   int
 }
 
@@ -100,7 +100,7 @@ func connect(t testing.TB, s *store) *Source {
 	return src
 }
 
-// drain reads to the end, acknowledging all, and collects the detections.
+// drain reads src to its end, acknowledges every message, and collects the detections.
 func drain(t testing.TB, src *Source, into map[string]treaty.Detection) (strays []error) {
 	t.Helper()
 	for {

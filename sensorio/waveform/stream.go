@@ -8,48 +8,49 @@ import (
 	"truceline/treaty"
 )
 
-// stream is one channel at work.
+// A stream is the processing state of one channel in one epoch.
 type stream struct {
 	Channel
-	lane     miniseed.SourceID // whose records wait for its onsets: its own, or that of its array's first element
-	picker   *picker.Picker    // nil for the further elements of an array
-	evidence *evidence         // which the elements of an array share
-	dead     dead
-	end      treaty.Time // of the latest record; 0: none has come
-	clock    clock
-	said     treaty.Time // the turn in which it last said that it works
-	onset    treaty.Time // the latest, by the recording; 0: none
-	// The ends of the latest records with these flags. A later record may complete an onset that lies in them.
+	lane         miniseed.SourceID // the key in the ackQueue: the channel's ID, or its array's first element's
+	picker       *picker.Picker    // nil for an array's elements other than the first
+	evidence     *evidence         // shared by the elements of an array
+	dead         deadRun
+	end          treaty.Time // the end time of the latest record, or 0
+	clock        clock
+	statusPeriod treaty.Time // the period of the last heartbeat status
+	onset        treaty.Time // the uncorrected time of the latest onset, or 0
+	// calibrationEnd and glitchesEnd are the end times of the latest records with those flags. An onset in such a
+	// record may be picked only when a later record arrives.
 	calibrationEnd, glitchesEnd treaty.Time
 
-	array *listening // nil for a channel by itself
-	index int        // in the array
+	array *arrayState // nil if the channel is not part of an array
+	index int         // the channel's index among the array's elements
 }
 
-// evidence is the last records of a stream.
+// evidence holds a stream's most recent records, which are stored with each detection.
 type evidence struct {
-	recent []kept
-	size   int // bytes
+	recent []evidenceRecord
+	size   int // the total size of recent, in bytes
 }
 
-type kept struct {
+type evidenceRecord struct {
 	record []byte
 	end    treaty.Time
 }
 
-// dead is a run of samples that say nothing.
-type dead struct {
+// A deadRun is a run of unusable samples: constant, or not finite.
+type deadRun struct {
 	from treaty.Time
 	lost int
 }
 
-// begin makes all streams again.
+// begin creates fresh streams and pickers for all channels and arrays.
 func (s *Source) begin() error {
 	if s.until == nil {
 		s.until = map[miniseed.SourceID]treaty.Time{}
 	}
 	for id := range s.streams {
-		s.until[id] = s.before(id)
+		s.until[id] = s.lastEnd(id)
 	}
 	s.streams, s.arrays = map[miniseed.SourceID][]*stream{}, nil
 	for id := range s.cfg.Channels {
@@ -62,7 +63,7 @@ func (s *Source) begin() error {
 		}
 	}
 	for _, a := range s.cfg.Arrays {
-		l, shared := &listening{Array: a, traces: make([]trace, len(a.Elements))}, &evidence{}
+		l, shared := &arrayState{Array: a, traces: make([]trace, len(a.Elements))}, &evidence{}
 		p, err := picker.New(a.Picker)
 		if err != nil {
 			return err
@@ -76,12 +77,12 @@ func (s *Source) begin() error {
 		}
 		s.arrays = append(s.arrays, l)
 	}
-	s.speakers()
+	s.indexReporters()
 	return nil
 }
 
-// before is where the records of a channel ended that have come so far, in this connection or else before it.
-func (s *Source) before(id miniseed.SourceID) (end treaty.Time) {
+// lastEnd returns the end time of a channel's latest record, from this connection or else from an earlier one.
+func (s *Source) lastEnd(id miniseed.SourceID) (end treaty.Time) {
 	for _, st := range s.streams[id] {
 		end = max(end, st.end)
 	}
@@ -91,11 +92,12 @@ func (s *Source) before(id miniseed.SourceID) (end treaty.Time) {
 	return end
 }
 
-// look is how far back a stream looks: a picker that begins again there finds the same onsets, at the same times.
-func (st *stream) look() treaty.Time {
+// lookback returns how much earlier data the stream needs. A picker that restarts that far back finds the same onsets
+// at the same times.
+func (st *stream) lookback() treaty.Time {
 	d := st.Picker.Long + st.Picker.Before + st.Picker.After + st.Picker.Dead
 	if st.Delays.S.Sigma > 0 {
-		d += sAfterP
+		d += maxSMinusP
 	}
 	if st.array != nil {
 		d += st.array.span()
@@ -103,8 +105,8 @@ func (st *stream) look() treaty.Time {
 	return treaty.Time(d)
 }
 
-// keep holds on to the records that a detection may need as evidence: those that end after from.
-func (e *evidence) keep(k kept, from treaty.Time) {
+// keep adds a record to the evidence. It drops the records that end before from, and the oldest beyond maxEvidence.
+func (e *evidence) keep(k evidenceRecord, from treaty.Time) {
 	e.recent, e.size = append(e.recent, k), e.size+len(k.record)
 	for len(e.recent) > 1 && (e.recent[0].end < from || e.size > maxEvidence) {
 		e.size -= len(e.recent[0].record)
@@ -112,8 +114,8 @@ func (e *evidence) keep(k kept, from treaty.Time) {
 	}
 }
 
-// gaps are those that a record showed: what is missing before it, and a sensor's death and return, once each and not
-// with every record in between.
+// gaps returns the gaps that a record reveals: missing samples before it, and the start or end of a run of unusable
+// samples. The records within such a run yield no further gaps.
 func (st *stream) gaps(rec miniseed.Record, joint picker.Joint) (out []treaty.Gap) {
 	add := func(begin, end treaty.Time, lost int, cause string) {
 		out = append(out, treaty.Gap{Begin: begin, End: end, Lost: uint64(lost), Cause: cause})
@@ -125,12 +127,12 @@ func (st *stream) gaps(rec miniseed.Record, joint picker.Joint) (out []treaty.Ga
 	lost := joint.Flat + joint.Bad
 	switch was := st.dead; {
 	case lost > 0 && was.lost == 0:
-		st.dead = dead{rec.Start, lost}
+		st.dead = deadRun{rec.Start, lost}
 		add(rec.Start, rec.Next(), lost, "samples stand still, or are no numbers")
 	case lost > 0:
 		st.dead.lost += lost
 	case was.lost > 0:
-		st.dead = dead{}
+		st.dead = deadRun{}
 		add(was.from, rec.Start, was.lost, "samples stood still, or were no numbers")
 	}
 	return out

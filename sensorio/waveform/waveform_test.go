@@ -44,15 +44,15 @@ func channels() map[miniseed.SourceID]Channel {
 	}
 }
 
-// Would catch an onset that is lost, moved, without its evidence, or ascribed to the wrong sensor between record and
-// detection, and a record that vanishes because nobody can read it.
+// Would catch an onset that is lost, misdated, stored without its records or assigned to the wrong sensor, and an
+// unreadable record that is dropped silently.
 func TestOnsets(t *testing.T) {
 	records := merge(series(t, chanA, 60, 1, 20, 40), series(t, chanB, 60, 2, 20.5))
 	stranger := series(t, miniseed.SourceID{Network: "XX", Station: "CCC", Band: "H", Source: "H", Subsource: "Z"}, 2,
 		3)[0]
 	broken := stranger
 	broken.Bytes = slices.Clone(broken.Bytes)
-	broken.Bytes[75]++ // the last sample
+	broken.Bytes[75]++ // corrupt the stored last sample
 	s := newStore(append(records, stranger, broken, sensorio.Raw{MediaType: mediaRecord, Bytes: []byte("x")}))
 	got := map[string]treaty.Detection{}
 	strays := drain(t, connect(t, s), got)
@@ -77,7 +77,7 @@ func TestOnsets(t *testing.T) {
 	}
 }
 
-// Would catch a message whose evidence does not show the onset, and a decoder that takes what it must not.
+// Would catch a message whose records do not contain its onset, and an invalid message that the decoder accepts.
 func TestMessage(t *testing.T) {
 	src := connect(t, newStore(series(t, chanA, 30, 1, 20)))
 	raw, _, err := src.Read(t.Context())
@@ -118,8 +118,8 @@ func TestMessage(t *testing.T) {
 	}
 }
 
-// Would catch an onset that a crash loses: whenever the node stops, the records that are sent again bring all onsets
-// that were not kept, and those that come twice have the same names.
+// Would catch an onset that a crash loses. Whenever the node stops, the resent records must yield all unstored onsets,
+// and duplicates must have the same native ID.
 func TestCrash(t *testing.T) {
 	records := merge(series(t, chanA, 60, 1, 12, 15, 30, 45), series(t, chanB, 60, 2, 12.2, 31, 58))
 	want := map[string]treaty.Detection{}
@@ -132,7 +132,7 @@ func TestCrash(t *testing.T) {
 		s := newStore(records[:stop])
 		got := map[string]treaty.Detection{}
 		src := connect(t, s)
-		drain(t, src, got) // up to here all is kept; then the power fails
+		drain(t, src, got) // everything so far is stored; then the node crashes
 		if s.book > 0 {
 			moved++
 		}
@@ -147,7 +147,7 @@ func TestCrash(t *testing.T) {
 	}
 }
 
-// Would catch a record that is acknowledged though an onset found in it is not kept.
+// Would catch a record that is acknowledged although an onset in it is not stored.
 func TestRefused(t *testing.T) {
 	s := newStore(series(t, chanA, 60, 1, 20, 40))
 	src := connect(t, s)
@@ -155,7 +155,7 @@ func TestRefused(t *testing.T) {
 	if err != nil || raw.MediaType != MediaType {
 		t.Fatal(raw.MediaType, err)
 	}
-	if _, _, err := src.Read(t.Context()); err != nil { // the second onset, 20 s on
+	if _, _, err := src.Read(t.Context()); err != nil { // the second onset, 20 s later
 		t.Fatal(err)
 	}
 	onset := 0
@@ -180,7 +180,7 @@ func TestRefused(t *testing.T) {
 	if s.nacks == 0 {
 		t.Error("the records that are held were not given back")
 	}
-	if err := ack(t.Context(), nil); err != nil { // of before
+	if err := ack(t.Context(), nil); err != nil { // an Ack from before the restart must be ignored
 		t.Error(err)
 	}
 	got := map[string]treaty.Detection{}
@@ -192,7 +192,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// Would catch silence that passes for quiet: missing and dead samples are told, once.
+// Would catch an outage that is treated as quiet. Missing and dead samples must each be reported as gaps, without
+// repeats.
 func TestGaps(t *testing.T) {
 	records := series(t, chanA, 60, 1)
 	rec, err := miniseed.Parse(records[len(records)/2].Bytes)
@@ -248,7 +249,7 @@ func TestGaps(t *testing.T) {
 	}
 }
 
-// hangsUp is a store that ends the connection before one of its records.
+// hangsUp is a store that drops the connection before one of its records.
 type hangsUp struct {
 	*store
 	at int
@@ -261,8 +262,8 @@ func (h *hangsUp) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) 
 	return h.store.Read(ctx)
 }
 
-// Would catch records that the server no longer had when the connection came back, and that nobody misses; and ones
-// that came again and are told as missing.
+// Would catch records that the server lost during a disconnection and that yield no gap, and resent records that are
+// reported as missing.
 func TestMissedWhileAway(t *testing.T) {
 	records := series(t, chanA, 240, 1)
 	server := &hangsUp{newStore(records), len(records) / 2}
@@ -299,8 +300,8 @@ func TestMissedWhileAway(t *testing.T) {
 	}
 }
 
-// Would catch a clock that loses its lock in silence, one that is told with every record, and a word of a digitiser
-// that says nothing.
+// Would catch an unreported loss of clock lock, a clock status that repeats with every record, and a status for a
+// digitiser that gives no clock information.
 func TestClock(t *testing.T) {
 	type said = miniseed.Header
 	flag, none, bad := said{ClockLocked: true}, said{}, said{TimeQuestionable: true}
@@ -355,7 +356,7 @@ func TestClock(t *testing.T) {
 		}
 	}
 
-	// Three components are one digitiser, and an array speaks by its first element.
+	// Three channels of one digitiser yield one clock status, and so does an array.
 	chanN := chanA
 	chanN.Subsource = "N"
 	src, err := New(Config{
@@ -365,12 +366,12 @@ func TestClock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := src.Connect(t.Context()); err != nil || src.speaks(src.streams[chanA][0], begin) || !src.speaks(src.streams[chanN][0], begin) {
+	if err := src.Connect(t.Context()); err != nil || src.reportsStatus(src.streams[chanA][0], begin) || !src.reportsStatus(src.streams[chanN][0], begin) {
 		t.Errorf("%v: want the first channel alone to speak", err)
 	}
 }
 
-// Would catch a file that is not read to its end, and one whose middle is damaged and that ends in silence.
+// Would catch a file that is not read to its end, and damage in its middle that silently ends the reading.
 func TestFile(t *testing.T) {
 	var b []byte
 	for _, r := range series(t, chanA, 30, 1, 20) {
@@ -409,10 +410,10 @@ func TestFile(t *testing.T) {
 	}
 }
 
-// Would catch a channel that has ended and holds back its station for ever, or one that frees records whose onset is
-// not kept.
+// Would catch a stopped channel that blocks its station's acknowledgements forever, and records that are released
+// before their onset is stored.
 func TestHeld(t *testing.T) {
-	var h hold
+	var h ackQueue
 	h.restart(t.Context())
 	acked := map[string]int{}
 	ack := func(name string) sensorio.Ack {
@@ -426,7 +427,7 @@ func TestHeld(t *testing.T) {
 	}
 	add(chanA, "ended", 1e9, 0)
 	add(chanB, "open", 1e9, 1)
-	keep := h.hand(chanB)
+	keep := h.onsetAck(chanB)
 	for i := range maxBehind + 2*sweepEvery {
 		add(chanB, "behind", treaty.Time(i)*1e9, 0)
 		if early := i < maxBehind-1; early && acked["ended"] > 0 {
@@ -448,7 +449,7 @@ func TestHeld(t *testing.T) {
 	}
 }
 
-// Would catch a message that makes the decoder panic or pass a detection that is none.
+// Would catch a message that makes the decoder panic or return an invalid detection.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"detection":{},"records":["QQ=="]}`))
 	f.Fuzz(func(t *testing.T, b []byte) {
