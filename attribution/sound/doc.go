@@ -1,7 +1,7 @@
 // Package sound detects and locates blasts: gunfire, impacts, and events that sound like them.
 //
 // It associates times of arrival at many microphones into events, and estimates each event's position and origin time
-// by robust least squares. A Finder searches a window of evidence for all events. A Review locates one of them again
+// by robust least squares. A Finder searches a span of evidence for all events. A Review locates one of them again
 // from the evidence of any subset of the nations, and returns a Shot. Package judge then decides on side and clause.
 // The work is bounded for any input.
 //
@@ -31,6 +31,8 @@
 //
 // # Terms
 //
+//   - A bundle is the evidence of one search or review. A scene is the part of a bundle from one set of nations, in
+//     local coordinates.
 //   - A sound is an acoustic time of arrival in a bundle. A pick is the same arrival in a scene's frame and time base.
 //     A pick is free until an event claims it.
 //   - A station is one microphone at one position. A sensor is a station in a scene, and its reach is its assumed
@@ -40,6 +42,7 @@
 //   - A candidate is a grid cell and an origin time on which many picks agree. Fitting it gives a trial, and an
 //     accepted trial is an event. A weak trial scores too low to be accepted without support from other shots.
 //   - A score is the log odds, in nats, of an event against false alarms. The rank is a variant that compares fits.
+//   - An arrival's coda is the reverberation that follows it. A round is one shot of a weapon that fires repeatedly.
 //   - A mode is one possible location of an event, such as the mirror image across a row of sensors.
 //   - The gate is the set of sounds that a review may fit.
 //   - e is the local fault bound: the number of nations that may lie about an event. A leave-out run repeats a review
@@ -49,7 +52,8 @@
 //
 // # The effect of each step
 //
-// Each step was disabled alone, and measured with `truceline evaluate`. Samples are two fifths of the full size; †
+// Each step was disabled in turn, and the result was measured with `truceline evaluate`. F1 is the harmonic mean of
+// precision and recall, and FP5 is a firing position of the live-fire test. Samples are two fifths of the full size; †
 // marks one fifth, and ‡ the full size. Steps that only save time (search_incremental.go, review_warmstart.go) are
 // omitted.
 //

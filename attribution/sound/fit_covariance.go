@@ -9,7 +9,7 @@ import (
 // information is the Fisher information matrix of a fit's measurements and priors. Its unknowns are the state vector
 // and the nations' clock offsets.
 type information struct {
-	h          [maxPackedLen]float64 // packed lower triangle; factor replaces it by its Cholesky factor
+	h          [maxPackedLen]float64 // packed lower triangle; the method factor overwrites it with the Cholesky factor
 	dim        int
 	clockIndex []int // by nation: the row of its clock offset, or 0 if it has none
 }
@@ -74,7 +74,8 @@ func (s *scene) estimateCovariance(f *fit) bool {
 		return false
 	}
 	f.misfit, f.noiseScale = 1, 1
-	// Sight lines do not count if there are arrivals: their large sigmas would make the acoustic noise seem too small.
+	// If the fit has acoustic arrivals, only they determine the noise. The large sigmas of bearings and other sight
+	// lines would make the acoustic noise seem too small.
 	dof, sum, cost := len(f.picks)-3, 0.0, f.cost-f.sightCost
 	if len(f.picks) == 0 {
 		dof, sum, cost = f.sightResiduals-3, f.sightCost, f.cost
@@ -110,17 +111,20 @@ func (m *information) covariance(f *fit) bool {
 }
 
 // scaleDof is the weight of the stated sigmas against the observed residuals, in degrees of freedom. The noise variance
-// is the stated variance times a factor with a scaled inverse chi-squared prior around 1 (Gelman et al., Bayesian Data
-// Analysis, 2.6). So a few residuals change the scale little, and many determine it. The value was chosen on the data
-// with which testnet/accuracy measures calibration, so that measurement is not an independent test of it.
+// is the stated variance times a scale factor, whose prior is a scaled inverse chi-squared distribution around 1
+// (Gelman et al., Bayesian Data Analysis, 2.6). So a few residuals change the factor little, and many determine it.
+// scaleDof was chosen on the data that testnet/accuracy uses to check the error ellipses, so that check is not
+// independent.
 const scaleDof = 2
 
-// fullWeight is a widening of the Tukey cutoff that gives every measurement full weight, as in plain least squares. For
-// arrivals within the final cutoff, the two estimators differ in efficiency by 5 % (Beaton and Tukey 1974).
+// fullWeight is a multiplier of the Tukey outlier cutoff so large that every measurement gets full weight, as in plain
+// least squares. For arrivals within the normal cutoff, plain least squares and Tukey's estimator differ in efficiency
+// by 5 % (Beaton and Tukey 1974).
 const fullWeight = 1e3
 
-// restorePriorVariance recomputes f.cov so that the noise scale does not apply to the priors of atmosphere, height and
-// clocks. Small residuals show that the independent noise is small, but not that the shared errors are.
+// restorePriorVariance recomputes f.cov so that f.noiseScale does not apply to the priors of atmosphere, height and
+// clocks. Small residuals show that each sensor's own noise is small, but say nothing about errors that the sensors
+// share.
 func (s *scene) restorePriorVariance(f *fit) {
 	if m := (information{}); m.factor(s, f, f.noiseScale) {
 		m.covariance(f)
@@ -167,8 +171,8 @@ func (s *scene) widenForFalseArrival(c *cluster, f *fit) {
 // maxFalseArrivalNats caps the log odds that an arrival is a false alarm.
 const maxFalseArrivalNats = 5
 
-// refitWithout returns f refitted without its i-th arrival, and whether that succeeded. Three arrivals do not determine
-// a position, so in that case only the covariance is updated.
+// refitWithout returns f refitted without its i-th arrival, and whether that succeeded. If only three arrivals remain,
+// they do not determine a position, so only the covariance is updated.
 func (s *scene) refitWithout(f *fit, i int) (fit, bool) {
 	g := *f
 	g.picks = slices.Delete(slices.Clone(f.picks), i, i+1)

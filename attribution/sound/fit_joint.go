@@ -8,11 +8,11 @@ import (
 	"truceline/attribution/sight"
 )
 
-// maxFitSights is the most sight lines of one nation that one fit uses.
+// maxFitSights limits the sight lines (bearings, radar tracks and the like) that one fit uses from each nation.
 const maxFitSights = 8
 
-// agreeingSights returns the sight lines that agree with m, at most maxFitSights per nation. Each line's InFit is set
-// to the number returned for its nation.
+// agreeingSights returns the sight lines (bearings, radar tracks and the like) that agree with the location m, at most
+// maxFitSights per nation. It sets each line's InFit to the number of returned lines from the same nation.
 func (s *scene) agreeingSights(m *mode, impact bool) (out []sight.Line) {
 	perNation := make([]int, len(s.nations))
 	for i := range s.sights {
@@ -28,14 +28,14 @@ func (s *scene) agreeingSights(m *mode, impact bool) (out []sight.Line) {
 	return out
 }
 
-// fitJointly refits each alternative location of an event to both its arrivals and the sight lines that agree with it,
-// and updates cost. A location is charged the cost of an outlier for each sight line that agrees only with other
-// locations. In this way a single bearing resolves a mirror ambiguity.
+// fitJointly refits each alternative location of an event to both its arrivals and the sight lines (bearings, radar
+// tracks and the like) that agree with it, and updates cost. Each sight line that agrees only with other locations adds
+// the cost of an outlier. In this way a single bearing can decide between a location and its mirror image.
 func (s *scene) fitJointly(fits []fit, cost []float64, impact bool) {
 	if len(s.sights) == 0 || s.query.arrivalsOnly {
 		return
 	}
-	agreements := map[int]int{} // by evidence index: the number of locations that it agrees with
+	agreements := map[int]int{} // by evidence index: how many locations agree with that detection
 	for i := range fits {
 		f := &fits[i]
 		f.sights = s.agreeingSights(&mode{state: f.state, cov: f.cov}, impact)

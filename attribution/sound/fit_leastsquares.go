@@ -28,15 +28,15 @@ type fit struct {
 	heightSigmaM   float64
 	picks          []int // indices into scene.picks: at most one per sensor, in sensor order
 	sights         []sight.Line
-	residualsS     []float64     // for each pick: observed minus predicted time of arrival
-	sigmasS        []float64     // for each pick: standard deviation of its residual
-	cost           float64       // weighted sum of squares of picks, sight lines and priors
-	sightCost      float64       // the sight lines' share of cost
-	sightResiduals int           // number of residuals that the sight lines contribute
+	residualsS     []float64     // for each arrival: observed minus predicted time
+	sigmasS        []float64     // for each arrival: standard deviation of its residual
+	cost           float64       // weighted sum of the squared residuals of all measurements and priors
+	sightCost      float64       // the part of cost from sights (bearings, radar tracks and the like)
+	sightResiduals int           // number of residuals that the measurements in sights contribute
 	misfit         float64       // reduced chi-squared
 	noiseScale     float64       // estimated noise variance over the stated variance
 	broadening     float64       // factor on cov for the heavy tails of a fit with few arrivals
-	halfRange      float64       // fraction of a sensor's reach at which detection probability halves
+	halfRange      float64       // fraction of a sensor's range at which detection probability halves
 	cov            [3][3]float64 // covariance of east, north and origin time
 	ok             bool
 }
@@ -59,7 +59,8 @@ func (s *scene) predict(v *[stateDim]float64, sn *sensor, d *[stateDim]float64) 
 	return v[iTime] + t
 }
 
-// sigmaAt returns the standard deviation of a pick's residual in seconds: its timing error combined with turbulence.
+// sigmaAt returns the standard deviation of an arrival's residual in seconds: its timing error combined with the effect
+// of turbulence.
 func (s *scene) sigmaAt(p *pick, travelS float64) float64 {
 	return math.Sqrt(num.Sq(p.sigmaS) + num.Sq(num.Mul(s.p.Turbulence, travelS)))
 }
@@ -101,8 +102,8 @@ func tukey(z float64) float64 {
 	return num.Sq(1 - num.Sq(z))
 }
 
-// associate assigns to f each sensor's pick with the smallest residual, if that is within cut sigmas. set lists the
-// candidate picks, grouped by sensor.
+// associate assigns to f each sensor's arrival with the smallest residual, if that residual is within cut sigmas. set
+// lists the arrivals to choose from, as indices into s.picks, grouped by sensor.
 func (s *scene) associate(f *fit, set []int, cut float64) {
 	if n := len(set); cap(f.picks) < n {
 		f.picks, f.residualsS, f.sigmasS = make([]int, 0, n), make([]float64, 0, n), make([]float64, 0, n)
@@ -137,9 +138,10 @@ func (s *scene) associate(f *fit, set []int, cut float64) {
 	flush()
 }
 
-// tukeyCut is the biweight's cutoff in sigmas, which gives 95 % efficiency for Gaussian noise. lateCut is the tighter
-// cutoff for late arrivals, because obstacles only ever delay a sound. A leave-out run does not use lateCut: it has few
-// arrivals to spare, and needs only the side of the line, not the exact place.
+// tukeyCut is the outlier cutoff of Tukey's biweight, in sigmas, which gives 95 % efficiency for Gaussian noise.
+// lateCut is a tighter cutoff for late arrivals, because obstacles only ever delay a sound. A fit that leaves out some
+// nations to test a finding does not use lateCut: it has few arrivals to spare, and needs only the side of the line,
+// not the exact place.
 const tukeyCut, lateCut = 4.685, 3.2
 
 // costWithoutLate returns the degrees of freedom and the sum of squared normalized residuals of the arrivals that are
@@ -169,7 +171,7 @@ func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool
 		if !s.step(f, widening, 0) {
 			return false
 		}
-		if widening == 1 && f.converged(&was) { // the association can no longer change
+		if widening == 1 && f.converged(&was) { // the set of arrivals can no longer change
 			break
 		}
 		widening = max(1, num.Mul(widening, shrink))
@@ -178,7 +180,7 @@ func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool
 	return len(f.picks) >= MinArrivals
 }
 
-// converged reports whether f has moved less than a millimetre and a microsecond from the state was.
+// converged reports whether f has moved less than a millimetre and a microsecond from the given earlier state.
 func (f *fit) converged(was *[stateDim]float64) bool {
 	return math.Abs(f.state[iEast]-was[iEast]) < 1e-3 && math.Abs(f.state[iNorth]-was[iNorth]) < 1e-3 &&
 		math.Abs(f.state[iTime]-was[iTime]) < 1e-6
@@ -218,8 +220,8 @@ func (s *scene) normalEquations(f *fit, widening float64, h *[packedLen]float64,
 	return cost
 }
 
-// addSightEquations adds f's sight lines to the normal equations, and returns their cost. An outlying sight line is
-// down-weighted with the same Tukey cutoff as an arrival.
+// addSightEquations adds f's sight lines (bearings, radar tracks and the like) to the normal equations, and returns
+// their cost. An outlier among them is down-weighted with the same Tukey cutoff as an arrival.
 func (s *scene) addSightEquations(f *fit, h *[packedLen]float64, g *[stateDim]float64) float64 {
 	f.sightCost, f.sightResiduals = 0, 0
 	at := guessOf(&f.state)

@@ -17,8 +17,9 @@ type mode struct {
 // maxModes is the most components in an event's posterior mixture.
 const maxModes = 4
 
-// modesOf returns the posterior mixture of an event, most probable mode first. Besides the event's own fit it tries the
-// mirror image across the sensors' axis, two starts on the major axis of the error ellipse, and the event's rivals.
+// modesOf returns the possible locations of an event with their probabilities, most probable first. Besides the event's
+// own fit, it tries fits that start at the mirror image across the sensors' axis and at two points on the major axis of
+// the error ellipse. It also includes e.rivals, the alternative locations that the search found.
 func (s *scene) modesOf(e *found) []mode {
 	best := mode{weight: 1, state: e.fit.state, cov: e.fit.cov}
 	out := []mode{best}
@@ -127,10 +128,10 @@ func region(modes []mode, arrivals int) [3][3]float64 {
 	return sum
 }
 
-// regionScale returns the factor by which a covariance is inflated for few arrivals. Four or five arrivals barely
-// constrain the noise variance, so the position has a Student's t distribution with scaleDof+1 or scaleDof+2 degrees of
-// freedom, whose 95 % ellipse is larger than a Gaussian's by this factor. From six arrivals on, the conservative stated
-// sigmas compensate.
+// regionScale returns the factor by which a covariance is inflated if a fit has few arrivals. Four or five arrivals
+// barely constrain the noise variance, so the position has a Student's t distribution with scaleDof+1 or scaleDof+2
+// degrees of freedom. The factor is the ratio of its 95 % ellipse to a Gaussian's. Six or more arrivals need no
+// inflation, because the stated sigmas are conservative.
 func regionScale(arrivals int) float64 {
 	switch arrivals {
 	case 4:
@@ -142,8 +143,8 @@ func regionScale(arrivals int) float64 {
 }
 
 // commonErrorM is the standard deviation, east and north, of the position error that all sensors share because of
-// survey errors and terrain. No number of arrivals reduces it. The value is the remaining error at the live-fire
-// positions FP1 to FP3, whose shots have 30 or more arrivals.
+// survey errors and terrain. No number of arrivals reduces it. The value is the error that remained in the live-fire
+// test at firing positions FP1 to FP3, whose shots have 30 or more arrivals.
 const commonErrorM = 2.5
 
 // modeNats is the most by which an alternative location's log-likelihood may fall below the best one's.

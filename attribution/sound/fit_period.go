@@ -15,8 +15,8 @@ import (
 const logPeriodSigma = 0.15
 
 // medianLogPeriod returns the weighted median of the log periods of f's arrivals. Each nation has the same total
-// weight, so that one with many sensors cannot exclude the others' arrivals. It returns 0 if fewer than three arrivals
-// have a period, because no outlier can then be identified.
+// weight, so that a nation with many sensors cannot make the others' arrivals look like outliers. It returns 0 if fewer
+// than three arrivals have a period, because no outlier can then be identified.
 func (s *scene) medianLogPeriod(f *fit) float64 {
 	measured := make([]int, 0, len(f.picks))
 	by := make([]int, len(s.nations))
@@ -54,7 +54,8 @@ func (k *pick) periodDeviation(logPeriod float64) float64 {
 	return math.Abs(k.logPeriod-logPeriod) / logPeriodSigma
 }
 
-// maxPeriodDeviation is the period deviation, in sigmas, that excludes an arrival from an event: a factor of 2.8.
+// maxPeriodDeviation is the deviation from an event's dominant period, in sigmas, beyond which an arrival is excluded
+// from the event. It corresponds to a factor of 2.8 in the period.
 const maxPeriodDeviation = 3
 
 // logPeriodOf returns log10 of a period in microseconds, or 0 if the period is unknown.

@@ -9,25 +9,26 @@ import (
 	"truceline/treaty"
 )
 
-// score returns the posterior log odds, in nats, that f's arrivals are one event rather than false alarms, and the rank
-// by which competing fits are compared. It also sets f.halfRange.
+// score returns the posterior log odds, in nats, that f's arrivals are one event rather than false alarms. It also
+// returns the rank, a variant of the score by which competing fits are compared, and sets f.halfRange.
 //
 // Each arrival adds the log-likelihood ratio log Pd - log(λ σ √(2π)) - z²/2, with detection probability Pd, false-alarm
-// rate λ and normalized residual z. It adds less if its period is atypical or it is a likely echo. Each sensor that
-// covered the place, had no input gap and missed the event adds log(1-Pd). A nation adds at most NationCap, and
-// subtracts at most QuietCap. The source level is unknown, so the best of four detection ranges is used.
+// rate λ and normalized residual z. An arrival adds less if its period is atypical or it is a likely echo. Each sensor
+// that covered the place, had no input gap and missed the event adds log(1-Pd). A nation adds at most NationCap, and
+// subtracts at most QuietCap. The loudness of the source is unknown, so the best of four detection ranges is used.
 //
 // The prior is the event rate times the volume of f's error ellipsoid, so the score does not depend on how much
 // evidence is searched at once. Deviations from the atmospheric priors are penalized (Laplace's approximation of the
 // marginal likelihood), because an unlikely wind can merge the arrivals of two shots.
 //
-// Once every nation is at its cap, more arrivals only shrink the ellipsoid and lower the score, so half of an event
-// would beat the whole. The rank therefore uses softCap: more arrivals always help, but one flooding nation cannot
-// outweigh two others.
+// Once every nation has reached NationCap, more arrivals only shrink the ellipsoid and lower the score. A fit to half
+// of an event's arrivals would then beat the fit to all. The rank therefore uses softCap instead of a hard cap: more
+// arrivals always help, but one nation with a flood of arrivals cannot outweigh two others.
 //
-// A leave-out run may keep only two nations, and twice NationCap barely outweighs the prior of a precise location. So
-// in such a run, if f has manyArrivals or more, the second strongest nation gets the soft cap in the score too. Using
-// the second keeps any one nation from raising the score alone.
+// When the judge leaves out nations to test a finding, only two may remain. Twice NationCap barely outweighs the low
+// prior of a precise location. So in such a test, if f has manyArrivals or more, softCap also applies to the second
+// strongest nation's part of the score. It does not apply to the strongest, so that no nation can raise the score
+// alone.
 func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	p := s.p
 	used := s.sensorCounts() // by sensor: 1 + the index of its arrival in f.picks, or 0
@@ -54,11 +55,11 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	for k, i := range f.picks {
 		sn := &s.sensors[s.picks[i].sensor]
 		falseRate := sn.falseAlarmRate
-		if s.query.ownRoundOnly { // only the arrivals of one round count
+		if s.query.ownRoundOnly { // the rate includes the arrivals of other shots, which are not scored here
 			falseRate /= float64(1 + s.overlaidRounds)
 		}
-		// A search excludes this arrival from the false-alarm rate, as the hypothesis implies. A review is more
-		// conservative, and includes it.
+		// If the event is real, this arrival is no false alarm, so a search for new events removes it from the
+		// false-alarm rate. A review of a known event is more conservative, and leaves it in.
 		if !s.reviewing() {
 			falseRate = max(minFalseAlarmRate, falseRate-1/s.spanS)
 		}
@@ -115,10 +116,11 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	return score + prior, rank + prior
 }
 
-// manyArrivals is the number of arrivals from which no single one can determine a fit's position.
+// manyArrivals is the number of arrivals that a fit needs so that no single arrival can determine its position.
 const manyArrivals = int(2*MinArrivals) + 1
 
-// minProbability keeps a product of probabilities from underflowing. It is far below the effect of any QuietCap.
+// minProbability keeps a product of probabilities from underflowing. It never affects a score, because QuietCap sets a
+// far higher lower limit.
 const minProbability = 1e-100
 
 // inputLost reports whether f's sound would have reached sn during a gap in its input. The sensor's silence is then no
@@ -134,7 +136,7 @@ func (s *scene) inputLost(sn *sensor, f *fit) bool {
 }
 
 // detectionProbability returns the probability that the sensor detects an event at distanceM. It is 0.9 nearby, and
-// 0.45 at halfRange times the sensor's reach.
+// 0.45 at halfRange times the sensor's detection range.
 func (sn *sensor) detectionProbability(distanceM, halfRange float64) float64 {
 	return 0.9 / (1 + num.Sq(num.Sq(distanceM/float64(halfRange*sn.reachM))))
 }
@@ -144,7 +146,7 @@ func (s *scene) distanceTo(sn *sensor, f *fit) float64 {
 	return math.Sqrt(num.Sq(sn.at[0]-f.state[iEast]) + num.Sq(sn.at[1]-f.state[iNorth]))
 }
 
-// softCap returns nats unchanged up to NationCap, and grows only logarithmically above it.
+// softCap returns its argument unchanged up to NationCap. Above NationCap, the result grows only logarithmically.
 func (p *Params) softCap(nats float64) float64 {
 	if nats <= p.NationCap {
 		return nats

@@ -13,21 +13,23 @@ import (
 	"truceline/treaty"
 )
 
-// bundle is the evidence for one search or one review, grouped by station. It holds all results that do not depend on
-// which nations are left out. A review builds one bundle, and derives a scene from it for each set of nations.
+// bundle is the evidence for one search for events, or for one review of a known event, grouped by microphone. It holds
+// all results that do not depend on which nations are left out. A review builds one bundle, and derives from it a scene
+// (the input of the fits) for each set of nations.
 type bundle struct {
 	*PreparedEvidence
 	watch          treaty.Watch    // the watchers at the event's place; zero in a search
-	outsider       []bool          // by nation: true if watch excludes its evidence
+	outsider       []bool          // by nation: true if its evidence does not count at the event's place
 	medians        []nationMedian  // indexed by nation
 	earshot        int             // number of nations with a microphone in hearing range of the event
 	stations       []station       // in the order of their first messages
 	sites          placeIndex      // the stations' positions, each with its nation's index
 	neighbourIndex *neighbourhoods // the stations' nearest neighbours; built on first use
-	votes          accumulator     // scratch buffer shared by all grid sweeps
+	votes          accumulator     // histogram buffer shared by all grid searches
 	sounds         []sound         // the acoustic arrivals, in the order of ev
-	// sightEvidence lists the detections that yield sight lines, as indices into ev. They are sorted by content hash,
-	// so that a per-nation limit selects the same ones whatever else is present, and does not favour early ones.
+	// sightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices into
+	// ev. They are sorted by content hash. So the limit per nation always selects the same detections, whatever other
+	// evidence is present, and does not favour early ones.
 	sightEvidence []int
 	flights       map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
 	land          *ground.Map           // the contact line and zones around the event; built on first use
@@ -51,34 +53,35 @@ type station struct {
 	clockSigmaS    float64 // prior standard deviation of its clock offset
 	arrivalCount   int
 	echoCount      int         // number of its arrivals that are likely echoes
-	lastOnset      treaty.Time // time of its latest arrival that began a new onset
+	lastOnset      treaty.Time // time of its latest arrival, ignoring repeats within sameOnsetS
 	lastIsEcho     bool        // the arrival at lastOnset is a likely echo
 	maxSlackS      float64     // six times the largest timing sigma of its arrivals
-	positionVaries bool        // some arrivals report a position slightly different from at
+	positionVaries bool        // some arrivals report a position slightly different from the field at
 	gaps           []treaty.Gap
 
 	from, until treaty.Time // times of the first and last messages from this position
 	previous    int         // index of the device's previous station; -1 if none
 	movedAway   bool        // the device has since moved to another station
 
-	// sectors is the coverage from the latest status, or nil for all directions. statedRangeM is then the longest
-	// range.
+	// sectors lists the directions that the microphone covers according to its latest status, or is nil for all
+	// directions. If there are sectors, statedRangeM is the longest of their ranges.
 	sectors   []treaty.Sector
 	distanceM float64 // distance to the event under review
 }
 
-// sameOnsetS is the interval within which two picks of one sensor count as the same onset.
+// sameOnsetS is the interval in seconds within which two arrivals at one sensor count as the start of the same sound.
 const sameOnsetS = 0.03
 
 // sound is an acoustic time of arrival at a station.
 type sound struct {
 	ev, station int
 	at          treaty.Time
-	likelyEcho  bool // arrived less than minIntervalS after the station's previous onset
+	likelyEcho  bool // arrived less than minIntervalS after the start of the station's previous sound
 }
 
-// relevantRanges is the radius of a review, in hearing ranges. A sensor that cannot hear the event may still confirm or
-// rule out another hypothesis that lies between it and the event.
+// relevantRanges is the distance from an event within which its review uses sensors, as a multiple of HearingRange. A
+// sensor too far away to hear the event may still confirm or rule out an alternative location that is nearer to the
+// sensor.
 const relevantRanges = 2
 
 // nearMessage is a message with its sensor's distance from the event under review.
@@ -87,8 +90,8 @@ type nearMessage struct {
 	distanceM float64
 }
 
-// bundle groups the evidence by station. If about is not nil, it keeps only the messages, sight lines and weather near
-// that event.
+// bundle groups the evidence by station (a microphone at one position). If the event about is not nil, bundle keeps
+// only the detections and weather reports near that event.
 func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	b := &bundle{PreparedEvidence: m}
 	var f ground.Frame
@@ -204,8 +207,8 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 // maxGaps is the most input gaps that are kept for one sensor.
 const maxGaps = 64
 
-// prepareSightEvidence sorts b.sightEvidence, and fits ballistic flights to at most sight.MaxFlights radar tracks per
-// nation. Tracks that begin soon after the event under review have priority.
+// prepareSightEvidence sorts b.sightEvidence, and fits ballistic trajectories to at most sight.MaxFlights radar tracks
+// per nation. Tracks that begin soon after the event under review have priority.
 func (b *bundle) prepareSightEvidence(about *event.Event) {
 	ids := make(map[int]treaty.Hash, len(b.sightEvidence))
 	for _, i := range b.sightEvidence {
@@ -227,8 +230,8 @@ func (b *bundle) prepareSightEvidence(about *event.Event) {
 	}
 }
 
-// beginsSoonAfter reports whether a track begins between 5 s before and 35 s after e, when a round fired at e could
-// rise into a radar's beam.
+// beginsSoonAfter reports whether a track begins between 5 s before and 35 s after e. In that interval, a projectile
+// fired at e could rise into a radar's beam.
 func beginsSoonAfter(d *treaty.Detection, e *event.Event) bool {
 	const middle, half = 15 * time.Second, 20 * time.Second
 	return e != nil && event.Within(d.Trajectory.Points[0].Time, e.Time.Add(middle), half)
@@ -246,7 +249,8 @@ func (b *bundle) medianPosition(evidence []int) treaty.Position {
 	return treaty.Position{LatE7: int64(north), LonE7: int64(east)}
 }
 
-// Everybody returns a mask, indexed by nation, that keeps every nation whose evidence counts at the event's place.
+// Everybody returns a mask, indexed by nation, that is true for every nation whose evidence counts at the event's
+// place.
 func (b *bundle) Everybody() []bool {
 	keep := make([]bool, len(b.nations))
 	for i := range keep {
@@ -255,7 +259,7 @@ func (b *bundle) Everybody() []bool {
 	return keep
 }
 
-// mayConcern reports whether d is close enough to e, in place and time, to yield a sight line of it. This is only a
+// mayConcern reports whether d is close enough to e, in place and time, to be an observation of e. This is only a
 // coarse filter; the fit decides.
 func mayConcern(d *treaty.Detection, e *event.Event, f *ground.Frame) bool {
 	early, reach := 10*time.Minute, 50_000.0

@@ -9,18 +9,19 @@ import (
 	"truceline/attribution/num"
 )
 
-// cluster is a group of sensors with similar spacing, which is searched on one grid.
+// cluster is a group of neighbouring sensors that stand about equally far apart. Each cluster is searched on one grid.
 type cluster struct {
 	sensors  []int
 	reachM   float64 // search radius: the longest detection range of its sensors
-	part     *area   // the area to search, if the cluster is partitioned; otherwise nil
+	part     *area   // the area to search, if a large cluster was split into parts; otherwise nil
 	air      *air    // the local atmospheric prior; computed on first use
-	overlapM float64 // width of the strip at the end of part that belongs to the next part
+	overlapM float64 // width of the strip at the end of this part that belongs to the next part
 }
 
-// clusters groups the sensors by spacing, the distance to the third neighbour, so that a dense urban array and a sparse
-// line of stations each get a grid of suitable scale. A group smaller than minArraySize hears the same guns as the next
-// group, so those of its sensors that state a range are regrouped by the distance to the sixth neighbour.
+// clusters groups the sensors by their spacing, the distance to the third nearest neighbour. A dense urban array and a
+// sparse line of stations thus each get a grid of suitable scale. A group smaller than minArraySize hears the same guns
+// as the next group, and should join it. So in such a group, the sensors that report a detection range are grouped
+// again by the distance to their sixth nearest neighbour.
 func (s *scene) clusters() []cluster {
 	if s.clusterCache != nil {
 		return s.clusterCache
@@ -104,11 +105,11 @@ func (s *scene) group(order []int, spacingM []float64, at []ground.Vec) []cluste
 	return out
 }
 
-// ungrouped is the set of positions, in west-to-east order, of the sensors that are not yet in a cluster. It is a
-// union-find structure, so a scan skips the removed positions in nearly constant time.
+// ungrouped is the set of sensors that are not yet in a cluster, each identified by its position in west-to-east order.
+// It is a union-find structure, so a scan skips the removed positions in nearly constant time.
 type ungrouped struct {
-	// Both are indexed by position + 1. A remaining position links to itself, and a removed one to its east (next) or
-	// west (last).
+	// next and last are indexed by position + 1. A position that is still in the set links to itself. A removed
+	// position links eastwards in next, and westwards in last.
 	next, last []int
 }
 
@@ -148,7 +149,7 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 	}
 	near := max(1000, float64(4*medianOfNations(byNation)))
 	far := near
-	// A review uses every sensor within hearing range, however dense the nearer ones are.
+	// The review of a known event uses every sensor within hearing range, even if the nearer sensors are dense.
 	if s.reviewing() {
 		far = max(far, s.p.HearingRange)
 	}
@@ -181,9 +182,9 @@ func medianOfNations(byNation [][]float64) float64 {
 // minFalseAlarmRate is the lowest false-alarm rate assumed for any sensor, per second: one in ten minutes.
 const minFalseAlarmRate = 1.0 / 600
 
-// maxEchoFactor is the most by which a sensor's false-alarm rate is raised just after another arrival. Such an arrival
-// is usually an echo, but may be a shot that follows unrelated noise. Values from 4 to 8 locate most shots of the
-// live-fire tests well with six random sensors.
+// maxEchoFactor limits the factor by which a sensor's false-alarm rate is raised just after an arrival. A second
+// arrival so soon is usually an echo, but may be a shot that follows unrelated noise. With six random sensors, values
+// from 4 to 8 locate most shots of the live-fire tests well.
 const maxEchoFactor = 4
 
 func distance(a, b ground.Vec) float64 {

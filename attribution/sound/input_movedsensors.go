@@ -9,8 +9,9 @@ import (
 )
 
 // A patrol's microphone listens from several places. Each place becomes a separate station, with an input gap for the
-// time that the device was elsewhere. A search uses all stations. A review uses only each device's first station in the
-// evidence, so a patrol counts for findings some minutes after it has stopped.
+// time that the device was elsewhere. The search for events uses all stations. The review that leads to a finding uses
+// only each device's first station in the evidence. So a patrol counts for findings only some minutes after it has
+// stopped, when its earlier places are no longer in the evidence.
 
 const (
 	// A device has left its station if it is more than strayM plus straySigmas times its position error away. The
@@ -29,8 +30,8 @@ func (st *station) hasLeft(p *treaty.Pose) bool {
 	return num.Norm3(v[0], v[1], v[2]) > strayM+float64(straySigmas*float64(p.SigmaMm)/1000)
 }
 
-// movedTo returns the station that follows st, whose index is x, at the position of d. It keeps the device's
-// statistics.
+// movedTo returns a new station for a device that has moved from st to the position of d. x is the index of st. The new
+// station keeps the device's statistics.
 func (st *station) movedTo(d *treaty.Detection, x int, distanceM float64) station {
 	next := *st
 	next.at, next.ecef, next.positionVaries = d.Pose.Position, ground.ECEF(d.Pose.Position), false
@@ -38,9 +39,9 @@ func (st *station) movedTo(d *treaty.Detection, x int, distanceM float64) statio
 	return next
 }
 
-// linkStations walks back from a device's latest station, whose index is x, to its first. It gives each station the
-// device's final statistics, and input gaps for the times when the device was elsewhere, so that its silence then does
-// not count against an event.
+// linkStations updates all stations (positions) of one device, from the latest, whose index is x, back to the first.
+// Each station gets the device's final statistics. It also gets input gaps for the times when the device was elsewhere,
+// so that its silence at those times does not count against an event.
 func (b *bundle) linkStations(x int, gaps []treaty.Gap) {
 	last := b.stations[x]
 	for gone := false; x >= 0; gone = true {

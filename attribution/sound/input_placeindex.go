@@ -31,7 +31,8 @@ func newPlaceIndex(places []indexedPlace) placeIndex {
 	return placeIndex{axis, places}
 }
 
-// slab returns the places that lie within b along the index's axis, which is a superset of the places in b.
+// slab returns the places whose coordinate on the index's axis lies within the box b. The result includes all places in
+// b, and may include others.
 func (x *placeIndex) slab(b *box) []indexedPlace {
 	from := sort.Search(len(x.places), func(i int) bool { return x.places[i].at[x.axis] >= b.lo[x.axis] })
 	rest := x.places[from:]

@@ -7,19 +7,19 @@ import (
 	"truceline/treaty"
 )
 
-// PreparedEvidence is sorted evidence with the indexes that a search and the reviews of its events share. It is
-// immutable.
+// PreparedEvidence is sorted evidence with its indexes. The search for events and the later review of each event share
+// it. It is immutable.
 type PreparedEvidence struct {
 	accord           *treaty.Accord
 	p                *Params
 	ev               []*event.Evidence // owned by the caller, and never modified
-	nation           []int             // for each of ev, the index of its nation in nations
+	nation           []int             // for each element of ev, the index of its nation in nations
 	nations          []treaty.Nation
 	weather          []weatherReport // from the statuses of sensors of every modality
 	reports          placeIndex      // positions of the weather reports, with indices into weather
 	times            []arrivalTime   // times of all acoustic arrivals, ascending
 	messages         []message       // acoustic arrivals and statuses of working microphones, in the order of ev
-	allSightEvidence []int           // indices into ev of the detections that yield sight lines
+	allSightEvidence []int           // indices into ev of the bearings, radar tracks and other sight lines
 	deviceGaps       [][]treaty.Gap  // by device: the intervals in which its input was lost
 	finder           *Finder
 	// flightCache holds the ballistic fits of each nation's first radar tracks.
@@ -49,7 +49,7 @@ type message struct {
 // Prepare indexes evidence for searches and reviews. ev must be in the order of event.Sort.
 func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.PrepareAfter(nil, ev) }
 
-// PrepareAfter is like Prepare, and reuses the flights that were computed for earlier evidence, which may be nil.
+// PrepareAfter is like Prepare, but reuses the ballistic fits of radar tracks from earlier, which may be nil.
 func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), finder: j}
 	var reports []indexedPlace
@@ -102,8 +102,8 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 	return m
 }
 
-// computeFlights fills flightCache. It reuses the flights of earlier, and fits at most sight.MaxFlights new ones per
-// nation, because each takes milliseconds.
+// computeFlights fills flightCache with ballistic fits of radar tracks. It reuses the fits in earlier.flightCache, and
+// computes at most sight.MaxFlights new fits per nation, because each takes milliseconds.
 func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
 	m.flightCache = map[*treaty.Detection]*sight.Flight{}
 	var known map[*treaty.Detection]*sight.Flight

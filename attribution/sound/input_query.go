@@ -1,30 +1,31 @@
 package sound
 
-// goal is the purpose for which a scene was made.
+// goal is the purpose for which a scene (the evidence of one set of nations) is searched.
 type goal uint8
 
 const (
 	// findEvents searches all arrivals for unknown events, and records the evidence that it cannot judge.
 	findEvents goal = iota
-	// locateEvent locates one known event again, or looks for events related to it, among the gated arrivals.
+	// locateEvent locates one known event again, or looks for events related to it, among preselected arrivals.
 	locateEvent
-	// leaveOutRun tests whether a finding stands without some nations. Few arrivals may remain, so the fit keeps late
-	// arrivals, the search skips rivals, and the limits on score and misfit are more lenient.
+	// leaveOutRun tests whether a finding still holds when some nations are left out. Few arrivals may remain, so the
+	// fit keeps late arrivals, the search tries fewer alternative locations, and the limits on score and misfit are
+	// more lenient.
 	leaveOutRun
 )
 
-// query is the question that a scene answers: its goal, its thresholds, and the evidence that may count.
+// query configures the search of a scene: its goal, its thresholds, and the evidence that may count.
 type query struct {
 	goal goal
-	// acceptNats is the score at which a trial becomes an event. weakNats is the score at which a trial is kept in
-	// case other shots from the same place support it.
+	// acceptNats is the score at which a trial (a fitted candidate event) is accepted as an event. weakNats is the
+	// score at which a trial is kept, in case other shots from the same place support it.
 	acceptNats, weakNats float64
-	// arrivalsOnly excludes sight lines from the fit of the position (Review.ByEar).
+	// arrivalsOnly restricts the fit of the position to acoustic arrivals (see Review.ByEar).
 	arrivalsOnly bool
-	// ownRoundOnly excludes the arrivals of other rounds from the score, which then measures whether a shot was fired
-	// at this time (Shot.Proof).
+	// ownRoundOnly excludes from the score the arrivals of other shots from the same place. The score then measures
+	// whether a shot was fired at this particular time (see Shot.Proof).
 	ownRoundOnly bool
-	// originTimes restricts the grid sweep to an interval of origin times. If it is nil, any time is allowed.
+	// originTimes restricts the grid search to an interval of origin times. If it is nil, any time is allowed.
 	originTimes *interval
 }
 
@@ -36,12 +37,14 @@ func (p *Params) searchQuery() query {
 	return query{goal: findEvents, acceptNats: p.AcceptScore, weakNats: p.LookScore}
 }
 
-// reviewQuery returns the query of a review. Its threshold is lower than a search's, because it tests one known event.
+// reviewQuery returns the query for locating a known event again. Its threshold is lower than that of searchQuery,
+// because it tests one event instead of every place and time.
 func (p *Params) reviewQuery() query {
 	return query{goal: locateEvent, acceptNats: p.LookScore, weakNats: p.LookScore}
 }
 
-// reviewing reports whether the scene uses a review's threshold. Such a scene keeps no weak trials, and counts an
-// event's own arrivals in the false-alarm rates. The test does not use goal, because Shot.Proof scores a review's scene
-// with a search's threshold.
+// reviewing reports whether the scene uses the low threshold of reviewQuery, for locating a known event again. Such a
+// scene discards fits that score below the threshold, and counts an event's own arrivals in the false-alarm rates.
+// reviewing compares thresholds and not query.goal, because Shot.Proof raises the threshold of such a scene to score it
+// as a search would.
 func (s *scene) reviewing() bool { return s.query.weakNats >= s.query.acceptNats }

@@ -13,10 +13,11 @@ func (q *Review) Resilience(contributors int) int {
 	return q.watch.ResilienceOr(event.Resilience(q.accord, max(contributors, q.Earshot())))
 }
 
-// Watch returns the watch at the event's place, which determines the nations whose evidence the review uses.
+// Watch returns the watchers at the event's place. They determine which nations' evidence the review uses.
 func (q *Review) Watch() treaty.Watch { return q.watch }
 
-// watchIn returns the review's watch or, for a search, the watch with the highest e among the stations in an area.
+// watchIn returns the watchers at the place of the event under review. In a search, which has no single place, it
+// returns the watchers with the highest fault bound e at any station in the area.
 func (b *bundle) watchIn(area box) treaty.Watch {
 	w := b.watch
 	if w.Named() || !b.finder.atlas.Watches.Any() {
@@ -33,8 +34,9 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 	return w
 }
 
-// resilienceAmong returns the local fault bound e at a position that near nations have sensors around. All scenes of a
-// review use the e of its event, because leaving out honest nations does not reduce the number of liars.
+// resilienceAmong returns the local fault bound e at a position. near is the number of nations with a sensor in range
+// of it. The review of an event always uses that event's e, whichever nations it leaves out, because leaving out honest
+// nations does not reduce the number of liars.
 func (s *scene) resilienceAmong(near int, at treaty.Position) int {
 	b := s.bundle
 	if s.reviewing() {

@@ -19,12 +19,12 @@ type pick struct {
 	timeS      float64
 	sigmaS     float64
 	likelyEcho bool    // arrived just after another arrival at the same sensor
-	otherRound bool    // belongs to another round from the same place, and is shifted in time
+	otherRound bool    // comes from another shot at the same place; timeS is shifted to match this shot
 	segment    int     // index of its time segment; see cutSilences
 	logPeriod  float64 // log10 of its dominant period in microseconds; 0 if unknown
 }
 
-// sensor is a station in a scene's local frame, with its picks.
+// sensor is a microphone in a scene's local coordinates, with its arrivals (picks).
 type sensor struct {
 	nation         int
 	id             treaty.SensorID
@@ -32,13 +32,13 @@ type sensor struct {
 	at             ground.Vec
 	picks          []int     // indices into scene.picks, in time order
 	times          []float64 // the times of picks, for binary search
-	maxSigmaS      float64   // the largest timing sigma of its picks
+	maxSigmaS      float64   // the largest standard deviation of its arrivals' times
 	reachM         float64   // the detection range that fits and scores assume
 	statedRangeM   float64   // detection range from its status; 0 if none
 	falseAlarmRate float64   // false arrivals per second
 	echoRate       float64   // false arrivals per second just after another arrival
 	clockSigmaS    float64   // prior standard deviation of its clock offset
-	arrivalCount   int       // all its arrivals, including those outside a review's gate
+	arrivalCount   int       // all its arrivals, including those that were not selected for fitting
 	echoCount      int       // number of its arrivals that are likely echoes
 	gaps           []treaty.Gap
 	movedAway      bool // the device has since moved to another station
@@ -48,14 +48,14 @@ type sensor struct {
 	sectors []treaty.Sector // the directions that it covers; nil for all
 }
 
-// scene is the evidence of one set of nations in a local east-north-up frame: the input of all fits. Its order does not
-// depend on the order in which the evidence was received.
+// scene is the evidence of one set of nations in a local east-north-up frame: the input of all fits. The order of its
+// lists does not depend on the order in which the evidence was received.
 type scene struct {
 	p      *Params
 	bundle *bundle
 	query  query
 
-	// These fields hold the kept nations' evidence.
+	// These fields hold the evidence of the nations that are not left out.
 	ev             []*event.Evidence
 	frame          ground.Frame
 	base           treaty.Time // the time from which the scene's seconds count
@@ -65,15 +65,15 @@ type scene struct {
 	picks          []pick
 	segments       int     // number of time segments; see cutSilences
 	spanS          float64 // total duration of the segments, at least 10 s
-	overlaidRounds int     // number of other rounds whose arrivals are among picks
+	overlaidRounds int     // number of other shots from the same place whose arrivals are in picks
 	sights         []sight.Line
-	sightHeightM   float64 // mean height of the sight lines' positions above the frame's anchor
+	sightHeightM   float64 // mean height of the positions in sights above the frame's origin
 	air            air
 	clusterCache   []cluster // cached result of clusters
 
 	// These fields are used only if query.goal is findEvents.
 	settled   []found    // events of the previous search that cannot change
-	spent     []bool     // by pick: true if no new event may use it; nil in a full search
+	spent     []bool     // by arrival: true if no new event may use it; nil unless the search is incremental
 	leftovers *leftovers // a pointer, so that all copies of the scene share it
 
 	scratch scratch
@@ -83,7 +83,7 @@ type scene struct {
 type scratch struct {
 	relevant     []int        // the sensors that count in one call of score
 	sensorCounts []int        // one counter per sensor, all zero between uses
-	votes        *accumulator // the histogram of a grid sweep
+	votes        *accumulator // the histogram of a grid search
 }
 
 // air is the prior distribution of the atmosphere: the speed of sound and the wind.
@@ -95,9 +95,10 @@ type air struct {
 	windSigmaMps float64
 }
 
-// sceneOf returns the scene of the nations for which keep is true. A nil gate makes a scene for a search, with all
-// sounds. Otherwise the scene is for a review: only the gated sounds become picks, the others count only towards
-// false-alarm rates, and only each device's first station is used.
+// sceneOf returns the scene (the input of the fits) of the nations for which keep is true. If gate is nil, the scene is
+// for a search, and has all arrivals. Otherwise it is for the review of one event, and only the arrivals in gate may be
+// fitted. The other arrivals then count only towards false-alarm rates, and a device that moved is used only at its
+// first position.
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{votes: &b.votes}}
 	if gate != nil {
@@ -110,10 +111,11 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	included := func(st *station) bool {
 		return keep[st.nation] && (gate == nil || st.previous < 0 && st.distanceM <= radiusM)
 	}
-	nation := make([]int, len(b.nations)) // by bundle nation: 1 + its index in s.nations, or 0
+	nation := make([]int, len(b.nations)) // by index in b.nations: 1 + the index in s.nations, or 0
 	sensorOf := make([]int, len(b.stations))
 	s.sensorOf = sensorOf
-	// The frame's anchor is the median of the nations' medians, so that an invented, distant sensor cannot move it.
+	// The frame's origin is the median of the nations' median positions, so that an invented, distant sensor cannot
+	// move it.
 	var lat, lon []float64
 	count := 0
 	for i := range b.stations {
@@ -158,7 +160,8 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)
 		pose := float64(d.Pose.SigmaMm) / 1000 / s.air.speedMps
 		p.sigmaS = math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(b.p.PathSigma) + num.Sq(pose))
-		if k.roundDelay != 0 { // the delay between rounds was measured with the same timing error
+		// An arrival of another shot is shifted by a measured delay, which adds the same timing error again.
+		if k.roundDelay != 0 {
 			p.sigmaS, p.otherRound = float64(math.Sqrt2*p.sigmaS), true
 		}
 		p.logPeriod = logPeriodOf(event.Signature(d).PeriodUs)
@@ -189,8 +192,9 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	return s
 }
 
-// relevantRadiusM returns the distance from the event beyond which a review ignores stations: three times the distance
-// of the kept nations' fourth farthest gated sound. The three farthest are ignored, because they cannot form an event.
+// relevantRadiusM returns the distance from the event beyond which a review ignores stations. It takes the kept
+// nations' arrivals in gate, and returns three times the distance of the fourth farthest. The three farthest arrivals
+// are ignored, because three arrivals cannot form an event.
 func (b *bundle) relevantRadiusM(keep []bool, gate []gated) float64 {
 	distancesM := make([]float64, 0, len(gate))
 	for _, k := range gate {
@@ -216,10 +220,11 @@ func (s *scene) sensorCounts() []int {
 // seconds converts an absolute time to seconds since the scene's base time.
 func (s *scene) seconds(t treaty.Time) float64 { return float64(t-s.base) / 1e9 }
 
-// cutSilences splits the kept nations' arrivals into segments at each silence longer than the longest travel time, and
-// returns the start of every segment but the first. It sets s.base, s.segments and s.spanS. No event spans two
-// segments, and one wrong timestamp cannot stretch the span that rates and grids depend on. times must ascend, and
-// first is the index of the first kept arrival, or -1.
+// cutSilences splits the arrivals of the nations in keep into time segments, at each silence longer than the longest
+// travel time of a sound. It returns the start of every segment but the first, and sets s.base, s.segments and s.spanS.
+// No event spans two segments. The silences do not count in s.spanS, so one wrong timestamp cannot distort the
+// false-alarm rates and grids. times must be in ascending order, and first is the index of the first kept arrival, or
+// -1.
 func (s *scene) cutSilences(times []arrivalTime, keep []bool, first int) (cuts []treaty.Time) {
 	gap := treaty.Time(num.Round(float64((s.p.HearingRange/s.air.speedMps + 2) * 1e9)))
 	s.segments = 1

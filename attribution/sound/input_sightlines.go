@@ -10,16 +10,18 @@ import (
 	"truceline/attribution/sight"
 )
 
-// maxSightsPerNation limits one nation's sight lines in a scene, because every event is compared with every line.
+// maxSightsPerNation limits one nation's sight lines (bearings, radar tracks and the like), because every event is
+// compared with every line.
 const maxSightsPerNation = 512
 
-// readSights converts detections, given as indices into s.ev, to sight lines, and stores them in s.sights. flights
-// holds the ballistic fits of radar tracks under the same indices.
+// readSights converts detections, given as indices into s.ev, to sight lines: constraints on an event such as a bearing
+// or a radar track. It stores them in s.sights. flights holds the ballistic fits of radar tracks under the same
+// indices.
 func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock sight.Rock) {
 	from := sight.Reader{Frame: &s.frame, Base: s.base, Sound: s.air.speedMps, Spread: s.air.tolerance(), Rock: rock}
 	felt := from.Tremors(s.ev, evidence)
 	first, last := math.Inf(1), math.Inf(-1)
-	var lineCounts []float64 // by nation: its number of sight lines, plus a prior count of 0.5
+	var lineCounts []float64 // by nation: its number of entries in s.sights, plus a prior count of 0.5
 	for _, i := range evidence {
 		e := s.ev[i]
 		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(lineCounts) && lineCounts[n] > maxSightsPerNation {
@@ -48,7 +50,7 @@ func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock s
 	}
 }
 
-// guessOf converts a state vector to the hypothesis against which sight lines are tested.
+// guessOf converts a state vector to a sight.Guess, against which bearings and radar tracks are tested.
 func guessOf(v *[stateDim]float64) sight.Guess {
 	return sight.Guess{
 		At: ground.Vec{v[iEast], v[iNorth], v[iUp]}, T: v[iTime], East: v[iWindEast],
@@ -62,7 +64,7 @@ func (s *scene) agrees(w *sight.Line, m *mode, impact bool) bool {
 	return w.Agrees(&g, &m.cov, s.air.windSigmaMps, impact)
 }
 
-// corroborate returns the detections that agree with f but are not among its members. The test allows for the
+// corroborate returns the detections that agree with f, except those from which f was located. The test allows for the
 // uncertainty of both the detection and f.
 func (s *scene) corroborate(f *found) []event.Evidence {
 	var out []event.Evidence

@@ -11,11 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// A sensor's spacing, the distance to its k-th neighbour, determines its cluster and its assumed detection range. A
-// nation can claim any number of microphones anywhere, so the spacing is measured without the e nations that would make
-// it smallest. Then e liars cannot make it smaller than it is among the honest nations.
+// A sensor's spacing, the distance to its k-th nearest neighbour, determines its cluster and its assumed detection
+// range. A nation can claim any number of microphones anywhere, so the spacing is measured without the e nations that
+// would reduce it most. Then e liars cannot make the spacing smaller than it is among the honest nations alone.
 
-// maxNeighbours is the largest k that spacing accepts.
+// maxNeighbours is the largest k for which scene.spacing can find the k-th nearest neighbour.
 const maxNeighbours = 6
 
 // neighbour is a nearby station's index and its squared distance in m².
@@ -24,14 +24,16 @@ type neighbour struct {
 	d2      float64
 }
 
-// spacing returns the distance in metres from sn to its k-th neighbour without any e nations, and at least 50. With
-// fewer neighbours it uses the farthest, and with none it returns 0.
+// spacing returns the distance in metres from sn to its k-th nearest neighbour, ignoring the e nations with the most
+// neighbours that near. The result is at least 50. If there are fewer than k neighbours, spacing uses the farthest, and
+// if there are none it returns 0.
 func (s *scene) spacing(sn *sensor, k int) float64 {
 	near := s.bundle.neighbours(sn.station, k)
 	e := s.resilienceAround(sn, near)
 	var count [treaty.MaxNations]int   // neighbours so far, by nation
 	var atLeast [maxNeighbours + 1]int // atLeast[c] is the number of nations with c or more neighbours
-	d2, remaining := -1.0, 0           // remaining counts the neighbours without the e largest nations
+	// remaining counts the neighbours so far, except those of the e nations that have the most.
+	d2, remaining := -1.0, 0
 	for _, o := range near {
 		i := s.sensorOf[o.station]
 		if i < 0 {
@@ -57,8 +59,8 @@ func (s *scene) spacing(sn *sensor, k int) float64 {
 	return max(50, math.Sqrt(d2))
 }
 
-// resilienceAround returns the fault bound e for a sensor's spacing. It is always less than half of the scene's nations
-// within the sensor's hearing range.
+// resilienceAround returns the fault bound e for measuring the distance from sn to its neighbours. The result is always
+// less than half the number of the scene's nations that have a sensor within hearing range of sn.
 func (s *scene) resilienceAround(sn *sensor, near []neighbour) int {
 	var nations nationSet
 	nations.add(sn.nation)
@@ -75,7 +77,7 @@ type neighbourhoods struct {
 	axis     int         // the earth-centred axis along which the stations spread most
 	byNation [][]located // each nation's stations, in ascending order along axis
 	near     [][]neighbour
-	asked    []int // by station: the k for which near was computed
+	asked    []int // by station: the number of neighbours per nation for which near was computed
 	scratch  []neighbour
 }
 
@@ -85,8 +87,8 @@ type located struct {
 	at      ground.Vec
 }
 
-// newNeighbourhoods indexes b's stations. It omits those that a device has left, or a patrol's route would look like a
-// dense array.
+// newNeighbourhoods indexes b's stations. It omits the positions that a moving device has left, because a patrol's
+// route would otherwise look like a dense array.
 func newNeighbourhoods(b *bundle) *neighbourhoods {
 	h := &neighbourhoods{
 		byNation: make([][]located, len(b.nations)), near: make([][]neighbour, len(b.stations)),
@@ -106,8 +108,8 @@ func newNeighbourhoods(b *bundle) *neighbourhoods {
 	return h
 }
 
-// neighbours returns at least the k nearest stations of each nation within twice the hearing range of a station,
-// nearest first.
+// neighbours returns the neighbours of a station within twice the hearing range, nearest first. The result includes
+// each nation's k nearest stations, and may include more.
 func (b *bundle) neighbours(station, k int) []neighbour {
 	if b.neighbourIndex == nil {
 		b.neighbourIndex = newNeighbourhoods(b)
@@ -127,8 +129,8 @@ func (b *bundle) neighbours(station, k int) []neighbour {
 	return h.near[station]
 }
 
-// nearest fills near, up to its capacity, with the stations of own that are nearest to the station to. within limits
-// the squared distance.
+// nearest fills the slice near, up to its capacity, with the stations in the list own that are nearest to the given
+// station. It ignores stations whose squared distance is not below the parameter within.
 func (h *neighbourhoods) nearest(own []located, to located, within float64, near []neighbour) []neighbour {
 	// consider adds o to near if it is close enough, and reports whether stations farther along the axis could be too.
 	consider := func(o *located) bool {
@@ -144,7 +146,7 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 	if len(own) == 0 {
 		return near
 	}
-	// On a long front, most nations' stations all lie far to one side, and need no scan.
+	// On a long front, all stations of a nation are usually out of range on one side, and need no scan.
 	beyond := max(0, own[0].at[h.axis]-to.at[h.axis], to.at[h.axis]-own[len(own)-1].at[h.axis])
 	if num.Sq(beyond) >= within {
 		return near

@@ -35,7 +35,8 @@ func (b box) widened(margin float64) box {
 	return b
 }
 
-// contains reports whether at lies in the box on the first two axes. This cheap test rejects most distant sensors.
+// contains reports whether the given point lies in the box on the first two axes. This cheap test rejects most distant
+// sensors.
 func (b *box) contains(at *ground.Vec) bool {
 	return at[0] >= b.lo[0] && at[0] <= b.hi[0] && at[1] >= b.lo[1] && at[1] <= b.hi[1]
 }
@@ -57,8 +58,8 @@ func (b *box) within(at *ground.Vec, margin float64) bool {
 	return num.Norm3(out[0], out[1], out[2]) <= margin
 }
 
-// weatherArea returns the area whose weather reports apply: the place of the event under review or, if about is nil,
-// the bounding box of all sensors that detected something.
+// weatherArea returns the area whose weather reports apply. That is the place of the given event or, if the event is
+// nil, the bounding box of all sensors that detected something.
 func (b *bundle) weatherArea(about *event.Event) (area box) {
 	if about != nil {
 		area.add(ground.ECEF(about.Position))
@@ -77,7 +78,7 @@ func (b *bundle) weatherArea(about *event.Event) (area box) {
 
 // weather is an air temperature and a wind vector, each of which may be unknown.
 type weather struct {
-	tempC, eastMps, northMps float64 // degrees Celsius; the wind's components
+	tempC, eastMps, northMps float64 // in degrees Celsius, and the wind's components in m/s
 	hasTemp, hasWind         bool
 	tempOnly                 bool // a temperature was reported without a wind: a calm, or no anemometer
 }
@@ -133,7 +134,8 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		v.tempC, v.eastMps, v.northMps = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
 		v.hasTemp, v.hasWind = len(h.temp) > 0, len(h.east) > 0
 	}
-	// With few nations no report is dropped, because the judge leaves out each nation, and its weather, in turn.
+	// With few nations, no report needs to be dropped: the judge leaves out each nation in turn, together with its
+	// weather reports.
 	if present.len() > event.FewNations {
 		dropWeatherOfFew(out, b.watchIn(area).ResilienceOr(treaty.Resilience(present.len())))
 	}
@@ -168,16 +170,17 @@ func dropWeatherOfFew(medians []nationMedian, e int) {
 	for n := range medians {
 		v := &medians[n]
 		v.hasTemp, v.hasWind = v.hasTemp && withTemp > int(2*e), v.hasWind && withWind > int(2*e)
-		// If any nation measured a wind, a report without one is no evidence of a calm.
+		// If any nation measured a wind, another nation's report without a wind is no evidence of a calm.
 		v.tempOnly = v.tempOnly && withWind == 0
 	}
 }
 
-// airOf returns the atmospheric prior from the weather reports of the kept nations. It takes the median of the nations'
-// medians, so that neither one nation's many sensors nor one broken thermometer decides.
+// airOf returns the atmospheric prior from the weather reports of the nations for which keep is true. It takes the
+// median of the nations' medians, so that neither one nation's many sensors nor one broken thermometer decides.
 func (b *bundle) airOf(keep []bool) air { return b.p.airFrom(b.medians, keep) }
 
-// airFrom returns the atmospheric prior from the kept nations' medians, with defaults for unreported quantities.
+// airFrom returns the atmospheric prior from the median weather of the nations for which keep is true. It uses defaults
+// for unreported quantities.
 func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 	var temp, east, north []float64
 	tempOnly := false
@@ -218,7 +221,8 @@ func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 func (a *air) speedOffset() float64 { return a.speedMps/a.referenceMps - 1 }
 
 // withLocalAir returns a copy of the scene that uses the weather reported within hearing range of c, because the
-// weather varies along a long front. A review already uses local weather, so its scene is returned unchanged.
+// weather varies along a long front. The scene for the review of one event already has local weather, and is returned
+// unchanged.
 func (s *scene) withLocalAir(c *cluster) *scene {
 	if s.reviewing() {
 		return s

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Params holds the physical constants and thresholds of the method. None is fitted to a recording.
+// Params holds the physical constants and thresholds of the method. None of them was tuned to recorded data.
 type Params struct {
 	// PathSigma is the travel-time error from walls, trees and slopes, in seconds. The default is a detour of 2.7 m.
 	PathSigma float64
@@ -24,10 +24,11 @@ type Params struct {
 	// HearingRange is the range at which a sensor detects a gun, in metres, unless the sensor states its own.
 	HearingRange float64
 	// NationCap is the most that one nation's arrivals can add to an event's log odds, and QuietCap the most that its
-	// silent sensors can subtract, in nats. In a leave-out run, the second strongest nation may exceed NationCap.
+	// silent sensors can subtract, in nats. When the judge leaves out nations to test a finding, the nation with the
+	// second strongest evidence may exceed NationCap.
 	NationCap, QuietCap float64
 	// AcceptScore is the posterior log odds at which a search accepts a set of arrivals as an event. LookScore is the
-	// threshold in a review, which tests one known event instead of every place and time.
+	// lower threshold for locating a known event again, which tests one event instead of every place and time.
 	AcceptScore, LookScore float64
 	// EventRate is the prior rate of events per square metre and second. The default is 5 per square kilometre and
 	// hour.

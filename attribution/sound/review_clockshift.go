@@ -10,29 +10,33 @@ import (
 )
 
 // GNSS spoofing shifts the clocks of all sensors in an area by the same amount. One shot then appears twice at one
-// place: at its true time for some sensors, and at a shifted time for the others. Two real rounds from one place differ
-// from such twins in that the same sensors hear both.
+// place: at its true time for some sensors, and at a shifted time for the others. Such a pair of events is called
+// twins. Two real shots from one place differ from twins, because the same sensors hear both shots.
 
 const (
-	// maxRounds limits the earlier blasts that are counted at a shot's place, and maxTwins the twins that are examined.
+	// maxRounds limits the earlier blasts that are counted at a shot's place. maxTwins limits how many of them are
+	// examined as possible copies of the shot with shifted clocks.
 	maxRounds, maxTwins = 32, 2
-	// The origin times implied by one blast's arrivals agree within sameOriginS at the sensors that located the shot.
-	// At other sensors they agree only within twinOriginS, because a fit that mixes both clocks may be a kilometre off.
+	// Each arrival implies an origin time for a blast at the shot's place. For one blast, these times agree within
+	// sameOriginS seconds at the sensors that located the shot. At other sensors they agree only within twinOriginS,
+	// because a fit that mixes true and shifted clocks may be a kilometre off.
 	sameOriginS, twinOriginS = 0.5, 4.0
-	// maxClockShiftS is the largest clock shift that is detected. It equals the look-back of a node's search.
+	// maxClockShiftS is the largest clock shift that is detected, in seconds. A node's search looks back equally far.
 	maxClockShiftS = 210
 	// Two blasts count as heard by the same sensors if they share more than 1/sharedAtMost of their sensors.
 	sharedAtMost = 4
 )
 
-// impliedOrigin is the origin time that a sound would have if it came from a shot's place, relative to the shot's.
+// impliedOrigin is the origin time that an arrival would have if it came from a given shot's place. offsetS is relative
+// to that shot's origin time.
 type impliedOrigin struct {
 	sound   int
 	offsetS float64
 }
 
-// Twins returns the earlier events at a shot's place that only other sensors heard, latest first. Each may be the same
-// shot, timed by shifted clocks. It returns none if the shot's own sensors heard as many earlier rounds as the others.
+// Twins returns the earlier events at o's place that only other sensors heard, latest first. Each may be the same shot
+// as o, timed by shifted clocks. Twins returns nothing if o's own sensors heard at least as many earlier shots from
+// that place as the other sensors did.
 func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	own, others := q.impliedOrigins(o)
 	blasts := q.blastsIn(others, twinOriginS)
@@ -85,9 +89,9 @@ func (q *Review) formsEventAt(o *Shot, sounds []impliedOrigin) bool {
 	})
 }
 
-// impliedOrigins returns the sounds that may have come from the place of o before o was fired, in ascending order of
-// origin time. own are those at stations that heard o. others are those at the remaining stations, except arrivals of o
-// itself that the fit did not use.
+// impliedOrigins returns the arrivals that may have come from the place of o before o was fired, in ascending order of
+// origin time. The result own has the arrivals at stations that heard o. The result others has those at the remaining
+// stations, except arrivals of o itself that the fit did not use.
 func (q *Review) impliedOrigins(o *Shot) (own, others []impliedOrigin) {
 	s, f := o.s, &o.found.fit
 	heard, travel := make([]bool, len(q.stations)), make([]float64, len(q.stations))
@@ -113,8 +117,8 @@ func (q *Review) impliedOrigins(o *Shot) (own, others []impliedOrigin) {
 	return own, others
 }
 
-// blastsIn returns the groups of sounds whose implied origin times agree to within the given seconds, largest first.
-// sounds must be sorted by origin time, and is overwritten.
+// blastsIn groups arrivals whose implied origin times differ by at most the given number of seconds, and returns the
+// groups, largest first. The slice sounds must be sorted by origin time, and is overwritten.
 func (q *Review) blastsIn(sounds []impliedOrigin, within float64) (blasts [][]impliedOrigin) {
 	for len(blasts) < maxRounds {
 		from, until, first := 0, 0, 0

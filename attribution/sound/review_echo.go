@@ -17,13 +17,15 @@ import (
 const (
 	// maxEchoSources is the most events that are examined as the possible source of an echo.
 	maxEchoSources = 8
-	// originSlackS is the margin, beyond two sigmas of an echo's origin time, within which the grid sweep looks for the
-	// origin time of its source.
+	// originSlackS is a margin in seconds. The search for an echo's source covers the origin times within two sigmas
+	// plus this margin of the echo's origin time.
 	originSlackS = 5
 )
 
-// EchoOf returns the shots of which base may be an echo. Such a shot must have enough arrivals without any e nations,
-// or liars could invent one to excuse a party. At most e nations, which may be lying, may be nearer to base than to it.
+// EchoOf returns the shots of which base may be an echo. Such a source must keep enough arrivals when any e nations are
+// left out, or liars could invent a source to excuse a party. A source is also nearer to the sensors than its echo
+// appears to be. So at most e nations, which may be lying, may have most of their sensors nearer to base than to the
+// source.
 func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	f := &base.found.fit
 	if len(f.picks) == 0 {
@@ -65,7 +67,8 @@ func (s *scene) arrivalsByNation(f *fit) []int {
 	return by
 }
 
-// heardWithout reports whether the sounds come from at least MinArrivals stations without the e nations that have most.
+// heardWithout reports whether the given arrivals still come from at least MinArrivals stations once the e nations with
+// the most such stations are left out.
 func (q *Review) heardWithout(sounds []gated, e int) bool {
 	by, counted := make([]int, len(q.nations)), make([]bool, len(q.stations))
 	for _, k := range sounds {
@@ -77,10 +80,11 @@ func (q *Review) heardWithout(sounds []gated, e int) bool {
 	return enoughWithout(by, e)
 }
 
-// enoughWithout reports whether counts of arrivals by nation sum to MinArrivals or more without the e largest.
+// enoughWithout reports whether the nations' counts of arrivals sum to at least MinArrivals once the e largest counts
+// are left out.
 func enoughWithout(by []int, e int) bool { return countWithout(by, e) >= MinArrivals }
 
-// countWithout returns the sum of counts by nation without the e largest. It sorts the counts in place.
+// countWithout returns the sum of the nations' counts, leaving out the e largest. It sorts the counts in place.
 func countWithout(by []int, e int) (left int) {
 	slices.Sort(by)
 	for _, k := range by[:max(0, len(by)-e)] {
@@ -89,9 +93,9 @@ func countWithout(by []int, e int) (left int) {
 	return left
 }
 
-// earlierSounds returns the sounds that arrived after the origin time of base but before its direct sound could. If
-// base is an echo, they include the arrivals of its source. Its own arrivals are excluded, although downwind they come
-// earlier than in still air.
+// earlierSounds returns the arrivals that came after the origin time of base, but before the sound of base could reach
+// their station. If base is an echo, they include the arrivals of the real shot. The arrivals of base itself are
+// excluded, although downwind they may come that early.
 func (q *Review) earlierSounds(base *Shot) (gate []gated) {
 	s, f := base.s, &base.found.fit
 	gate = []gated{}
@@ -120,7 +124,8 @@ func (q *Review) earlierSounds(base *Shot) (gate []gated) {
 	return gate
 }
 
-// nationsNearer returns the number of nations for which most sensors that detected f are nearer to f than to other.
+// nationsNearer returns the number of nations whose sensors, among those that detected f, are mostly nearer to f than
+// to the fit other.
 func (s *scene) nationsNearer(f, other *fit) (n int) {
 	balance := make([]int, len(s.nations))
 	for _, p := range f.picks {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// reviewCells is the most cells in the grid of a review, which covers only one event.
+// reviewCells limits the cells of the search grid when one known event is located again.
 const reviewCells = 1500
 
 // Review locates one known event again, from the evidence of any subset of the nations.
@@ -18,12 +18,12 @@ type Review struct {
 	gate       []gated         // cached result of soundsNear
 	air        air             // the atmospheric prior for which gate was computed
 
-	// Doubted is the shot as all nations locate it. The judge sets it once it has a finding; from then on, each call of
-	// Find is a leave-out run, which tests whether the finding stands without some nations.
+	// Doubted is the shot as located from all nations' evidence. The judge sets it once it has a finding. From then on,
+	// each call of Find tests whether the finding still holds without some nations (see leaveOutRun).
 	Doubted *Shot
-	// ByEar makes Find locate the event from acoustic arrivals alone, without sight lines.
+	// ByEar makes Find locate the event from acoustic arrivals alone, without bearings, radar tracks and the like.
 	ByEar bool
-	// Rounds makes Find also use the arrivals of other rounds fired from the same place.
+	// Rounds makes Find also use the arrivals of other shots from the same place.
 	Rounds bool
 }
 
@@ -32,7 +32,7 @@ func (m *PreparedEvidence) Review(e *event.Event) *Review {
 	return &Review{bundle: m.bundle(e), event: e}
 }
 
-// Nations returns the nations that have evidence. A mask of nations to keep is indexed like this list.
+// Nations returns the nations that have evidence. The keep parameter of Find is indexed like this list.
 func (q *Review) Nations() []treaty.Nation { return q.nations }
 
 // Find locates the event from the evidence of the nations for which keep is true. It returns nil if their evidence does
@@ -79,8 +79,9 @@ func (q *Review) Find(keep []bool) *Shot {
 	return s.shot(best)
 }
 
-// withoutBorrowed removes from the gate of a leave-out run the arrivals that another event also explains. The run with
-// all nations keeps them, because they still help to locate the event.
+// withoutBorrowed returns the arrivals in gate without those that another event also explains. It removes them only
+// while a finding is tested without some nations. The first fit, with all nations, keeps them, because they still help
+// to locate the event.
 func (q *Review) withoutBorrowed(gate []gated) []gated {
 	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
 		return gate
@@ -91,7 +92,8 @@ func (q *Review) withoutBorrowed(gate []gated) []gated {
 }
 
 // Earshot returns the number of nations that have a microphone within hearing range of the event, whether or not they
-// heard it. A nation that invents an event cannot choose where the other nations' sensors stand.
+// heard it. A nation that invents an event cannot falsify this number, because it does not choose where the other
+// nations' sensors stand.
 func (q *Review) Earshot() (n int) { return q.earshot }
 
 // Influential returns the nations that may have affected o, sorted. They include every nation whose evidence was

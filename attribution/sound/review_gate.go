@@ -9,10 +9,10 @@ import (
 	"truceline/treaty"
 )
 
-// gated is a sound that passed a review's gate: its time of arrival is plausible for the event, so it may be fitted.
+// gated is an arrival that was selected for fitting, because its time is plausible for the event under review.
 type gated struct {
 	sound      int         // index into bundle.sounds
-	roundDelay treaty.Time // time from the event to the round that made this sound; 0 for the event itself
+	roundDelay treaty.Time // time from the event to the shot that caused this arrival; 0 for the event itself
 }
 
 // gateCandidate is a sound that may have come from one of the possible locations of the event under review.
@@ -23,7 +23,7 @@ type gateCandidate struct {
 	slackS    float64 // timing tolerance, in addition to the atmosphere's uncertainty
 }
 
-// plausible reports whether the sound's delay matches its travel time in the air a. tol must be a.tolerance().
+// plausible reports whether the sound's delay matches its travel time in the atmosphere a. tol must be a.tolerance().
 func (l *gateCandidate) plausible(a *air, tol float64) bool {
 	travel := l.distanceM / a.speedMps
 	return math.Abs(l.delayS-travel) < l.slackS+num.Mul(float64(3*tol)+0.01, travel)
@@ -34,10 +34,10 @@ func (a *air) tolerance() float64 {
 	return math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigmaMps/a.speedMps))
 }
 
-// soundsNear returns the review's gate: the sounds near the predicted times of arrival from any location of the event.
-// The gate only saves work; if it is too narrow, a finding is lost but never falsified. It uses the weather of the kept
-// nations only, so that a nation that is left out has no influence. The result is cached, because most runs share the
-// same weather.
+// soundsNear returns the gate: the arrivals that a review may fit, because they are near the time predicted from some
+// possible location of the event. The gate only saves work. If it is too narrow, a finding may be lost, but never
+// becomes false. soundsNear uses only the weather of the nations in keep, so that a nation that is left out has no
+// influence. The result is cached, because most sets of nations give the same weather.
 func (q *Review) soundsNear(keep []bool) []gated {
 	a := q.airOf(keep)
 	if q.gate != nil && a == q.air {
@@ -50,7 +50,8 @@ func (q *Review) soundsNear(keep []bool) []gated {
 	return q.gate
 }
 
-// gateIn returns the sounds of the candidates that are plausible in the air a, each once, with later as roundDelay.
+// gateIn returns the candidates' arrivals whose times are plausible in the atmosphere a, without duplicates. It sets
+// each result's roundDelay to the parameter later.
 func gateIn(a *air, candidates []gateCandidate, later treaty.Time) []gated {
 	out := make([]gated, 0, len(candidates))
 	tol := a.tolerance()
@@ -63,9 +64,9 @@ func gateIn(a *air, candidates []gateCandidate, later treaty.Time) []gated {
 	return out
 }
 
-// gateCandidates returns those of q.sounds[from:until] that could pass the gate with the weather of any set of nations,
-// in order. An hour has thousands of sounds, so this filter runs once for all leave-out runs. later is added to the
-// event's origin time, to select another round from the same place.
+// gateCandidates returns the arrivals in q.sounds[from:until] whose times could fit the event under the weather of any
+// set of nations, in order. An hour has thousands of arrivals, so this filter runs once, and not for each set of
+// nations. The parameter later is added to the event's origin time, to select another shot from the same place.
 func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandidate {
 	e := q.event
 	out := []gateCandidate{}
@@ -79,7 +80,7 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 		places[k] = f.Local(mix[k].Position)
 	}
 	slow, fast, part := q.airBounds()
-	// plausible reports whether the delay after matches the travel time over the distance way in any possible air.
+	// plausible reports whether a delay (after) matches the travel time over a distance (way) in any possible weather.
 	plausible := func(after, way, slack float64) bool {
 		soon, late := way/fast, way/slow
 		most := slack + num.Mul(part, late) + 0.001 // 1 ms for rounding errors
@@ -98,7 +99,8 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 		st := &q.stations[n]
 		for k := range mix {
 			after, way := float64(q.sounds[i].at-later-mix[k].Time)/1e9, distancesM[int(n*len(mix))+k]
-			// Most sounds fail this test with the station's largest slack, which saves loading their detections.
+			// Test first with the station's largest timing tolerance. Most arrivals fail even then, which saves loading
+			// their detections.
 			if !st.positionVaries && !plausible(after, way, codaS+st.maxSlackS) {
 				continue
 			}
@@ -117,7 +119,8 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 }
 
 // airBounds returns bounds on the result of airOf for any set of nations: the lowest and highest speeds of sound in
-// m/s, and the largest tolerance as a fraction of the travel time. A median cannot leave the range of its inputs.
+// m/s, and the largest tolerance as a fraction of the travel time. The bounds hold because airOf takes medians, which
+// lie within the range of their inputs.
 func (q *Review) airBounds() (slow, fast, part float64) {
 	p := q.p
 	low, high := p.Temperature, p.Temperature

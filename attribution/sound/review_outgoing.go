@@ -70,7 +70,8 @@ func (s *scene) acousticTestimony(f *fit) *testimony {
 	return t
 }
 
-// outgoing tests whether f was outgoing fire, using its arrivals and all sight lines that agree with it.
+// outgoing tests whether f was outgoing fire. It uses f's arrivals, and all sight lines (bearings, radar tracks and the
+// like) that agree with f.
 func (s *scene) outgoing(f *found) outgoing.Result {
 	t, at := s.acousticTestimony(&f.fit), &f.modes[0]
 	overLine := s.overLineFrom(at)
@@ -110,7 +111,8 @@ func (s *scene) outgoing(f *found) outgoing.Result {
 	return with(slices.DeleteFunc(vague, func(w *sight.Line) bool { return s.fitsAnother(w, f) }))
 }
 
-// wordOfLine is like wordOf for a sight line, which may also show which end of a round's flight the blast is.
+// wordOfLine is like wordOf for a sight line, such as a radar track. A sight line may also show whether the blast was
+// at the start or at the end of a projectile's flight.
 func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated bool) {
 	word, stated = wordOf(d)
 	switch {
@@ -118,7 +120,8 @@ func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated 
 		word = outgoing.Impact
 	case d.Trajectory != nil && len(d.Trajectory.Points) > 0:
 		word = outgoing.Tracked
-	case w.End == sight.Muzzle && word <= outgoing.Impact: // a crater's back azimuth, or a radar's launch point
+	// The line points to the weapon: it is a direction of fire read from a crater, or a radar's launch point.
+	case w.End == sight.Muzzle && word <= outgoing.Impact:
 		word = outgoing.Launch
 	}
 	return word, stated
@@ -156,11 +159,11 @@ func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
 	}
 }
 
-// TrackedOverLine returns the number of nations that TrackersOverLine returns.
+// TrackedOverLine returns the length of the result of TrackersOverLine.
 func (o *Shot) TrackedOverLine(toTheLine bool) int { return len(o.TrackersOverLine(toTheLine)) }
 
-// TrackersOverLine returns the nations whose radars tracked the shot's round on a flight that ends beyond the contact
-// line. If toTheLine is true, a track counts only if its last plot is itself beyond the line.
+// TrackersOverLine returns the nations whose radars tracked the shot's projectile on a flight that ends beyond the
+// contact line. If toTheLine is true, a track counts only if its last measured point is itself beyond the line.
 func (o *Shot) TrackersOverLine(toTheLine bool) (by []treaty.Nation) {
 	s, at := o.s, &o.found.modes[0]
 	overLine := s.overLineFrom(at)

@@ -10,8 +10,9 @@ import (
 )
 
 // Two or three arrivals do not locate a shot: a whole hyperbola fits them, or two distant points. Yet they often show
-// on which side of the line it was fired. So the ground is subdivided as a quadtree, and each square gets a likelihood
-// ratio: the probability of the observed arrivals and silences given a shot in that square, over that given only noise.
+// on which side of the line the shot was fired. So the ground is subdivided as a quadtree, and each square gets a
+// likelihood ratio. The ratio says how much likelier the observed arrivals and silences are for a shot in that square
+// than for noise alone.
 
 // square is a leaf of the quadtree: its centre in metres, and its likelihood ratio.
 type square struct{ x, y, odds float64 }
@@ -20,36 +21,36 @@ type square struct{ x, y, odds float64 }
 type quadtree struct {
 	s         *scene
 	c         *cluster
-	own       []bool    // by pick: true if it is a member of the event
-	detecting []*sensor // the sensors that have picks
-	anchor    int       // the pick assumed to belong to the event, which fixes the origin time
+	own       []bool    // by arrival: true if it is in the event's Members
+	detecting []*sensor // the sensors that have arrivals
+	anchor    int       // the arrival assumed to belong to the event, which fixes the origin time
 	fit       fit       // the hypothesis of a shot from the current square
 	best      float64   // the highest likelihood ratio so far
 	leaves    []square
-	known     []ground.Vec // the event's locations according to all nations
+	known     []ground.Vec // the event's possible locations, from all nations' evidence
 	budget    int          // the number of squares that may still be evaluated
-	near      []listener   // scratch buffer for listeners
+	near      []listener   // scratch buffer for the method listeners
 }
 
 const (
-	// These are half-widths of squares. The root covers the range at which a rifle is audible, detection probabilities
-	// are evaluated at detectionHalfM, and leaves are not subdivided.
+	// These are half-widths of squares, in metres. The root square covers the range at which a rifle is audible.
+	// Detection probabilities are evaluated for squares of detectionHalfM. Squares of leafHalfM are not subdivided.
 	rootHalfM, detectionHalfM, leafHalfM = 5120, 320, 20
 	// A square is discarded if its likelihood ratio is below pruneRatio times the best one.
 	pruneRatio = 1e-3
 	// maxLeaves and maxEvaluations limit the work of one search.
 	maxLeaves, maxEvaluations = 4000, 40_000
-	// maxOdds keeps the product over a flood of arrivals from overflowing.
+	// maxOdds caps the product of the arrivals' odds, which could overflow if there are very many arrivals.
 	maxOdds = 1e250
-	// memberWeight is the factor by which a member of the event outweighs another arrival, which may have another
-	// source.
+	// memberWeight is the factor by which an arrival in the event's Members outweighs any other arrival, which may have
+	// another source.
 	memberWeight = 30
 	// tailDof is the degrees of freedom of the Student's t distribution of residuals. Its heavy tails allow for
 	// arrivals that obstacles delay.
 	tailDof = 5
 )
 
-// explore appends the likely squares to h.leaves, assuming that the pick anchor belongs to the event.
+// explore appends the likely squares to h.leaves, assuming that the arrival with the index anchor belongs to the event.
 func (h *quadtree) explore(anchor int) {
 	h.anchor = anchor
 	at := h.s.sensors[h.s.picks[anchor].sensor].at
@@ -60,8 +61,8 @@ func (h *quadtree) explore(anchor int) {
 	h.divide(at[0], at[1], rootHalfM, 1, 1)
 }
 
-// divide subdivides the square at (x, y) recursively, likeliest quarter first. odds is the square's likelihood ratio,
-// and heard is the factor in it from detections and misses.
+// divide subdivides the square at (x, y) recursively, likeliest quarter first. odds is the square's likelihood ratio.
+// The parameter heard is the factor of odds that comes from which sensors detected or missed the shot.
 func (h *quadtree) divide(x, y, half, heard, odds float64) {
 	if half == leafHalfM {
 		h.best = max(h.best, odds)
@@ -97,7 +98,7 @@ func (h *quadtree) travel(sn *sensor) float64 {
 	return h.s.predict(&h.fit.state, sn, nil) - h.fit.state[iTime]
 }
 
-// moveTo puts the hypothesis at (x, y), with the origin time that the anchor pick implies.
+// moveTo puts the hypothetical shot at (x, y), with the origin time that the arrival h.anchor implies.
 func (h *quadtree) moveTo(x, y float64) {
 	k := &h.s.picks[h.anchor]
 	h.fit.state[iEast], h.fit.state[iNorth] = x, y
@@ -105,11 +106,13 @@ func (h *quadtree) moveTo(x, y float64) {
 }
 
 // timingOdds returns the likelihood ratio of the times of arrival, for the best place in the square at (x, y). It
-// returns 0 unless a nation other than the anchor's has a matching arrival of the same round.
+// returns 0 unless a second nation, besides the one that reported h.anchor, has a matching arrival of this same shot.
 func (h *quadtree) timingOdds(x, y, half float64) float64 {
 	s, anchor := h.s, &h.s.picks[h.anchor]
 	h.moveTo(x, y)
-	slack, within := float64(2.9*half)/s.air.speedMps, 0.0 // slack: centre to corner, for each of two sensors
+	// slack allows for a shot in the square's corner, which changes the travel times to both the anchor's sensor and
+	// the sensor that is compared with it.
+	slack, within := float64(2.9*half)/s.air.speedMps, 0.0
 	if half == leafHalfM {
 		slack, within = 0, num.Sq(float64(0.8*half)/s.air.speedMps)
 	}
@@ -120,7 +123,7 @@ func (h *quadtree) timingOdds(x, y, half float64) float64 {
 		if sn == &s.sensors[anchor.sensor] {
 			continue
 		}
-		best, now, travel := 1.0, false, h.travel(sn) // odds of 1 mean that all its arrivals are false alarms
+		best, now, travel := 1.0, false, h.travel(sn) // odds of 1 mean that all arrivals at sn are false alarms
 		for _, p := range sn.picks {
 			k := &s.picks[p]
 			if k.periodDeviation(anchor.logPeriod) > maxPeriodDeviation {
@@ -152,9 +155,9 @@ func (h *quadtree) timingOdds(x, y, half float64) float64 {
 	return all
 }
 
-// belowEvenOdds reports whether timingOdds would give an arrival odds below 1, as it does for most. For speed it tests
-// the squared inverse of the odds, which needs no root or division. 6.28 is slightly less than 2π, to allow for
-// rounding.
+// belowEvenOdds reports whether an arrival's odds in timingOdds would be below 1, as they are for most arrivals. For
+// speed it tests the squared inverse of the odds, which needs no root or division. 6.28 is slightly less than 2π, to
+// allow for rounding.
 func belowEvenOdds(falseRate, variance, residualS float64) bool {
 	w := float64(tailDof * variance)
 	return float64(num.Sq(num.Mul(falseRate, cubed(w+num.Sq(residualS))))*variance*6.28) > num.Sq(cubed(w))

@@ -11,21 +11,22 @@ import (
 	"truceline/treaty"
 )
 
-// A second round from the same place reaches every sensor with the same delay after the first. So a sensor that missed
-// the shot under review, but heard another round, still supplies a time of arrival once that delay is subtracted. This
-// often locates a rifle that some nations could not locate from one shot. The shot's own arrivals must still prove that
-// it was fired (Shot.Proof).
+// A second shot (round) from the same place reaches every sensor with the same delay after the first. So a sensor that
+// missed the shot under review, but heard another shot, still supplies a time of arrival once that delay is subtracted.
+// This often lets a subset of the nations locate a rifle when one shot is not enough. The arrivals of the shot under
+// review must still prove that this shot was fired (see Shot.Proof).
 
 const (
-	// minRoundSensors is the number of sensors that must have heard both the shot and another round. maxOverlaidRounds
-	// is the most other rounds that are used.
+	// minRoundSensors is the number of sensors that must have heard both the shot under review and another shot from
+	// its place. maxOverlaidRounds limits how many such other shots are used.
 	minRoundSensors, maxOverlaidRounds = 2, 8
-	// roundWindow is the time before and after a shot in which other rounds are sought. It equals repeatWindowS.
+	// roundWindow is the time before and after a shot in which other shots from its place are sought. It equals
+	// repeatWindowS.
 	roundWindow = time.Minute
-	// delayTolerance is the most by which two sensors may disagree on the delay between two rounds. It covers the
-	// errors of four onset times.
+	// delayTolerance is the most by which two sensors may disagree on the delay between two shots. It covers the errors
+	// of the four times of arrival involved.
 	delayTolerance = 200 * time.Millisecond
-	// minRoundDelay is the shortest delay between two rounds.
+	// minRoundDelay is the shortest delay between two shots from one place.
 	minRoundDelay = time.Second
 )
 
@@ -35,10 +36,10 @@ type delay struct {
 	station int
 }
 
-// withRounds returns gate plus the arrivals of other rounds from the same place, at stations that missed the event, and
-// the number of those rounds. It finds the rounds in the evidence of the kept nations only.
+// withRounds returns the arrivals in gate, plus the arrivals of other shots from the same place at stations that missed
+// the event. It also returns the number of those shots. It finds them only in the evidence of the nations in keep.
 func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int) {
-	own := map[int]int{} // by station: the index of its last gated sound that is not an echo
+	own := map[int]int{} // by station: index in q.sounds of its last arrival in gate that is not an echo
 	for _, g := range gate {
 		if v := &q.sounds[g.sound]; keep[q.stations[v.station].nation] && !v.likelyEcho {
 			own[v.station] = g.sound
@@ -62,8 +63,8 @@ func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int)
 	return all, rounds
 }
 
-// otherRounds returns the delays of other rounds from the event's place, as measured at the stations that heard the
-// event. own maps each such station to its sound of the event.
+// otherRounds returns the delays of other shots from the event's place, as measured at the stations that heard the
+// event. own maps each such station to the index in q.sounds of its arrival from the event.
 func (q *Review) otherRounds(own map[int]int) []treaty.Time {
 	var ds []delay
 	first, last := q.soundsBetween(q.event.Time.Add(-roundWindow), q.event.Time.Add(roundWindow))
@@ -93,8 +94,8 @@ func (q *Review) similarPeriod(i, k int) bool {
 	return a.periodDeviation(logPeriod(k)) < maxPeriodDeviation
 }
 
-// sharedDelays returns the delays on which at least minRoundSensors stations agree, one per round, those with the most
-// stations first. It sorts ds.
+// sharedDelays returns the delays on which at least minRoundSensors stations agree, each of which indicates another
+// shot. The delays with the most stations come first. It sorts ds.
 func sharedDelays(ds []delay) (out []treaty.Time) {
 	slices.SortFunc(ds, func(a, b delay) int {
 		return cmp.Or(cmp.Compare(a.by, b.by), cmp.Compare(a.station, b.station))
@@ -127,8 +128,8 @@ func sharedDelays(ds []delay) (out []treaty.Time) {
 	return out
 }
 
-// repeatNats returns the log odds that other rounds from the same place add to the prior of f. Proof adds them to the
-// score of the shot's own arrivals.
+// repeatNats returns the log odds that other shots from the same place add to the prior of f. Shot.Proof adds them to
+// the score of the shot's own arrivals.
 func (s *scene) repeatNats(f *fit) float64 {
 	a, b, d := float64(2*f.cov[0][0])+num.Sq(weaponDriftM), float64(2*f.cov[0][1]),
 		float64(2*f.cov[1][1])+num.Sq(weaponDriftM)

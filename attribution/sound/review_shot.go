@@ -16,10 +16,11 @@ import (
 type Shot struct {
 	s     *scene
 	found *found
-	// Places lists the possible locations. They are posterior modes, most probable first, unless Points is true.
+	// Places lists the possible locations. They are Gaussian estimates, most probable first, unless [Shot.Points]
+	// reports that they are sample points.
 	Places []Place
 
-	traced bool // a radar tracked its round to an impact that microphones heard
+	traced bool // a radar tracked the projectile to an impact that microphones heard
 }
 
 // Place is one possible location of an event, with its probability and origin time. Cov is the covariance of east,
@@ -34,8 +35,9 @@ type Place struct {
 // Points reports whether Places holds weighted sample points, as from Whereabouts, instead of Gaussian modes.
 func (o *Shot) Points() bool { return o.Places[0].Cov == [3][3]float64{} }
 
-// SamePlace reports whether ofSome, which was located by a subset of the nations, lies near one of o's places. If not,
-// the subset may have heard a different shot, and only the nations left out support o's place and time.
+// SamePlace reports whether the shot ofSome, which a subset of the nations located, lies near one of o's possible
+// locations. If not, the subset may have heard a different shot, and then o's place and time rest only on the nations
+// outside the subset.
 func (o *Shot) SamePlace(ofSome *Shot) bool {
 	for i := range o.Places {
 		p := &o.Places[i]
@@ -84,11 +86,12 @@ func (o *Shot) Misfit() float64 { return o.found.fit.misfit }
 // maxFindingMisfit is the largest reduced chi-squared that allows a finding.
 const maxFindingMisfit = 3
 
-// Disagree reports whether the shot's misfit is too high for a finding. Late arrivals are ignored if enough others
-// remain, because the fit gives them no weight (lateCut). In a leave-out run with few arrivals the limit rises to the
-// 99.9 % quantile of chi-squared, because some of the many subsets fit badly by chance.
+// Disagree reports whether the shot's arrivals fit too badly for a finding. Arrivals more than lateCut sigmas late are
+// ignored if enough others remain, because the fit gives them no weight. If nations were left out and few arrivals
+// remain, the limit rises to the 99.9 % quantile of chi-squared, because some of the many subsets of nations fit badly
+// by chance.
 func (o *Shot) Disagree() bool {
-	if o.Points() { // the points' weights already reflect the residuals
+	if o.Points() { // the sample points' weights already reflect the residuals
 		return false
 	}
 	f, most := &o.found.fit, float64(maxFindingMisfit)
@@ -102,12 +105,13 @@ func (o *Shot) Disagree() bool {
 	return misfit > most
 }
 
-// Witnessed reports whether the kept nations' evidence includes any sight line, such as a bearing or a radar track.
+// Witnessed reports whether the evidence of the nations that located the shot includes any sight line, such as a
+// bearing or a radar track.
 func (o *Shot) Witnessed() bool { return len(o.s.sights) > 0 }
 
-// Proof returns the log odds that a search would give the shot. Unlike Score, it excludes the shot's own arrivals from
-// the false-alarm rates, which they would dominate in a quiet period. Other rounds from the same place may raise the
-// prior, but only the shot's own arrivals count as evidence that it was fired.
+// Proof returns the log odds that a search for unknown events would give the shot. Unlike Score, it excludes the shot's
+// own arrivals from the false-alarm rates, which they would dominate in a quiet period. Other shots from the same place
+// may raise the prior, but only this shot's arrivals count as evidence that it was fired.
 func (o *Shot) Proof() float64 {
 	s, f := o.s, o.found
 	if len(f.fit.picks) == 0 {
@@ -124,8 +128,8 @@ func (o *Shot) Proof() float64 {
 	return min(all, alone+s.repeatNats(&fit))
 }
 
-// Contributors returns the nations whose independent detections support the shot, and the modalities of those
-// detections. Both lists are sorted.
+// Contributors returns the nations whose detections support the shot, and the sensor types of those detections. Only
+// detections marked Independent count, because they cannot be copies. Both lists are sorted.
 func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 	s, f := o.s, o.found
 	var ns []treaty.Nation
@@ -154,14 +158,16 @@ func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 }
 
 const (
-	// When allows timeSigmas standard deviations on each side of the origin time, and at least minTimeMargin, which
-	// covers a leap second that all clocks missed. A line, zone or clause must apply throughout that interval.
+	// The interval that [Shot.When] returns extends timeSigmas standard deviations to each side of the origin time, and
+	// at least minTimeMargin. That margin covers a leap second that all clocks missed. A line, zone or clause must
+	// apply throughout the interval.
 	timeSigmas    = 3
 	minTimeMargin = 2 * time.Second
 )
 
-// When returns an interval that contains the shot's origin time with high confidence. For an event without arrivals it
-// is never narrower than the best single report allows, because observers who date the same crater share their error.
+// When returns an interval that contains the shot's origin time with high confidence. For an event without acoustic
+// arrivals, the interval is at least as wide as that of the most precise single report. Several reports do not narrow
+// it, because observers who estimate the age of the same crater make the same error.
 func (o *Shot) When() (from, until treaty.Time) {
 	s, f := o.s, o.found
 	seen := 0.0
@@ -184,7 +190,7 @@ func (o *Shot) When() (from, until treaty.Time) {
 	return from, until
 }
 
-// Told returns, for each nation, the number of its arrivals and sight lines in the shot's fit.
+// Told returns, for each nation, the number of its measurements that the shot's fit uses.
 func (o *Shot) Told() map[treaty.Nation]int {
 	told := map[treaty.Nation]int{}
 	for _, p := range o.found.fit.picks {

@@ -11,15 +11,17 @@ import (
 	"truceline/treaty"
 )
 
-// MostSupporting returns, for each ground of a finding, the set of e nations that support it most. Leaving out these
-// sets suffices, because to first order no other e nations support that ground more. It returns nil unless more than 2e
-// nations heard the shot, so that most of them are honest. The judge's panels also resist a mixture of grounds, but
-// each panel gets only a quarter of the evidence, so they need more nations.
+// MostSupporting returns, for each aspect of a finding, the set of e nations that support that aspect most. The judge
+// need only leave out these sets, because to first order no other e nations support the aspect more. MostSupporting
+// returns nil unless more than 2e nations heard the shot, so that most of them are honest.
 //
-// The grounds are:
-//   - the position: each nation's pull in eight directions, its leverage, and its distance from the other sensors'
-//     axis, which resolves the mirror ambiguity;
-//   - the class: whether the source was a weapon, and a heavy one;
+// The judge's other method, which divides the nations into groups (panels), also resists liars who falsify several
+// aspects at once. But it needs more nations, because each panel gets only a quarter of the evidence.
+//
+// The aspects are:
+//   - the position: how far each nation shifts it in eight directions, each nation's leverage on it, and each nation's
+//     distance from the other sensors' axis, which decides between the position and its mirror image;
+//   - the class: whether the source was a weapon, and whether it was a heavy weapon;
 //   - the direction of fire: whether the blast was a launch or an impact.
 func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	s, f := o.s, o.found
@@ -37,8 +39,8 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	}
 	slices.Sort(ns)
 	score := make([]float64, len(s.nations))
-	// addExtremes appends to sets the e nations for which of is highest and, if both is true, the e for which it is
-	// lowest.
+	// addExtremes appends to sets the e nations with the highest values of the given function. If the parameter both is
+	// true, it also appends the e nations with the lowest values.
 	addExtremes := func(both bool, of func(n int) float64) {
 		for _, n := range ns {
 			score[n] = of(n)

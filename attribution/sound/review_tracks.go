@@ -7,19 +7,19 @@ import (
 	"truceline/treaty"
 )
 
-// Track is the flight of a shot's round as one radar observed it.
+// Track is the flight of a shot's projectile as one radar observed it.
 type Track struct {
 	Nation treaty.Nation
 	// Landing is the predicted point of impact, and Sigma its standard deviation in metres.
 	Landing treaty.Position
 	Sigma   float64
-	// LandsAt is the predicted time of impact. It is 0 if no flight fits the plots; Landing is then the radar's
-	// estimate.
+	// LandsAt is the predicted time of impact. It is 0 if no ballistic trajectory fits the radar's measurements.
+	// Landing is then the radar's own estimate.
 	LandsAt treaty.Time
 }
 
-// trackOf converts a sight line to a Track. ok is false unless the line predicts an impact, is independent evidence,
-// and comes from a weapon radar or a ballistic flight.
+// trackOf converts the measurement w to a Track. ok is true only if w predicts an impact, its evidence is marked
+// Independent, and it comes from a weapon-locating radar or has a fitted ballistic trajectory.
 func (s *scene) trackOf(w *sight.Line) (t Track, ok bool) {
 	e := s.ev[w.Evidence]
 	at, sigma, known := w.Lands()
@@ -43,11 +43,13 @@ func (o *Shot) Tracks() (tracks []Track) {
 	return tracks
 }
 
-// Trace records that a radar tracked the shot's round to an impact that microphones heard, which proves outgoing fire.
+// Trace records that a radar tracked the shot's projectile to an impact that microphones heard, which proves outgoing
+// fire.
 func (o *Shot) Trace() { o.traced = true }
 
-// Traced locates q.Doubted from the kept nations' radar tracks alone, and returns nil if that fails. It uses only the
-// tracks for which landed is true. One nation's radar suffices, because the heard impact rules out a false track.
+// Traced locates the shot q.Doubted again from radar tracks alone, and returns nil if that fails. It uses the tracks of
+// the nations in keep for which the function landed returns true. One nation's radar suffices, because microphones
+// heard the impact, which rules out a false track.
 func (q *Review) Traced(keep []bool, landed func(Track) bool) *Shot {
 	s := q.sceneOf(keep, []gated{})
 	s.query.goal = leaveOutRun

@@ -1,8 +1,9 @@
 package sound
 
-// A leave-out run can usually skip the grid search, and start at the place where all nations located the shot. A
-// different event could win only if nearly as many sensors had detected it. If there are few other arrivals, such an
-// event shares so many with the shot that it lies at the same place or at its mirror image, which modesOf tests anyway.
+// A test of a finding without some nations can usually skip the grid search, and start its fit where all nations
+// located the shot. A different event could fit better only if nearly as many sensors had detected it. If there are few
+// other arrivals, that event must share most of the shot's arrivals. It then lies at the same place or at the mirror
+// image, which modesOf tests anyway.
 
 // warmStart fits the scene's arrivals, starting at the best place of o. ok is false if the fit fails, or if enough
 // other arrivals remain for a competing event; the caller must then search the grid.

@@ -13,7 +13,8 @@ import (
 // missileSpeedMps is a speed that no shell or artillery rocket reaches. A slower missile is classified as a rocket.
 const missileSpeedMps = 1400.0
 
-// Missile reports whether the radars of at least e + event.Backing nations tracked the round above missileSpeedMps.
+// Missile reports whether the radars of at least e + event.Backing nations tracked the projectile at a speed above
+// missileSpeedMps.
 func (o *Shot) Missile() bool {
 	s, f := o.s, o.found
 	var by []int
@@ -26,7 +27,8 @@ func (o *Shot) Missile() bool {
 	return len(by) >= s.bundle.watch.ResilienceOr(treaty.Resilience(len(s.nations)))+event.Backing
 }
 
-// classify returns the probability of each class of source, from f's arrivals and the sight lines that agree with f.
+// classify returns the probability of each class of source. It uses f's arrivals, and the sight lines (bearings, radar
+// tracks and the like) that agree with f.
 func (s *scene) classify(f *found) weapon.Classes {
 	signs := weapon.NewSigns(len(s.nations))
 	v := &f.modes[0].state

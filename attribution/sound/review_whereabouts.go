@@ -10,9 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// Whereabouts returns the region in which the kept nations' arrivals alone place the shot, as weighted sample points
-// (see Shot.Points). It also uses other rounds from the same place. It returns nil if the arrivals constrain the place
-// too little, and the result of Find if they are enough for an ordinary fit.
+// Whereabouts returns the region from which the shot may have come, as weighted sample points (see Shot.Points). It
+// uses only the acoustic arrivals of the nations in keep, including those of other shots from the same place. It
+// returns nil if the arrivals constrain the place too little. If they suffice for an ordinary fit, it returns the
+// result of Find.
 func (q *Review) Whereabouts(keep []bool) *Shot {
 	own := q.ownSounds(keep)
 	switch {
@@ -50,7 +51,7 @@ func (q *Review) Whereabouts(keep []bool) *Shot {
 	return s.shotIn(&h, &f)
 }
 
-// ownSounds maps each station of the kept nations that heard the event to the index of that arrival in q.sounds.
+// ownSounds maps each station that heard the event to the index of its arrival in q.sounds, for the nations in keep.
 func (q *Review) ownSounds(keep []bool) map[int]int {
 	own := map[int]int{}
 	first, last := q.soundsBetween(q.event.Time.Add(-time.Second), q.event.Time.Add(time.Minute))
@@ -64,8 +65,9 @@ func (q *Review) ownSounds(keep []bool) map[int]int {
 	return own
 }
 
-// soundsWith returns the kept nations' sounds that could share a source, at any position, with one of the sounds in
-// own. A nonzero later selects the round with that delay, and only stations that missed the event itself.
+// soundsWith returns the arrivals, of the nations in keep, that could have the same source as one of the arrivals in
+// the map own, wherever that source is. If the delay later is not zero, soundsWith looks for another shot with that
+// delay instead, and only at stations that missed the event itself.
 func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []bool) (out []gated) {
 	first, last := q.soundsBetween(q.event.Time.Add(-time.Minute)+later, q.event.Time.Add(time.Minute)+later)
 	for i := first; i < last; i++ {
@@ -85,8 +87,9 @@ func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []b
 	return out
 }
 
-// search explores the quadtree, and returns a fit from the best square. Any one member of the event may be a false
-// association, so each member that the fits so far do not explain is also tried as the anchor.
+// search explores the quadtree, and returns a fit from the best square. Each exploration assumes that one arrival, the
+// anchor, belongs to the event. Any arrival may have been assigned to the event by mistake, so search tries each of the
+// event's arrivals as the anchor, unless an earlier fit already explains it.
 func (h *quadtree) search() (f fit, ok bool) {
 	s := h.s
 	explained := map[int]bool{}

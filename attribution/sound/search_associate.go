@@ -6,21 +6,21 @@ import (
 	"truceline/attribution/event"
 )
 
-// found is an accepted event, in the coordinates of its scene.
+// found is an event that the search has accepted, in the local coordinates of its scene.
 type found struct {
 	fit      fit
 	score    float64
 	rank     float64
 	cluster  *cluster
 	impact   bool
-	revised  bool // the revision pass has already searched around it
+	revised  bool // searcher.revise has already searched again around this event
 	modes    []mode
 	rivals   []trial      // alternative locations of the event
-	previous *event.Event // the event from the previous search, if it is settled; otherwise nil
+	previous *event.Event // the event from the previous search, if it was reused unchanged; otherwise nil
 }
 
-// candidateQueue is a priority queue of candidates: the sorted result of a sweep, plus a binary heap of the candidates
-// that were put back.
+// candidateQueue is a priority queue of candidate events: the sorted result of a grid search, plus a binary heap of the
+// candidates that were put back.
 type candidateQueue struct {
 	sorted []candidate
 	heap   []candidate
@@ -79,7 +79,7 @@ func (h *candidateQueue) push(c candidate) {
 // trial is an event hypothesis: a candidate that has been fitted and scored, but not yet accepted.
 type trial struct {
 	cand  candidate
-	set   uint64 // setKey of the picks from which it was refined
+	set   uint64 // hash (setKey) of the arrivals from which its fit started
 	fit   fit
 	first int // the lowest index in fit.picks; picks are indexed in time order
 	last  int // the highest index in fit.picks
@@ -91,16 +91,16 @@ type trial struct {
 type searcher struct {
 	s          *scene
 	g          *grid
-	free       []bool          // by pick: not yet assigned to an event
+	free       []bool          // by arrival: true if not yet assigned to an event
 	minSensors int             // the fewest sensors that a candidate needs
 	limit      int             // the most events to accept
-	budget     int             // the number of refinements that remain
-	seen       map[uint64]bool // setKeys of the candidates that were already refined
-	weak       []trial         // trials that could become events with support from other shots
+	budget     int             // the number of candidates that may still be fitted
+	seen       map[uint64]bool // hashes (setKey) of the candidates that were already fitted
+	weak       []trial         // fits that could become events if other shots from their place support them
 	events     []found
 }
 
-// hasArrivals reports whether any sensor of c has a pick.
+// hasArrivals reports whether any sensor of c has an arrival.
 func (s *scene) hasArrivals(c *cluster) bool {
 	return slices.ContainsFunc(c.sensors, func(i int) bool { return len(s.sensors[i].picks) > 0 })
 }
@@ -115,8 +115,9 @@ func (s *scene) freeSensors(c *cluster, free []bool) (n int) {
 	return n
 }
 
-// search returns the events of one cluster, and removes their arrivals and codas from free. It is a branch-and-bound
-// search: candidates with the most sensors are refined first, until none could beat the best trial, which is accepted.
+// search returns the events of one cluster of sensors, and clears their arrivals and reverberation in the mask free. It
+// is a branch-and-bound search. It fits the candidates with the most sensors first, until no remaining candidate could
+// beat the best fit, and then accepts that fit as an event.
 func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	if s.freeSensors(c, free) < MinArrivals {
 		return nil
@@ -138,10 +139,11 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	return h.events
 }
 
-// searchBudget returns how many candidates a search may refine.
+// searchBudget returns how many candidate events a search may fit.
 func (s *scene) searchBudget() int { return 4000 + int(20*len(s.picks)) }
 
-// run sweeps the searcher's grid until nothing new is found, and revises the doubtful events.
+// run searches the grid repeatedly until it finds no new event. It then searches again around the events that may be
+// false or mislocated.
 func (h *searcher) run(cells int) {
 	g := h.g
 	if fine, ok := g.fineGrid(cells); ok {
@@ -161,11 +163,11 @@ func (h *searcher) run(cells int) {
 	h.revise()
 }
 
-// maxSweeps is the most sweeps of one cluster. The first finds nearly all events.
+// maxSweeps limits the sweeps (passes over the grid) for one cluster. The first sweep finds nearly all events.
 const maxSweeps = 3
 
-// sweepOnce sweeps the grid once, refines the candidates and accepts the resulting events, best first. It skips the
-// candidates that an earlier sweep has already refined.
+// sweepOnce makes one pass over the grid, fits the candidates and accepts the resulting events, best first. It skips
+// the candidates that an earlier pass has already fitted.
 func (h *searcher) sweepOnce() {
 	s, g := h.s, h.g
 	queue := candidateQueue{sorted: g.sweep(h.minSensors, h.free)}
@@ -207,18 +209,19 @@ func (h *searcher) sweepOnce() {
 		if best < 0 {
 			break
 		}
-		// Retry the known places before the first acceptance. Otherwise a chance association could claim the arrivals
-		// of weak shots that support each other.
+		// Before the first event is accepted, look for more shots at the places found so far. Otherwise a chance match
+		// could take the arrivals of low-scoring shots from one place, which would together be accepted.
 		if !retried {
 			h.retryKnownPlaces()
 			retried = true
 		}
 		t, supportNats := h.bestCompetitor(&ready[best])
 		if t != &ready[best] {
-			best = -1 // a competitor won, so the loop below requeues ready[best]
+			best = -1 // a competing fit won, so the loop below requeues the former best
 		}
 		h.accept(*t, supportNats)
-		// Requeue the candidates of trials that have lost arrivals, to be refined with the remaining ones.
+		// If the new event took arrivals from another fit, requeue that fit's candidate, so that it is fitted again to
+		// the remaining arrivals.
 		kept := ready[:0]
 		for i := range ready {
 			if i == best {
@@ -235,8 +238,9 @@ func (h *searcher) sweepOnce() {
 	}
 }
 
-// fewestSensors returns the number of sensors that a candidate needs: MinArrivals, or up to two more if arrivals are so
-// dense that candidates would form by chance. A leave-out run always uses MinArrivals, because it may have no more.
+// fewestSensors returns the number of sensors that a candidate event needs: MinArrivals, or up to two more if arrivals
+// are so frequent that candidates would form by chance. A test without some nations always uses MinArrivals, because no
+// more sensors may remain.
 func (s *scene) fewestSensors(c *cluster, g *grid) int {
 	if s.query.goal == leaveOutRun {
 		return MinArrivals
@@ -256,11 +260,11 @@ func (s *scene) fewestSensors(c *cluster, g *grid) int {
 	return MinArrivals + 2
 }
 
-// gridCells is the most cells in the grid of a search. A review uses reviewCells.
+// gridCells limits the cells of the grid in a search for unknown events. The review of one event uses reviewCells.
 const gridCells = maxCells
 
-// searchAll returns the events of every cluster and time segment, including the settled ones. Association ignores the
-// sensors' classes. The caller must call locate for each event that it uses.
+// searchAll returns the events of every cluster and time segment, including those reused from the previous search. It
+// ignores how the sensors classified the arrivals. The caller must call locate for each event that it uses.
 func (s *scene) searchAll(cells, limit int) []found {
 	out := slices.Clone(s.settled)
 	if len(s.picks) < MinArrivals {
@@ -290,7 +294,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 	return s.dropDuplicates(out)
 }
 
-// locate decides whether f is an impact or a launch, and computes its posterior modes.
+// locate decides whether f is an impact or a launch, and computes its possible locations (f.modes).
 func (s *scene) locate(f *found) {
 	s = s.withLocalAir(f.cluster)
 	f.impact = s.acousticTestimony(&f.fit).test(len(s.nations)).Landed

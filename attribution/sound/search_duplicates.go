@@ -21,15 +21,15 @@ type expectedArrival struct {
 	inaudible              bool // the event is beyond hearing range, even with a following wind
 }
 
-// expectArrival predicts the arrival of f at sn. Sensors beyond the reach used for fitting may also hear the event, so
-// they get a tolerance that grows with the travel time. Otherwise their arrivals would stay unassigned, and could form
-// a false event elsewhere.
+// expectArrival predicts the arrival of f at sn. A sensor beyond the range used for fitting may also hear the event, so
+// it gets a tolerance that grows with the travel time. Otherwise the arrivals at such sensors would stay unassigned,
+// and could form a false event elsewhere.
 func (s *scene) expectArrival(f *fit, sn *sensor) expectedArrival {
 	h := expectedArrival{timeS: s.predict(&f.state, sn, nil)}
 	h.travelS = h.timeS - f.state[iTime]
 	r := float64(h.travelS * s.air.speedMps)
 	if r > float64(1.2*sn.reachM) {
-		most := s.p.HearingRange // of a sensor that does not say how far it hears
+		most := s.p.HearingRange // the default, for a sensor that reports no range
 		if sn.statedRangeM > 0 {
 			most = min(most, sn.statedRangeM)
 		}
@@ -40,20 +40,23 @@ func (s *scene) expectArrival(f *fit, sn *sensor) expectedArrival {
 	return h
 }
 
-// claims reports whether k is the event's direct sound or part of its coda.
+// claims reports whether the arrival k is the event's direct sound or part of the reverberation that follows it.
 func (h *expectedArrival) claims(s *scene, k *pick) bool {
 	return !h.outOfReach && h.explains(s, k, codaS)
 }
 
-// explains reports whether k arrived at the predicted time, within its tolerance, or at most late seconds after it.
+// explains reports whether k arrived at the predicted time, within its tolerance, or at most the given number of
+// seconds after that time.
 func (h *expectedArrival) explains(s *scene, k *pick, late float64) bool {
 	d := k.timeS - h.timeS
 	return d < max(late, h.slackS) && d > -float64(sameshot.ArrivalSigmas*s.sigmaAt(k, h.travelS))-h.slackS
 }
 
-// dropDuplicates removes each event that other events explain. That is the case if three quarters of its arrivals are
-// another event's direct sound; or that event's echoes, provided that it has fewer than half as many arrivals (a second
-// shot would be heard as widely as the first); or if isComposite holds.
+// dropDuplicates removes each event whose arrivals other events explain. An event is removed in three cases:
+//   - Three quarters of its arrivals are another event's direct sound.
+//   - Three quarters are another event's direct sound or echoes, and it has fewer than half as many arrivals as that
+//     event. A real second shot would be heard as widely as the first.
+//   - It is assembled from the arrivals of several events (see isComposite).
 func (s *scene) dropDuplicates(fs []found) []found {
 	dropped := make([]bool, len(fs))
 	far := s.maxOverlapS()
@@ -63,7 +66,8 @@ func (s *scene) dropDuplicates(fs []found) []found {
 				continue
 			}
 			own, echo := s.explainedBy(&fs[i].fit, &fs[k].fit)
-			// A small event, which a few liars could invent, must not absorb one three times its size.
+			// A few liars could invent a small event, so an event must not cause the removal of another that has three
+			// times as many arrivals.
 			own = own && len(fs[k].fit.picks) >= len(fs[i].fit.picks)/3
 			if own && fs[k].rank <= fs[i].rank { // if each explains the other, keep the better one
 				mutual, _ := s.explainedBy(&fs[k].fit, &fs[i].fit)
@@ -79,8 +83,8 @@ func (s *scene) dropDuplicates(fs []found) []found {
 	return slices.DeleteFunc(fs, func(found) bool { i++; return dropped[i] })
 }
 
-// explainedBy reports whether other explains three quarters of f's arrivals: own counts only its direct sound and coda,
-// and echo also counts its echoes.
+// explainedBy reports whether the event other explains three quarters of f's arrivals. The result own counts only that
+// event's direct sound and reverberation. The result echo also counts its distant echoes.
 func (s *scene) explainedBy(f, other *fit) (own, echo bool) {
 	owned, echoed := 0, 0
 	for _, p := range f.picks {

@@ -21,7 +21,8 @@ func (s *scene) placeOf(v *[stateDim]float64) treaty.Position {
 }
 
 // rotateCovariance converts a covariance between the scene's axes and the local east and north axes at a position. On a
-// long front they differ by degrees. sense is 1 to convert from the scene's axes, and -1 to convert to them.
+// long front, the earth's curvature turns these axes against each other by several degrees. sense is 1 to convert from
+// the scene's axes, and -1 to convert to them.
 func (s *scene) rotateCovariance(cov [3][3]float64, at treaty.Position, sense float64) [3][3]float64 {
 	east := s.frame.Local(ground.Shifted(at, 1000, 0, 0)).Sub(s.frame.Local(at))
 	long := num.Norm3(east[0], east[1], 0)
@@ -98,8 +99,8 @@ func (s *scene) lastAudibleS(f *found) float64 {
 	return t0 + float64(farther*last) + atLeast
 }
 
-// members returns the sorted references and nations of the detections from which f was located: its arrivals or, if it
-// has none, its sight lines.
+// members returns the sorted references and nations of the detections from which f was located. These are its acoustic
+// arrivals or, if it has none, its sight lines (bearings, radar tracks and the like).
 func (s *scene) members(f *found) (refs []treaty.Ref, nations []treaty.Nation) {
 	add := func(ev int) { refs, nations = append(refs, s.ev[ev].Ref), append(nations, s.ev[ev].Nation) }
 	for _, p := range f.fit.picks {

@@ -21,11 +21,14 @@ func New(a *treaty.Accord, p Params) *Finder { return &Finder{a, p, ground.NewAt
 // Events returns the events in m, by a full search.
 func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, nil, 0) }
 
-// eventsOf searches a scene for acoustic events, and then for events that only sight lines show.
+// eventsOf searches a scene for acoustic events, and then for events that only sight lines (bearings, radar tracks and
+// the like) show.
 func (j *Finder) eventsOf(s *scene) []event.Event {
 	fs := s.searchAll(gridCells, j.p.MaxEvents)
 	out := make([]event.Event, 0, len(fs))
-	var sure []found // excludes likely noise, which must not claim the sight lines of an unheard shot
+	// sure omits the events that may be noise. They must not take bearings or radar tracks from a real shot that no
+	// microphone heard.
+	var sure []found
 	for i := range fs {
 		if f := &fs[i]; f.previous != nil {
 			out = append(out, *f.previous)
@@ -40,8 +43,8 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 	}
 	heard := fs
 	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
-		// Sight lines that coincide with suspected noise confirm it. As two events, the shot would count as two
-		// breaches.
+		// If f coincides with an acoustic event that may be noise, f confirms that event and is not added. As two
+		// events, the shot would count as two breaches.
 		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {
 			out[i].MayBeNoise = false
 		} else if !f.fit.onlyFelt() || !j.beyondGunRange(s, &f) {

@@ -16,7 +16,7 @@ const maxCells = 12_000
 
 // candidate is a grid cell and an origin time on which the arrivals of many sensors agree.
 type candidate struct {
-	maxSensors int // upper bound on the number of sensors of an event there
+	maxSensors int // upper bound on the number of sensors that heard an event at this cell and time
 	cell       int
 	t          float64
 }
@@ -38,28 +38,30 @@ type grid struct {
 	c               *cluster
 	halfDiagonalM   float64 // half the diagonal of a cell
 	cellM           float64
-	idealCellM      float64 // the cell size that would be used without a limit on their number
+	idealCellM      float64 // the cell size that would be used if the number of cells were unlimited
 	x0              float64
 	y0              float64
 	cols            int
 	rows            int
 	gateSigmas      float64        // tolerance for an arrival's timing error, in sigmas
 	travelTolerance float64        // tolerance for the atmosphere, as a fraction of the travel time
-	sigmaS          float64        // median timing sigma of the cluster's picks
+	sigmaS          float64        // median standard deviation of the cluster's times of arrival
 	binS            float64        // width of a bin of origin times
-	active          []activeSensor // the cluster's sensors that have an unspent arrival
-	set             []int          // scratch buffer that holds the result of the last gather
+	active          []activeSensor // the cluster's sensors with an arrival that a new event may use
+	set             []int          // scratch buffer for the result of the method gather
 }
 
-// activeSensor is a copy of a sensor's position and reach, stored compactly for the inner loop of gather.
+// activeSensor is a copy of a sensor's position and detection range, stored compactly for the inner loop of
+// grid.gather.
 type activeSensor struct {
 	x, y, reachM float64
 	sensor       *sensor
 }
 
-// newGrid returns a grid of about limit cells or fewer for c. The cell size is proportional to the uncertainty of a
-// travel time, so a small array gets small cells. The grid covers only the surroundings of sensors that have picks,
-// because silent, distant ones would only enlarge the cells. At least one sensor of c must have a pick.
+// newGrid returns a grid for c, with at most about the given number of cells. The cell size is proportional to the
+// uncertainty of a travel time, so a small array gets small cells. The grid covers only the surroundings of sensors
+// that have arrivals, because including silent, distant sensors would only enlarge the cells. At least one sensor of c
+// must have an arrival.
 func (s *scene) newGrid(c *cluster, limit int) grid {
 	g := grid{s: s, c: c, gateSigmas: 3}
 	g.travelTolerance = math.Sqrt(num.Sq(s.air.speedSigma)+num.Sq(s.air.windSigmaMps/s.air.speedMps)) + s.p.Turbulence
@@ -97,9 +99,9 @@ func (s *scene) newGrid(c *cluster, limit int) grid {
 	return g
 }
 
-// fineGrid returns a finer grid over the area between the sensors and slightly beyond. ok is false if that needs more
-// than limit cells, or if the cluster is partitioned. A few microphones among houses hear so many echoes that a fit
-// from the centre of a large cell converges on the wrong ones.
+// fineGrid returns a finer grid over the area between the sensors and slightly beyond. It is needed for a few
+// microphones among houses: they hear so many echoes that a fit from the centre of a large cell converges on the wrong
+// arrivals. ok is false if the grid would have more cells than limit, or if the cluster was split into parts.
 func (g *grid) fineGrid(limit int) (fine grid, ok bool) {
 	out := float64((0.75 - 0.1) * g.c.reachM) // margin that is removed on each side, in metres
 	w, h := num.Mul(float64(g.cols), g.cellM)-float64(2*out), num.Mul(float64(g.rows), g.cellM)-float64(2*out)
@@ -122,17 +124,19 @@ func (g *grid) tolerance(sigma, r float64) float64 {
 		num.Mul(g.travelTolerance, r/g.s.air.speedMps)
 }
 
-// blockCells is the side of a block, in cells. Adjacent cells mostly gather the same arrivals, so a sweep keeps only
-// the best candidate of each block and time slot. A later sweep finds the events that this suppressed.
+// blockCells is the side of a square block of cells. Adjacent cells mostly match the same arrivals, so a pass over the
+// grid keeps only the best candidate of each block and time slot. A later pass finds any event that was dropped in this
+// way.
 const blockCells = 2
 
-// voter is a sensor in a sweep: its position and squared reach, and its free arrivals with their timing tolerances.
+// voter is a sensor that votes for origin times in grid.sweep. It holds the sensor's position, its squared detection
+// range, and its unassigned arrivals with their timing tolerances.
 type voter struct {
 	x, y, reach2        float64
 	timesS, tolerancesS []float64
 }
 
-// voters returns the sensors that have free arrivals, and the times of the first and last of those arrivals.
+// voters returns the sensors that have unassigned arrivals, and the times of the first and last of those arrivals.
 func (g *grid) voters(free []bool) (vs []voter, first, last float64) {
 	first, last = math.Inf(1), math.Inf(-1)
 	for i := range g.active {
@@ -152,9 +156,9 @@ func (g *grid) voters(free []bool) (vs []voter, first, last float64) {
 	return vs, first, last
 }
 
-// sweep returns the cells and origin times on which at least need sensors agree, best first. It is a Hough transform:
-// each arrival votes for every origin time that its tolerance allows. So a candidate's count is an upper bound on the
-// number of sensors of any event in its cell.
+// sweep returns the cells and origin times on which at least the given number of sensors agree, best first. It is a
+// Hough transform: each arrival votes for every origin time that its tolerance allows. So a candidate's number of votes
+// is an upper bound on the number of sensors that heard any event in its cell at that time.
 func (g *grid) sweep(need int, free []bool) []candidate {
 	vs, t0, t1 := g.voters(free)
 	if len(vs) < need {
@@ -173,7 +177,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		least, most = max(least, int(float64((m.from-t0)*inv))), min(most, int(float64((m.to-t0)*inv)))
 	}
 	var out []candidate
-	best := map[uint64]int{} // index into out of the best candidate of each block in the current row
+	best := map[uint64]int{} // by block and time slot of the current row: index in out of the best candidate
 	span := float64(blockCells * g.cellM / speed)
 	spans := uint64(float64(float64(bins)*g.binS)/span) + 2
 	near := make([]voterDistance, 0, len(vs))
@@ -239,8 +243,8 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	return out
 }
 
-// gather returns the free arrivals that may belong to an event within half a cell of (x, y) at origin time t, grouped
-// by sensor, and the number of those sensors. The slice is valid until the next call.
+// gather returns the unassigned arrivals that may belong to an event within half a cell of (x, y) at origin time t,
+// grouped by sensor, and the number of those sensors. The slice is valid until the next call.
 func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 	s := g.s
 	set = g.set[:0]

@@ -6,14 +6,15 @@ import (
 	"truceline/attribution/num"
 )
 
-// voterDistance is a voter's index and a squared distance in m². It holds no pointer, because a sweep writes millions.
+// voterDistance is a sensor's index in a list of voters, and a squared distance in m². It holds no pointer, for speed:
+// one pass over the grid writes millions of them.
 type voterDistance struct {
 	voter int
 	d2    float64
 }
 
 // rowVoters tracks the sensors in range of one row of grid cells. Most cells have too few sensors in range for an
-// event, and the running count lets a sweep skip them without testing each sensor.
+// event. The running count inRange lets grid.sweep skip those cells without testing each sensor.
 type rowVoters struct {
 	voters  []voter
 	row     []voterDistance // the voters in range of the row, with their squared distances from it
@@ -21,7 +22,7 @@ type rowVoters struct {
 	inRange int             // upper bound on the number of voters in range of the current cell
 }
 
-// enter resets a for the row of cells whose centres have the north coordinate y.
+// enter resets the receiver for the row of cells whose centres have the north coordinate y.
 func (a *rowVoters) enter(g *grid, y float64) {
 	a.row, a.inRange = a.row[:0], 0
 	clear(a.delta)

@@ -8,17 +8,17 @@ import (
 	"truceline/treaty"
 )
 
-// Evidence arrives window by window, so most of it has been searched before. An incremental search keeps the settled
-// events of the previous search, and examines only the remaining arrivals:
+// Evidence arrives window by window, so most of it has been searched before. An incremental search reuses the settled
+// events of the previous search, and examines only the remaining arrivals. An event is settled if no new arrival can
+// belong to it, or to another event that may have taken some of its arrivals. An arrival is spent if no new event may
+// use it. In the diagram, since is the time at which the new evidence begins:
 //
 //	─────── spent ───────┬── sound may be in transit ───┬── new ──►
 //	  settled events     │  unassigned arrivals         │
 //	                     └ since - longest travel time  └ since
-//
-// An event is settled if no new arrival can belong to it, or to another event that may have taken some of its arrivals.
 
 // Again returns the events in m by an incremental search. last is the result of the previous search, whose evidence
-// must have included every detection dated before since.
+// must have included every detection dated before the time since.
 func (j *Finder) Again(m *PreparedEvidence, last []event.Event, since treaty.Time) []event.Event {
 	events, _ := j.Search(m, last, since)
 	return events
@@ -33,8 +33,9 @@ func (j *Finder) Search(m *PreparedEvidence, last []event.Event, since treaty.Ti
 	return events, s.unjudged()
 }
 
-// reuseSettled copies the settled events of the previous search into s.settled. It marks as spent their arrivals, and
-// the unassigned arrivals that are too old to belong to a new event.
+// reuseSettled copies into s.settled the events of the previous search that new evidence cannot change. It marks their
+// arrivals in s.spent, so that no new event uses them. It also marks the unassigned arrivals that are too old to belong
+// to a new event.
 func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 	if len(last) == 0 || len(s.picks) == 0 {
 		return
@@ -63,11 +64,11 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 	}
 }
 
-// unspent reports whether pick p may still be assigned to a new event.
+// unspent reports whether the arrival with index p may still be assigned to a new event.
 func (s *scene) unspent(p int) bool { return s.spent == nil || !s.spent[p] }
 
-// mayChange reports whether an arrival dated since or later may belong to e, or to a nearby event whose arrivals could
-// be confused with those of e.
+// mayChange reports whether new evidence, which begins at the time since, may change the event e. That is so if a new
+// arrival may belong to e, or to a nearby event whose arrivals could be confused with those of e.
 func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time) bool {
 	at := s.frame.Local(e.Position)
 	for i := range last {
@@ -102,8 +103,8 @@ func (s *scene) restoreFound(e *event.Event, picks []int) found {
 	}
 }
 
-// markSpent marks the arrivals of a settled event, and their codas, as spent. It skips the codas if they all precede
-// oldest, because such arrivals are spent already.
+// markSpent marks the arrivals of the reused event f, and their reverberation, so that no new event uses them. It skips
+// the reverberation if all of it precedes the time oldest, because such old arrivals are already marked.
 func (s *scene) markSpent(f *fit, oldest float64) {
 	for _, p := range f.picks {
 		s.spent[p] = true

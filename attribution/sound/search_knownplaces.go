@@ -9,18 +9,22 @@ import (
 )
 
 // The grid's cells are large, so a fit that starts at a cell's centre may miss a shot that few sensors heard. Weapons
-// usually fire again from the same place, so the search also starts at the exact places of known events and weak
-// trials. That is cheap, because enough arrivals agree on a given place at only a few origin times.
+// usually fire again from the same place. So the search also starts fits at known places: the exact positions of
+// accepted events, and of fits that scored too low to be accepted alone. That is cheap, because for a given place there
+// are only a few origin times on which enough arrivals agree.
 
 const (
-	// maxKnownPlaces limits the places that one pass retries, and maxTimesPerPlace the origin times tried at each.
+	// maxKnownPlaces limits the places at which one call of retryKnownPlaces starts fits. maxTimesPerPlace limits the
+	// origin times that it tries at each place.
 	maxKnownPlaces, maxTimesPerPlace = 64, 16
-	// pinpointM is the cell size for a start at a known place: arrivals are gathered for a shot within this distance.
+	// pinpointM replaces the cell size when a fit starts at an exact position: the fit considers the arrivals of any
+	// shot within this many metres.
 	pinpointM = 10
 )
 
-// retryKnownPlaces starts fits at the places of the known events and of the best weak trials, at every origin time on
-// which enough free arrivals agree. It adds the results to h.weak, so they become events only with enough support.
+// retryKnownPlaces starts fits at the places of accepted events and of the best fits in h.weak, at every origin time on
+// which enough unassigned arrivals agree. It adds the results to h.weak, so they become events only if their score,
+// with the support of other shots from the same place, is high enough.
 func (h *searcher) retryKnownPlaces() {
 	if h.s.reviewing() {
 		return
@@ -68,8 +72,8 @@ func (h *searcher) retryKnownPlaces() {
 	h.weak = append(h.weak, found[:min(len(found), maxWeak-len(h.weak))]...)
 }
 
-// agreeingTimes returns the origin times at which a shot at f's place would explain free arrivals at MinArrivals or
-// more sensors, those with the most sensors first. The times are at least minIntervalS apart.
+// agreeingTimes returns the origin times at which a shot at f's place would explain unassigned arrivals at MinArrivals
+// or more sensors. The times with the most sensors come first. The times are at least minIntervalS apart.
 func (h *searcher) agreeingTimes(g *grid, f *fit) []float64 {
 	type instant struct {
 		t      float64

@@ -2,18 +2,21 @@ package sound
 
 import "slices"
 
-// The first search trusts every nation. A lying nation can spoil its fits, exhaust its budget with noise, or invent
-// shots that claim a real shot's arrivals. So the unexplained arrivals are searched again without each nation in turn.
+// The first search trusts every nation. A lying nation can spoil that search's fits, exhaust its work budget with
+// noise, or invent shots that take a real shot's arrivals. So the unexplained arrivals are searched again without each
+// nation in turn.
 //
-// One sweep shows where that is worthwhile. A liar's arrivals only add votes, and its sensors cannot shorten another
-// sensor's reach (see scene.spacing), so the sweep shows every shot that the other nations heard.
+// One pass over the grid shows where that is worthwhile. A liar's arrivals can only add votes to a cell, and its
+// sensors cannot shorten another sensor's assumed range (see scene.spacing). So the pass shows every shot that the
+// other nations heard.
 
-// minConfirmable is the fewest arrivals with which three nations can support a finding: MinArrivals remain without any
-// one of them. The leave-one-out search ignores smaller events, which would mostly be chance associations.
+// minConfirmable is the fewest arrivals with which three nations can support a finding, because MinArrivals must remain
+// when any one nation is left out. searchWithoutEach ignores smaller events, which would mostly be chance matches.
 const minConfirmable = MinArrivals + 2
 
-// searchWithoutEach adds the events that appear once some one nation is left out. wasFree marks the arrivals that were
-// free before the first search. It returns, for each nation, whether the search without it ran out of budget.
+// searchWithoutEach adds the events that appear only when one nation is left out, trying each nation in turn. wasFree
+// marks the arrivals that were unassigned before the first search. The result says, for each nation, whether the search
+// without that nation reached its work limit.
 func (h *searcher) searchWithoutEach(wasFree []bool, cells int) (unfinished []bool) {
 	s, c := h.s, h.g.c
 	unfinished = make([]bool, len(s.nations))
@@ -37,7 +40,8 @@ func (h *searcher) searchWithoutEach(wasFree []bool, cells int) (unfinished []bo
 		again.run(cells)
 		unfinished[nation] = again.budget <= 0
 		for _, f := range again.events {
-			// The threshold rises by QuietCap, because the omitted nation's silence may be genuine.
+			// The threshold rises by QuietCap, the most that a nation's silent sensors can subtract. The omitted nation
+			// may be honest, and may really have heard nothing.
 			if f.score < s.query.acceptNats+s.p.QuietCap || len(f.fit.picks) < minConfirmable ||
 				!s.heardWithout(&f.fit, 1) {
 				continue
@@ -60,8 +64,8 @@ func (h *searcher) knows(f *fit) bool {
 	})
 }
 
-// openArrivals returns a mask of the arrivals that no event explains. An event that one nation dominates explains only
-// that nation's arrivals.
+// openArrivals returns a mask of the arrivals that no event explains. If one nation supplied at least half of an
+// event's arrivals, it may have invented the event, so the event explains only that nation's arrivals.
 func (h *searcher) openArrivals(wasFree []bool) []bool {
 	s, open := h.s, slices.Clone(wasFree)
 	for i := range h.events {
@@ -85,9 +89,10 @@ func (s *scene) dominant(f *fit) (nation int, ok bool) {
 	return slices.Index(by, most), int(2*most) >= len(f.picks)
 }
 
-// hiddenArrivals returns, for each nation, a mask of the other nations' open arrivals that may belong to a shot that it
-// has hidden, or nil if there are none. A nation with no arrival in a candidate cannot have spoiled its fit, so it is
-// suspected only if the first search ran out of budget, or if another event took some of the arrivals.
+// hiddenArrivals returns, for each nation, a mask of the other nations' arrivals that may belong to a shot that this
+// nation has hidden. The mask is nil if there are none. Only the arrivals marked in the parameter open are considered.
+// A nation with no arrival in a candidate event cannot have spoiled that candidate's fit. Such a nation is suspected
+// only if the first search reached its work limit, or if another event took some of the candidate's arrivals.
 func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 	s := h.s
 	out := make([][]bool, len(s.nations))
@@ -96,7 +101,7 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 		x, y := h.g.centre(c.cell)
 		set, sensors := h.g.gather(x, y, c.t, open)
 		clear(by)
-		taken := false // an event that one nation dominates has claimed one of the arrivals
+		taken := false // an event that rests mostly on one nation has taken one of these arrivals
 		for k, p := range set {
 			if k == 0 || s.picks[p].sensor != s.picks[set[k-1]].sensor {
 				by[s.sensors[s.picks[p].sensor].nation]++

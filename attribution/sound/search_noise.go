@@ -11,15 +11,15 @@ import (
 	"truceline/treaty"
 )
 
-// A plain recorder makes a hundred false picks an hour, with no period or class that would keep them out of a fit.
-// Along 100 km, such picks agree by chance several times a minute, with each other or with a lying nation's invented
-// ones.
+// A plain recorder reports a hundred false arrivals an hour, with no period or class that would keep them out of a fit.
+// Along 100 km, such arrivals agree by chance several times a minute, with each other or with arrivals that a lying
+// nation has invented.
 
 // sameSiteM is the distance within which two nations' sensors count as one site.
 const sameSiteM = 10
 
-// mayBeNoise reports whether an event may be thunder, or a chance association of false alarms. Sensors at one site
-// count once, because any three arrivals fit some place, and a liar's copies would turn them into six.
+// mayBeNoise reports whether an event may be thunder, or a chance match of false alarms. Sensors at one site count
+// once. Otherwise a liar could copy any three arrivals, which always fit some place, and make them look like six.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	if len(f.fit.picks) == 0 {
 		return s.trackedFromOneSite(&f.fit)
@@ -31,7 +31,8 @@ func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
 }
 
-// onePerSite returns picks without duplicates by site: where several nations share a site, only the first one's remain.
+// onePerSite returns the given arrivals with only one nation per site. Where several nations have sensors at a site, it
+// keeps the arrivals of the nation with the lowest index.
 func (s *scene) onePerSite(picks []int) []int {
 	return slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
 		own := &s.sensors[s.picks[p].sensor]
@@ -42,13 +43,14 @@ func (s *scene) onePerSite(picks []int) []int {
 	})
 }
 
-// rumbleLogPeriod is log10 of 70,000 microseconds. A distant gun's period is shorter, and that of thunder or a gust is
-// nearly always longer.
+// rumbleLogPeriod is log10 of 70,000 microseconds, the dominant period above which a sound counts as a rumble. A
+// distant gun's period is shorter, and that of thunder or a gust is nearly always longer.
 const rumbleLogPeriod = 4.845
 
 // isUnrecognized reports whether too few of f's arrivals are classified as a blast, and the arrivals are also weak
-// evidence: they are few, no more than the quiet microphones, or have the period of a rumble. The nation with the most
-// recognized arrivals is ignored, because it may be lying.
+// evidence. They are weak if they are few, if they do not outnumber the nearby microphones that heard nothing (quiet),
+// or if they have the long period of a rumble. The nation with the most arrivals classified as a blast is ignored,
+// because it may be lying.
 func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 	all, recognized := s.arrivalsByNation(f), s.recognizedByNation(f)
 	most, rest, others := slices.Max(recognized), len(f.picks), 0
@@ -63,7 +65,8 @@ func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 }
 
 // recognizedByNation returns how many of f's arrivals each nation classifies as fire or an explosion. Classifiers make
-// occasional errors, so the count is zero if it is less than a third of the arrivals that the nation analysed.
+// occasional errors, so a nation's count is set to zero if it is less than a third of that nation's arrivals that have
+// a class or a period.
 func (s *scene) recognizedByNation(f *fit) []int {
 	recognized, analysed := make([]int, len(s.nations)), make([]int, len(s.nations))
 	for _, p := range f.picks {
@@ -88,7 +91,8 @@ func (s *scene) recognizedByNation(f *fit) []int {
 var noBlast = [...]treaty.EventClass{treaty.ClassOther, treaty.ClassThunder, treaty.ClassVehicle, treaty.ClassUAV}
 
 // isPartOfLightning reports whether f is one of three or more rumbles that began at about the same time, a few
-// kilometres apart. A lightning channel is that long, so the test works even if classifiers call its thunder a launch.
+// kilometres apart. Thunder comes from the whole length of a lightning bolt, which is a few kilometres. The test uses
+// no classifications, so it works even if sensors mistake the thunder for a launch.
 func (s *scene) isPartOfLightning(f *found, all []found) bool {
 	const seconds, fromM, toM, others = 8, 500, 7000, 2
 	if s.medianLogPeriod(&f.fit) <= rumbleLogPeriod {
@@ -106,8 +110,8 @@ func (s *scene) isPartOfLightning(f *found, all []found) bool {
 	return parts >= others
 }
 
-// trackedFromOneSite reports whether an event consists of the tracks of radars at one site. A radar's false track and
-// a liar's copy of it make such an event.
+// trackedFromOneSite reports whether an event consists only of the tracks of radars at one site. Such an event may be
+// one radar's false track together with a liar's copy of that track.
 func (s *scene) trackedFromOneSite(f *fit) bool {
 	site := func(w sight.Line) ground.Vec { return ground.ECEF(s.ev[w.Evidence].Detection.Pose.Position) }
 	return !slices.ContainsFunc(f.sights, func(w sight.Line) bool {
@@ -115,8 +119,8 @@ func (s *scene) trackedFromOneSite(f *fit) bool {
 	})
 }
 
-// skipsNearest reports whether the microphones that missed an event, although they are nearer than the median distance
-// of those that heard it, outnumber those that heard it.
+// skipsNearest reports whether more nearby microphones missed an event than heard it in total. A microphone is nearby
+// if it is closer to the event than the median distance of the microphones that heard it.
 func (s *scene) skipsNearest(f *found, heardBy []bool) bool {
 	distancesM := make([]float64, 0, len(f.fit.picks))
 	for _, p := range f.fit.picks {
@@ -131,9 +135,9 @@ func (s *scene) skipsNearest(f *found, heardBy []bool) bool {
 	return skipped > len(distancesM)
 }
 
-// maxSigmaM is the position error above which an event counts as not located. Such events arise when one nation copies
-// another's arrivals.
+// maxSigmaM is the position error in metres above which an event counts as not located. Such large errors arise when
+// one nation copies another's arrivals.
 const maxSigmaM = 10_000
 
-// isVague reports whether the position error of f's best mode exceeds maxSigmaM.
+// isVague reports whether the position error of f's most probable location exceeds maxSigmaM.
 func (f *found) isVague() bool { return f.modes[0].cov[0][0]+f.modes[0].cov[1][1] > num.Sq(maxSigmaM) }

@@ -18,11 +18,12 @@ import (
 // An event in an overlap belongs to the later part, which finds it again. The earlier part searches the overlap too, or
 // it would mistake that event's arrivals for a shot in its own strip.
 
-// A cluster is partitioned if its cells would exceed maxCoarseness times their ideal size. The parts get cells of
-// partCoarseness times the ideal size.
+// A cluster of sensors is split into parts if a single grid would need cells larger than maxCoarseness times their
+// ideal size. The parts get cells of partCoarseness times the ideal size.
 const maxCoarseness, partCoarseness = 4, 2
 
-// maxParts limits the work that invented, distant sensors can cause. 10,000 sensors along 1,000 km need 34 parts.
+// maxParts limits the parts into which a cluster is split, and so the work that invented, distant sensors can cause.
+// 10,000 sensors along 1,000 km need 34 parts.
 const maxParts = 100
 
 // area is a rectangle in the scene's frame, in metres.
@@ -34,8 +35,9 @@ func (a area) clampTo(o *area) area {
 	return area{w, s, max(w, min(a.east, o.east)), max(s, min(a.north, o.north))}
 }
 
-// overlapRatio is the width of the overlap between two parts. marginRatio is the distance before a part's start in
-// which it still accepts an event that the previous part left to it. Both are fractions of the cluster's reach.
+// overlapRatio is the width of the overlap between two adjacent parts of a cluster. marginRatio is how far before its
+// own start a part still accepts an event, in case the previous part has left that event to it. Both are fractions of
+// the cluster's reachM.
 const overlapRatio, marginRatio = 0.5, 0.1
 
 // contains reports whether f lies in the area that c searches.
@@ -47,13 +49,14 @@ func (c *cluster) contains(f *fit) bool {
 	return x > c.part.west-before && x < c.part.east && y > c.part.south-before && y < c.part.north
 }
 
-// leavesToNext reports whether f lies in the overlap with the next part.
+// leavesToNext reports whether f lies where c overlaps the next part of a split cluster. Such an event belongs to the
+// next part.
 func (c *cluster) leavesToNext(f *fit) bool {
 	return c.part != nil && (f.state[iEast] >= c.part.east-c.overlapM || f.state[iNorth] >= c.part.north-c.overlapM)
 }
 
-// searchPart returns the events of a cluster, or of one part of it, among the free arrivals. It omits the events that
-// belong to the next part, and releases their arrivals.
+// searchPart returns the events of a cluster, or of one part of a split cluster, among the unassigned arrivals. It
+// omits the events that belong to the next part, and leaves their arrivals unassigned.
 func (s *scene) searchPart(c *cluster, free []bool, cells, limit int) []found {
 	before := slices.Clone(free)
 	out := s.search(c, free, cells, limit)

@@ -7,7 +7,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// bestTrial returns the index of the first trial with the highest rank, or -1 if ts is empty.
+// bestTrial returns the index of the fitted candidate with the highest rank, or -1 if ts is empty. The first wins a
+// tie.
 func bestTrial(ts []trial) int {
 	best := -1
 	for i := range ts {
@@ -18,9 +19,9 @@ func bestTrial(ts []trial) int {
 	return best
 }
 
-// refine fits an event to the picks in set, starting at (x, y) and origin time at, then adds other free arrivals that
-// match, and scores the result. It reports whether the score reaches the threshold. An implausible fit gives a zero
-// trial.
+// refine fits an event to the arrivals in set, starting at (x, y) and the given origin time. It then adds other
+// unassigned arrivals that match, and scores the result. It reports whether the score reaches the threshold for an
+// event. If the fit is implausible, refine returns the zero trial.
 func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial, bool) {
 	c, key := g.c, setKey(set, 0, 0)
 	f := s.initialFit(c, x, y, at)
@@ -42,8 +43,8 @@ func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial
 	return t, t.score >= s.query.acceptNats
 }
 
-// withinReach reports whether f lies within 1.3 times the reach of every sensor that it uses. The factor exceeds that
-// of nearbyArrivals, because a fit moves after association.
+// withinReach reports whether f lies within 1.3 times the detection range of every sensor that it uses. nearbyArrivals
+// selects arrivals with a smaller factor, because a fit can still move after its arrivals are selected.
 func (s *scene) withinReach(f *fit) bool {
 	return !slices.ContainsFunc(f.picks, func(p int) bool {
 		sn := &s.sensors[s.picks[p].sensor]
@@ -51,8 +52,9 @@ func (s *scene) withinReach(f *fit) bool {
 	})
 }
 
-// polish restarts the fit from neighbouring cells and slightly earlier times, and returns the best trial. Where each
-// sensor heard several echoes, different starts converge on different sets of them, and the direct sound ranks highest.
+// polish restarts t's fit from neighbouring cells and slightly earlier times, and returns the best result. If each
+// sensor heard several echoes, different starts converge on different sets of arrivals, and the set with the direct
+// sound ranks highest.
 func (s *scene) polish(g *grid, t trial, free []bool) trial {
 	v := t.fit.state
 	tried := []uint64{t.set}
@@ -65,7 +67,7 @@ func (s *scene) polish(g *grid, t trial, free []bool) trial {
 				if n < len(t.fit.picks) {
 					continue
 				}
-				if len(set) == n { // one pick per sensor: the same set would give the same fit
+				if len(set) == n { // with one arrival per sensor, the same set always gives the same fit
 					key := setKey(set, 0, 0)
 					if slices.Contains(tried, key) {
 						continue
@@ -98,8 +100,8 @@ func (s *scene) countNations(f *fit) int {
 	return n
 }
 
-// nearbyArrivals returns the free arrivals, at all sensors in range, that lie within ten sigmas of f's predictions and
-// have a period similar to f's.
+// nearbyArrivals returns the unassigned arrivals, at all sensors in range, that lie within ten sigmas of f's
+// predictions and have a period similar to f's.
 func (s *scene) nearbyArrivals(c *cluster, f *fit, free []bool) []int {
 	var set []int
 	logPeriod := s.medianLogPeriod(f)
@@ -109,7 +111,7 @@ func (s *scene) nearbyArrivals(c *cluster, f *fit, free []bool) []int {
 			continue
 		}
 		want := s.predict(&f.state, sn, nil)
-		// The window uses the sensor's largest sigma, plus 1 ms for rounding errors.
+		// The interval to scan uses the sensor's largest sigma, plus 1 ms for rounding errors.
 		widest := float64(10*s.sigmaAt(&pick{sigmaS: sn.maxSigmaS}, want-f.state[iTime])) + 0.001
 		for i := lowerBound(sn.times, want-widest); i < len(sn.times) && sn.times[i] < want+widest; i++ {
 			p := sn.picks[i]
@@ -123,7 +125,7 @@ func (s *scene) nearbyArrivals(c *cluster, f *fit, free []bool) []int {
 	return set
 }
 
-// claimArrivals marks f's arrivals, and all other arrivals in their codas, as no longer free.
+// claimArrivals clears, in the mask free, f's arrivals and all arrivals that are their reverberation.
 func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 	for _, p := range f.picks {
 		free[p] = false
@@ -142,7 +144,7 @@ func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 	}
 }
 
-// setKey returns a hash of a set of picks and of the grid neighbourhood from which a refinement starts.
+// setKey returns a hash of a set of arrivals and of the area of the grid (row, col) from which their fit starts.
 func setKey(set []int, row, col int) uint64 {
 	h := uint64(14695981039346656037)
 	add := func(v int) {

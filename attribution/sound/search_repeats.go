@@ -10,29 +10,31 @@ import (
 )
 
 // A weapon that has fired usually fires again from the same place. With few sensors, one shot cannot be distinguished
-// from a chance association, but three chance associations at one place are very unlikely. So the search keeps weak
-// trials, which score too low alone, and accepts those that other shots from the same place support.
+// from a chance match of false alarms, but three chance matches at one place are very unlikely. So the search keeps
+// weak trials: fits that score too low to be accepted alone. It accepts those that other shots from the same place
+// support.
 //
 // Formally, the prior rate of events is a self-exciting process (Hawkes 1971): uniform, plus a peak around each event.
 // The support is the logarithm of the factor by which another event raises the rate.
 const (
 	// repeatWindowS is the time before and after a shot in which other shots from its place are expected. repeatRate is
-	// their rate per second: half a shot in the whole window.
+	// their rate per second, which amounts to 0.5 expected shots in those 120 s.
 	repeatWindowS = 60
 	repeatRate    = 0.5 / 120
-	// minIntervalS is the shortest time between two shots. A closer sound is a nearby echo, or part of the same burst.
+	// minIntervalS is the shortest time between two shots. A sound that follows sooner is a nearby echo, or part of the
+	// same burst.
 	minIntervalS = sameshot.MinInterval
 	// weaponDriftM is the standard deviation of a weapon's movement between two shots.
 	weaponDriftM = 5
-	// maxWeak is the most weak trials that one search keeps.
+	// maxWeak limits the low-scoring fits that one search keeps in searcher.weak.
 	maxWeak = 4096
-	// maxSupportNats caps the log odds that other shots add to an event: three shots at one place do not prove a
-	// fourth.
+	// maxSupportNats caps the log odds that other shots from the same place add to an event, because three shots at one
+	// place do not prove a fourth.
 	maxSupportNats = 12
 )
 
-// acceptRepeats accepts the weak trials whose score plus support reaches the threshold, best first. It skips a trial
-// that has lost an arrival to another event.
+// acceptRepeats accepts the fits in h.weak that reach the threshold once the support of other shots from the same place
+// is added, best first. It skips a fit if another event has taken one of its arrivals.
 func (h *searcher) acceptRepeats() {
 	weak, supportNats := h.weak, make([]float64, len(h.weak))
 	var order []int
@@ -59,7 +61,8 @@ func (h *searcher) acceptRepeats() {
 	}
 }
 
-// accept polishes a trial, claims its arrivals, and adds it to h.events with supportNats added to its score and rank.
+// accept improves the fit t by restarts, marks its arrivals as assigned, and appends it to h.events. It adds
+// supportNats, the log odds from other shots at the same place, to the event's score and rank.
 func (h *searcher) accept(t trial, supportNats float64) {
 	t = h.s.polish(h.g, t, h.free)
 	rivals := h.rivals(&t)
@@ -68,8 +71,9 @@ func (h *searcher) accept(t trial, supportNats float64) {
 		found{fit: t.fit, score: t.score + supportNats, rank: t.rank + supportNats, cluster: h.g.c, rivals: rivals})
 }
 
-// bestCompetitor returns the weak trial that shares an arrival with t and outranks it once support is included, or t
-// itself if there is none. It also returns the support of the result.
+// bestCompetitor returns the best fit in h.weak that shares an arrival with t and outranks t, or t itself if there is
+// none. The ranks include the support of other shots from the same place. It also returns that support for the chosen
+// fit.
 func (h *searcher) bestCompetitor(t *trial) (best *trial, supportNats float64) {
 	best, supportNats = t, h.support(&t.fit)
 	top := t.rank + supportNats
@@ -92,7 +96,8 @@ func (h *searcher) arrivalsFree(t *trial) bool {
 }
 
 // support returns the log odds, in nats, that other shots from the same place add to f. Accepted events count fully,
-// and weak trials by their probability. It is 0 in a review, which judges an event on its own evidence.
+// and the fits in h.weak count in proportion to their probability. The result is 0 in the review of a known event,
+// which is judged on its own evidence.
 func (h *searcher) support(f *fit) float64 {
 	if h.s.reviewing() {
 		return 0
@@ -139,7 +144,7 @@ func repeatRateAt(f, o *fit) float64 {
 	return float64(repeatRate * num.Exp(-far/2) / float64(2*math.Pi*math.Sqrt(det)))
 }
 
-// shareArrival reports whether two lists of picks have an element in common.
+// shareArrival reports whether two lists of arrivals have an element in common.
 func shareArrival(a, b []int) bool {
 	for _, p := range a {
 		if slices.Contains(b, p) {

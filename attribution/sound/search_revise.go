@@ -2,25 +2,26 @@ package sound
 
 import "math"
 
-// The search is greedy. If all starts miss a shot's true place, some of its arrivals and a few of another shot's may
-// form an event 1 to 3 km off. The revision pass releases the arrivals of each doubtful event and its neighbours, and
-// searches there again with smaller cells, which gather fewer false alarms. One such move can split events, merge them,
-// or exchange their arrivals.
+// The search is greedy. If no fit starts near a shot's true place, some of its arrivals and a few of another shot's may
+// form an event 1 to 3 km off. So a revision pass takes each doubtful event, and unassigns its arrivals and those of
+// its neighbours. It then searches there again with smaller cells, which match fewer false alarms. One such revision
+// can split events, merge them, or exchange their arrivals.
 
 const (
-	// maxRevisions is the most passes over the events.
+	// maxRevisions limits the passes that searcher.revise makes over the events.
 	maxRevisions = 3
-	// A fine grid's cells are fineFactor times smaller than the search's. A revision covers reviseRadiusCells of the
-	// search's cells in each direction.
+	// A fine grid's cells are fineFactor times smaller than normal cells. The repeated search around a doubtful event
+	// extends reviseRadiusCells normal cells in each direction.
 	fineFactor, reviseRadiusCells = 3, 4
-	// reviseTries limits the refinements in one neighbourhood, whose grid has 5 % of the cells of a full search. The
-	// revision ends once it has processed reviseLoad times the scene's number of arrivals.
+	// reviseTries limits the fits around one doubtful event, where the grid has 5 % of the cells of a full search.
+	// searcher.revise stops once it has processed reviseLoad times as many arrivals as the scene has.
 	reviseTries, reviseLoad = 200, 8
-	// minGainNats is the gain in rank that a revision needs to replace the old events.
+	// minGainNats is the amount by which new events must rank higher than the old events to replace them.
 	minGainNats = 1
 )
 
-// revise searches again around each event whose association may be wrong. It returns the number of arrivals processed.
+// revise searches again around each event that may have been assigned the wrong arrivals. It returns the number of
+// arrivals processed.
 func (h *searcher) revise() (load int) {
 	most := int(reviseLoad * len(h.s.picks))
 	for range maxRevisions {
@@ -44,9 +45,9 @@ func (h *searcher) revise() (load int) {
 	return load
 }
 
-// doubtful reports whether e may be false or mislocated: its misfit is high, it needs an unlikely atmosphere, or more
-// than a quarter of the sensors as near as its farthest one missed it. An event that other shots support is not
-// doubtful.
+// doubtful reports whether e may be false or mislocated. That is so if its misfit is high, if it needs unlikely
+// weather, or if more than a quarter of the nearby sensors missed it. A sensor is nearby if it is no farther away than
+// the farthest sensor that heard e. An event that other shots from the same place support is never doubtful.
 func (h *searcher) doubtful(e *found) bool {
 	f, s := &e.fit, h.s
 	far, near := 0.0, 0
@@ -61,7 +62,7 @@ func (h *searcher) doubtful(e *found) bool {
 	return (f.misfit > 2 || s.priorCost(f) > 4 || int(3*near) > int(4*len(f.picks))) && h.support(f) == 0
 }
 
-// searchAgain releases the arrivals of the events around f, searches there on a fine grid, and keeps the new events if
+// searchAgain unassigns the arrivals of the events around f, searches there on a fine grid, and keeps the new events if
 // they are better. It returns the number of arrivals processed, and whether it replaced the old events.
 func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	s, g := h.s, *h.g
@@ -122,9 +123,9 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	return load, true
 }
 
-// improvesOn reports whether the events now should replace the events old. Either the best rank rises and no arrival is
-// lost, or the sum of ranks rises and the best barely falls. The sum alone would favour splitting an event in two,
-// because each nation's cap applies to each half.
+// improvesOn reports whether the new events (now) should replace the old events. They should if the best rank rises and
+// the number of arrivals does not fall, or if the sum of ranks rises and the best rank barely falls. The sum alone
+// would favour splitting an event in two, because each nation could then contribute up to NationCap to each half.
 func improvesOn(now, old []found) bool {
 	best, sum, heard := rankTotals(now)
 	wasBest, wasSum, wasHeard := rankTotals(old)

@@ -9,11 +9,13 @@ import (
 )
 
 // A fit to few arrivals may be wrong because one of them is a false alarm or belongs to another shot. Any three
-// arrivals of one sound determine at most two origins, so the search restarts from the origins of every triple. A
-// result that explains some of the arrivals nearly as well is a rival: an alternative location of the event.
+// arrivals of one sound determine at most two origins, so the search restarts from the origins of every triple of
+// arrivals. If such a fit explains some of the arrivals nearly as well as the original fit, it is kept as a rival: an
+// alternative location of the event.
 
 const (
-	// maxTripleArrivals is the most arrivals for which all triples are tried. Seven arrivals have 35 triples.
+	// maxTripleArrivals is the largest number of arrivals for which an event is refitted from every triple of them.
+	// Seven arrivals have 35 triples.
 	maxTripleArrivals = 7
 	// minSharedArrivals is the number of arrivals that two fits must share to be locations of the same event.
 	minSharedArrivals = MinArrivals - 1
@@ -55,7 +57,7 @@ func (h *searcher) rivals(t *trial) (out []trial) {
 	return out
 }
 
-// countShared returns the number of picks that are in both a and b.
+// countShared returns the number of arrivals that are in both a and b.
 func countShared(a, b []int) (n int) {
 	for _, p := range a {
 		if slices.Contains(b, p) {
@@ -73,7 +75,8 @@ func (f *fit) regionContains(o *fit) bool {
 	return far < float64(num.ChiSquared[2]*det)
 }
 
-// tripleStarts returns the origins that solve each triple of picks exactly, and the acceptable fits to each four picks.
+// tripleStarts returns the origins that exactly explain each triple of the given arrivals. It also returns the
+// acceptable fits to each set of four of them.
 func (s *scene) tripleStarts(c *cluster, picks []int) (out []origin, fours []trial) {
 	for i := range picks {
 		for j := range i {
@@ -104,7 +107,9 @@ type origin struct{ x, y, t float64 }
 func (s *scene) originsOf(picks [3]int) (out []origin) {
 	first := &s.picks[picks[0]]
 	at := s.sensors[first.sensor].at
-	var x, y, late, h [3]float64 // relative to the first arrival, in metres; late is the range difference
+	// x and y are the sensors' positions relative to the first sensor, and late is how much farther each is from the
+	// source. All are in metres.
+	var x, y, late, h [3]float64
 	for i, p := range picks {
 		k := &s.picks[p]
 		v := s.sensors[k.sensor].at.Sub(at)
@@ -122,7 +127,8 @@ func (s *scene) originsOf(picks [3]int) (out []origin) {
 	if a == 0 {
 		return nil
 	}
-	root := math.Sqrt(max(0, num.Sq(b)-num.Mul(a, c))) // clamped, so that a near miss gives one solution
+	// Noise can make the discriminant slightly negative. Clamping it to zero then gives one solution.
+	root := math.Sqrt(max(0, num.Sq(b)-num.Mul(a, c)))
 	for _, r := range [...]float64{(root - b) / a, (-root - b) / a} {
 		if r >= 0 && r+late[1] >= 0 && r+late[2] >= 0 {
 			out = append(out, origin{

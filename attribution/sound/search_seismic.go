@@ -13,16 +13,18 @@ import (
 // an earthquake, a quarry blast and a shell. So a seismic event accuses no party unless other sensors classify it.
 
 const (
-	// minSeismicStations is the fewest seismic or infrasound stations that locate an event: two leave two solutions.
+	// minSeismicStations is the fewest seismic or infrasound stations that locate an event. Two stations leave two
+	// possible positions.
 	minSeismicStations = 3
-	// maxSeismicSeeds limits the seismic lines whose pairs start fits. The number of fits grows with its square.
+	// maxSeismicSeeds limits the seismic measurements that are paired to start fits. The number of fits grows with the
+	// square of this limit.
 	maxSeismicSeeds = 24
 	// gunRangeM is the longest range of artillery.
 	gunRangeM = 40_000.0
 )
 
-// seismicTrials returns the events found by starting at the intersections of two stations' range circles, and fitting
-// all free sight lines that agree.
+// seismicTrials returns candidate events from seismic stations. Each station gives a circle of possible sources. A fit
+// starts at each intersection of two circles, and then uses all unassigned entries of s.sights that agree with it.
 func (s *scene) seismicTrials(free []bool) (out []found) {
 	var felt []*sight.Line
 	of := make([]int, len(s.nations))
@@ -76,7 +78,7 @@ func (f *fit) onlyFelt() bool {
 }
 
 // beyondGunRange reports whether f is farther from the contact line than gunRangeM, by more than three sigmas. Most
-// seismic events of a region are such everyday quarry blasts and earthquakes, and are not reported.
+// seismic events of a region are that far away. They are everyday quarry blasts and earthquakes, and are not reported.
 func (j *Finder) beyondGunRange(s *scene, f *found) bool {
 	top := &f.modes[0]
 	frame := ground.NewFrame(s.placeOf(&top.state))
@@ -91,7 +93,7 @@ func (s *scene) mirrorMode(e *found) (m mode, ok bool) {
 	var x, y, n float64
 	for i := range f.sights {
 		if !f.sights[i].Felt() {
-			return m, false // any other kind of line resolves the ambiguity
+			return m, false // a non-seismic measurement rules out the mirror image
 		}
 		x, y, n = x+f.sights[i].At[0], y+f.sights[i].At[1], n+1
 	}

@@ -14,10 +14,11 @@ import (
 // nations' arrivals doubles their number. So an arrival that one event explains does not count as evidence of a second
 // event, either in a search or in a review.
 
-// isComposite reports whether fs[i] is assembled from the arrivals of other events: they explain three quarters of its
-// arrivals, or leave arrivals at only two sites, which fit anywhere. An explaining event must not be dropped, and must
-// be stronger or have enough arrivals without any e nations. The second case covers a real shot that seems weak because
-// fs[i] took some of its arrivals.
+// isComposite reports whether fs[i] is assembled from the arrivals of other events. That is so if they explain three
+// quarters of its arrivals, or if the unexplained arrivals come from at most two sites, which is too few to locate
+// anything. Another event counts only if it has not been dropped, and either is stronger than fs[i] or keeps enough
+// arrivals when any e nations are left out. The latter covers a real shot that seems weak because fs[i] took some of
+// its arrivals.
 func (s *scene) isComposite(fs []found, dropped []bool, i int) bool {
 	f := &fs[i]
 	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
@@ -39,13 +40,15 @@ func (s *scene) overlapInTime(f, o *found) bool {
 }
 
 // stronger reports whether f has a higher score or a higher rank than another event. The score caps each nation's
-// share, so that copied reports count little; the rank still separates events that reach the cap.
+// contribution, so that copied reports count little. The rank has no hard cap, so it can still compare events that
+// reach the cap.
 func (s *scene) stronger(f, than *found) bool {
 	return (f.score > than.score || f.rank > than.rank) && !s.oneAgainstMany(&f.fit, &than.fit)
 }
 
-// oneAgainstMany reports whether f depends on a single nation, while other stands without any one nation. A liar can
-// give an invented shot any score, so such an f must not explain away the arrivals of other.
+// oneAgainstMany reports whether f depends on a single nation, while the fit other keeps enough arrivals when any one
+// nation is left out. A liar can give an invented shot any score, so such an f must not take arrivals from the other
+// fit.
 func (s *scene) oneAgainstMany(f, other *fit) bool {
 	_, dominated := s.dominant(f)
 	return dominated && !s.heardWithout(f, 1) && s.heardWithout(other, 1)
@@ -56,8 +59,9 @@ func (s *scene) maxOverlapS() float64 {
 	return float64(1.2*s.p.HearingRange)/s.air.speedMps + echoTimeS
 }
 
-// unexplained deletes from picks the arrivals that the event by explains as its direct sound or, if echoes is true, as
-// its echoes. It ignores the sensors' stated ranges, because the wind may carry a sound farther.
+// unexplained deletes from picks the arrivals that are the direct sound of the given event and, if echoes is true,
+// those that are its echoes. It returns the rest. It ignores the sensors' stated ranges, because the wind may carry a
+// sound farther.
 func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	late := codaS
 	if echoes {
@@ -70,10 +74,13 @@ func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	})
 }
 
-// withoutLostArrivals returns picks without those that the event by could explain from anywhere in its error ellipse. A
-// shot that has lost arrivals to another event is located too poorly to predict them exactly. Nothing is removed if
-// only one or two picks match, which happens by chance. Nor is anything removed if, without any e nations, the matches
-// are more than three times the event's own arrivals: a liar could build a vague event that explains everything.
+// withoutLostArrivals returns picks without the arrivals that the given event (by) could explain from anywhere in its
+// error ellipse. The whole ellipse is used because a shot that has lost arrivals to another event is located too poorly
+// to predict them exactly.
+//
+// Nothing is removed if only one or two arrivals match, which happens by chance. Nor is anything removed if the matches
+// are more than three times the event's own arrivals, each counted without their e largest nations. Otherwise a liar
+// could invent an event so poorly located that it explains everything.
 func (s *scene) withoutLostArrivals(picks []int, by *fit, e int) []int {
 	var row fit
 	left := slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
@@ -101,7 +108,8 @@ func (s *scene) withoutLostArrivals(picks []int, by *fit, e int) []int {
 	return left
 }
 
-// countSites returns the number of distinct sensor positions among picks. Copies of another nation's arrivals add none.
+// countSites returns the number of distinct sensor positions among the given arrivals. A copy of another nation's
+// arrival has the same position, and so does not raise the count.
 func (s *scene) countSites(picks []int) int {
 	var at []ground.Vec
 	for _, p := range picks {
@@ -131,8 +139,8 @@ func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
 	return slices.Compact(refs)
 }
 
-// candidateArrivals returns the arrivals that fit a mode of f but are not assigned to it, in ascending order. A review
-// of f might otherwise associate them.
+// candidateArrivals returns the arrivals that fit one of f's possible locations but are not assigned to f, in ascending
+// order. These are the arrivals that a later review of f might add to its fit.
 func (s *scene) candidateArrivals(f *found) (picks []int) {
 	if len(f.fit.picks) == 0 {
 		return nil
@@ -157,10 +165,13 @@ func (s *scene) candidateArrivals(f *found) (picks []int) {
 	return slices.DeleteFunc(slices.Compact(picks), func(p int) bool { return slices.Contains(f.fit.picks, p) })
 }
 
-// borrowed returns the arrivals of fs[i] that other events also explain, but only if fs[i] needs them to stand without
-// any e nations. A liar can time an invented shot so that its wavefront passes a real gun as that fires. The invention
-// then has honest arrivals, and may outscore the real shot. So the other event need not be stronger: it only needs
-// arrivals of its own from more than e nations, one of which is honest.
+// borrowed returns the arrivals of fs[i] that other events also explain. It returns nil unless fs[i] depends on
+// them: leaving out any e nations must leave MinArrivals with those arrivals, but not without them.
+//
+// A liar can time an invented shot so that its sound would pass a real gun just as the gun fires. Honest sensors'
+// arrivals from the gun then also fit the invented shot, which may outscore the real one. So the other event need not
+// have a higher score. It only needs arrivals of its own from more than e nations, so that at least one of those
+// nations is honest.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	f, e := &fs[i], s.resilienceAt(&fs[i].fit)
 	if !s.heardWithout(&f.fit, e) {

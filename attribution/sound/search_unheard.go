@@ -11,10 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// These limits apply to the search for events that have only sight lines. In each pass, every nation seeds fits with at
-// most seedPlaces reported positions. All nations together supply about seedDirections bearings, and at least one each.
-// So 40 nations give at most 320 positions and 780 intersections. maxSeedFits limits the fits of one search, and
-// maxUnheard its events.
+// These limits apply to the search for events that no microphone heard. In each pass, fits start from at most
+// seedPlaces reported positions per nation. Fits also start from the intersections of about seedDirections bearings in
+// total, and each nation may supply at least one bearing. So 40 nations give at most 320 positions and 780
+// intersections. maxSeedFits limits the fits of one search, and maxUnheard its events.
 const (
 	seedPlaces     = 8
 	seedDirections = 24
@@ -22,9 +22,8 @@ const (
 	maxUnheard     = 64
 )
 
-// unheard returns the events that only sight lines show: places where the radars, cameras, direction finders,
-// infrasound arrays or crater analyses of two or more nations agree. It ignores the lines that agree with an event in
-// fs.
+// unheard returns the events that no microphone heard: places where the radars, cameras, direction finders, infrasound
+// arrays or crater analyses of two or more nations agree. It ignores the measurements that agree with an event in fs.
 func (s *scene) unheard(fs []found, limit int) []found {
 	free := make([]bool, len(s.sights))
 	n := 0
@@ -65,8 +64,9 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	return out
 }
 
-// acceptUnheard returns up to limit trials, best first, and marks their sight lines as no longer free. Each refit of a
-// remaining trial decrements budget.
+// acceptUnheard accepts and returns the best of the given candidate events (trials), best first, and no more than
+// limit. It clears their measurements in the mask free. A remaining candidate that loses a measurement is fitted again,
+// which decrements budget.
 func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *int) (out []found) {
 	for len(out) < limit && len(trials) > 0 {
 		best := 0
@@ -80,11 +80,12 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 		for i := range free {
 			free[i] = free[i] && !s.agrees(&s.sights[i], &f.modes[0], false)
 		}
-		// Also claim the members that no longer agree with the final fit, or the event would be found again.
+		// Also mark as used the fit's own measurements that no longer agree with its final position. Otherwise the
+		// event would be found again.
 		for i := range f.fit.sights {
 			free[f.fit.sights[i].ID] = false
 		}
-		// Refit each trial that has lost a sight line, from its remaining lines.
+		// If a remaining candidate has lost a measurement to f, fit it again to its other measurements.
 		kept := trials[:0]
 		for _, t := range trials {
 			left := slices.DeleteFunc(slices.Clone(t.fit.sights), func(w sight.Line) bool { return !free[w.ID] })
@@ -109,8 +110,8 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 	return out
 }
 
-// duplicatesHeard reports whether f, which was located from sight lines, is the same shot as the acoustic event heard,
-// within 500 m, 3 s and five sigmas. One shot must not become two events.
+// duplicatesHeard reports whether f, which was located without microphones, is the same shot as the given acoustic
+// event. They must agree within 500 m and 3 s, plus five sigmas. One shot must not become two events.
 func duplicatesHeard(f, heard *found) bool {
 	a, b := &f.modes[0], &heard.modes[0]
 	apart := math.Sqrt(num.Sq(a.state[iEast]-b.state[iEast]) + num.Sq(a.state[iNorth]-b.state[iNorth]))
@@ -119,7 +120,8 @@ func duplicatesHeard(f, heard *found) bool {
 		math.Abs(a.state[iTime]-b.state[iTime]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
 }
 
-// coincides is like duplicatesHeard without the five sigmas, within which a poorly located noise would match any shot.
+// coincides is like duplicatesHeard, but does not add five sigmas to the tolerances. With that margin, a poorly located
+// noise would match any shot.
 func (f *found) coincides(heard found) bool {
 	const metres, seconds = 500, 3
 	a, b := &f.modes[0].state, &heard.modes[0].state
@@ -132,8 +134,9 @@ func (s *scene) maySeed(w *sight.Line) bool {
 	return w.SigmaT != 0 && sight.TellsOfFire(s.ev[w.Evidence].Detection)
 }
 
-// seeds returns the sets of sight lines from which one pass starts fits. Each untried line that reports a position is a
-// seed, and is marked as tried. If directions is true, so is each pair of intersecting bearings from different nations.
+// seeds returns the seeds of one pass: the sets of measurements from which fits start. Each untried measurement that
+// reports a position is a seed, and is marked as tried. If directions is true, each pair of intersecting bearings from
+// different nations is also a seed.
 func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) {
 	places, bearings := make([]int, len(s.nations)), make([]int, len(s.nations))
 	most := max(1, int(seedDirections/max(1, len(s.nations))))
@@ -165,7 +168,8 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 	return out
 }
 
-// fitSeed fits an event to the lines of a seed, and then to all free sight lines that agree with the result.
+// fitSeed fits an event to the starting measurements in seed. It then refits the event to all unassigned measurements
+// in s.sights that agree with the result.
 func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	x, y, ok := sight.PlaceOf(seed)
 	if !ok {
@@ -179,7 +183,8 @@ func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	return s.fitAgreeing(&f, free)
 }
 
-// startAt returns an initial fit at (x, y), with the origin time that w implies and the sight lines' mean height.
+// startAt returns an initial fit at (x, y), with the origin time that w implies. Its height is the mean height of the
+// measurements in s.sights.
 func (s *scene) startAt(x, y float64, w *sight.Line) fit {
 	f := fit{heightSigmaM: 200, halfRange: 1, heightPriorM: s.sightHeightM - (num.Sq(x)+num.Sq(y))/ground.Diameter}
 	f.state = [stateDim]float64{
@@ -189,8 +194,9 @@ func (s *scene) startAt(x, y float64, w *sight.Line) fit {
 	return f
 }
 
-// fitAgreeing twice refits f to the free sight lines that agree with it, and scores the result. It reports whether the
-// event is acceptable, which needs at least two nations. A nil free allows all lines.
+// fitAgreeing selects the unassigned measurements in s.sights that agree with f, and refits f to them. It does so
+// twice, and scores the result. It reports whether the event is acceptable, which needs at least two nations. If the
+// mask free is nil, all measurements count as unassigned.
 func (s *scene) fitAgreeing(f *fit, free []bool) (found, bool) {
 	for range 2 {
 		agreeing := s.agreeingSights(&mode{state: f.state, cov: f.cov}, false)
@@ -218,7 +224,8 @@ func (s *scene) fitAgreeing(f *fit, free []bool) (found, bool) {
 		f.misfit <= maxMisfit && s.placeOf(&f.state).Check() == nil
 }
 
-// twoNationsReportFire reports whether at least two nations' sight lines in f show firing, and not merely a weapon.
+// twoNationsReportFire reports whether at least two nations' measurements in f.sights show firing, and not merely the
+// presence of a weapon.
 func (s *scene) twoNationsReportFire(f *fit) bool {
 	by := -1
 	for i := range f.sights {
@@ -234,8 +241,9 @@ func (s *scene) twoNationsReportFire(f *fit) bool {
 	return false
 }
 
-// scoreSights returns the log odds, in nats, that f's sight lines show one event rather than uniformly scattered false
-// reports, and the number of their nations. It uses the same NationCap and prior event rate as score.
+// scoreSights returns the log odds, in nats, that the measurements in f.sights show one event rather than uniformly
+// scattered false reports. It also returns the number of their nations. It uses the same NationCap and prior event rate
+// as scene.score.
 func (s *scene) scoreSights(f *fit) (score float64, nations int) {
 	natsByNation := make([]float64, len(s.nations))
 	has := make([]bool, len(s.nations))
@@ -262,8 +270,8 @@ func (s *scene) scoreSights(f *fit) (score float64, nations int) {
 	return score + min(0, num.Log(float64(s.p.EventRate*volume))), nations
 }
 
-// refindUnheard locates e again from the scene's sight lines alone. It reports false unless the fit is acceptable and
-// uses one of e's members.
+// refindUnheard locates e again without microphones, from the measurements in s.sights alone. It reports false unless
+// the fit is acceptable and uses a detection in e.Members.
 func (s *scene) refindUnheard(e *event.Event) (found, bool) {
 	if len(s.sights) < 2 {
 		return found{}, false

@@ -6,7 +6,7 @@ import (
 	"truceline/attribution/event"
 )
 
-// Unjudged is the evidence that a search could not turn into events. Both lists are in evidence order.
+// Unjudged is the evidence that a search could not turn into events. Both lists are in the order of event.Sort.
 type Unjudged struct {
 	// Dropped lists the detections that were never examined, because the search reached one of its limits.
 	Dropped []*event.Evidence
@@ -15,25 +15,26 @@ type Unjudged struct {
 	Unexplained []*event.Evidence
 }
 
-// leftovers collects a search's Unjudged, as indices into the scene's evidence.
+// leftovers collects the two lists of an [Unjudged] during a search, as indices into the scene's evidence.
 type leftovers struct{ dropped, unexplained []int }
 
-// drop records that a limit prevented the examination of s.ev[evidence]. It does nothing in a review.
+// drop records that a limit prevented the examination of s.ev[evidence]. It does nothing in the review of a known
+// event.
 func (s *scene) drop(evidence int) {
 	if s.query.goal == findEvents {
 		s.leftovers.dropped = append(s.leftovers.dropped, evidence)
 	}
 }
 
-// dropSights records the detections behind f's sight lines as dropped.
+// dropSights records the detections behind f.sights as unexamined because of a limit.
 func (s *scene) dropSights(f *fit) {
 	for i := range f.sights {
 		s.drop(f.sights[i].Evidence)
 	}
 }
 
-// noteUnexplained records the arrivals that are still free after a search: as dropped if full is true, which means that
-// the search stopped at MaxEvents, and otherwise as unexplained.
+// noteUnexplained records the arrivals that are still unassigned after a search. If full is true, the search stopped at
+// MaxEvents, and they are recorded as dropped. Otherwise they are recorded as unexplained.
 func (s *scene) noteUnexplained(free []bool, full bool) {
 	if s.query.goal != findEvents {
 		return
@@ -49,9 +50,10 @@ func (s *scene) noteUnexplained(free []bool, full bool) {
 	}
 }
 
-// noteOutOfBudget records the free arrivals of all unrefined candidates as dropped. If one nation has most of them, and
-// the search without that nation finished, the others lost nothing, so only that nation's arrivals are recorded.
-// unfinished is true for each nation whose leave-one-out search also ran out of budget.
+// noteOutOfBudget is called when the search has reached its work limit. It records as dropped the unassigned arrivals
+// of all remaining candidate events. If one nation has most of those arrivals, and the search without that nation
+// finished, then the other nations' arrivals were examined, so only that nation's arrivals are recorded. unfinished is
+// true for a nation if the search without it also reached its work limit.
 func (h *searcher) noteOutOfBudget(unfinished []bool) {
 	s := h.s
 	waiting, by, all := make([]bool, len(s.picks)), make([]int, len(s.nations)), 0

@@ -19,10 +19,10 @@ func (b *accumulator) reserve(bins int) {
 	}
 }
 
-// vote adds a sensor's vote to each bin in [least, most] that could be the origin time of one of its arrivals. shift is
-// the time of arrival of a sound emitted at the start of bin 0, slack is added to each arrival's tolerance (both in
-// seconds), and perSecond is the number of bins per second. It returns the first and last bins that got a vote; last is
-// -1 if none did.
+// vote adds a sensor's vote to each bin, from index least to index most, that could be the origin time of one of the
+// sensor's arrivals. shift is the time at which a sound emitted at the start of bin 0 would arrive. slack is added to
+// each arrival's tolerance. Both are in seconds, and perSecond is the number of bins per second. vote returns the first
+// and last bins that got a vote; last is -1 if none did.
 func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, most int) (first, last int) {
 	change, marks, hs := b.change, b.marks, v.tolerancesS[:len(v.timesS)]
 	first, last = math.MaxInt, -1
@@ -45,8 +45,8 @@ func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, mos
 // peak is a local maximum of the vote histogram. end is the first bin after the maximum.
 type peak struct{ end, votes int }
 
-// collectPeaks appends the peaks with at least need votes, and resets the accumulator. All votes must lie in the bins
-// from first to last.
+// collectPeaks appends to peaks each peak that has at least the needed number of votes, and resets the accumulator. All
+// votes must lie in the bins from first to last.
 func (b *accumulator) collectPeaks(peaks []peak, first, last, need int) []peak {
 	changes, marks := b.change, b.marks
 	votes, lastChange := 0, 1
