@@ -61,21 +61,21 @@ func New(cfg Config) (*Judge, error) {
 	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers), a.Policy}, nil
 }
 
-// Associate groups a window of evidence into events, sorted by time. The order of ev does not matter.
+// Associate groups the evidence of a span of time into events, sorted by time. The order of ev does not matter.
 func (j *Judge) Associate(ev []Evidence) []Event { return j.Prepare(ev).Associate() }
 
-// Match returns the overlap, from 0 to 1, between an event's members and the detections that a proposed incident cites,
-// as a fraction of the smaller set. At 0.5 or more they are the same incident.
+// Match returns the overlap, from 0 to 1, between the detections in e.Members and those that a proposed incident cites,
+// as a fraction of the smaller set. At 0.5 or more, the incident is about e.
 func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(e.Members, cites) }
 
-// StillThere reports whether e is a repeated sighting of a breach, given that breach's assessment: the same parked
-// weapon at any later time, or the same act within the window in which a search merges sightings.
+// StillThere reports whether e is a repeated sighting of the breach whose assessment is was. That is so if e shows the
+// same parked weapon at any later time, or the same act so soon that a search would merge the two sightings.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
 	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.toInternal(), was)
 }
 
-// Assess judges one event on a window of evidence. It returns the event's class, place, time and side, the clause that
-// it breaks, and the likelihood and confidence of the finding.
+// Assess judges one event on the evidence around its time. It returns the event's class, place, time and side, the
+// clause that it breaks, and the likelihood and confidence of the finding.
 //
 // Assess does not know the ledger's notices, so it accuses no party of an act that a notice could still allow.
 // AssessWith takes the notices.
@@ -88,7 +88,7 @@ func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty
 	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.toInternal(), docket)
 }
 
-// admitted returns the evidence sorted, without the detections about places that their nation does not watch.
+// admitted returns the evidence sorted. It omits each detection about a place where its nation is not a watcher.
 func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
 	return j.judge.Admitted(event.Sort(internalEvidence(ev)))
 }

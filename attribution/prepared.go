@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Prepared is evidence that has been sorted, indexed and tracked once, for any number of searches and assessments. It
-// is immutable and safe for concurrent use, provided that the caller does not modify the evidence.
+// Prepared is evidence that has been sorted, indexed and joined into tracks once, for any number of searches and
+// assessments. It is immutable and safe for concurrent use, provided that the caller does not modify the evidence.
 type Prepared struct {
 	judge *Judge
 	scene *judge.Scene
@@ -23,7 +23,7 @@ func (j *Judge) Prepare(ev []Evidence) *Prepared {
 	return &Prepared{j, j.judge.Prepare(j.shots.Prepare(j.admitted(ev)))}
 }
 
-// Next is like Judge.Prepare for evidence that overlaps that of p. The result is the same, and takes less time.
+// Next returns the same result as Judge.Prepare, but is faster if ev overlaps the evidence of p.
 func (p *Prepared) Next(ev []Evidence) *Prepared {
 	j := p.judge
 	return &Prepared{j, j.judge.Prepare(j.shots.PrepareAfter(p.scene.Sounds, j.admitted(ev)))}
@@ -32,8 +32,8 @@ func (p *Prepared) Next(ev []Evidence) *Prepared {
 // Associate is like Judge.Associate for the prepared evidence.
 func (p *Prepared) Associate() []Event { return p.AssociateAgain(nil, 0) }
 
-// AssociateAgain is an incremental Associate. last is the result of the previous search, which must have had all
-// evidence dated before since. Events that the newer evidence cannot affect are reused.
+// AssociateAgain is an incremental Associate, which reuses the events that newer evidence cannot affect. last is the
+// result of the previous search. That search must have had all evidence dated before the time since.
 func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 	events, _ := p.Search(last, since)
 	return events
@@ -41,9 +41,9 @@ func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 
 // Unjudged is the evidence that a search could not turn into events. Both lists are sorted by time.
 type Unjudged struct {
-	// Dropped was never examined, because the search reached one of its limits.
+	// Dropped lists the detections that were never examined, because the search reached one of its limits.
 	Dropped []Evidence
-	// Unexplained are the arrivals that were examined and belong to no event, without echoes.
+	// Unexplained lists the acoustic arrivals that were examined and belong to no event, except likely echoes.
 	Unexplained []Evidence
 }
 
@@ -85,21 +85,24 @@ func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
 // before the event, sightings up to SightingLookback before it, and sounds up to LandingWait after it.
 const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLookback, event.LandingWait
 
-// Context holds the inputs that a windowed search adds to the prepared evidence.
+// Context holds further inputs to an assessment, which a caller supplies if the prepared evidence covers only a limited
+// span of time.
 type Context struct {
 	// Events is the result of Search. If it is nil and the judge needs other events, the evidence is searched again.
 	Events []Event
-	// Sightings are the sightings of people and vehicles near the event (see OnGround), including older ones.
+	// Sightings are the sightings of people and vehicles near the event (see OnGround), including those older than the
+	// prepared evidence.
 	Sightings []Evidence
 	// SightingsMissing is set if Sightings does not cover the whole SightingLookback.
 	SightingsMissing bool
-	// Omitted holds samples of the plots and sightings that exceeded their nation's quota: at least one per affected
-	// sensor every 20 s. The judge assumes that the omitted detections would have excused the event.
+	// Omitted holds samples of the radar plots and sightings that were left out because their nation exceeded its quota
+	// of detections. It has at least one sample per affected sensor every 20 s. The judge assumes that the omitted
+	// detections would have shown that the event was no breach.
 	Omitted []Evidence
 }
 
-// Examine is like Assess, with a context. It also reports whether the finding depends on evidence until LandingWait
-// after the event.
+// Examine is like Assess, with the further inputs in c. awaitsLanding reports whether the finding depends on whether
+// the projectile's impact is heard, which can take until LandingWait after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
 	inner := judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,

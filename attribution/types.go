@@ -14,7 +14,7 @@ type (
 	Component event.Component
 	// Evidence is one detection with its reference in the ledger.
 	Evidence event.Evidence
-	// Params are the physical constants of the method. None is fitted to a recording.
+	// Params are the physical constants of the method. None of them was tuned to recorded data.
 	Params sound.Params
 )
 
@@ -26,8 +26,8 @@ type Event struct {
 	// Covariance is the uncertainty of Position. Its 95 % ellipse also contains the other positions of Mixture, unless
 	// they are very unlikely.
 	Covariance treaty.Covariance
-	// Mixture holds up to four candidate positions, best first. It has several if the sensors cannot resolve a mirror
-	// ambiguity.
+	// Mixture holds up to four possible positions, best first. It has several if the sensors cannot tell a position
+	// from its mirror image, as across a row of microphones.
 	Mixture []Component
 	// Members are the arrivals that located the event or, if no microphone heard it, the other detections that did.
 	// Corroborating are further detections that fit the event and refine its position. Both are sorted.
@@ -35,16 +35,17 @@ type Event struct {
 	Corroborating []treaty.Ref
 	// OfOthers are arrivals that fit this event but are assigned to events with higher scores. They are sorted.
 	OfOthers []treaty.Ref
-	// Borrowed are members that another event explains equally well, so they do not confirm a finding. They are sorted.
+	// Borrowed are the detections in Members that another event explains equally well, so they do not confirm a
+	// finding. They are sorted.
 	Borrowed []treaty.Ref
 	// Tracks are the radar tracks of the event's shell, sorted. Landing is the impact point that the best track
 	// predicts.
 	Tracks  []treaty.Ref
 	Landing *Component
-	// Nations are the nations that reported the members, sorted.
+	// Nations are the nations that reported the detections in Members, sorted.
 	Nations []treaty.Nation
-	// Score is the log odds, in nats, that the event is real and not a coincidence. Misfit is the reduced chi-squared
-	// of the members' residuals.
+	// Score is the natural log of the odds that the event is real and not a coincidence. Misfit is the reduced
+	// chi-squared of the fit to the detections in Members.
 	Score, Misfit float64
 	// Quiet is the number of sensors that detected nothing although the event was within half their range.
 	Quiet int

@@ -7,9 +7,9 @@ import (
 )
 
 const (
-	// Lookback is the time before a blast in which a flight may be related to it, as its cause or as its target.
+	// Lookback is how long before a blast a flying object may be related to the blast, as its cause or as its target.
 	Lookback = 180 * time.Second
-	// SightingLookback is the time before an event in which a sighting of a person or a vehicle may be related to it.
+	// SightingLookback is how long before an event a sighting of a person or a vehicle may be related to the event.
 	SightingLookback = 30 * time.Minute
 	// LandingWait is the longest time from a shot until its impact is heard: 60 s of flight and 50 s of sound travel.
 	LandingWait = 110 * time.Second
@@ -46,7 +46,8 @@ func SelfReported(d *treaty.Detection) bool {
 	return d.SelfReported() || d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel
 }
 
-// WatchesAir reports whether a detection is a status or an input gap of a sensor that can track flying objects.
+// WatchesAir reports whether a detection comes from a sensor that can track flying objects, and is a status message or
+// a report of lost input.
 func WatchesAir(d *treaty.Detection) bool {
 	return (d.Status != nil || d.Gap != nil) &&
 		(d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityCamera ||

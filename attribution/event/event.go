@@ -27,22 +27,26 @@ type Event struct {
 	// very unlikely.
 	Covariance treaty.Covariance
 	// Mixture lists up to four possible locations, most probable first. It has several if the sensors cannot resolve an
-	// ambiguity, such as a mirror image.
+	// ambiguity, such as on which side of a row of microphones the event lies.
 	Mixture []Component
-	// Members lists the acoustic arrivals from which the event was located or, without any, the other detections that
-	// located it. Corroborating lists further detections that agree with it and refine its position. Both are sorted.
+	// Members lists the detections from which the event was located: its acoustic arrivals or, if no microphone heard
+	// it, other detections. Corroborating lists further detections that agree with the event and refine its position.
+	// Both lists are sorted.
 	Members       []treaty.Ref
 	Corroborating []treaty.Ref
-	// OfOthers lists, sorted, the arrivals that would fit this event but belong to stronger events.
+	// OfOthers lists the arrivals that would fit this event but belong to events with stronger evidence. It is sorted.
 	OfOthers []treaty.Ref
-	// Borrowed lists, sorted, the members that another event also explains. They cannot confirm a finding.
+	// Borrowed lists the detections in Members that another event also explains. They cannot confirm a finding. The
+	// list is sorted.
 	Borrowed []treaty.Ref
-	// Tracks lists the radar tracks of the round, sorted. Landing is the impact that the most precise one predicts.
+	// Tracks lists the radar tracks of the projectile, sorted. Landing is the impact that the most precise track
+	// predicts.
 	Tracks  []treaty.Ref
 	Landing *Component
-	// Nations lists the nations that reported the members, sorted.
+	// Nations lists the nations that reported the detections in Members, sorted.
 	Nations []treaty.Nation
-	// Score is the log odds, in nats, that the event is real. Misfit is the reduced chi-squared of the members.
+	// Score is the natural log of the odds that the event is real. Misfit is the reduced chi-squared of the fit to the
+	// detections in Members.
 	Score, Misfit float64
 	// Quiet is the number of sensors that missed the event although it was within half their range.
 	Quiet int
@@ -50,14 +54,16 @@ type Event struct {
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
-	// Act is the kind of observed act, or 0 for a blast: fire, or a sound that resembles it.
+	// Act is the kind of act that sensors saw, such as a crossing. It is 0 for a blast, which is weapon fire or a
+	// similar sound.
 	Act treaty.Act
-	// LatestArrival is the last time at which a known sensor could still hear the event. After it, the event is
-	// complete.
+	// LatestArrival is the last time at which a known sensor could still hear the event. No later detection can belong
+	// to the event.
 	LatestArrival treaty.Time
 }
 
-// PlaceCovariance returns the covariance of the most probable location alone. Covariance also covers the others.
+// PlaceCovariance returns the covariance of the most probable location alone. The field Covariance also covers the
+// other locations in Mixture.
 func (e *Event) PlaceCovariance() treaty.Covariance {
 	if len(e.Mixture) == 0 {
 		return e.Covariance
@@ -65,7 +71,7 @@ func (e *Event) PlaceCovariance() treaty.Covariance {
 	return e.Mixture[0].Covariance
 }
 
-// SameShot reports whether e and o are the launch and the impact of one round, because they share a radar track.
+// SameShot reports whether e and o are the launch and the impact of one projectile, as shown by a shared radar track.
 func (e *Event) SameShot(o *Event) bool {
 	return e.Impact != o.Impact && slices.ContainsFunc(e.Tracks, func(r treaty.Ref) bool {
 		_, both := slices.BinarySearchFunc(o.Tracks, r, treaty.Ref.Compare)
@@ -73,7 +79,7 @@ func (e *Event) SameShot(o *Event) bool {
 	})
 }
 
-// OfOther reports whether the arrival r is in e.OfOthers, and so belongs to a stronger event.
+// OfOther reports whether the arrival r is in e.OfOthers, and so belongs to an event with stronger evidence.
 func (e *Event) OfOther(r treaty.Ref) bool {
 	_, ok := slices.BinarySearchFunc(e.OfOthers, r, treaty.Ref.Compare)
 	return ok
@@ -89,8 +95,8 @@ func Refs(ev []Evidence) []treaty.Ref {
 	return slices.Compact(out)
 }
 
-// Match returns the overlap between an event's members and the detections that an incident cites, as a fraction of the
-// smaller set. An overlap of one half or more means that they are the same event.
+// Match returns the overlap between an event's detections (members) and the detections that an incident cites, as a
+// fraction of the smaller set. An overlap of one half or more means that the incident is about that event.
 func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 	shared := 0
 	for _, r := range members {

@@ -16,9 +16,9 @@ type Evidence struct {
 	Independent bool
 }
 
-// Sort returns pointers to ev, ordered by time, nation, sensor, content hash and reference. Of a nation's identical
-// detections it keeps the first independent one, or else the first. Hashing is expensive, so it is done only where one
-// sensor has several detections with the same time.
+// Sort returns pointers to the elements of ev, ordered by time, nation, sensor, content hash and reference. If a nation
+// has identical detections, Sort keeps one: the first that is marked Independent, or else the first of all. Hashing is
+// expensive, so it is done only where one sensor has several detections with the same time.
 func Sort(ev []Evidence) []*Evidence {
 	type dated struct {
 		t  treaty.Time
@@ -94,16 +94,16 @@ func Heard(d *treaty.Detection) bool {
 	return p == treaty.PhaseMuzzleBlast || p == treaty.PhaseUnknown || p == treaty.PhaseImpactBlast
 }
 
-// Counts reports whether a detection's mode is admissible under the accord. Real detections always count, and an
-// exercise also admits every other mode except tests.
+// Counts reports whether a detection's mode, such as real or test, is admissible under the accord. Real detections
+// always count. An accord for an exercise admits every mode except ModeTest.
 func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 	return d.Mode == treaty.ModeReal || a.Exercise && d.Mode != treaty.ModeTest
 }
 
 // IsWitness reports whether a detection is admissible as evidence of a shot. The position of an aircraft, a vehicle or
-// a person is not: it does not show that a weapon nearby fired. Drones also broadcast their positions unsigned, so a
-// cheap transmitter could otherwise add a nation and a modality to a finding. Packages sight and flight judge such
-// detections separately.
+// a person is not admissible, because it does not show that a weapon nearby fired. Drones also broadcast their
+// positions unsigned, so a cheap transmitter could otherwise fake support for a finding from one more nation and type
+// of sensor. Packages sight and flight judge such detections separately.
 func IsWitness(a *treaty.Accord, d *treaty.Detection) bool {
 	if d.NotFiring {
 		return false

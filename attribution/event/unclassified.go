@@ -9,11 +9,12 @@ func Unclassified(d *treaty.Detection) bool {
 		d.Arrival.Phase == treaty.PhaseUnknown
 }
 
-// filteredPeriodUs is the longest period that a picker measures behind a 150 Hz high-pass filter, for any blast.
+// filteredPeriodUs is the longest dominant period, in microseconds, that a sensor can measure for any blast if its
+// audio passes through a 150 Hz high-pass filter.
 const filteredPeriodUs = 8000
 
-// Signature returns an arrival whose period and level describe the source. Both are zero for an unclassified sound,
-// unless its period is too long to be an artefact of a high-pass filter.
+// Signature returns d's arrival if its period and level describe the source. For an unclassified sound with a short
+// period it returns a zero Arrival, because that period may be an artefact of a high-pass filter.
 func Signature(d *treaty.Detection) *treaty.Arrival {
 	if Unclassified(d) && d.Arrival.PeriodUs < filteredPeriodUs {
 		return new(treaty.Arrival)

@@ -12,7 +12,7 @@ import (
 // blast, thunder and other.
 type Classes [len(densities)]float64
 
-// namingThreshold is the probability that a class needs for Name to return it.
+// namingThreshold is the probability that a class needs for [Classes.Name] to return it.
 const namingThreshold = 0.8
 
 // Name returns the class whose probability reaches namingThreshold. Failing that, it returns a coarser class that does:
@@ -66,8 +66,9 @@ func (c *Classes) Fire() float64 {
 	return sum
 }
 
-// posterior treats c as the classifiers' log-likelihoods, adds those of level and period and the log priors, and
-// returns the normalized probabilities.
+// posterior returns the probability of each class. c must hold the log-likelihoods from the sensors' own
+// classifications. posterior adds the log priors and the log-likelihoods of the sound's level and period, and
+// normalizes the result.
 func (c Classes) posterior(level, period feature) (out Classes) {
 	for i := range densities {
 		d := &densities[i]

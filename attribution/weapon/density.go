@@ -13,9 +13,10 @@ import (
 // 15-40 ms; artillery muzzle 180-190 dB, 30-100 ms; rocket launch longer and less sharp; quarry blast 0.2-1 s with a
 // gradual onset; thunder 50-500 ms at any level.
 //
-// The ranges are for full charges, and the densities cover all charges. Duration and amplitude scale with the cube root
-// of the charge (Hopkinson's law). A gun's smallest charge, an eighth, halves the period and loses 6 dB. A mortar's, a
-// fourteenth, divides the period by 2.4 and loses 8 dB.
+// The ranges are for full propellant charges, and the densities cover all charges. Duration and amplitude scale with
+// the cube root of the charge (Hopkinson's law). A gun's smallest charge is an eighth of the full one, which halves the
+// period and lowers the level by 6 dB. A mortar's smallest charge is a fourteenth of the full one, which divides the
+// period by 2.4 and lowers the level by 8 dB.
 type density struct {
 	class               treaty.EventClass
 	prior               float64
@@ -61,9 +62,9 @@ var confusion = map[treaty.EventClass][len(densities)]float64{
 const minMortarElevationRad = 40 * math.Pi / 180
 
 // flightLikelihoods returns each class's likelihood for a ballistic track, given its launch speed in m/s and elevation
-// in radians. Only heavy weapons fire rounds that a radar can track. A mortar bomb leaves at 70 to 330 m/s, and a shell
-// or a burnt-out rocket at 200 m/s or more. A few mortars fire flat, so three nations' flat tracks give odds of only 27
-// to 1 against a mortar, which the acoustic features can overturn.
+// in radians. Only heavy weapons fire projectiles that a radar can track. A mortar bomb leaves at 70 to 330 m/s, and a
+// shell or a burnt-out rocket at 200 m/s or more. A few mortars can fire at a low elevation, so such a track is only
+// weak evidence against a mortar: three nations' tracks give odds of 27 to 1, which the sound can overturn.
 func flightLikelihoods(speed, elevation float64) [len(densities)]float64 {
 	switch {
 	case speed > 400:

@@ -20,7 +20,8 @@ type feature struct {
 	ok           bool
 }
 
-// pathTrend is the prior of a feature's change per kilometre (mean and sigma), and the readings' scatter around it.
+// pathTrend describes how an acoustic feature changes with distance. mean and sigma are the prior of its change per
+// kilometre, and scatter is the standard deviation of the readings around that trend.
 type pathTrend struct{ mean, sigma, scatter float64 }
 
 // These are the propagation effects beyond spherical spreading. The air absorbs 0.1 dB/km at 50 Hz, 10 °C and 70 %
@@ -32,8 +33,9 @@ var (
 	periodPath = pathTrend{mean: 0.015, sigma: 0.01, scatter: 0.07}
 )
 
-// estimateAt1km corrects the readings to a distance of 1 km, and returns the median of the nations' medians. The slope
-// is a Bayesian regression with the prior p, clamped to two sigmas of that prior to limit a liar's influence.
+// estimateAt1km corrects the readings to a distance of 1 km, and returns the median of the nations' medians. The change
+// per kilometre is estimated by Bayesian regression with the prior p. It is clamped to two sigmas of that prior, to
+// limit a lying nation's influence.
 func estimateAt1km(rs []reading, p pathTrend) feature {
 	if len(rs) == 0 {
 		return feature{}

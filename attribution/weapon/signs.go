@@ -52,7 +52,8 @@ func (s *Signs) FollowPath(nation int, speed, elevation float64) {
 	s.addReport(nation, &row, 0.98)
 }
 
-// addReport adds one report's likelihoods for a nation, blended with a uniform likelihood by the confidence conf.
+// addReport adds one report's likelihoods for a nation. The lower the report's confidence conf, the more they are
+// blended with a likelihood that is the same for all classes.
 func (s *Signs) addReport(nation int, row *[len(densities)]float64, conf float64) {
 	for c := range densities {
 		s.logLikelihoods[nation][c] += num.Log(num.Mul(conf, row[c]) + float64((1-conf)*0.2))

@@ -1,8 +1,8 @@
 // Package outgoing tests whether a blast was outgoing fire or an incoming munition.
 //
-// A blast on a party's territory is presumed to be incoming. It counts as that party's fire only if the likelihood
-// ratio of the sensors' classifications, for a weapon against a detonation, is at least 100. The ratios assume the
-// error rates of real classifiers. The judge repeats the test without any e nations.
+// A blast on a party's territory is presumed to be incoming. It counts as that party's fire only if the sensors'
+// classifications are at least 100 times likelier for a weapon firing than for a munition detonating. The likelihoods
+// assume the error rates of real classifiers. The judge repeats the test with any e nations left out.
 package outgoing
 
 import (
@@ -38,7 +38,7 @@ type Report struct {
 type weights [Tracked + 1]float64
 
 var (
-	// Microphones classify at least half of all guns as a launch, and at most a tenth of all detonations.
+	// Microphones report a launch for at least half of all gun shots, and for at most a tenth of all detonations.
 	heavyAcoustic = weights{
 		Launch: 0.5 / 0.1, Undecided: 0.5 / 0.9, Shot: 0.5 / 0.9, Burst: 0.5 / 0.9, Impact: 0.2, Tracked: maxRatio,
 	}
@@ -47,7 +47,8 @@ var (
 		Shot: 0.95 / 0.5, Launch: 0.95 / 0.5, Burst: 0.33 / 0.1, Undecided: 0.05 / 0.5, Impact: 0.05 / 0.5,
 		Tracked: maxRatio,
 	}
-	// Cameras, radars and people recognize nine of ten launches, and err on at most a tenth of all detonations.
+	// Cameras, radars and people recognize nine of ten launches, and mistake at most a tenth of all detonations for a
+	// launch.
 	heavyNonAcoustic = weights{
 		Launch: 0.9 / 0.1, Undecided: 0.1 / 0.9, Shot: 0.1 / 0.9, Burst: 0.1 / 0.9, Impact: 0.1 / 0.9,
 		Tracked: maxRatio,
@@ -57,8 +58,8 @@ var (
 const (
 	// requiredOdds is the likelihood ratio for outgoing fire that an accusation needs.
 	requiredOdds = 100
-	// maxRatio and minRatio clamp the joint likelihood ratio of one nation's sensors of one modality, which may share a
-	// faulty classifier, have none, or lie.
+	// maxRatio and minRatio clamp the combined likelihood ratio of one nation's sensors of one type. Those sensors are
+	// not independent: they may share a faulty classifier or lack a classifier, or their nation may lie.
 	maxRatio, minRatio = 50, 0.2
 	// A period below shortestGrenadeUs is shortBlastOdds times likelier for a rifle than for a grenade. The period
 	// grows with the cube root of the charge, and the smallest grenade has ten times the charge of a cartridge.
@@ -69,9 +70,10 @@ const (
 type Result struct {
 	// Fired reports whether the blast is proven to be outgoing fire.
 	Fired bool
-	// Landed reports whether some nations classify the blast as an impact, and no more nations classify it as fire.
+	// Landed reports whether at least one nation classifies the blast as an impact, and such nations are at least as
+	// many as those that classify it as fire.
 	Landed bool
-	// ByNation is each nation's share of the log odds.
+	// ByNation is each nation's contribution to the log odds of outgoing fire.
 	ByNation []float64
 
 	logOdds float64
@@ -97,9 +99,9 @@ func Test(reports []Report, nations int) Result {
 	return result
 }
 
-// weigh sums the log-likelihood ratios of sorted reports for one kind of weapon. Each modality's sum has a floor:
-// undecided sensors offset the errors of their own modality, but count little against another, because most of them
-// have no classifier.
+// weigh sums the log-likelihood ratios of sorted reports for one kind of weapon. The sum for each type of sensor has a
+// lower limit, because most Undecided sensors merely lack a classifier. So they can offset false reports from sensors
+// of their own type, but count little against sensors of another type.
 func weigh(reports []Report, nations int, acoustic, nonAcoustic *weights) Result {
 	result := Result{ByNation: make([]float64, nations)}
 	for len(reports) > 0 {
@@ -123,7 +125,8 @@ func weigh(reports []Report, nations int, acoustic, nonAcoustic *weights) Result
 	return result
 }
 
-// countNations returns the number of nations with more reports of fire than of impact, and the number with fewer.
+// countNations returns the number of nations with more reports of fire than of impact, and the number with more reports
+// of impact than of fire.
 func countNations(reports []Report, nations int) (fire, impact int) {
 	balance := make([]int, nations)
 	for _, r := range reports {
@@ -146,7 +149,8 @@ func countNations(reports []Report, nations int) (fire, impact int) {
 	return fire, impact
 }
 
-// tooShortForGrenade reports whether the median of the nations' median periods is that of small arms.
+// tooShortForGrenade reports whether the sound's period is below shortestGrenadeUs, which indicates small arms. It uses
+// the median of the nations' median periods.
 func tooShortForGrenade(reports []Report, nations int) bool {
 	periods := make([][]float64, nations)
 	for _, r := range reports {
