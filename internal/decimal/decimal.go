@@ -1,8 +1,8 @@
 // Package decimal converts between decimal text and fixed-point integers.
 //
-// The results get signed, so no conversion uses floating point, and all round half away from zero. A number has an
-// optional sign, digits with an optional point, and an optional exponent. The argument places gives the integer's unit,
-// 10^-places.
+// The results become part of digitally signed data, so no conversion uses floating point, and all conversions round
+// half away from zero. A number has an optional sign, digits with an optional point, and an optional exponent. The
+// parameter named places gives the integer's unit, 10^-places.
 package decimal
 
 import (
@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// maxExponent bounds the work that a short text can cause.
+// maxExponent limits the exponent, so that a short text such as 1e999999999 cannot cause much work.
 const maxExponent = 999
 
 // A number is whole.fraction times 10^exponent.
@@ -90,7 +90,7 @@ func Parse(s string, places int) (v int64, ok bool) {
 	return n.round(places)
 }
 
-// ParsePlain is like Parse, but accepts only the forms -48 and 48.0123, and explains a refusal.
+// ParsePlain is like Parse, but accepts only plain forms such as -48 and 48.0123, and returns an error with the reason.
 func ParsePlain(s string, places int) (int64, error) {
 	n, _ := scan(s)
 	if !n.plain {

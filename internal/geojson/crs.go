@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// CRS is the member crs of a GeoJSON object, read from JSON or YAML. RFC 7946 removed that member, but programs
-// still write it, and it is the only sign that a file uses another coordinate system.
+// CRS is the "crs" field (coordinate reference system) of a GeoJSON object, read from JSON or YAML. RFC 7946 removed
+// that field, but programs still write it, and it is the only sign that a file uses a system other than WGS 84.
 type CRS struct {
 	Type       string
 	Properties struct {
@@ -18,11 +18,11 @@ type CRS struct {
 	}
 }
 
-// wgs84 lists the codes of WGS 84 longitude and latitude, as they end a URN, a URL or a short name. EPSG 4326 normally
-// has latitude first, but GeoJSON always has longitude first.
+// wgs84 lists the codes for WGS 84 longitude and latitude, as they appear at the end of a URN, a URL or a short name.
+// EPSG 4326 normally has latitude first, but GeoJSON always has longitude first.
 var wgs84 = []string{"CRS84", "CRS84H", "4326", "4979"}
 
-// Check returns an error unless c is nil or names WGS 84, as the files of QGIS, ogr2ogr and web servers often do.
+// Check returns an error unless c is nil or names WGS 84. Files from QGIS, ogr2ogr and web servers often name it.
 func (c *CRS) Check() error {
 	if c == nil {
 		return nil

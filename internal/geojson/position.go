@@ -14,7 +14,8 @@ var ErrNull = errors.New("a coordinate is null: correct or remove that point")
 // encoding/json reads null as 0.
 type Position []float64
 
-// UnmarshalJSON refuses null, except as a height or a measure, which it drops.
+// UnmarshalJSON returns ErrNull if the position, its longitude or its latitude is null. A later null, such as a missing
+// height, is dropped with all numbers after it.
 func (p *Position) UnmarshalJSON(b []byte) error {
 	if !bytes.Contains(b, []byte("null")) {
 		return json.Unmarshal(b, (*[]float64)(p))

@@ -31,7 +31,7 @@ func Unwrap(b []byte) ([]byte, error) {
 		"save them as one FeatureCollection", paths[0], paths[1])
 }
 
-// collect adds the outermost GeoJSON objects in b to found, by their paths. It stops at the second.
+// collect adds the outermost GeoJSON objects in b to the map found, keyed by their paths. It stops once it has two.
 func collect(b []byte, path []string, found map[string][]byte) {
 	var head struct {
 		Type     string

@@ -1,8 +1,9 @@
 // Package sameshot holds every threshold that decides whether two observations are of the same shot. It is pure and
 // works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
 //
-// The tests compare shared detections (1, 2), time and place (3 to 5, 11 to 13), fits with their uncertainty (6 to 8),
-// or predicted arrivals (9, 10). New code must use one of these rows, and not add a threshold of its own.
+// The tests compare shared detections (rows 1 and 2 below), time and place (3 to 5, 11 to 13), fitted locations with
+// their uncertainty (6 to 8), or predicted times of arrival (9, 10). New code must use one of these rows, and not add a
+// threshold of its own. In the table, a bare number refers to another row.
 //
 //	    Question                       Threshold                      Reason
 //	--  -----------------------------  -----------------------------  -----------------------------------------------

@@ -8,10 +8,12 @@ import (
 // Majority returns the smallest count that is more than half of n (row 1 of the table in doc.go).
 func Majority(n int) int { return int(n/2) + 1 }
 
-// MinOverlap is the share of the smaller set of detections at which two sets are one event (row 2).
+// MinOverlap is the fraction of the smaller of two sets of detections that the sets must share to be the same event
+// (row 2 of the table in doc.go).
 const MinOverlap = 0.5
 
-// Overlap returns the share of the smaller of two sets, of sizes a and b, that both contain. It is 0 if one is empty.
+// Overlap returns shared, the number of elements that two sets of sizes a and b have in common, as a fraction of the
+// smaller set. It returns 0 if either set is empty.
 func Overlap(shared, a, b int) float64 {
 	smaller := min(a, b)
 	if smaller == 0 {
@@ -20,36 +22,40 @@ func Overlap(shared, a, b int) float64 {
 	return float64(shared) / float64(smaller)
 }
 
-// Overlaps reports whether two sets of detections, of sizes a and b, are one event (row 2).
+// Overlaps reports whether two sets of detections, of sizes a and b, share enough detections to be the same event (row
+// 2 of the table in doc.go).
 func Overlaps(shared, a, b int) bool { return Overlap(shared, a, b) >= MinOverlap }
 
 // Origin is the time and place of a shot, in the units of package treaty.
 type Origin struct{ TimeNs, LatE7, LonE7 int64 }
 
-// The largest differences in time between two origins of one shot.
+// These are the largest differences in time at which two origins count as the same shot. The table in doc.go gives the
+// reasons, in rows 3, 4, 5 and 13.
 const (
-	ShotWindow     = 100 * time.Millisecond // row 3: a shot that is already a breach
-	SplinterWindow = 500 * time.Millisecond // row 4: a fragment of a known shot
-	actWindow      = time.Second            // row 5: two verdicts on one act
-	RoundWindow    = 5 * time.Second        // row 13: two radar tracks of one round
+	ShotWindow     = 100 * time.Millisecond // between an event and a shot that is already a breach
+	SplinterWindow = 500 * time.Millisecond // between a fragment's assessment and a known shot; see Splinter
+	actWindow      = time.Second            // between two verdicts on one act
+	RoundWindow    = 5 * time.Second        // between two radar tracks of one projectile
 )
 
-// The largest differences in latitude and in longitude, in 1e-7 degree.
+// These are the largest differences in latitude and in longitude at which two origins count as the same, in 1e-7
+// degree.
 const (
-	shotOffsetE7 = 30_000  // about 300 m, for Shot and Splinter (rows 3 and 4)
-	actOffsetE7  = 100_000 // about 1 km, for Act (row 5)
+	shotOffsetE7 = 30_000  // about 300 m, for the functions Shot and Splinter
+	actOffsetE7  = 100_000 // about 1 km, for the function Act
 )
 
-// Shot reports whether two origins are one shot (row 3).
+// Shot reports whether two origins are close enough to be the same shot (row 3 of the table in doc.go).
 func Shot(a, b Origin) bool { return within(a, b, ShotWindow, shotOffsetE7) }
 
-// Splinter reports whether an event is a fragment of a known shot (row 4): its assessment has moved away from the
-// origin that the search found, and to the origin of that shot.
+// Splinter reports whether an event is only a fragment of a known shot. That is so if the event's assessed origin
+// differs from the origin that the search found, and matches the origin of the known shot (row 4 of the table in
+// doc.go).
 func Splinter(found, assessed, known Origin) bool {
 	return !Shot(found, assessed) && within(assessed, known, SplinterWindow, shotOffsetE7)
 }
 
-// Act reports whether the origins of two verdicts may be one act (row 5).
+// Act reports whether the origins of two verdicts are close enough to be the same act (row 5 of the table in doc.go).
 func Act(a, b Origin) bool { return within(a, b, actWindow, actOffsetE7) }
 
 func within(a, b Origin, window time.Duration, offsetE7 int64) bool {
@@ -58,30 +64,35 @@ func within(a, b Origin, window time.Duration, offsetE7 int64) bool {
 		near(a.LatE7, b.LatE7, offsetE7) && near(a.LonE7, b.LonE7, offsetE7)
 }
 
-// PlaceRadius returns the distance in metres within which another fit has found the same place (row 6). The variance
-// is the sum of the east and north variances of the place, in square metres.
+// PlaceRadius returns the distance in metres within which a second estimate of a location counts as the same place (row
+// 6 of the table in doc.go). variance is the sum of the first estimate's east and north variances, in square metres.
 func PlaceRadius(variance float64) float64 { return min(5000, 1000+float64(3*math.Sqrt(variance))) }
 
-// The thresholds of fits and arrivals. Times are in seconds.
+// These thresholds compare located shots and their acoustic arrivals (rows 7 to 9 of the table in doc.go). Times are in
+// seconds.
 const (
-	MinInterval   = 0.25 // row 7: the shortest time between two shots of one weapon
-	EchoSkew      = 0.15 // row 8: the largest difference in origin time between a shot and its echo
-	ArrivalSigmas = 4    // row 9: how early an arrival may be, in standard deviations
-	Coda          = 0.15 // row 9: how long nearby reflections follow the direct sound
-	EchoTime      = 3    // row 9: how long distant echoes follow the direct sound
+	MinInterval   = 0.25 // the shortest time between two shots of one weapon
+	EchoSkew      = 0.15 // the largest difference in origin time between a shot and its echo
+	ArrivalSigmas = 4    // how much earlier than predicted an arrival may be, in standard deviations
+	Coda          = 0.15 // how long nearby reflections follow the direct sound
+	EchoTime      = 3    // how long distant echoes follow the direct sound
 )
 
-// Bulk returns three quarters of n arrivals, rounded up (row 10).
+// Bulk returns three quarters of n, rounded up. An event with n arrivals is a duplicate if other events explain that
+// many of them (row 10 of the table in doc.go).
 func Bulk(n int) int { return n - int(n/4) }
 
-// The thresholds of sightings (row 11).
+// These thresholds decide whether two sightings show the same weapon or act (row 11 of the table in doc.go).
 const (
 	SightingRadius = 150.0 // metres between two sightings of one weapon or act
 	SightingWindow = time.Minute
-	ReportWindow   = time.Hour // between reports of a stationary weapon, whose errors widen the radius
+	// ReportWindow is the longest time between two reports of one stationary weapon. Their positions may differ by more
+	// than SightingRadius if their errors are large.
+	ReportWindow = time.Hour
 )
 
-// The thresholds of passages (row 12). Distances are in metres.
+// These thresholds decide whether two observed crossings are the same passage (row 12 of the table in doc.go).
+// Distances are in metres.
 const (
 	PassageReach  = 3000.0
 	PassageRadius = 500.0

@@ -14,8 +14,8 @@ import (
 // ID identifies one verification.
 type ID [sha256.Size]byte
 
-// IDOf returns the ID of a signature on a message. rules names the verification rules, because Ed25519 has several that
-// accept different signatures.
+// IDOf returns the ID of a signature on a message. The parameter rules names the variant of verification, because
+// Ed25519 has several variants that accept different signatures.
 func IDOf(rules string, key, message, signature []byte) (id ID) {
 	h := sha256.New()
 	var size [8]byte
@@ -90,7 +90,8 @@ func (p *policy) Verifier(name string, hash uint32) (note.Verifier, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A verifier hides its public key, but the policy, the key hash and the name determine it.
+	// A note.Verifier does not expose its public key. The policy's digest, the key hash and the name identify that key,
+	// so the cache uses them instead.
 	key := append(binary.BigEndian.AppendUint32(p.digest[:], hash), name...)
 	return verifier{Verifier: v, cache: p.cache, key: key}, nil
 }

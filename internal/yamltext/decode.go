@@ -51,7 +51,8 @@ func Decode(b []byte, into any) error {
 	} else if err != nil {
 		return err
 	}
-	// Trailing garbage usually results from a problem found above, so report that problem, which names the cause.
+	// Check for a second document. An error here is usually the end of the input, or a result of a problem found above.
+	// Those problems name the cause, so they are reported first.
 	switch err := d.Decode(new(yaml.Node)); {
 	case err != nil && len(r.problems) > 0:
 		return &yaml.TypeError{Errors: r.problems}
@@ -182,8 +183,8 @@ func (r *review) respell(n *yaml.Node, value string) {
 	}
 }
 
-// corrected returns b with the edits applied. Editing the nodes would not do, because the library refuses unknown
-// fields only when it decodes text.
+// corrected returns the text b with r.edits applied. It edits the text and not the parsed nodes, because the YAML
+// library refuses unknown fields only when it decodes text.
 func (r *review) corrected(b []byte) []byte {
 	if len(r.edits) == 0 {
 		return b
