@@ -18,7 +18,7 @@ const (
 	lapseKPerM                      = 0.0065
 )
 
-// maxLevels bounds a weather profile. A METCM artillery weather message has 32 zones.
+// maxLevels bounds the number of levels in a weather profile. The artillery's standard weather message (METCM) has 32.
 const maxLevels = 64
 
 // Level is the weather at one height.
@@ -43,7 +43,8 @@ type Sample struct {
 }
 
 // NewAir returns the atmosphere for a weather profile, given lowest level first. Temperature, wind and log pressure are
-// interpolated linearly. Beyond the profile it uses the standard atmosphere, shifted to meet the outermost level.
+// interpolated linearly. Above and below the profile, the standard atmosphere applies, shifted to meet the nearest
+// level.
 func NewAir(levels []Level) (*Air, error) {
 	if len(levels) > maxLevels {
 		return nil, fmt.Errorf("a weather profile has at most 64 levels, not %d", len(levels))

@@ -7,8 +7,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// fix extrapolates the fitted trajectory to the ground at both ends. It scales the covariance by misfit if that exceeds
-// 1.
+// fix extrapolates the fitted trajectory to the ground at both ends. misfit is the fit's reduced chi-squared. If misfit
+// exceeds 1, the covariance is multiplied by it.
 func (f *fit) fix(misfit float64) (*Fix, error) {
 	cov, ok := invert(&f.normal)
 	if !ok {
@@ -61,13 +61,14 @@ func (f *fit) ends() (first, last int) {
 }
 
 // toGround integrates fl in steps of dt to the given height, and returns that point with its covariance. It returns
-// ErrVague if the error reaches vaguest metres.
+// ErrVague if the point's error in metres reaches the limit given in vaguest.
 func (f *fit) toGround(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
 	from := fl.state()
 	if err := f.w.cross(fl, b, dt, height, false); err != nil {
 		return Place{}, err
 	}
-	arcOnly := from.flight() // gives the sensitivity to K over the extrapolated arc alone
+	// Integrate the extrapolated arc on its own, to find how much the drag constant K affects that part of the flight.
+	arcOnly := from.flight()
 	arcOnly.g = &[6][params]float64{}
 	f.w.advanceTo(&arcOnly, b, fl.t)
 	x := &fl.x

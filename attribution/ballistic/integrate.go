@@ -45,7 +45,8 @@ type State struct {
 	P, V [3]float64
 }
 
-// Shell holds a flight's drag constant K (see DragK), and a wind in m/s that is added to the profile's.
+// Shell holds a projectile's drag constant K (see DragK), and a wind in m/s that is added to the weather profile's
+// wind.
 type Shell struct{ K, WindEast, WindNorth float64 }
 
 // flight is the integrator's state: position and velocity x at time t, and optionally their partial derivatives g with
@@ -56,7 +57,7 @@ type flight struct {
 	g *[6][params]float64
 }
 
-// rate is the time derivative of a flight.
+// rate is the time derivative of the integrator's state (type flight).
 type rate struct {
 	x [6]float64
 	g [6][params]float64
@@ -95,7 +96,7 @@ func (w *World) earth() (radius, turns float64) {
 	return earthRadiusM, earthRateRadPerS
 }
 
-// heightAbove returns the height of a point above the sphere through the origin.
+// heightAbove returns the height of a point above the earth, which is modelled as a sphere through the frame's origin.
 func (w *World) heightAbove(x, y, z float64) float64 {
 	r, _ := w.earth()
 	return z + (num.Sq(x)+num.Sq(y))/float64(2*r)
@@ -145,8 +146,8 @@ func (w *World) rateOf(f *flight, b Shell, r *rate) {
 		}
 		av[i][i] -= q
 	}
-	// Derivative of the drag with respect to height: density falls hydrostatically, and the speed of sound with
-	// temperature.
+	// Compute the derivative of the drag with respect to height. The air's density falls hydrostatically with height,
+	// and the speed of sound falls with the temperature.
 	dt := 0.0
 	if h < tropopauseM {
 		dt = -lapseKPerM
@@ -239,7 +240,8 @@ func (w *World) At(s State, b Shell, t float64) (State, error) {
 	return f.state(), nil
 }
 
-// Fall returns the state at which the shell descends through a height above the origin's sphere.
+// Fall returns the state at which the shell descends through the given height. The height is measured from the level of
+// the frame's origin, and follows the earth's curvature.
 func (w *World) Fall(s State, b Shell, height float64) (State, error) {
 	return w.seek(s, b, w.step(), height, false)
 }
@@ -283,7 +285,8 @@ func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
 		w.advance(&at, b, dt)
 		after := left(&at)
 		if before >= 0 && after < 0 {
-			// The path is almost straight within one step, so three Newton corrections leave less than a millimetre.
+			// Interpolate the crossing within this step. The path is almost straight there, so three Newton corrections
+			// leave an error of less than a millimetre.
 			w.advance(f, b, float64(dt*before)/(before-after))
 			for range 3 {
 				speed := f.x[5] + (num.Mul(f.x[0], f.x[3])+num.Mul(f.x[1], f.x[4]))/radius

@@ -6,7 +6,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// solve fits the used plots with up to twelve damped Gauss-Newton steps, and reports whether the estimate is valid.
+// solve fits the trajectory to the plots that f.used marks, with up to twelve damped Gauss-Newton steps. It reports
+// whether the estimate is valid.
 func (f *fit) solve() bool {
 	cost, damp := f.linearize(), 1e-9
 	for range 12 {

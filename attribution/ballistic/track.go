@@ -16,13 +16,13 @@ const (
 	gateChi2  = 16.27 // 99.9 % quantile of chi-squared with three degrees of freedom
 	// unseenArcError is the model's error as a fraction of the extrapolated distance.
 	unseenArcError = 0.0025
-	// dragShapeSigma is the error of ln K at Mach numbers that the track did not cover. It is half the span, 0.25, of
-	// ln(Cd/G7) as measured for the 155 mm M101 shell.
+	// dragShapeSigma is the error of ln K (see DragK) at Mach numbers that the track did not cover. Real shells deviate
+	// from the standard drag curve G7: for the 155 mm M101 shell, ln(Cd/G7) varies by 0.25. This is half of that.
 	dragShapeSigma = 0.12
-	maxErrorM      = 3000 // a point with a larger error is rejected
+	maxErrorM      = 3000 // largest accepted error of an extrapolated origin or impact
 )
 
-// Errors that Locate returns for a track that gives no fix.
+// Errors that Locate returns if it cannot estimate a trajectory from a track.
 var (
 	ErrFewPlots = errors.New("too few plots fit one trajectory: it needs at least four plots over one second, " +
 		"and 60 % of all")
@@ -44,7 +44,7 @@ type Track struct {
 	Plots       []Plot  // sorted by time
 	LogK        float64 // prior mean of ln K (see DragK)
 	LogKSigma   float64 // prior sigma of ln K; 0.15 if the type of shell is known
-	WindSigma   float64 // sigma of each wind component around the profile, m/s
+	WindSigma   float64 // sigma of each wind component's deviation from the weather profile, m/s
 	NorthSigma  float64 // error of the radar's north alignment, radians
 	SurveySigma float64 // error of the radar's position, metres
 	// OriginHeight and ImpactHeight are the ground's heights at the trajectory's ends, in metres above the world's
@@ -65,13 +65,13 @@ type Place struct {
 // Fix is the trajectory estimated from a track.
 type Fix struct {
 	Origin, Impact  Place
-	First           State   // state at the first used plot
+	First           State   // state at the first plot that the fit used
 	Speed           float64 // at the origin, m/s
 	Elevation       float64 // at the origin, radians
 	LogK, LogKSigma float64
 	North           float64 // estimated error of the radar's north alignment, radians
 	Misfit          float64 // reduced chi-squared
-	Used            []bool  // whether each plot passed the gate
+	Used            []bool  // for each plot, whether the fit used it; false for an outlier
 }
 
 const (
@@ -91,9 +91,9 @@ type fit struct {
 	mahalanobis2 []float64 // squared Mahalanobis distance of each plot
 }
 
-// Locate fits a trajectory to a track, and extrapolates it to the ground at both ends. The covariances include plot
-// noise, drag shape, wind, north alignment, survey, terrain, and 0.25 % of the extrapolated arc. A poor fit enlarges
-// them, but a good fit never shrinks them.
+// Locate fits a trajectory to a track, and extrapolates it to the ground at both ends. The covariances include the
+// plots' noise; the errors of the drag curve, the wind, the ground's height and the radar's alignment and position; and
+// 0.25 % of the extrapolated distance. A poor fit enlarges the covariances, but a good fit never shrinks them.
 func (w *World) Locate(tr *Track) (*Fix, error) {
 	if err := w.checkTrack(tr); err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (w *World) Locate(tr *Track) (*Fix, error) {
 		f.linearize()
 		copy(was, f.used)
 		if f.applyGate(gateChi2); i > 0 && slices.Equal(was, f.used) {
-			break // the gate selects the same plots, so the fit has converged
+			break // the same plots are outliers as before, so the fit has converged
 		}
 		f.applyGate(g)
 		if !f.enough() {
@@ -181,7 +181,8 @@ func (p *Plot) point() [3]float64 {
 }
 
 // start finds an initial estimate, and reports whether it succeeded. It tries trajectories through up to 25 pairs of an
-// early and a late plot. It keeps the first that gates with every plot, or else the one with the lowest capped cost.
+// early and a late plot, and keeps the first trajectory that passes near every plot. If none does, it keeps the
+// trajectory with the lowest sum of squared distances, in which each plot's term is capped.
 func (f *fit) start() bool {
 	n, best, bestV := len(f.tr.Plots), math.Inf(1), f.estimate
 	third := max(n/3, 1)
@@ -258,8 +259,8 @@ func (f *fit) launch() flight {
 // linearize builds the normal equations of the priors and the used plots, and returns their chi-squared.
 func (f *fit) linearize() float64 { return f.measure(true) }
 
-// measure computes every plot's Mahalanobis distance from the estimated trajectory. With partials it also builds the
-// normal equations, and returns the chi-squared.
+// measure computes every plot's Mahalanobis distance from the estimated trajectory. If partials is true, it also builds
+// the normal equations, and returns the chi-squared.
 func (f *fit) measure(partials bool) float64 {
 	f.normal, f.right = [nPar][nPar]float64{}, [nPar]float64{}
 	cost := 0.0
@@ -349,14 +350,16 @@ func (f *fit) residuals(p *Plot, fl *flight, r *[4]float64, j *[4][nPar]float64)
 func (f *fit) applyGate(gate float64) {
 	for i, d := range f.mahalanobis2 {
 		if f.tr.Plots[i].SigmaRate > 0 {
-			// scale by 16.27/18.47, the ratio of the quantiles for three and four degrees of freedom
+			// A range rate adds a fourth degree of freedom. Scale by 16.27/18.47, the ratio of the chi-squared
+			// quantiles for three and four degrees of freedom, so that the same threshold applies.
 			d = float64(d * 0.88)
 		}
 		f.used[i] = d < gate
 	}
 }
 
-// enough reports whether the used plots suffice for a fix: at least minPlots, 60 % of all, and one second.
+// enough reports whether the used plots suffice for an estimate. They must number at least minPlots, make up 60 % of
+// the track, and span one second.
 func (f *fit) enough() bool {
 	n, first, last := 0, -1, -1
 	for i, u := range f.used {

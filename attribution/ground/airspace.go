@@ -18,7 +18,8 @@ const (
 	Foreign                 // the sea or a third state
 )
 
-// lineSigmas is how many sigmas of the drawn line a point must be from it to be clearly on one side.
+// lineSigmas is the distance from a line beyond which a point is clearly on one side, in sigmas of the line's own
+// position error.
 const lineSigmas = 2.5
 
 // vertexGapM is an upper bound on the distance between consecutive vertices of the atlas (see maxStepE7).
@@ -28,7 +29,8 @@ const vertexGapM = 3000
 // the cost of a query does not depend on the line's length.
 type Airspace struct{ near Map }
 
-// Airspace returns the airspace that is exact within a radius, in metres, of a frame's anchor.
+// Airspace returns an excerpt of the map in force at time t. The excerpt gives exact answers within radius metres of
+// the origin of the frame f.
 func (m *Atlas) Airspace(f *Frame, t treaty.Time, radius float64) *Airspace {
 	away := func(v Vec) float64 { o := v.Sub(f.origin); return o.Dot(o) }
 	nearest := math.Inf(1)
@@ -66,8 +68,8 @@ func (m *Atlas) eachLine(t treaty.Time, do func(*treaty.Line, []Vec)) {
 	}
 }
 
-// Side returns the side of a point whose position may be off by margin metres, or Unsure. depth is its distance from
-// the nearest line in metres, positive on the left.
+// Side returns on whose side a point lies, or Unsure if an error of margin metres could change the answer. depth is the
+// point's distance from the nearest line in metres, positive on the line's left.
 func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
 	p := pointOf(at)
 	depth, s := a.near.nearest(p, true)
@@ -115,8 +117,8 @@ func (s *segment) sideAt(depth float64) Side {
 // joinedM is the greatest gap between the ends of two lines that count as one line.
 const joinedM = 200
 
-// LineAround returns points of the lines in force within a radius of a frame's anchor, at most step metres apart. ends
-// reports whether a line ends there without joining another.
+// LineAround returns points along the lines in force, at most step metres apart and within radius metres of the origin
+// of f. The result named ends is true if a line stops within that radius without joining another line.
 //
 // Deprecated: no finding depends on how well the line was watched.
 func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {

@@ -75,9 +75,9 @@ func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
 // inForce reports whether t lies in [from, until).
 func inForce(from, until, t treaty.Time) bool { return t >= from && (until == 0 || t < until) }
 
-// maxStepE7 is the longest edge that is not subdivided, in 1e-7 degree: 2 km of latitude. GeoJSON (RFC 7946 3.1.1)
-// draws edges straight in longitude and latitude. At 60 degrees, that deviates from a straight line on the ground by
-// less than 0.2 m over 2 km, but by 500 m over 150 km.
+// maxStepE7 is the longest edge that is not subdivided, in 1e-7 degree: 2 km of latitude. Long edges are subdivided
+// because GeoJSON (RFC 7946 3.1.1) draws them straight in longitude and latitude. At a latitude of 60 degrees, such an
+// edge deviates from a straight line on the ground by less than 0.2 m over 2 km, but by 500 m over 150 km.
 const maxStepE7 = 180_000
 
 // ecefAll converts the vertices of a line or ring to earth-centred coordinates, and subdivides long edges.
@@ -115,7 +115,7 @@ func pointOf(v Vec) point {
 	return point{mm(v[0]), mm(v[1])}
 }
 
-// Times is a sorted list of times at which the map or the rules change.
+// Times is a sorted list of times at which a line, zone or clause changes.
 type Times []treaty.Time
 
 // timesOf returns the times at which a line or zone changes, and those at which a line, zone or clause changes.

@@ -41,8 +41,8 @@ func ecefOf(sf, cf, sl, cl, h float64) Vec {
 	return Vec{float64((n + h) * cf * cl), float64((n + h) * cf * sl), float64((num.Mul(n, 1-wgsE2) + h) * sf)}
 }
 
-// Frame is a local east-north-up frame at an anchor. Distances in it are exact, because it keeps the vertical
-// component.
+// Frame is a local east-north-up coordinate system, whose origin is called the anchor. Distances in a Frame are exact,
+// because points keep their vertical component and are not projected onto a plane.
 type Frame struct {
 	// Lat and Lon are the anchor's coordinates in radians, and Height its height in metres.
 	Lat, Lon, Height float64
@@ -78,8 +78,9 @@ func (f *Frame) Earth(x, y float64) Vec {
 	return p
 }
 
-// Surface returns the earth-centred point of the ellipsoid below the point x east, y north and height above the
-// anchor's level, all in metres. It is accurate to a few metres within 100 km.
+// Surface projects a point onto the ellipsoid, and returns the result in earth-centred coordinates. The point lies x
+// metres east and y metres north of the frame's origin, at the given height above the origin's level. The result is
+// accurate to a few metres within 100 km.
 func (f *Frame) Surface(x, y, height float64) Vec {
 	shrink := 1 - float64(2*(f.Height+height)/Diameter)
 	x, y = num.Mul(x, shrink), num.Mul(y, shrink)
@@ -103,8 +104,9 @@ func (f *Frame) Axes(p treaty.Position) (east, north Vec) {
 // Local converts a geodetic position to this frame.
 func (f *Frame) Local(p treaty.Position) Vec { return f.FromECEF(ECEF(p)) }
 
-// Position converts a local point to a geodetic position, by six Newton steps from the anchor. Each step shrinks the
-// error by a factor of 1e-3 or better per 10 km, which gives 1 mm within a few hundred kilometres.
+// Position converts a local point to a geodetic position, by six Newton steps that start at the frame's origin. For a
+// point 10 km away, each step multiplies the error by at most 1e-3, and that factor grows with the distance. The result
+// is accurate to 1 mm within a few hundred kilometres.
 func (f *Frame) Position(v Vec) treaty.Position {
 	target := f.origin
 	for i := range 3 {

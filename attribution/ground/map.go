@@ -22,13 +22,14 @@ func cross(a, b, p point) int64 {
 type segment struct {
 	a, b   point
 	sigmaM float64 // uncertainty of the drawn line
-	// foreign marks the side, left or right, that is the sea or a third state. Both are false on a contact line.
+	// foreign is true for the side (0 for left, 1 for right) that is the sea or a third state. Both elements are false
+	// on the contact line between the parties.
 	foreign [2]bool
 }
 
 func (s *segment) isBorder() bool { return s.foreign != [2]bool{} }
 
-// area is a zone in force: a ring, or a band along the line. zone is its index in the accord.
+// area is a zone in force: a polygon (ring), or a band along the contact line. zone is its index in the accord.
 type area struct {
 	zone int
 	kind treaty.ZoneKind
@@ -56,8 +57,8 @@ func (s *segment) distance(p point) (d2, off2 float64) {
 	return num.Sq(ax-num.Mul(u, bx)) + num.Sq(ay-num.Mul(u, by)), off2
 }
 
-// near returns a map with only the segments that can be the nearest segment, or the nearest contact-line segment, to a
-// point within radius metres of p.
+// near returns a smaller map for queries within radius metres of p. It keeps only the segments that could be nearest to
+// such a query, either among all lines or among the contact lines.
 func (g *Map) near(p point, radius float64) *Map {
 	best, contact := math.Inf(1), math.Inf(1)
 	d := make([]float64, len(g.segments))
@@ -91,8 +92,9 @@ func (g *Map) side(p point) (dist, sigma float64, ok bool) {
 	return dist, at.sigmaM, true
 }
 
-// nearest returns the signed distance to the nearest segment, and that segment or nil. If the nearest point is a
-// corner, it picks the segment whose extension is further from p, which gives the right side at any angle.
+// nearest returns the signed distance to the nearest segment, and that segment or nil. If the nearest point is a corner
+// between two segments, it picks the segment whose infinite extension is further from p. That choice gives the correct
+// sign however sharp the corner is.
 func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	best, bestOff := math.Inf(1), 0.0
 	for i := range g.segments {
@@ -116,9 +118,9 @@ func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	return dist, at
 }
 
-// cropAreas simplifies the map's rings for queries inside the box from low to high. It drops rings that miss the box,
-// and vertices that lie with both neighbours beyond one edge of it. This saves time, because a ring may follow a line
-// for hundreds of kilometres while the queries lie close together.
+// cropAreas simplifies the zones' polygons for queries inside the box from low to high. It drops the polygons that miss
+// the box. It also drops a vertex if the vertex and both its neighbours lie beyond the same edge of the box. This saves
+// time, because a polygon may follow a line for hundreds of kilometres while the queries lie close together.
 func (g *Map) cropAreas(low, high point) {
 	var areas []area
 	for _, a := range g.areas {
@@ -153,7 +155,7 @@ func box(ps []point) (low, high point) {
 	return low, high
 }
 
-// holds reports whether the area is a ring that contains p.
+// holds reports whether the area is a polygon that contains p.
 func (a *area) holds(p point) bool {
 	return a.band == nil && p.x >= a.low.x && p.x <= a.high.x && p.y >= a.low.y && p.y <= a.high.y && inside(a.ring, p)
 }

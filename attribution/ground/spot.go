@@ -15,10 +15,10 @@ type Spot struct {
 	weight        float64
 	lineDistanceM float64 // unsigned distance to the nearest contact line
 	hasLine       bool
-	rings         treaty.ZoneSet // the ring zones in force that contain the point
+	rings         treaty.ZoneSet // the polygonal zones in force that contain the point
 }
 
-// Treaty converts the spot to the integer form that the accord's rules take.
+// Treaty converts s to the integer form that the accord's rules take.
 func (s *Spot) Treaty() treaty.Spot {
 	out := treaty.Spot{Odds: num.PPB(s.weight), LineMm: -1, Rings: s.rings}
 	out.Holds[0] = num.PPB(s.Odds[0])
@@ -37,11 +37,12 @@ const (
 	turnStep     = 2 * math.Pi / latticeTurns
 )
 
-// SpotsEach is the number of spots that Spread produces for one position.
+// SpotsEach is the number of samples that [Map.Spread] produces for one position.
 const SpotsEach = latticeRings * latticeTurns
 
-// lattice holds the sample points of a standard two-dimensional Gaussian. The third component samples the error of the
-// drawn line, in sigmas, because a distance from the line is no more certain than the line itself.
+// lattice holds the sample points of a standard two-dimensional Gaussian. Each point has a third component, which
+// samples the position error of the accord's line, in sigmas. It is needed because a distance from the line is no more
+// certain than the line itself.
 type lattice [latticeRings * latticeTurns][3]float64
 
 func newLattice() *lattice {
@@ -55,14 +56,15 @@ func newLattice() *lattice {
 			l[int(r*latticeTurns)+k] = [3]float64{num.Mul(rho, ca), num.Mul(rho, sa)}
 		}
 	}
-	for k := range l { // reuse another point's x, shuffled, as an independent sample
+	// Fill each third component with the x of another point, which serves as an independent Gaussian sample.
+	for k := range l {
 		l[k][2] = l[(int(k*187)+117)%len(l)][0]
 	}
 	return &l
 }
 
-// Spread samples the map on the lattice of a Gaussian with mean at (metres in the map's frame) and covariance cov, and
-// appends the spots to out. Their weights sum to weight.
+// Spread samples the map around an uncertain position, and appends the samples to out. The position is a Gaussian whose
+// mean is the argument at (metres in the map's frame) and whose covariance is cov. The samples' weights sum to weight.
 func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []Spot {
 	// Cholesky factor of the 2x2 covariance.
 	l11 := math.Sqrt(max(cov[0][0], 1e-9))
@@ -87,7 +89,7 @@ func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []S
 	return out
 }
 
-// Points samples the map at the given points (metres in its frame) with the given weights, and appends the spots to
+// Points samples the map at the given points (metres in its frame) with the given weights, and appends the samples to
 // out.
 func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 	ps := make([]point, len(at))
@@ -117,10 +119,11 @@ func (g *Map) Depth(at Vec, party int) float64 {
 	return d
 }
 
-// Here samples the map at its frame's anchor.
+// Here samples the map at the origin of its frame.
 func (g *Map) Here() Spot { return g.read(point{}, 1, 0) }
 
-// read samples the map at p with weight w, and shifts the contact line by off sigmas for the distance to it.
+// read returns the map's sample at p, with weight w. To measure the distance to the contact line, it first shifts that
+// line by off sigmas of the line's position error.
 func (g *Map) read(p point, w, off float64) Spot {
 	s := Spot{weight: w}
 	d, at := g.nearest(p, true)
@@ -158,8 +161,9 @@ func (g *Map) read(p point, w, off float64) Spot {
 	return s
 }
 
-// Around returns nine spots: the position (x, y), and eight points on its error ellipse at the given sigmas. ee, en and
-// nn are its covariance in m². The distances to the line also allow for the line's own error.
+// Around returns nine samples of the map: one at the position (x, y), and eight on that position's error ellipse at the
+// given number of sigmas. ee, en and nn are the position's covariance in m². The samples' distances to the line also
+// allow for the line's own error.
 func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	const half = 0.7071067811865476
 	l11 := math.Sqrt(max(ee, 1e-9))
@@ -194,8 +198,8 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	return out
 }
 
-// widen spreads the spots' distances to the line around that of the first spot, to add the line's error off (metres) in
-// quadrature.
+// widen makes the samples' distances to the line allow for the line's own error, which is off metres. It stretches the
+// distances around that of the first sample, so that off is added in quadrature to their largest deviation.
 func widen(spots []Spot, off float64) {
 	from, most := spots[0].lineDistanceM, 0.0
 	for i := range spots {
@@ -210,8 +214,8 @@ func widen(spots []Spot, off float64) {
 	}
 }
 
-// Control returns the probability that each party, or neither, holds the place that the spots sample. The three values
-// sum to exactly treaty.Certain.
+// Control returns the probability that each party, or neither, holds an uncertain position, given weighted samples of
+// that position. The three values sum to exactly treaty.Certain.
 func Control(spots []Spot) treaty.PartyOdds {
 	var sum [3]float64
 	for i := range spots {
