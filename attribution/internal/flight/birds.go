@@ -16,7 +16,7 @@ import (
 const (
 	bearingReachM = 8000 // for a report with a bearing
 	earshotM      = 500  // for a report without a bearing
-	sureReachM    = 3000 // a working receiver this close must detect the drone's radio
+	sureReachM    = 3000 // a working radio receiver within this distance is sure to detect the drone
 )
 
 // sign is a report of a drone by a sensor other than a radar. It distinguishes a drone from birds.
@@ -25,13 +25,15 @@ type sign struct {
 	from ground.Vec // the sensor's position
 }
 
-// maxSigns bounds the reports of one nation that are compared with one passage.
+// maxSigns bounds how many of one nation's non-radar reports of drones are compared with one passage.
 const maxSigns = 4096
 
-// signsOf returns one report from each nation that saw the passage with a sensor other than a radar, or heard its
-// engine or radio (rule F3). It returns none unless the reports fix a position: receivers stand along the line, so a
-// distant drone often lies in the same direction as a flock. Bearings do not count either if a nearby receiver of an
-// honest nation detects drones in other directions only.
+// signsOf returns evidence that a passage is a drone and not birds (rule F3 in doc.go). The result has one report from
+// each nation that saw the object with a sensor other than a radar, or heard its engine or radio.
+//
+// The result is empty unless the reports together determine a position. Bearings in one direction are not enough,
+// because receivers stand along the line, so a distant drone often lies in the same direction as a flock. Even crossing
+// bearings are not enough if an honest nation's nearby receiver detects drones only in other directions.
 func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
 		func(s sign, t treaty.Time) int { return cmp.Compare(s.Detection.Time.Value, t) })
@@ -106,8 +108,9 @@ func (g *Passage) isDrone() bool {
 	return len(by) >= 2 && g.Watch.Honest(by) > 0
 }
 
-// isFlock reports whether a passage is slow, has no sign of a drone, and an honest nation's radar classifies one of its
-// tracks (legs) as birds. That radar need not have tracked it over the line.
+// isFlock reports whether a passage is a flock of birds. The passage must be slow and not be confirmed as a drone. In
+// addition, an honest nation's radar must have classified as birds an object that coincides with one of the tracks in
+// legs. That radar need not have tracked the object over the line.
 func (p *Picture) isFlock(g *Passage, legs []*track) bool {
 	if g.isDrone() || measure(g.tracks(), g.Time, g.Watch).speed >= birdSpeedMps {
 		return false
@@ -132,8 +135,8 @@ func (tr *track) calledBirds() bool {
 	return isRadar(tr.sensor.modality) && other > len(tr.plots)-other
 }
 
-// confirms reports whether fits is true for an honest nation's track of the passage. Otherwise a liar's own track could
-// link another drone's radio to a flock of birds.
+// confirms reports whether the predicate fits accepts the passage's tracks of enough nations to include an honest one.
+// If any one track sufficed, a liar could invent a track that links a distant drone's radio signal to a flock of birds.
 func (g *Passage) confirms(fits func(*track) bool) bool {
 	var by []treaty.Nation
 	for _, c := range g.best {
@@ -144,7 +147,7 @@ func (g *Passage) confirms(fits func(*track) bool) bool {
 	return g.Watch.Honest(by) > 0
 }
 
-// signOf returns a predicate that reports whether d gates with a track.
+// signOf returns a predicate that reports whether the detection d matches a track's position, within their errors.
 func signOf(d *treaty.Detection) func(*track) bool {
 	if event.Airborne(d) {
 		var s sensor

@@ -13,13 +13,14 @@ import (
 type sides struct {
 	origin, current ground.Side
 	currentAt       int         // index of the last plot that was clearly on the current side
-	pending         ground.Side // side of the last plot that was clear of the line
-	redrawn         int         // number of redrawings of the map before the last plot
+	pending         ground.Side // side of the last plot that was clearly off the line; it may be unconfirmed
+	redrawn         int         // how many times a line or zone had changed before the last plot
 }
 
 var noSides = sides{origin: ground.Unsure, current: ground.Unsure, pending: ground.Unsure}
 
-// differs reports whether two tracks have known origins, and differ in their origin or their current side.
+// differs reports whether two tracks started on different sides or are now on different sides. It is false unless both
+// starting sides are known.
 func (s *sides) differs(o *sides) bool {
 	return s.origin != ground.Unsure && o.origin != ground.Unsure && (s.origin != o.origin || s.current != o.current)
 }
@@ -28,11 +29,13 @@ func (s *sides) differs(o *sides) bool {
 // none so large.
 const farSigmas = 15
 
-// noteSide updates the track's side from its newest plot, and records a crossing if it changed (rule F1). A change
-// needs two plots that are clear of the line, so a drone that hovers over the line does not cross it repeatedly.
+// noteSide updates the track's side from its newest plot, and records a crossing if the side changed. A change needs
+// two plots that are clearly on the new side, so that a drone that hovers over the line does not cross it repeatedly
+// (rule F1 in doc.go).
 func (tr *track) noteSide(redrawn int) {
 	p, i := tr.last(), len(tr.plots)-1
-	if redrawn != tr.redrawn { // a redrawn line must not look like a crossing
+	// If the accord has moved a line, forget the sides, so that the move does not look like a crossing.
+	if redrawn != tr.redrawn {
 		tr.sides = noSides
 		tr.redrawn = redrawn
 	}
@@ -59,13 +62,13 @@ type crossing struct {
 	t             treaty.Time
 	at            ground.Vec
 	sigma         float64
-	before, after *plot    // plots that are clear of the line on each side
-	passage       *Passage // the passage that it belongs to, or nil
+	before, after *plot    // plots clearly on the old side and on the new side
+	passage       *Passage // the passage that this crossing belongs to, or nil
 }
 
 func (c *crossing) nation() treaty.Nation { return c.track.nation() }
 
-// sealed reports whether both plots of the crossing were sealed before they could have been copied.
+// sealed reports whether the nation sealed both plots of the crossing before it could have copied them from others.
 func (c *crossing) sealed() bool { return c.before.source.Independent && c.after.source.Independent }
 
 func (c *crossing) position() treaty.Position { return c.track.sensor.position(c.at, c.before.height) }

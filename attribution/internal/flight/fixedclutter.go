@@ -24,8 +24,10 @@ const (
 	tallestTurbineM = 250
 )
 
-// isFixedClutter reports whether a radar's track stayed at busy places before a shot, and no honest nation has a sign
-// of a drone there. Only its own nation's plots count, so a liar cannot make a target's place busy.
+// isFixedClutter reports whether a radar's track looks like a wind turbine or road traffic. Before the shot, the track
+// must have stayed at places where its nation had plots again and again, and no honest nation may have other evidence
+// of a drone there. Only the plots of the track's own nation count, so a liar cannot make a real target look like
+// clutter.
 func (p *Picture) isFixedClutter(tr *track, shot treaty.Time, w treaty.Watch) bool {
 	from, until := shot.Add(-event.Lookback), motion.Later(shot, targetAfterS)
 	own := tr.between(from, until)
@@ -49,7 +51,8 @@ func (tr *track) between(from, until treaty.Time) []*plot {
 	return tr.plots[tr.index(from):tr.index(until)]
 }
 
-// plotsAround returns a nation's plots in [from, until) that may lie within busyRadiusM of a plot in own.
+// plotsAround returns a nation's plots in [from, until) that may lie within busyRadiusM of one of the given plots
+// (own).
 func (p *Picture) plotsAround(own []*plot, nation treaty.Nation, from, until treaty.Time) (around []*plot) {
 	reach := 0.0
 	for _, q := range own {
@@ -73,7 +76,8 @@ func isWithin(a, b *plot, radiusM float64) bool {
 	return v.Dot(v) <= num.Sq(radiusM)
 }
 
-// isBusy reports whether around has plots near q in at least busySlots time slots. The first slot begins at from.
+// isBusy reports whether plots near q occur in at least busySlots time slots. It searches the slice around, and the
+// first slot begins at the time from.
 func isBusy(q *plot, around []*plot, from treaty.Time) bool {
 	var slots uint
 	for _, o := range around {
@@ -84,7 +88,8 @@ func isBusy(q *plot, around []*plot, from treaty.Time) bool {
 	return bits.OnesCount(slots) >= busySlots
 }
 
-// heardDrone returns the nations with a non-radar report of a drone that gates with tr, around the time of the shot.
+// heardDrone returns the nations with a non-radar report of a drone that matches the track tr, around the time of the
+// shot.
 func (p *Picture) heardDrone(tr *track, shot treaty.Time) (by []treaty.Nation) {
 	first, _ := slices.BinarySearchFunc(p.signs, shot.Add(-slotLength),
 		func(s sign, t treaty.Time) int { return cmp.Compare(s.Detection.Time.Value, t) })

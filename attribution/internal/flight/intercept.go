@@ -10,20 +10,22 @@ import (
 	"truceline/treaty"
 )
 
-// Gates that link a round's track to its launch and to its target.
+// Tolerances for linking a projectile's track to its launch and to its target.
 const (
-	// A round's track starts at most roundSeenS after the launch, and extrapolates back to within launchNearM of it.
+	// A projectile's track starts at most roundSeenS after the launch, and extrapolates back to within launchNearM of
+	// the launch point.
 	roundSeenS, launchNearM = 15, 1500
-	// A round hit a target if its course passes within hitNearM of it, at most hitWithinS after its last plot.
+	// A projectile hit a target if its extrapolated course passes within hitNearM of the target, at most hitWithinS
+	// after the projectile's last plot.
 	hitNearM, hitWithinS = 200, 5
 )
 
-// Interceptions returns the nations that tracked a shot's round until it ended at another flying object.
+// Interceptions returns the nations that tracked a shot's projectile until it ended at another flying object.
 func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	return p.hits(p.roundsOf(shot, w))
 }
 
-// MissilesFrom returns the nations that tracked a shot's round and classified it as a missile.
+// MissilesFrom returns the nations that tracked a shot's projectile and classified it as a missile.
 func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	other := func(tr *track) bool { return commonClass(tr) != treaty.ClassMissile }
 	return nationsOf(slices.DeleteFunc(p.roundsOf(shot, w), other), (*track).nation)
@@ -52,8 +54,9 @@ func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
 	return p.hits(g.tracks())
 }
 
-// hits returns the nations whose track in rounds ends at another of their own tracks. A track without heights counts
-// only if its nation has none with heights, because it appears to hit everything that it flies over.
+// hits returns the nations that saw one of the given projectile tracks end at another object that the same nation
+// tracked. A track without heights appears to hit everything that it flies over, so it counts only if its nation has no
+// track of the projectile with heights.
 func (p *Picture) hits(rounds []*track) []treaty.Nation {
 	hit := func(round *track) bool {
 		better := func(tr *track) bool { return tr.nation() == round.nation() && tr.last().hasHeight }
@@ -70,7 +73,8 @@ func (p *Picture) hits(rounds []*track) []treaty.Nation {
 		(*track).nation)
 }
 
-// endsAt reports whether a round's last course meets a target. Their velocities must differ, or they are one object.
+// endsAt reports whether the projectile's track tr, extrapolated from its end, meets the track target. Their velocities
+// must differ, because otherwise both tracks show the same object.
 func (tr *track) endsAt(target *track) bool {
 	t := tr.last().t
 	if target == tr || !target.covers(t, overhangS) {
@@ -90,9 +94,10 @@ func (tr *track) endsAt(target *track) bool {
 // groundHeightM is how far above a radar the ground at a blast may be, in addition to the radar's height error.
 const groundHeightM = 100
 
-// HitsGround reports whether two honest nations tracked a passage down to the ground at a blast. An interceptor that
-// explodes at a low target looks the same, so no other object may have flown there. The nations in assumed have
-// incomplete plots, and count as confirming any such object that another nation tracked.
+// HitsGround reports whether at least two honest nations tracked a passage down to the ground at a blast. An
+// interceptor that explodes at a low target looks the same, so the result is false if an honest nation tracked another
+// object there. The argument assumed lists the nations whose plots are incomplete. They count as having seen any such
+// object that another nation tracked.
 func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Nation) bool {
 	own := g.tracks()
 	var dives []*track

@@ -23,17 +23,18 @@ const (
 	roadSpeedMps, treeHeightM = 50, 30
 	// freeFallMps2 is the downward acceleration above which a flight is ballistic: half of gravity.
 	freeFallMps2 = 5
-	// Speed and height are measured over measuredPlots plots or measuredForS on each side of a time, whichever is
-	// longer.
+	// Speed and height at a given time are measured from the plots before and after it. Each side covers measuredPlots
+	// plots or measuredForS seconds, whichever is longer.
 	measuredPlots, measuredForS = 6, 15
 )
 
-// classes are the sensor classes that indicate a kind of flight.
+// classes lists the classifications by a sensor that indicate a kind of flight.
 var classes = [...]treaty.EventClass{
 	treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile,
 }
 
-// commonClass returns the most frequent class among the tracks' plots, or 0 if most plots have none of classes.
+// commonClass returns the most frequent class among the tracks' plots. Plots with a class that indicates no kind of
+// flight are counted together, and if they are the largest group the result is 0.
 func commonClass(tracks ...*track) treaty.EventClass {
 	var votes [len(classes) + 1]int
 	for _, tr := range tracks {
@@ -78,11 +79,12 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	return float64(2*(after-before)) / motion.Elapsed(first.t, last.t), true
 }
 
-// excludesFreeFall reports whether a vertical acceleration differs from gravity by more than the noise of its plots
-// explains. A few seconds of a rocket's track often seem level.
+// excludesFreeFall reports whether the vertical acceleration a differs from gravity by more than the noise of the plots
+// ps explains. The noise matters because a few seconds of a falling rocket's track often seem to have no acceleration.
 func excludesFreeFall(a float64, ps []*plot, noise float64) bool {
 	const gravity, sigmas = 9.81, 2.5
-	const gain = 9.8 // noise gain of verticalAcceleration over one second: 4·√6
+	// Over a span of one second, verticalAcceleration multiplies the plots' noise by 4·√6.
+	const gain = 9.8
 	sigma := num.Mul(gain, noise) / num.Sq(motion.Elapsed(ps[0].t, ps[len(ps)-1].t))
 	return a+gravity > num.Mul(sigmas, sigma)
 }
@@ -94,13 +96,13 @@ func (tr *track) measured(t treaty.Time) []*plot {
 	return tr.plots[tr.index(from):tr.index(until+1)]
 }
 
-// measurement combines several nations' tracks of one flight. Its speed and height are lower bounds that an honest
-// nation has measured.
+// measurement combines several nations' tracks of one flight. Liars cannot inflate its speed or height: at least one
+// honest nation measured that much or more.
 type measurement struct {
 	watch         treaty.Watch
 	speed, height float64
 	byClass       map[treaty.EventClass][]treaty.Nation
-	level, falls  []treaty.Nation // nations that measured a steady rate of climb, and a free fall
+	level, falls  []treaty.Nation // nations whose tracks rule out a free fall, and those whose tracks show one
 }
 
 // reading is one nation's value of a quantity.
@@ -134,7 +136,8 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 	return m
 }
 
-// honestMaximum returns the largest value that at least one honest nation's reading reaches, or 0. It sorts readings.
+// honestMaximum returns the largest value that enough nations' readings reach to include an honest nation's, or 0 if
+// there is none. It sorts readings in place.
 func honestMaximum(readings []reading, w treaty.Watch) float64 {
 	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(b.value, a.value) })
 	var by []treaty.Nation
@@ -147,7 +150,7 @@ func honestMaximum(readings []reading, w treaty.Watch) float64 {
 	return 0
 }
 
-// kind returns the kind of flight, or 0 for a shell (rule F4).
+// kind returns the kind of flight, or 0 for a shell (rule F4 in doc.go).
 func (m *measurement) kind() treaty.FlightKind {
 	drone, aircraft := m.byClass[treaty.ClassUAV], m.byClass[treaty.ClassAircraft]
 	missile, bomb, shell := m.byClass[treaty.ClassMissile], m.byClass[treaty.ClassGlideBomb],
@@ -183,7 +186,7 @@ func (m *measurement) slowKind() treaty.FlightKind {
 	switch {
 	case m.watch.Honest(aircraft) > 0 && len(aircraft) > len(drone):
 		return treaty.FlightAircraft
-	case m.speed >= wingedSpeedMps && m.watch.Honest(drone) == 0: // it may be a helicopter
+	case m.speed >= wingedSpeedMps && m.watch.Honest(drone) == 0: // the object may be a helicopter
 		return treaty.FlightUnknown
 	case m.speed >= wingedSpeedMps || m.height >= wingedHeightM:
 		return treaty.FlightWingedDrone

@@ -14,11 +14,11 @@ import (
 // Passage is one object's flight over a line, as tracked by at least two honest nations.
 type Passage struct {
 	treaty.Passage
-	// Watch lists the nations that count at the crossing point. Its Resilience is set even if the accord names no
-	// watchers.
+	// Watch lists the nations whose evidence counts at the crossing point. Watch.Resilience, the number of them that
+	// may lie, is set even if the accord names no watchers.
 	Watch treaty.Watch
-	// Nations are those that tracked the object over the line, and Contributors those that did so in sealed evidence.
-	// Both are sorted.
+	// Nations lists the nations that tracked the object over the line. Contributors lists those of them that sealed
+	// their plots before they could have copied them. Both are sorted.
 	Nations, Contributors []treaty.Nation
 	Modalities            []treaty.Modality
 
@@ -28,11 +28,12 @@ type Passage struct {
 	signs     []*event.Evidence // non-radar evidence of a drone, one report per nation
 }
 
-// maxCrossings bounds the crossings of one nation in one picture: four times what the busiest nation has on a day of
-// 20,000 passages.
+// maxCrossings bounds the crossings of one nation in one Picture. It is four times the number that the busiest nation
+// has on a day of 20,000 passages.
 const maxCrossings = 1024
 
-// findPassages groups the crossings into passages (rule F2), starting with the crossing that most nations confirm.
+// findPassages groups the crossings into passages (rule F2 in doc.go), starting with the crossing that most nations
+// confirm.
 func (p *Picture) findPassages() {
 	all := p.crossings()
 	near := neighbours(all)
@@ -98,9 +99,9 @@ func (p *Picture) crossings() (all []*crossing) {
 	return all
 }
 
-// neighbours returns, for each crossing, the crossings that may be of the same object, itself included. At a shallow
-// angle sensors differ widely on the crossing point, so it tests whether each track passes through the other's
-// crossing.
+// neighbours returns, for each crossing, the crossings that may be of the same object, itself included. If an object
+// crosses at a shallow angle, sensors disagree widely on the crossing point. Two crossings therefore match if each
+// one's track passes through the other's crossing point.
 func neighbours(byTime []*crossing) [][]*crossing {
 	near := make([][]*crossing, len(byTime))
 	for i, a := range byTime {
@@ -119,7 +120,8 @@ func neighbours(byTime []*crossing) [][]*crossing {
 	return near
 }
 
-// gather forms a passage from seed and its unassigned neighbours. It returns nil unless two honest nations support it.
+// gather forms a passage from the crossing seed and the nearby crossings that belong to no passage yet. It returns nil
+// unless they come from enough nations to include two honest ones.
 func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	w := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
 	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool {
@@ -154,8 +156,9 @@ func (g *Passage) hasSensor(s *sensor) bool {
 	return slices.ContainsFunc(g.crossings, func(c *crossing) bool { return c.track.sensor == s })
 }
 
-// chooseBest selects one crossing per nation: the sealed one that was complete first, so that later evidence does not
-// change the choice. It sets g.middle to the selected crossing nearest to all others.
+// chooseBest selects one crossing per nation. It prefers a crossing that was sealed too early to be a copy. Among
+// equals it takes the crossing that was complete first, so that later evidence does not change the choice. It sets
+// g.middle to the selected crossing nearest to all others.
 func (g *Passage) chooseBest() {
 	for _, k := range g.Nations {
 		var best *crossing
@@ -187,12 +190,14 @@ func (g *Passage) chooseBest() {
 // repeats reports whether g duplicates an earlier passage: the two are close, and no honest nation has a sensor that
 // saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
 func (g *Passage) repeats(earlier *Passage) bool {
-	const highest = 50_000 // metres; a bound that avoids measuring the height of distant passages
+	// highest is an upper bound on any flight's height, in metres. It rejects distant passages without the cost of
+	// measuring their height.
+	const highest = 50_000
 	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
 		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+highest {
 		return false
 	}
-	// A radar without elevation misplaces a flight by up to its height.
+	// A radar that measures no elevation can misplace a flight horizontally by as much as the flight's height.
 	height := measure(earlier.tracks(), earlier.Time, earlier.Watch).height
 	if distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+max(0, height) {
 		return false
@@ -223,7 +228,8 @@ func (g *Passage) Flight() *treaty.Flight {
 	}
 }
 
-// Event returns the passage as an event. Its members are the plots on each side of the line.
+// Event returns the passage as an event. The event's detections (Members) are each nation's plots just before and after
+// the line.
 func (g *Passage) Event() event.Event {
 	variance := num.Sq(g.middle.sigma)
 	e := event.Event{
@@ -251,10 +257,10 @@ func (p *Picture) Find(e *event.Event) (found *Passage) {
 	cites, most := treaty.NewCites(e.Members), 0.0
 	for _, g := range p.Passages {
 		if !event.Within(g.Time, e.Time, sameshot.SightingWindow) {
-			// One trajectory can contain both a flight out and its return. The passage nearer in time then wins.
 			continue
 		}
-		// One trajectory can hold a flight out and its return: then the nearer in time is meant.
+		// One detection can hold the trajectory of a flight out and of its return, and so match two passages equally
+		// well. The passage nearer in time then wins.
 		m := event.Match(g.Event().Members, cites)
 		nearer := found != nil && g.Time.Sub(e.Time).Abs() < found.Time.Sub(e.Time).Abs()
 		if m >= sameshot.MinOverlap && (m > most || m == most && nearer) {

@@ -9,7 +9,8 @@ import (
 )
 
 // path returns treaty.PathPoints positions of the tracked object, evenly spaced in time, or nil if the tracks overlap
-// too little. It spans only the time that an honest nation covers, and each point is a median over nations.
+// too little. The path spans only the period in which at least one honest nation tracked the object. Each point is the
+// median of the nations' positions.
 func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []treaty.Position) {
 	nations := nationsOf(tracks, (*track).nation)
 	e := liars(w, nations)

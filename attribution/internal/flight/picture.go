@@ -19,19 +19,19 @@ type Finder struct {
 // New returns a Finder for an accord and its map.
 func New(a *treaty.Accord, atlas *ground.Atlas) *Finder { return &Finder{a, atlas} }
 
-// Picture is the air picture: the tracks and passages in a window of evidence. It is immutable and safe for concurrent
-// use.
+// Picture is the air picture: the tracks and passages found in the evidence of one period. It is immutable and safe for
+// concurrent use.
 type Picture struct {
 	*Finder
 	// Passages are the passages that count as events, sorted by time.
 	Passages []*Passage
-	// Dropped are the plots that a limit has kept out of tracks or passages.
+	// Dropped lists the plots that were ignored because a sensor had too many tracks, or a nation too many crossings.
 	Dropped []*event.Evidence
 
 	tracks   []*track
 	followed []*Passage        // all flights over the line, including birds and shells
-	signs    []sign            // sorted by time
-	statuses []*event.Evidence // statuses and gaps of air-surveillance sensors
+	signs    []sign            // non-radar reports of drones, sorted by time
+	statuses []*event.Evidence // status and outage reports of air-surveillance sensors
 }
 
 // Follow returns the air picture of sorted evidence. It has passages only if a clause needs them.
@@ -83,7 +83,8 @@ func isRadar(m treaty.Modality) bool {
 }
 
 // watchAt returns whose evidence counts at a place, and how many of those nations may lie. If the accord names no
-// watchers, that number follows from the nations in saw and those with a sensor in range, so silent nations count too.
+// watchers, the number of possible liars is derived from the number of nations present. These are the nations that saw
+// the object (saw), and all others with a sensor in range, even if they reported nothing.
 func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.Watch {
 	w := p.atlas.Watches.At(at, t)
 	if w.Named() {
@@ -107,8 +108,9 @@ func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation
 	return w
 }
 
-// FliesOver reports whether an honest nation tracked a flying object over a place, within a few seconds of t. The gate
-// grows with height, because a radar without elevation misplaces a flight by up to its height.
+// FliesOver reports whether at least one honest nation tracked a flying object over a place, within a few seconds of t.
+// The tolerance grows with the object's height, because a radar that measures no elevation can misplace a flight by as
+// much as its height.
 func (p *Picture) FliesOver(at treaty.Position, t treaty.Time) bool {
 	const sigma = 50 // metres
 	var over []*track

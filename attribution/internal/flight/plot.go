@@ -15,20 +15,20 @@ type plot struct {
 	t      treaty.Time
 	at     ground.Vec
 	noise  float64 // sigma of the random error, metres
-	bias   float64 // sigma of the systematic error (survey and north alignment), metres
+	bias   float64 // sigma of the systematic error (sensor's position and north alignment), metres
 	height float64 // above the sensor, metres; valid only if hasHeight is set
 	depth  float64 // distance from the nearest line, metres, positive on its left
 	name   trackName
 
 	hasHeight bool
-	continued bool // set if a later plot has the same track name
+	continued bool // set if the sensor assigned a later plot to the same track
 	side      ground.Side
 }
 
 // trackName identifies the track to which the sensor itself assigned a plot. The zero value means none.
 type trackName struct {
 	number     string          // the sensor's track number
-	trajectory *event.Evidence // identifies the points of a trajectory that has no number
+	trajectory *event.Evidence // the source detection; it identifies the track if there is no number
 }
 
 func (p *plot) sigma() float64 { return math.Sqrt(num.Sq(p.noise) + num.Sq(p.bias)) }
@@ -48,11 +48,12 @@ const (
 	northSigmaRad = 0.0035
 	// surveySigmaM is the smallest error of a sensor's own position.
 	surveySigmaM = 5
-	// maxPlotSigmaM is the largest error of a plot that is still tracked.
+	// maxPlotSigmaM is the largest position error that a plot may have. Less accurate plots are discarded.
 	maxPlotSigmaM = 1500
 )
 
-// readAll turns the sensor's reports into plots. It allocates them once, as they are most of a picture's memory.
+// readAll turns the sensor's reports into plots. It allocates all plots at once, because they take most of a Picture's
+// memory.
 func (s *sensor) readAll() {
 	n := len(s.reports)
 	for _, e := range s.reports {
@@ -109,8 +110,8 @@ func (s *sensor) located(p plot, at treaty.Position, sigma float64) plot {
 	return p
 }
 
-// ranged completes a plot from a range and bearing. Without an elevation it uses the slant range as the ground range,
-// and adds the unknown height to the bias.
+// ranged completes a plot from a range and bearing. If the sensor measured no elevation, the slant range is used as the
+// ground range, and the error that the unknown height may cause is added to the plot's bias.
 func (s *sensor) ranged(p plot, r *treaty.RangeBearing, surveyMm int64) plot {
 	slant := float64(r.RangeMm) / 1000
 	level := slant
@@ -151,7 +152,7 @@ func (s *sensor) position(at ground.Vec, height float64) treaty.Position {
 	return p
 }
 
-// tiles caches the airspace around the places that plots lie in.
+// tiles caches excerpts of the map, one for each cube of space (tile) that contains a plot.
 type tiles struct {
 	atlas *ground.Atlas
 	known map[tileKey]*tile
@@ -167,8 +168,8 @@ type tile struct {
 	air   *ground.Airspace
 }
 
-// A tile is a cube with edges of tileSizeM in earth-centred coordinates. Its airspace is exact within tileReachM of its
-// anchor, which covers the whole cube.
+// A tile is a cube with edges of tileSizeM in earth-centred coordinates. Its excerpt of the map is exact within
+// tileReachM of a point in the cube, which is far enough to cover the whole cube.
 const tileSizeM, tileReachM = 4000, 7000
 
 func newTiles(atlas *ground.Atlas) *tiles { return &tiles{atlas, map[tileKey]*tile{}} }
@@ -184,7 +185,8 @@ func (m *tiles) at(s *sensor, p *plot) *tile {
 		anchor.HAEmm = 0
 		t := &tile{frame: ground.NewFrame(anchor)}
 		t.air = m.atlas.Airspace(&t.frame, p.t, tileReachM)
-		// A sensor on the far side of the earth gives an inaccurate anchor. Do not cache its tile for other sensors.
+		// The anchor is computed in the sensor's frame, so it is inaccurate if the sensor is on the far side of the
+		// earth. Do not cache such a tile, because other sensors would use it.
 		if distance(surface(anchor), p.at) > tileSizeM {
 			return t
 		}
@@ -196,7 +198,7 @@ func (m *tiles) at(s *sensor, p *plot) *tile {
 // sideSigmas is how many sigmas from the line a plot must lie to be clearly on one side.
 const sideSigmas = 3
 
-// place sets the side and the depth of a plot.
+// place sets on which side of the nearest line a plot lies, and how far from it.
 func (m *tiles) place(s *sensor, p *plot) {
 	t := m.at(s, p)
 	p.side, p.depth = t.air.Side(t.frame.FromECEF(p.at), num.Mul(sideSigmas, p.sigma()))

@@ -8,14 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// Same reports whether two records may describe the same passage.
+// Same reports whether a and b may describe the same passage.
 func Same(a, b *treaty.Passage) bool {
 	return a.Towards == b.Towards && event.Within(a.Time, b.Time, sameshot.PassageWindow) &&
 		distance(surface(a.Position), surface(b.Position)) <= sameshot.PassageRadius
 }
 
-// Judged returns the entry of known that holds the verdict on the passage g, or nil. If several match, it returns the
-// nearest.
+// Judged searches the known passages for one that matches g and already has a verdict. It returns the nearest match, or
+// nil.
 func Judged(g *treaty.Passage, known treaty.Passages) (found *treaty.Passage) {
 	least := 0.0
 	for i := range known {

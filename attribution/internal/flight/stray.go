@@ -6,12 +6,12 @@ import (
 	"truceline/attribution/internal/motion"
 )
 
-// longestStrayS bounds the duration of a radar's stray tracks: birds, cars and noise. A real counter-drone radar had 96
-// an hour. One in 17 lasted over 20 s, and the longest 62 s.
+// longestStrayS bounds the duration of a radar's stray tracks: birds, cars and noise. A real counter-drone radar
+// produced 96 stray tracks an hour. One in 17 lasted over 20 s, and the longest lasted 62 s.
 const longestStrayS = 120
 
 // mayBeStray reports whether tr is a slow, short, unclassified radar track that no other sensor of its nation confirms.
-// A liar's copy must not turn such a track into a target.
+// Such a track may be a bird or noise, and must not count as an air-defence target just because a liar has copied it.
 func (p *Picture) mayBeStray(tr *track) bool {
 	if !isRadar(tr.sensor.modality) || tr.durationS() >= longestStrayS || commonClass(tr) != 0 {
 		return false

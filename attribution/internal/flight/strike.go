@@ -10,21 +10,21 @@ import (
 	"truceline/treaty"
 )
 
-// Gates and limits for linking tracks to a blast.
+// Tolerances and limits for linking tracks to a blast.
 const (
-	// The last plot of the object that caused a blast is at most diveBeforeS before it, or diveAfterS after it by the
-	// sensor's clock.
+	// The object that caused a blast was last plotted at most diveBeforeS before the blast. Because the sensor's clock
+	// may be off, the last plot may also be up to diveAfterS after the blast.
 	diveBeforeS, diveAfterS = 12, 3
-	// The object's course must lead to within diveNearM of the blast, plus both position errors and a manoeuvre of
-	// diveAccelMps2.
+	// The object's course must lead to within diveNearM of the blast. The tolerance also includes both position errors,
+	// and the distance that an acceleration of diveAccelMps2 could add after the last plot.
 	diveNearM, diveAccelMps2 = 100, 2
 	// diveHeightM is how far above the sensor the ground at the blast may be.
 	diveHeightM = 100
-	// legGapS is the longest gap between two consecutive tracks of a chain.
+	// legGapS is the longest gap between two consecutive tracks that may still be joined as one object's flight.
 	legGapS = 20
 	// Two tracks of one sensor that overlap for resolvedForS are different objects.
 	resolvedForS = 5
-	// maxLegs bounds the tracks of one nation that are searched for a chain.
+	// maxLegs bounds the tracks of one nation that are considered when a flight is traced back from a blast.
 	maxLegs = 64
 )
 
@@ -38,7 +38,7 @@ type Strike struct {
 	Path      []treaty.Position
 }
 
-// StrikeOf returns the flight that ended in a blast, or nil (rule F5).
+// StrikeOf returns the flight that ended in a blast, or nil (rule F5 in doc.go).
 func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	counts := func(tr *track) bool { return w.Counts(tr.nation()) && tr.last().source.Independent }
 	var dives []*track
@@ -86,7 +86,8 @@ func (tr *track) endsIn(blast *event.Event) bool {
 	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAccelMps2/2*num.Sq(gap))
 }
 
-// fliesOn reports whether an honest nation kept tracking the object of the lost tracks after time t.
+// fliesOn reports whether an object kept flying after time t, although the tracks in lost ended. At least one honest
+// nation must have continued to track the object.
 func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range p.tracks {
@@ -100,15 +101,17 @@ func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	return w.Honest(by) > 0
 }
 
-// legs is the graph of the tracks that may lead to a blast. The first dives elements of tracks end in the blast.
+// legs is the graph of the tracks that may be parts (legs) of a flight into a blast. The field dives counts the tracks
+// that end in the blast itself; they come first in the slice.
 type legs struct {
 	tracks  []*track
 	dives   int
 	earlier [][]int // for each track, the indices of the tracks that it may continue
 }
 
-// traceBack follows tracks back in time, one leg at a time, until they lead to a passage. It stops there, because every
-// further leg may bring in the tracks of another object nearby.
+// traceBack starts at the tracks that end in a blast (dives), and repeatedly adds the earlier tracks that they may
+// continue. It stops as soon as the tracks lead to a passage, because every further step may bring in the tracks of
+// another object nearby.
 func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) bool) (*legs, *Passage) {
 	g := &legs{tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
 	taken := map[treaty.Nation]int{}
@@ -125,7 +128,7 @@ func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) 
 	return g, g.passage(w)
 }
 
-// extend adds the tracks that leg i may continue. taken counts the added legs by nation.
+// extend adds to g the earlier tracks that g.tracks[i] may continue. taken counts the added tracks by nation.
 func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[treaty.Nation]int) {
 	for _, tr := range all {
 		if !tr.precedes(g.tracks[i]) || !counts(tr) {
@@ -142,8 +145,9 @@ func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[t
 	}
 }
 
-// precedes reports whether the later track next may be of the same object: the two coincide at both ends of their
-// overlap, or each one's course extrapolates across the gap to the other.
+// precedes reports whether next, a later track, may show the same object as tr. Tracks that overlap in time must
+// coincide at both ends of the overlap. If there is a gap between them, each track's course must extrapolate across the
+// gap to the other track.
 func (tr *track) precedes(next *track) bool {
 	begin := next.first()
 	gap := motion.Elapsed(tr.last().t, begin.t)
@@ -160,7 +164,8 @@ func (tr *track) precedes(next *track) bool {
 	return tr.passesPlot(begin) && tr.passesPlot(next.last())
 }
 
-// ambiguous reports whether an honest nation has a sensor that tracked two objects at once among the legs.
+// ambiguous reports whether g holds the tracks of more than one object. That is so if one sensor of an honest nation
+// had two of these tracks at the same time.
 func (g *legs) ambiguous(w treaty.Watch) bool {
 	var twice []*track
 	for i, a := range g.tracks {
@@ -174,8 +179,9 @@ func (g *legs) ambiguous(w treaty.Watch) bool {
 	return honest(w, twice) > 0
 }
 
-// passage returns the passage to which an honest chain of tracks leads, or nil. It requires more chains with disjoint
-// nations than there may be liars in them. It tries the chains of single nations first.
+// passage returns the passage to which the tracks lead back from the blast, or nil. At least one chain of tracks must
+// be free of liars. The function therefore collects chains that share no nation, until they outnumber the possible
+// liars among their nations. It tries the chains of single nations first.
 func (g *legs) passage(w treaty.Watch) *Passage {
 	var spent []treaty.Nation
 	chains, in := map[*Passage]int{}, map[*Passage][]treaty.Nation{}
@@ -199,8 +205,8 @@ func (g *legs) passage(w treaty.Watch) *Passage {
 	}
 }
 
-// chain returns the passage at the end of the shortest chain of tracks whose nations satisfy may, and the chain's
-// nations.
+// chain finds the shortest chain of tracks from the blast back to a passage, and returns that passage and the chain's
+// nations. It uses only the tracks of nations that the predicate may accepts.
 func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
 	next := map[int]int{} // each track's successor towards the blast; -1 for the last
 	var queue []int

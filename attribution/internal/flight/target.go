@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	// A radar's false tracks that have a class are shorter than minTargetTrackS, so a liar cannot make a target by
-	// copying one. False tracks without a class last longer (stray.go).
+	// minTargetTrackS is the duration below which a slow radar track may be false. False tracks that the radar has
+	// classified are shorter than this, so a liar cannot create an air-defence target by copying one. Unclassified
+	// false tracks can last longer, and stray.go handles them.
 	minTargetTrackS = 20
 	// targetAfterS is the latest time after a shot at which its target may first be plotted.
 	targetAfterS = 15
@@ -30,14 +31,15 @@ type Aim struct {
 	Side ground.Side
 	// Reach is the range of the weapon as air defence, in metres.
 	Reach float64
-	// Within is how long before the shot a plot counts.
+	// Within is the period before the shot in which a target must have been plotted.
 	Within time.Duration
-	// IgnoreFixedClutter excludes tracks at places that their nation reports all the time.
+	// IgnoreFixedClutter excludes tracks at places where their nation reports plots all the time, such as wind
+	// turbines.
 	IgnoreFixedClutter bool
 }
 
-// HasTarget reports whether a flying object was present at which the shot may have been aimed (rule F6). The nations in
-// assumed have incomplete plots, and count as if they had tracked it.
+// HasTarget reports whether the shot may have been aimed at a flying object (rule F6 in doc.go). The argument assumed
+// lists the nations whose plots are incomplete. They count as if they had tracked a target.
 func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
 	var lasting, brief []*track
 	at := surface(aim.Shot.Position)
@@ -51,11 +53,13 @@ func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bo
 			lasting = appendWithinLimit(lasting, tr)
 		}
 	}
-	// A brief radar track may be clutter that liars have copied, unless a second honest nation has it too.
+	// A lasting track needs one honest nation. A brief radar track may be clutter that liars have copied, so it needs
+	// two.
 	return confirmed(lasting, assumed, w, 1) || confirmed(slices.Concat(lasting, brief), assumed, w, event.Backing)
 }
 
-// appendWithinLimit appends a track to a list that is sorted by nation, unless its nation has maxTargets there.
+// appendWithinLimit appends tr to a list that is sorted by nation, unless the list already has maxTargets tracks of
+// that nation.
 func appendWithinLimit(list []*track, tr *track) []*track {
 	if len(list) >= maxTargets && list[len(list)-maxTargets].nation() == tr.nation() {
 		return list
@@ -63,7 +67,8 @@ func appendWithinLimit(list []*track, tr *track) []*track {
 	return append(list, tr)
 }
 
-// confirmed reports whether the given number of honest nations, counting those in assumed, tracked one object.
+// confirmed reports whether at least the given number of honest nations tracked the same object. The nations listed in
+// the argument assumed count as having tracked every object.
 func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations int) bool {
 	for _, seed := range tracks {
 		by := slices.Clone(assumed)
@@ -79,7 +84,8 @@ func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations
 	return w.Honest(assumed) >= nations
 }
 
-// comesNear reports whether a sealed plot of the track lies within aim.Reach of the shot's position at.
+// comesNear reports whether the track has a plot within aim.Reach of the shot, whose position is the argument at. A
+// plot counts only if it was sealed too early to be a copy.
 func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	t := aim.Shot.Time
 	recent := tr.between(t.Add(-aim.Within), motion.Later(t, targetAfterS))
@@ -96,7 +102,7 @@ func (tr *track) mayBeClutter() bool {
 		motion.Elapsed(tr.first().t, tr.last().t) < minTargetTrackS
 }
 
-// mayBeTarget reports whether the track is of a flying object other than the party's own round.
+// mayBeTarget reports whether the track is of a flying object other than a projectile of the firing party itself.
 func (tr *track) mayBeTarget(aim *Aim) bool {
 	first, last, c := tr.first(), tr.last(), fit(tr.plots)
 	fast, class := c.Speed() > fastSpeedMps, commonClass(tr)

@@ -32,8 +32,8 @@ func (tr *track) durationS() float64 { return motion.Elapsed(tr.first().t, tr.la
 const (
 	// minStepS is the shortest time between two plots of a track. Video produces many plots per second.
 	minStepS = 0.9
-	// A track is dropped after lostAfterS or three of its own update intervals without a plot, whichever is longer, but
-	// after longestGapS at the latest. A later plot may be a different object.
+	// A track ends if it gets no plot for lostAfterS or for three of its own update intervals, whichever is longer.
+	// That wait is capped at longestGapS. After so long a gap, a new plot may be a different object.
 	lostAfterS, longestGapS = 13, 40
 	// Objects slower than fastSpeedMps manoeuvre with up to slowAccelMps2, and faster ones with up to fastAccelMps2.
 	slowAccelMps2, fastAccelMps2, fastSpeedMps = 5, 25, 110
@@ -94,7 +94,8 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 	return slices.DeleteFunc(all, func(tr *track) bool { return len(tr.plots) < 2 }), dropped
 }
 
-// markContinued marks each plot whose track name the sensor uses again within longestGapS.
+// markContinued marks each plot that is followed, within longestGapS, by another plot to which the sensor gave the same
+// track identifier.
 func (s *sensor) markContinued() {
 	next := map[trackName]treaty.Time{}
 	for i := range slices.Backward(s.plots) {
@@ -123,7 +124,8 @@ func (tr *track) lost(t treaty.Time) bool {
 }
 
 // associate returns the open track that p continues, or nil, and the tracks that stay open. Longer tracks have
-// priority. If p gates with established tracks from different sides, the association is ambiguous, and they all end.
+// priority. If p fits several established tracks that come from different sides of the line, the association is
+// ambiguous, and all those tracks end.
 func associate(open []*track, p *plot) (best *track, stillOpen []*track) {
 	var candidates []*track
 	least, tier := 0.0, 0
@@ -150,14 +152,16 @@ func associate(open []*track, p *plot) (best *track, stillOpen []*track) {
 	return best, open
 }
 
-// offCourse returns the distance of p from the track's prediction, and whether p is within the gate.
+// offCourse returns the distance of p from the track's predicted position, and whether p is close enough to continue
+// the track.
 func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 	l := tr.last()
 	dt := motion.Elapsed(l.t, p.t)
 	if l.continued || dt == 0 || dt < minStepS && l.name != p.name {
 		return 0, false
 	}
-	// A plot with both a different number and a different class belongs to one of the radar's many stray tracks.
+	// If both the sensor's track number and the class differ from the last plot's, p belongs to one of the radar's many
+	// false tracks, and not to this one.
 	if l.name.number != "" && p.name.number != l.name.number && p.source.Detection.Class != l.source.Detection.Class {
 		return 0, false
 	}
@@ -179,9 +183,9 @@ func (tr *track) add(p *plot, redrawn int) {
 	tr.noteSide(redrawn)
 }
 
-// endWith adds a track's final plot although it follows the previous plot within minStepS, because a missile flies a
-// kilometre in that time. It replaces the previous plot, to keep the steps long enough for a course, unless the two
-// show different sides.
+// endWith adds a track's final plot p, although p follows the previous plot within minStepS. The plot matters because a
+// missile flies a kilometre in that time. p replaces the previous plot, so that the steps stay long enough to fit a
+// course. If the two plots lie on different sides of the line, both are kept.
 func (tr *track) endWith(p *plot, redrawn int) {
 	switch l := tr.last(); {
 	case len(tr.plots) < 2:
@@ -200,7 +204,8 @@ func fit(ps []*plot) motion.Course {
 	})
 }
 
-// courseGate returns the gate radius at time t for a plot with the given noise, allowing for any manoeuvre.
+// courseGate returns how far a plot with the given noise may lie from the course's prediction for time t, allowing for
+// any manoeuvre.
 func courseGate(c *motion.Course, t treaty.Time, noise float64) float64 {
 	if c.Speed() > fastSpeedMps {
 		return c.Gate(t, noise, fastAccelMps2)
@@ -228,8 +233,9 @@ func (tr *track) covers(t treaty.Time, margin float64) bool {
 const (
 	// overhangS is how far a track is extrapolated beyond its ends for comparison with another.
 	overhangS = 5
-	// Two sensors' positions of one object may differ by minGateM, by clockErrorS of flight, and by their errors. Each
-	// error counts up to maxGateSigmaM, so that a vague report does not gate with everything.
+	// Two sensors' positions of one object may differ by the sum of minGateM, the distance flown in clockErrorS, and a
+	// margin for their errors. Each error is capped at maxGateSigmaM, so that a vague report does not match every
+	// track.
 	minGateM, clockErrorS, maxGateSigmaM = 50, 0.5, 400
 )
 
@@ -239,13 +245,15 @@ func gate(sigma1, sigma2, speed float64) float64 {
 	return minGateM + num.Mul(3, sigma) + num.Mul(clockErrorS, speed)
 }
 
-// passes reports whether the track at time t gates with the position at, whose error is sigma metres.
+// passes reports whether, at time t, the track was at the given position within the errors of both. sigma is the
+// position's error in metres.
 func (tr *track) passes(t treaty.Time, at ground.Vec, sigma float64) bool {
 	if !tr.covers(t, overhangS) {
 		return false
 	}
 	ps := tr.around(t, 2)
-	// This coarse gate rejects nearly all tracks along a long line without the cost of a fit.
+	// The contact line is long, so nearly all tracks are far away. This coarse test rejects them without the cost of a
+	// fit.
 	const farthest = float64(2500*longestGapS) + maxPlotSigmaM
 	if v := ps[0].at.Sub(at); v.Dot(v) > num.Sq(farthest) {
 		return false

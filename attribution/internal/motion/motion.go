@@ -1,7 +1,8 @@
-// Package motion estimates the course of a tracked object, and the gate within which its next plot must lie.
+// Package motion estimates the course of a tracked object, and the gate: the region in which the object's next measured
+// position (plot) must lie.
 //
-// Packages flight and sight both track with it. Each has its own rule for a plot that fits several tracks, because a
-// passage must keep its origin, and a vehicle also its markings.
+// The trackers of packages flight and sight both use it. Each has its own rule for a plot that fits several tracks:
+// flight must not confuse the sides from which objects came, and sight must not confuse their owners' markings either.
 package motion
 
 import (
@@ -12,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// GateSigmas is the gate size: how many sigmas from its prediction a plot may lie.
+// GateSigmas is how many sigmas a measured position may lie from a track's prediction and still belong to the track.
 const GateSigmas = 3.5
 
 // Fix is a measured position, in any Cartesian frame and in metres.
@@ -32,7 +33,7 @@ type Course struct {
 	mid, end treaty.Time // the mean time of the fixes, and the time of the last
 	place    ground.Vec  // position at the time mid
 	n        float64
-	spread   float64 // sum of the squared times from mid, s²
+	spread   float64 // sum of the squared differences between each fix's time and mid, s²
 }
 
 // minSpreadS2 is the value of Course.spread up to which the fixes are too close in time to give a velocity.
