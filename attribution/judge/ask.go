@@ -5,8 +5,9 @@ import (
 	"truceline/treaty"
 )
 
-// Ask applies the accord's rules to hypothetical conduct at an exact position. It returns the charges, and an
-// explanation of them in words. It replaces did.Places and did.Region by the map's values at that position.
+// Ask applies the accord's rules to hypothetical conduct at an exact position. It returns the result for each clause (a
+// treaty.Charge), and an explanation in words. It replaces did.Places and did.Region by the map's values at that
+// position.
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	f := ground.NewFrame(at)
 	s := j.atlas.At(&f, did.Time).Here()

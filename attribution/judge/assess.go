@@ -40,16 +40,16 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 	return j.AssessIn(j.Prepare(m), &e, docket)
 }
 
-// assessSound judges a blast. It locates the event again from the arrivals near e: once with all nations, and then in
-// the leave-out runs.
+// assessSound judges a blast. It locates the event again from the sounds detected near e: first with the evidence of
+// all nations, and then repeatedly with some nations left out.
 func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	q := j.newExamination(s, e, docket, c)
 	a := q.assess(e)
 	if a.Finding != treaty.Breach {
 		return Result{a, q.awaitsLanding}
 	}
-	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If such a twin is a
-	// breach, this event must not count as a second one.
+	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If the other event is
+	// a breach, e must not count as a second breach.
 	for _, twin := range slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e)) {
 		if j.newExamination(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
@@ -94,7 +94,8 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	if !j.satisfiesWatch(&a, q.nations, q.watch.Resilience) {
 		base.reasons[treaty.ReasonNotResilient] = true
 	}
-	// Small-arms fire near a drone is fire at the drone, never the drone's own explosion.
+	// A blast near a drone may be the drone's own explosion. Small-arms fire is not tested for that, because it is fire
+	// at the drone.
 	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out) {
 		hits := j.movers.Dived(countedEvidence(q.scene.dronesNear(&out), q.watch), &out)
 		if len(hits) >= q.watch.Resilience+event.Backing {
@@ -127,11 +128,12 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	return a
 }
 
-// poorMisfit is the reduced chi-squared above which the arrivals fit their position poorly.
+// poorMisfit is the reduced chi-squared above which the sounds' arrival times fit a shot's position poorly.
 const poorMisfit = 3
 
-// isFragment reports whether e is probably made of the arrivals and echoes of a stronger event nearby. That is so if e
-// competes with such an event for arrivals, and the relocated shot (found) fits poorly or has mostly other members.
+// isFragment reports whether e is probably not a shot of its own, but made of the sounds and echoes of a stronger event
+// nearby. found is e as the judge has located it again. Two conditions must hold: some sounds that fit e belong to a
+// stronger event, and found either fits poorly or rests mostly on other detections than e.
 func isFragment(e, found *event.Event) bool {
 	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
 	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
@@ -143,7 +145,8 @@ func blocksFinding(r map[treaty.Reason]bool) bool {
 		r[treaty.ReasonNotResilient] || r[treaty.ReasonPoorFit]
 }
 
-// confidence grades a finding by its numbers of nations and modalities, and by the quality of the fit.
+// confidence grades a finding by the number of nations and of sensor types that support it, and by the quality of the
+// fit.
 func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	switch {
 	case a.Finding == treaty.Inconclusive || len(a.Contributors) < 3 || e.Misfit > poorMisfit:
@@ -155,7 +158,8 @@ func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// allExcluded reports whether no member of e counts as evidence of fire under the accord, as with simulated data.
+// allExcluded reports whether the accord rejects all of e's detections as evidence of fire, for example because they
+// are simulated.
 func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 	for i := range ev {
 		if _, ok := slices.BinarySearchFunc(e.Members, ev[i].Ref, treaty.Ref.Compare); ok &&
@@ -166,8 +170,9 @@ func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 	return true
 }
 
-// checkCorroboration adds a reason to why for each shortfall in the assessment's nations and modalities. heardBy is the
-// number of nations that detected the event, including those whose evidence was sealed late.
+// checkCorroboration checks that enough nations and sensor types support the assessment, and adds a reason to the set
+// why for each shortfall. heardBy is the number of nations that detected the event, including those that sealed their
+// evidence late enough to have copied it.
 func (j *Judge) checkCorroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
 	n, honest := len(a.Contributors), w.Honest(a.Contributors)
 	if heardBy < 2 {

@@ -10,37 +10,39 @@ import (
 	"truceline/treaty"
 )
 
-// Context holds an assessment's inputs besides its scene's evidence. The zero value is right for a scene that holds
-// all evidence.
+// Context holds the inputs of an assessment that are not in its Scene. The zero value is right if the Scene holds all
+// evidence.
 type Context struct {
-	// Events is the result of a search of the scene. If it is nil and other events are needed, the scene is searched
-	// again.
+	// Events holds the events that a search has already found in the Scene. If it is nil and the assessment needs other
+	// events, such as the shot's impact, the judge searches again.
 	Events []event.Event
-	// Sightings are the sightings of people and vehicles near the event, including those older than the scene.
+	// Sightings holds the sightings of people and vehicles near the event, including those older than the Scene's
+	// evidence.
 	Sightings []*event.Evidence
 	// SightingsMissing is set if Sightings does not cover the whole event.SightingLookback.
 	SightingsMissing bool
-	// Omitted holds samples of the plots and sightings that exceeded their nation's quota: at least one per affected
-	// sensor in every omittedSpan.
+	// Omitted holds a sample of the plots and sightings that were discarded because their nation exceeded its quota. It
+	// has at least one for each affected sensor in every omittedSpan.
 	Omitted []*event.Evidence
 }
 
 const (
-	// omittedSpan is the period after a sample in Context.Omitted in which its sensor's detections may be missing.
+	// omittedSpan is the period that one detection in Context.Omitted stands for: for so long after it, other
+	// detections of the same sensor may be missing.
 	omittedSpan = 20 * time.Second
-	// A sensor within airSensorRangeM of an event may have seen a relevant flight, and one within groundSensorRangeM an
-	// intruder.
+	// A sensor within airSensorRangeM of an event may have seen a relevant flight. A sensor within groundSensorRangeM
+	// may have seen an intruder from across the line.
 	airSensorRangeM, groundSensorRangeM = 20_000, 10_000
 )
 
-// nationsMissingPlots returns the nations whose air plots near e are incomplete, from the duration before ahead of e
-// until a minute after it.
+// nationsMissingPlots returns the nations whose plots of flying objects near e are incomplete. The period checked
+// begins the given duration before e, and ends a minute after e.
 func (c *Context) nationsMissingPlots(e *event.Event, before time.Duration) []treaty.Nation {
 	return c.nationsWithOmitted(event.Airborne, e, before, airSensorRangeM)
 }
 
-// nationsWithOmitted returns the nations that have an omitted detection for which kind is true, from a sensor within
-// radiusM of e.
+// nationsWithOmitted returns the nations that have a detection in c.Omitted that satisfies the predicate kind, and
+// comes from a sensor within radiusM of e.
 func (c *Context) nationsWithOmitted(
 	kind func(*treaty.Detection) bool, e *event.Event, before time.Duration, radiusM float64,
 ) (nations []treaty.Nation) {
@@ -55,7 +57,7 @@ func (c *Context) nationsWithOmitted(
 	return nations
 }
 
-// withSightings returns sorted evidence with the context's sightings. It does not change ev.
+// withSightings returns ev merged with c.Sightings, sorted. It does not change ev.
 func (c *Context) withSightings(ev []*event.Evidence) []*event.Evidence {
 	if len(c.Sightings) == 0 {
 		return ev
@@ -67,8 +69,8 @@ func (c *Context) withSightings(ev []*event.Evidence) []*event.Evidence {
 	return event.Sort(all)
 }
 
-// contested reports whether an intruder from across the line may have been near an event on a party's ground: an honest
-// nation saw one, or the sightings that would show one are missing.
+// contested reports whether an intruder from across the line may have been near an event on a party's ground. That is
+// so if at least one honest nation saw an intruder, or if the sightings that would show one are missing.
 func (j *Judge) contested(ev []*event.Evidence, c *Context, e *event.Event, party treaty.Party, w treaty.Watch) bool {
 	near := plotsWithin(ev, e, groundSensorRangeM)
 	saw := j.movers.IntruderWitnesses(c.withSightings(near), e, j.accord.Party(party))

@@ -8,34 +8,37 @@ import (
 	"truceline/treaty"
 )
 
-// minProofNats is the log odds that an event must reach in every run to be a breach. It is close to the search's own
-// threshold. An assessment accepts a lower score when it locates the event again (Params.LookScore), but the search may
-// have found the event only because a liar added to a coincidence of noise. Without that liar it is noise again.
+// minProofNats is the log odds of being real that an event must reach to be a breach, both with all nations and with
+// some left out. It is close to the search's own threshold. When the judge locates an event again, it accepts a lower
+// score (Params.LookScore), which is too weak for a breach: a liar may have added detections to coincident noise so
+// that the search finds an event. With that liar left out, the noise must not pass.
 const minProofNats = 6.5
 
-// thresholds are the accord's probability thresholds for one run.
+// thresholds holds the accord's probability thresholds for a finding.
 type thresholds struct {
-	minLikelihood float64 // for the product of a breach's factors
-	minFactor     float64 // for each factor
+	minLikelihood float64 // minimum for the product of a breach's factors (real event, weapon, place)
+	minFactor     float64 // minimum for each factor on its own
 	guard         float64 // half-width of the band around a threshold in which the finding is INCONCLUSIVE
 }
 
-// chargeSummary holds the highest probabilities over all charges. They explain why a shot is not a breach.
+// chargeSummary holds, for each question below, the highest probability over all clauses. These values explain why a
+// shot is not a breach.
 type chargeSummary struct {
 	anyBreach     float64 // the shot breaks some clause, whichever party fired
 	area          float64 // the place is in a clause's area
 	exempt        float64 // an exception allows the shot
 	claimed       float64 // an exception is claimed, or may still be notified
 	maybeClass    float64 // the place is forbidden, but the weapon's calibre or make is unknown
-	nearThreshold bool    // some charge is within the guard band
+	nearThreshold bool    // set if the result for some clause is too close to a threshold to call
 }
 
-// decide applies the accord's thresholds to the charges, and sets the finding and reasons of c.
+// decide sets the finding and reasons of c, by applying the accord's thresholds to each clause's probabilities
+// (charges).
 //
-// A breach needs a high likelihood, and each of its factors must be high too, because a product can pass although one
-// factor, such as the side, is in doubt. A leave-out run has less evidence, so its likelihood need only reach the
-// threshold of a factor. A value within the guard band of a threshold gives INCONCLUSIVE, so that rounding never
-// changes a finding.
+// A breach needs a high likelihood, which is a product of several factors. Each factor must be high too, because the
+// product can pass although one factor, such as the side, is in doubt. A run that leaves nations out has less evidence,
+// so its likelihood need only reach the lower threshold for a single factor. A value very close to a threshold (within
+// Policy.Guard) gives INCONCLUSIVE, so that rounding never changes a finding.
 func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) {
 	p := j.accord.Policy
 	t := thresholds{p.MinLikelihood.Float(), p.MinFactor.Float(), p.Guard.Float()}
@@ -43,7 +46,9 @@ func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) 
 		t.minLikelihood = t.minFactor
 	}
 	happened := num.Logistic(c.shot.Score())
-	if c.shot.Points() { // with so few arrivals, Score would mistake the event's own for background noise
+	// A shot that is located only as a set of sample points was heard by few sensors. Score would then count the shot's
+	// own sounds as background noise, whereas Proof excludes them.
+	if c.shot.Points() {
 		happened = num.Logistic(c.shot.Proof())
 	}
 	sum := j.chooseCharge(c, charges, happened, t)
@@ -57,8 +62,9 @@ func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) 
 	c.addReasons(cls.Fire(), sum, t)
 }
 
-// chooseCharge makes c a BREACH under the highest-ranking charge that passes the thresholds, if there is one. Otherwise
-// it sets c.likelihood to that of the likeliest top-level charge. happened is the probability that the event is real.
+// chooseCharge makes c a BREACH of the highest-ranking clause whose probabilities pass the thresholds, if there is one.
+// Otherwise it sets c.likelihood to the highest likelihood among the top-level clauses. happened is the probability
+// that the event is real.
 func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float64, t thresholds) (sum chargeSummary) {
 	provenFire := c.shot.Proof() >= minProofNats && !c.shot.Landed() && !c.mayHaveLanded
 	control := [2]float64{c.control.A.Float(), c.control.B.Float()}
@@ -84,7 +90,7 @@ func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float
 			if margin < t.guard || !provenFire {
 				continue
 			}
-			// Charges rank by depth in the clause tree, then by severity, then by likelihood.
+			// The most specific subclause ranks highest. Ties are decided by severity, and then by likelihood.
 			if ch.Depth > bestDepth || ch.Depth == bestDepth && (ch.Clause.Severity > c.clause.Severity ||
 				ch.Clause.Severity == c.clause.Severity && likelihood > c.likelihood) {
 				bestDepth, c.clause, c.likelihood = ch.Depth, ch.Clause, likelihood
@@ -95,7 +101,7 @@ func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float
 	return sum
 }
 
-// add includes one charge in the summary. happened is the probability that the event is real.
+// add includes the probabilities for one clause in the summary. happened is the probability that the event is real.
 func (s *chargeSummary) add(ch *treaty.Charge, happened float64) {
 	class, perhaps := ch.Class.Float(), ch.Maybe.Float()
 	s.area, s.exempt = max(s.area, ch.Area.Float()), max(s.exempt, num.Mul(class+perhaps, ch.Exempt.Float()))

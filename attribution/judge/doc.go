@@ -4,7 +4,7 @@
 // A party is accused only on positive evidence: fire.go has the rules for fire, passage.go for flights over the line,
 // strike.go for the blasts in which they end, and sighting.go for crossings and parked weapons.
 //
-// The comments use these terms:
+// The code and its comments use these terms:
 //
 //	e              the number of nations that may lie at the event's place (treaty.Watch.Resilience)
 //	honest nation  "n honest nations saw X" means that n remain after subtracting the possible liars

@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// mayBeEcho reports whether the shot of base may be the echo of a shot from ground that the accused does not hold.
+// mayBeEcho reports whether base.shot may be only the echo of another shot, fired from ground that the accused party
+// does not hold.
 func (q *examination) mayBeEcho(base *outcome, e int) bool {
 	return slices.ContainsFunc(q.review.EchoOf(base.shot, e), func(o *sound.Shot) bool {
 		return !q.holds(base.party, o.Places)

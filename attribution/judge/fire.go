@@ -11,39 +11,43 @@ import (
 	"truceline/treaty"
 )
 
-// A blast that breaks a clause in every leave-out run may still be air defence, an intruder's fire, or a demolition
-// that all classifiers mistake for a gun. Leaving nations out does not remove an error that they share. The first of
-// these rules that applies decides:
+// A blast that breaks a clause whichever nations are left out may still be air defence, an intruder's fire, or a
+// demolition that all classifiers mistake for a gun. Leaving nations out does not remove an error that they all share.
+// The rules below guard against such errors, and the first that applies decides. A target is a flying object at which
+// the shot may have been aimed.
 //
-//	1  Two honest nations tracked the round over the line, or one to a landing that was heard (trackedround.go):
-//	   BREACH. An interceptor may cross the line too, so a rocket with a target in the last 30 s needs the landing.
-//	2  An honest nation saw an intruder nearby: INCONCLUSIVE.
-//	3  The round was heard to land beyond the line (landing.go): BREACH. Interceptors sound like rockets, and
-//	   autocannons like mortars, so any weapon but a howitzer also needs 30 s without a target.
+//	1  Two honest nations tracked the projectile over the line, or one tracked it to an impact that microphones heard
+//	   (trackedround.go): BREACH. An interceptor may cross the line too, so a rocket needs the heard impact if there
+//	   was a target in the last 30 s.
+//	2  An honest nation saw an intruder from across the line nearby: INCONCLUSIVE.
+//	3  The projectile was heard to land beyond the line (landing.go): BREACH. Interceptors sound like rockets, and
+//	   autocannons like mortars, so for any weapon but a howitzer there must also be no target in the last 30 s.
 //	4  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
 //
-// A clause without the exception forbids every shot, wherever its round goes:
+// A clause that does not except air defence forbids every shot, wherever the projectile goes:
 //
 //	5  The sound is a howitzer's and cannot be an interceptor's, or there was no target in the last 180 s: BREACH.
-//	6  INCONCLUSIVE.
+//	6  Otherwise: INCONCLUSIVE.
 
 const (
 	// gunReachM and missileReachM are the ranges of anti-aircraft guns and of interceptor missiles.
 	gunReachM, missileReachM = 3000, 20_000
-	// rocketMayBeInterceptor is the probability of a rocket motor from which a launch is treated as a possible
-	// interceptor. It cannot be lower: a howitzer's sound scores up to this value, and where drones fly daily one is
-	// nearly always within missileReachM.
+	// A shot is treated as a possible interceptor missile if its probability of being a rocket reaches
+	// rocketMayBeInterceptor. A lower value would excuse howitzers: their sound can score this high, and where drones
+	// fly daily, some drone is nearly always within missileReachM.
 	rocketMayBeInterceptor = 0.2
-	// rocketDoubtsHowitzer is the probability of a rocket motor from which a howitzer's sound needs further evidence. A
-	// third of the simulated rounds with a full charge exceed it.
+	// If a shot sounds like a howitzer, but its probability of being a rocket reaches rocketDoubtsHowitzer, further
+	// evidence must rule out air defence. A third of the simulated howitzer shots with a full propellant charge exceed
+	// this value.
 	rocketDoubtsHowitzer = 0.1
-	// recentTarget is how long before a shot a target counts under rule 3. With the 180 s of rule 5, a quarter of all
-	// mortar shots would stay undecided.
+	// recentTarget is how long before a shot a flying object still counts as its target, if the projectile was heard to
+	// land beyond the line (rule 3 above). With the usual 180 s, a quarter of all mortar shots would stay undecided.
 	recentTarget = 30 * time.Second
 )
 
-// judgeFire applies rules 1 to 6 above to a breach that has passed the leave-out runs. It updates a and base if the
-// rules change the finding.
+// judgeFire checks whether an apparent breach may be air defence or an intruder's fire, by the rules at the top of this
+// file. The breach must already hold with nations left out. If the rules change the finding, judgeFire updates the
+// assessment a and the outcome base.
 func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
 	if q.trackedOverLine(base, shot) || q.watch.Honest(q.landingTrackers(base)) > 0 {
 		return
@@ -66,8 +70,8 @@ func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event
 		a.Finding = treaty.Inconclusive
 		return
 	}
-	// Repeat the leave-out runs with the shot treated as air defence. Only a clause without that exception can still
-	// accuse.
+	// Judge the shot as air defence, and test that finding again with nations left out. Only a clause that does not
+	// except air defence can still give a BREACH.
 	q.airDefence, q.awaitsLanding = true, q.awaitsLanding && (!cleared || len(base.shot.Tracks()) > 0)
 	clear(q.runs)
 	base.finding, base.party, base.clause = asDefence.finding, asDefence.party, asDefence.clause
@@ -75,7 +79,7 @@ func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event
 	q.leaveOut(a, base)
 }
 
-// trackedOverLine reports whether radars show that a round was aimed beyond the line (rule 1).
+// trackedOverLine reports whether radars show that the shot was aimed beyond the line (rule 1 at the top of this file).
 func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
 	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
@@ -85,13 +89,15 @@ func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 	return shell && rocketProbability(base) < rocketDoubtsHowitzer || !q.hasRecentTarget(base, shot, missileReachM)
 }
 
-// roundLanded reports whether a heavy weapon's round was heard to land beyond the line (rule 3).
+// roundLanded reports whether a heavy weapon's projectile was heard to land beyond the line (rule 3 at the top of this
+// file).
 func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	if !q.inEveryRun(base, isHeavy) {
 		return false
 	}
 	q.awaitsLanding = true
-	if q.trackedToOwnGround(base) { // A blast beyond the line is then a coincidence.
+	// If radars saw the projectile fall on the firing party's own ground, a blast beyond the line is a coincidence.
+	if q.trackedToOwnGround(base) {
 		return false
 	}
 	if q.inEveryRun(base, isHowitzer) {
@@ -100,9 +106,9 @@ func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	return !q.hasRecentTarget(base, shot, airDefenceReachM(base)) && q.heardLanding(shot, base.party, mortarFlight)
 }
 
-// excludesDefence reports whether air defence can be ruled out for a shot (rule 5). The blast of a small rocket motor
-// lasts as long as that of a large gun, so a howitzer's sound is not enough if a rocket remains plausible, or if radars
-// saw a missile rise.
+// excludesDefence reports whether air defence can be ruled out for a shot: either there was no flying target, or the
+// weapon was a howitzer (rule 5 at the top of this file). The blast of a small rocket motor lasts as long as that of a
+// large gun. A howitzer's sound is therefore not enough if a rocket remains plausible, or if radars saw a missile rise.
 func (q *examination) excludesDefence(base *outcome, shot *event.Event) bool {
 	if !q.hasTarget(base, flight.Aim{Shot: shot, Reach: airDefenceReachM(base), Within: event.Lookback}) {
 		return true
@@ -125,8 +131,9 @@ func (q *examination) hasTarget(base *outcome, aim flight.Aim) bool {
 	return q.scene.air.HasTarget(aim, q.watch, q.context.nationsMissingPlots(aim.Shot, aim.Within))
 }
 
-// hasRecentTarget is like hasTarget, for a shot whose round is shown to cross the line. Only such evidence outweighs a
-// track that looks like a wind turbine or road traffic, because a hovering drone looks the same.
+// hasRecentTarget is like hasTarget, but looks back only for recentTarget, and ignores tracks that look like a wind
+// turbine or road traffic. A hovering drone looks the same, so use this function only if other evidence shows that the
+// projectile crossed the line.
 func (q *examination) hasRecentTarget(base *outcome, shot *event.Event, reachM float64) bool {
 	return q.hasTarget(base, flight.Aim{Shot: shot, Reach: reachM, Within: recentTarget, IgnoreFixedClutter: true})
 }

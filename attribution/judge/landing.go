@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// flightBounds holds the greatest range, speed and time of flight of a kind of round.
+// flightBounds holds the greatest range, speed and time of flight of a kind of projectile.
 type flightBounds struct {
 	rangeM   float64
 	speedMps float64 // mean speed over the ground
@@ -19,7 +19,7 @@ type flightBounds struct {
 }
 
 var (
-	// mortarFlight encloses the mortar table of attribution/barrage.
+	// mortarFlight is wide enough for every flight in the mortar range table of package attribution/barrage.
 	mortarFlight = flightBounds{9000, 300, 60 * time.Second}
 	shellFlight  = flightBounds{25_000, fastestRoundMps, event.LandingWait}
 )
@@ -35,8 +35,8 @@ const (
 func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
 	impacts := q.impacts(func(e *event.Event) bool { return e.Impact && bounds.fit(shot, e) })
 	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
-		// During shelling some impact fits every shot by chance, so an impact that another weapon explains proves
-		// nothing.
+		// During shelling, some impact fits every shot by chance. An impact therefore proves nothing if a shot from
+		// another weapon explains it too.
 		explained := func(e event.Event) bool {
 			return e.Act == 0 && !e.Impact && mortarFlight.fit(&e, impact) &&
 				groundDistanceM(e.Position, shot.Position) > otherWeaponM && q.isLaunch(&e, party)
@@ -45,7 +45,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	})
 }
 
-// impacts returns the blasts for which fit is true: at most maxLandings, highest score first.
+// impacts returns the blasts that satisfy the predicate fit: at most maxLandings, highest score first.
 func (q *examination) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
 	events := q.blasts()
 	for i := range events {
@@ -57,7 +57,8 @@ func (q *examination) impacts(fit func(*event.Event) bool) (impacts []*event.Eve
 	return impacts[:min(len(impacts), maxLandings)]
 }
 
-// blasts returns the events around the examined event. If the context has none, it searches the nearby evidence once.
+// blasts returns the events around the examined event. If q.context.Events is nil, it searches the nearby evidence and
+// caches the result.
 func (q *examination) blasts() []event.Event {
 	const reachM = 50_000 // a gun's range, plus the distance at which its impact is audible
 	if q.context.Events != nil {
@@ -83,17 +84,17 @@ func (b flightBounds) fit(shot, blast *event.Event) bool {
 	return groundDistanceM(shot.Position, blast.Position) <= min(b.rangeM, num.Mul(b.speedMps, flown.Seconds()))
 }
 
-// landing is a blast that may be the landing of a party's round.
+// landing is a blast that may be the impact of a projectile that the given party fired.
 type landing struct {
 	blast *event.Event
 	party treaty.Party
-	// predicted is set if a radar track leads to the blast. The blast then need not be classified as an impact, because
-	// all classifiers can make the same mistake.
+	// predicted is set if a radar track leads to the blast. The blast then counts even if it was not classified as an
+	// impact, because all nations' classifiers can make the same mistake.
 	predicted bool
 }
 
-// isLanding reports whether the blast is an impact on the opposing party's ground, also in the leave-out runs. The
-// strike of a drone or missile does not count. Results are cached.
+// isLanding reports whether the blast is an impact on the opposing party's ground, and remains so with nations left
+// out. The strike of a drone or missile does not count. Results are cached.
 func (q *examination) isLanding(l landing) bool {
 	is, known := q.landings[l]
 	if !known {

@@ -8,20 +8,21 @@ import (
 	"truceline/treaty"
 )
 
-// A finding that stays the same without every possible set of liars is the honest nations' finding, whatever the liars
-// sent. A family is a list of leave-out runs of which at least one contains no liar. A finding therefore stands if it
-// holds in all runs of any one family.
+// A leave-out run recomputes a finding without the evidence of some nations. A family is a list of such runs, chosen so
+// that at least one run contains no liar. If a finding holds in all runs of any one family, it is therefore the honest
+// nations' finding, whatever the liars sent.
 
-// maxSubsets bounds the runs of one family. Ten nations have 1,023 subsets, and more nations form at most three panels
-// of maxPanelRuns runs each.
+// maxSubsets bounds the subsets of nations that one test of a finding tries. For comparison, ten nations have 1,023
+// subsets, and more nations are split into at most three groups (panels.go) with maxPanelRuns subsets each.
 const maxSubsets = 2048
 
-// family calls test for each of its leave-out runs until one fails, and reports whether all passed. keep marks the
-// nations that the run uses.
+// A family enumerates subsets of the nations, of which at least one contains no liar. It calls test for each subset
+// until a call fails, and reports whether all passed. keep marks the nations in the subset.
 type family func(test func(keep []bool) bool) bool
 
-// leaveOut copies the finding of base to a if it passes the leave-out runs, and sets INCONCLUSIVE otherwise. If the
-// runs differ only in the clause, it uses their deepest common ancestor in the clause tree.
+// leaveOut recomputes the finding of base with nations left out in turn. If the finding holds, it is copied to the
+// assessment a, which is otherwise INCONCLUSIVE. If the recomputations differ only in the clause, the assessment names
+// the most specific clause that contains all of theirs.
 func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	a.Finding, a.Party = base.finding, base.party
 	if a.Finding == treaty.Inconclusive {
@@ -50,7 +51,8 @@ func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	}
 }
 
-// partialResilience returns how many nations can be left out without changing a finding that failed the full test.
+// partialResilience returns how many nations can be left out without changing a finding. It is for a finding that does
+// not hold with the full e nations left out.
 func (q *examination) partialResilience(base *outcome) (e uint32) {
 	stands := func(keep []bool) bool {
 		_, same := q.rerun(base, keep)
@@ -65,7 +67,8 @@ func (q *examination) partialResilience(base *outcome) (e uint32) {
 	return e
 }
 
-// inEveryRun reports whether the finding stands, and has is true, in the base run and all runs of some family.
+// inEveryRun reports whether the predicate has is true for the outcome with all nations (base), and also with any
+// possible liars left out. Each of those recomputations must also reach the same finding as base.
 func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	if !has(base) {
 		return false
@@ -77,8 +80,8 @@ func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	return held
 }
 
-// passesLeaveOut reports whether test passes in all runs of some family. It returns the results of the last family
-// tried.
+// passesLeaveOut reports whether test passes with the possible liars left out. It tries each family (list of subsets of
+// nations) until test passes for all subsets of one family. It returns the results for the last family tried.
 func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (results []T, held bool) {
 	for _, runAll := range q.families() {
 		results = results[:0]
@@ -94,9 +97,12 @@ func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (re
 	return results, held
 }
 
-// families returns the families of leave-out runs to try, cheapest first. Near the edge of an area, any e of its own
-// watchers may lie together with some watchers of neighbouring areas. A finding also stands if the area's own watchers
-// support it without any neighbour.
+// families returns the alternative ways to leave out the possible liars, cheapest first. A finding needs to pass only
+// one of them.
+//
+// Near the edge of a watched area, the watchers of neighbouring areas count too, and some of them may lie in addition
+// to e of the area's own watchers. One family then uses only the area's own watchers. Another uses both groups, and
+// leaves out the possible liars of each.
 func (q *examination) families() []family {
 	var own, neighbours []treaty.Nation
 	for _, k := range q.nations {
@@ -117,11 +123,12 @@ func (q *examination) families() []family {
 	return []family{q.without(home), q.without(home, abroad)}
 }
 
-// crowdFamilies returns the families for when there are too many nations to leave out every subset.
+// crowdFamilies is like families, for when there are too many nations to leave out every subset.
 //
-// The first family leaves out the nations that most support each part of the finding. It locates the shot from arrivals
-// alone, because its sets contain only nations that heard the shot, and one camera of another nation could select the
-// mirror solution. The second family, for findings that need more than arrivals, uses panels of all nations.
+// The first family leaves out the nations that most support each part of the finding. These are chosen only among the
+// nations that heard the shot, so the family locates the shot by sound alone. Otherwise one camera of another nation,
+// which is never left out, could decide between two mirror-image positions. The second family is for findings that need
+// more than sound. It splits all nations into smaller groups (panels.go).
 func (q *examination) crowdFamilies(liars int) (families []family) {
 	shot := q.review.Doubted
 	if sets := shot.MostSupporting(liars); sets != nil {
@@ -139,8 +146,9 @@ func (q *examination) crowdFamilies(liars int) (families []family) {
 	})
 }
 
-// without returns the family whose runs leave out every choice of e teams from each panel. The teams with the most
-// detections of the event go first, because a failing finding usually fails without them.
+// without returns the family that leaves out every choice of e teams of nations from each of the given panels. The
+// teams with the most detections of the event are left out first, because that usually exposes a failing finding
+// soonest.
 func (q *examination) without(ps ...panel) family {
 	told := q.review.Doubted.Told()
 	weight := func(team []treaty.Nation) (n int) {
@@ -172,18 +180,19 @@ func (q *examination) without(ps ...panel) family {
 	return func(test func([]bool) bool) bool { return runAll(ps, nil, test) }
 }
 
-// runKey identifies a leave-out run.
+// runKey identifies one recomputation of a finding with some nations left out.
 type runKey struct {
 	keep  uint64 // bit i is set if the run uses nation i
 	byEar bool
 }
 
-// rerun returns the outcome of the leave-out run with the nations in keep, and whether it agrees with base. The run has
-// lower thresholds than the base run: see decide and sound.Shot.Disagree. If the one round does not suffice, it tries
-// all rounds fired from that place, and then the radar tracks alone (trackedround.go).
+// rerun judges the event again with only the nations that keep marks. It returns the outcome, and whether that agrees
+// with base, the outcome with all nations. The thresholds are lower than for base: see decide and sound.Shot.Disagree.
+// If the shot's own sounds do not confirm the finding, rerun adds those of other shots from the same place. Failing
+// that, it tries the radar tracks alone (trackedround.go).
 //
-// Few sensors hear a rifle, so the remaining arrivals may fit a position on each side of the line, and liars could
-// select the wrong one. For small arms the run therefore considers every position that fits.
+// Few sensors hear a rifle, so the remaining sounds may fit a position on each side of the line, and liars could select
+// the wrong one. For small arms, rerun therefore considers every position that fits.
 func (q *examination) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
 	key := runKey{byEar: q.review.ByEar}
 	for i, kept := range keep {
@@ -216,7 +225,7 @@ func (q *examination) rerun(base *outcome, keep []bool) (c *outcome, same bool) 
 	return c, sameFinding(base, c)
 }
 
-// allBut returns a keep mask that selects the nations in all that are not in set.
+// allBut returns a mask over q.review.Nations(). It selects the nations of the first list, except those of the second.
 func (q *examination) allBut(all, set []treaty.Nation) []bool {
 	keep := make([]bool, len(q.review.Nations()))
 	for _, n := range all {
@@ -225,13 +234,14 @@ func (q *examination) allBut(all, set []treaty.Nation) []bool {
 	return keep
 }
 
-// sameFinding reports whether the leave-out run c reached the finding of base, for a shot at the same place.
+// sameFinding reports whether c, an outcome with some nations left out, has the same finding as base, for a shot at the
+// same place.
 func sameFinding(base, c *outcome) bool {
 	return c.shot != nil && c.finding == base.finding && c.party == base.party && !c.reasons[treaty.ReasonPoorFit] &&
 		base.shot.SamePlace(c.shot)
 }
 
-// deepestShared returns the deepest common ancestor of two clauses, which may be one of them, or "" if there is none.
+// deepestShared returns the most specific clause that equals or contains both a and b, or "" if there is none.
 func deepestShared(a, b treaty.ClauseID) treaty.ClauseID {
 	for x := a; x != ""; x = x.Parent() {
 		for y := b; y != ""; y = y.Parent() {

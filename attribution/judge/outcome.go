@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// outcome is the result of one run: the base run with all nations, or a leave-out run.
+// outcome is the result of judging an event once, either with the evidence of all nations or with some nations left
+// out.
 type outcome struct {
 	finding    treaty.Finding
 	party      treaty.Party
@@ -20,15 +21,16 @@ type outcome struct {
 	likelihood float64
 	control    treaty.PartyOdds
 	reasons    map[treaty.Reason]bool
-	shot       *sound.Shot // nil if the run's evidence does not show the event
+	shot       *sound.Shot // nil if the evidence used does not show the event
 	class      treaty.EventClass
 
 	mayHaveLanded bool // the blast may be an impact: nothing proves outgoing fire
 
-	someLeftOut bool // set in a leave-out run, which has lower thresholds
+	someLeftOut bool // set if some nations were left out, which lowers the thresholds
 }
 
-// examination holds the state of one assessment: the inputs that all its runs share, and their cached results.
+// examination holds the state of one assessment, which judges an event many times with different nations left out. It
+// has the shared inputs and the cached results.
 type examination struct {
 	judge   *Judge
 	scene   *Scene
@@ -36,23 +38,23 @@ type examination struct {
 	review  *sound.Review
 	docket  *treaty.Docket
 	context *Context
-	changes ground.Times // times at which the rules change
+	changes ground.Times // times at which a line, zone, clause or notice changes
 
 	// prepareLeaveOut sets these fields.
-	watch   treaty.Watch    // its Resilience is set even if the accord names no watchers
+	watch   treaty.Watch    // whose evidence counts here, and how many may lie; set even without named watchers
 	nations []treaty.Nation // nations whose evidence may have influenced the finding
 	runs    map[runKey]*outcome
 
 	strike        *strike // set if the blast is judged as a party's strike, and not as fire
 	airDefence    bool    // set while the shot is judged as air defence
-	awaitsLanding bool    // set if the finding depends on whether the round is heard to land
+	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
 
-	searched []event.Event // cached result of blasts
+	searched []event.Event // cached result of the method blasts
 	landings map[landing]bool
 
 	frame  ground.Frame        // local frame at the event
-	maps   map[int]*ground.Map // maps in that frame, keyed by the number of earlier redrawings
-	spots  []ground.Spot       // scratch buffer that every run reuses, as is places
+	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed
+	spots  []ground.Spot       // spots and places are scratch buffers, reused to avoid allocations
 	places []treaty.Spot
 }
 
@@ -65,7 +67,8 @@ func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, 
 	}
 }
 
-// prepareLeaveOut prepares the leave-out runs for the shot that the base run found.
+// prepareLeaveOut prepares q to judge the event again with nations left out. shot is the event as located from the
+// evidence of all nations.
 func (q *examination) prepareLeaveOut(shot *sound.Shot) {
 	contributors, _ := shot.Contributors()
 	q.review.Doubted, q.nations, q.runs = shot, q.review.Influential(shot), map[runKey]*outcome{}
@@ -73,7 +76,8 @@ func (q *examination) prepareLeaveOut(shot *sound.Shot) {
 	q.watch.Resilience = q.review.Resilience(len(contributors))
 }
 
-// judgeAsBaseRun judges a shot with the thresholds of the base run, even after prepareLeaveOut.
+// judgeAsBaseRun judges a shot with the full thresholds that apply when no nation is left out, even after
+// prepareLeaveOut has lowered them.
 func (q *examination) judgeAsBaseRun(shot *sound.Shot) outcome {
 	doubted := q.review.Doubted
 	q.review.Doubted = nil
@@ -121,7 +125,7 @@ func (q *examination) judgeShot(shot *sound.Shot) outcome {
 	return c
 }
 
-// judgeAt returns c completed with the finding under the map and clauses in force at time t.
+// judgeAt returns a copy of c with the finding filled in, using the map and clauses in force at time t.
 func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t treaty.Time) outcome {
 	c.reasons = map[treaty.Reason]bool{}
 	if c.shot.Points() {
@@ -194,8 +198,8 @@ func spansBothSides(spots []ground.Spot, places []sound.Place) bool {
 	return sides[0] && sides[1]
 }
 
-// conduct describes a shot as input for the accord's rules: fire by the party that holds the place. It appends the
-// spots to places.
+// conduct describes a shot as input for the accord's rules: fire by the party that holds the place. spots are the map's
+// samples at the shot. They are converted and appended to the buffer places, which the result uses.
 func conduct(
 	places []treaty.Spot, spots []ground.Spot, cls weapon.Classes, t treaty.Time, missile bool,
 ) *treaty.Conduct {
@@ -207,7 +211,8 @@ func conduct(
 	return c
 }
 
-// regionOf returns a circle around the likeliest place that contains every place with a margin of three sigmas.
+// regionOf returns a circle that contains all of a shot's candidate places, with a margin of three sigmas. Its centre
+// is the likeliest place.
 func regionOf(places []sound.Place) treaty.Circle {
 	radius := 0.0
 	for i := range places {

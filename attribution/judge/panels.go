@@ -5,29 +5,32 @@ import (
 	"truceline/treaty"
 )
 
-// panel is a group of nations, divided into teams. A finding must hold on the panel's evidence alone, with any e of its
-// teams left out.
+// panel is a group of nations, divided into teams that are each left out as a whole. A finding must hold on the
+// evidence of the panel's nations alone, with any e teams left out.
 type panel struct {
 	teams [][]treaty.Nation
 	e     int
 }
 
-// A few nations form one panel, in which each nation is its own team. More nations would need too many leave-out runs.
-// They are dealt into panels of about panelSize nations, and within a panel into few enough teams for at most
-// maxPanelRuns runs.
+// With few nations, the judge leaves out every possible set of liars. With many nations, that would take too many
+// recomputations. The nations are then split into groups (panels) of about panelSize, each of which must confirm the
+// finding. Within a panel, nations are left out in teams, which are large enough to need at most maxPanelRuns
+// recomputations.
 const (
 	panelSize    = 13
 	maxPanelRuns = 600
 )
 
-// panels divides the nations so that a finding that holds in all panels tolerates any need liars.
+// panels divides the nations into groups, so that a finding that holds in every group tolerates the given number of
+// liars (need).
 //
-// The panels' values of e+1 sum to more than need, so some panel has at most e liars. They are in at most e of its
-// teams, so one of its runs has only honest nations. This holds for any assignment, even if the liars choose their
-// teams.
+// Each panel tolerates its own e liars, and the values of e+1 sum to more than need. Some panel therefore has at most e
+// liars. Those liars are in at most e of that panel's teams, so leaving out those teams leaves only honest nations.
+// This holds for any assignment, even if the liars choose their teams.
 func panels(all []treaty.Nation, need int) []panel {
 	n := max(1, (len(all)+int(panelSize/2))/panelSize)
-	n = min(n, need+1) // need+1 panels with e = 0 already tolerate need liars
+	// More panels are unnecessary: if they outnumber the liars, one of them has no liar at all.
+	n = min(n, need+1)
 	out := make([]panel, n)
 	held := 0
 	for i, members := range deal(all, n) {

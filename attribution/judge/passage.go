@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// passageTimeMargin is the uncertainty of a passage's time. A passage this close to a change of the rules is
-// INCONCLUSIVE.
+// passageTimeMargin is the uncertainty of a passage's time. A passage is INCONCLUSIVE if a line, zone, clause or notice
+// changes within this margin.
 const passageTimeMargin = 5 * time.Second
 
 // crossingProbability is the assumed probability that one honest nation's report of a crossing is true.
@@ -128,8 +128,8 @@ type flightFinding struct {
 	reason     treaty.Reason // why no party is accused; 0 for a BREACH
 }
 
-// weighFlight returns the finding for a passage or a strike that occurred with the probability happened. A BREACH names
-// the deepest clause that is broken. The thresholds are the same as in decide.
+// weighFlight returns the finding for a passage or a strike. happened is the probability that it occurred. A BREACH
+// names the most specific subclause that is broken. The thresholds are the same as in [Judge.decide].
 func (j *Judge) weighFlight(charges []treaty.Charge, party int, happened float64, someLeftOut bool) flightFinding {
 	p := j.accord.Policy
 	least := (p.MinLikelihood + p.Guard).Float()

@@ -10,10 +10,10 @@ import (
 )
 
 // A radar extrapolates a distant gun's position and firing time from a few seconds of track, and can be off by more
-// than its stated error. The tracks of one round then form two events.
+// than its stated error. Different radars' tracks of one projectile then form two events.
 
-// sameRound returns the higher-scoring events that may come from the same round as e, if only radars found e. Two
-// events come from different rounds if one radar has a track in each.
+// sameRound returns the higher-scoring events that may be the same shot as e. It returns nil unless e was located from
+// radar tracks. Two events are different shots if one radar has a separate track for each.
 func (q *examination) sameRound(e *event.Event) (twins []event.Event) {
 	if !slices.ContainsFunc(e.Members, func(r treaty.Ref) bool { return slices.Contains(e.Tracks, r) }) {
 		return nil

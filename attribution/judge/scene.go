@@ -22,14 +22,15 @@ type Scene struct {
 	acts []*sight.JointAct
 	air  *flight.Picture
 
-	// drones and onGround index the sightings of drones, and of people and vehicles, which nearly every assessment
-	// searches.
+	// drones holds the sightings of drones, and onGround those of people and vehicles. They are kept separately because
+	// nearly every assessment searches them.
 	drones, onGround []*event.Evidence
 
-	dropped []treaty.Ref // sightings that a limit excluded from acts
+	dropped []treaty.Ref // sightings that the search for forbidden acts ignored because of its limits
 }
 
-// Prepare forms the tracks and joint acts of sorted evidence, and returns the scene.
+// Prepare returns the Scene for sorted evidence. It tracks the moving objects, and finds the forbidden acts that
+// several nations saw.
 func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	ev := m.Evidence()
 	s := &Scene{Sounds: m, air: j.flights.Follow(ev)}
@@ -44,7 +45,8 @@ func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	return s
 }
 
-// dronesNear returns the drone reports within 30 s and about 5 km of a blast: a coarse gate for sight.Finder.Dived.
+// dronesNear returns the drone reports within 30 s and about 5 km of a blast. It is a coarse filter that saves work for
+// sight.Finder.Dived.
 func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 	const margin = 30 * time.Second
 	index := func(t treaty.Time) int {
@@ -53,8 +55,8 @@ func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 	return plotsWithin(s.drones[index(blast.Time.Add(-margin)):index(blast.Time.Add(margin))], blast, 5000)
 }
 
-// plotsWithin returns ev without the range-and-bearing plots that are certainly more than radiusM from e, allowing for
-// the errors of both. It does not change ev.
+// plotsWithin returns a copy of ev without the range-and-bearing measurements that are certainly more than radiusM from
+// e. It allows for the errors of the measurement and of e's position.
 func plotsWithin(ev []*event.Evidence, e *event.Event, radiusM float64) (near []*event.Evidence) {
 	const metresPerE7 = 0.011 // length of 1e-7 degree of latitude, rounded down
 	_, shrink := num.Sincos(num.Mul(float64(e.Position.LatE7), math.Pi/180e7))
@@ -72,7 +74,8 @@ func plotsWithin(ev []*event.Evidence, e *event.Event, radiusM float64) (near []
 	return near
 }
 
-// WithDropped returns ev together with the plots that the scene's limits dropped, in evidence order.
+// WithDropped returns ev together with the plots that the trackers ignored because of their size limits. The result is
+// in the order of the scene's evidence.
 func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
 	if len(s.dropped)+len(s.air.Dropped) == 0 {
 		return ev
@@ -87,7 +90,8 @@ func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
 	return slices.DeleteFunc(slices.Clone(s.Sounds.Evidence()), func(e *event.Evidence) bool { return !dropped[e.Ref] })
 }
 
-// Seen returns the events that are not blasts: acts that sensors saw, and passages.
+// Seen returns the events that are not blasts: forbidden acts that sensors saw, such as a vehicle crossing the line,
+// and passages.
 func (s *Scene) Seen() (events []event.Event) {
 	for _, g := range s.acts {
 		if e := g.Event(); !s.isMistakenFlight(g, &e) {
@@ -100,8 +104,8 @@ func (s *Scene) Seen() (events []event.Event) {
 	return events
 }
 
-// isMistakenFlight reports whether an act on the ground was seen only by radars, at a place where other radars tracked
-// a flight. Radars misclassify one drone in a few dozen as a vehicle.
+// isMistakenFlight reports whether a supposed act on the ground is probably a misclassified drone: only radars saw it,
+// and other radars tracked a flight at that place. Radars misclassify one drone in a few dozen as a vehicle.
 func (s *Scene) isMistakenFlight(g *sight.JointAct, e *event.Event) bool {
 	return e.ClassGuess != treaty.ClassUAV && len(e.Corroborating) == 0 &&
 		!slices.ContainsFunc(g.Acts, func(a sight.Act) bool { return a.Modality() != treaty.ModalityRadar }) &&
@@ -128,7 +132,7 @@ type Result struct {
 	AwaitsLanding bool
 }
 
-// AssessIn judges one event of a scene that holds all evidence.
+// AssessIn judges one event of the Scene s, which must hold all the evidence. Otherwise use Examine with a Context.
 func (j *Judge) AssessIn(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
 	return j.Examine(s, e, docket, new(Context)).Assessment
 }
@@ -141,7 +145,7 @@ func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Cont
 		return j.assessSound(s, e, docket, c)
 	case e.Act == treaty.ActPassage:
 		return j.assessPassage(s, e, docket, c)
-	// Older sightings may show that the weapon came over the line.
+	// For a parked weapon, add older sightings, which may show that it came over the line from the other party.
 	case e.Act == treaty.ActPresence && len(c.Sightings) > 0:
 		ev = c.withSightings(ev)
 		acts = j.movers.JointActs(ev)
@@ -159,8 +163,8 @@ func notConfirmed(e *event.Event) treaty.Assessment {
 	}
 }
 
-// listReasons returns the set why as a sorted list, mapping each reason to the nearest one that the accord's rules
-// define.
+// listReasons returns the given set of reasons as a sorted list. A reason that the accord's version of the rules does
+// not define is replaced by the nearest one that it does.
 func (j *Judge) listReasons(why map[treaty.Reason]bool) (reasons []treaty.Reason) {
 	for r := treaty.Reason(1); r.Valid(); r++ {
 		if why[r] {

@@ -13,9 +13,9 @@ import (
 
 // AssessSeen judges an act that sensors saw, such as a crossing. acts is the result of sight.Finder.JointActs for ev.
 //
-// Each nation's track is judged on its own. A finding needs e+2 nations to agree, so it stands without any e. The
-// object's owner is counted separately, because the nations that track it over the line are often not those that read
-// its markings.
+// Each nation's track is judged on its own. A finding needs e+2 nations to agree, so two remain if any e are left out.
+// The object's owner is decided by a separate count, because the nations that track the object over the line are often
+// not those that read its markings.
 func (j *Judge) AssessSeen(
 	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
 ) treaty.Assessment {
@@ -59,8 +59,8 @@ func (j *Judge) assessSeen(
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accuse(&a, g, max(w.Resilience, len(a.Contributors)-w.Honest(a.Contributors)), docket, why)
-	// A patrol cannot distinguish an intruder's tank from the defender's. Nor can a radar whose earlier plots are
-	// missing.
+	// A patrol cannot tell whether a tank belongs to the party that holds the ground or to an intruder. Nor can a
+	// radar, if the earlier plots that would show the tank's origin are missing.
 	unsure := g.Reported() || e.Act == treaty.ActPresence && c.SightingsMissing
 	if a.Finding == treaty.Breach && unsure && j.contested(ev, c, &now, a.Party, w) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
@@ -76,7 +76,7 @@ func (j *Judge) assessSeen(
 	return a
 }
 
-// seenConfidence grades a finding on a tracked object by its numbers of nations and modalities.
+// seenConfidence grades a finding on a tracked object by the number of nations and of sensor types that support it.
 func seenConfidence(a *treaty.Assessment) treaty.Confidence {
 	if len(a.Contributors) >= 5 && len(a.Modalities) >= 2 {
 		return treaty.ConfidenceHigh
@@ -84,8 +84,8 @@ func seenConfidence(a *treaty.Assessment) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// matchingJointAct returns the joint act that shares most detections with e, or nil if none reaches
-// sameshot.MinOverlap.
+// matchingJointAct returns the element of groups that shares the most detections with e. It returns nil if none shares
+// at least the fraction sameshot.MinOverlap.
 func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
 	cites := treaty.NewCites(e.Members)
 	var best *sight.JointAct
@@ -99,14 +99,15 @@ func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sigh
 	return best
 }
 
-// accuse sets the finding of a: a BREACH of the deepest clause on which enough nations agree, or NO_BREACH if they
-// agree that an exception applies. need is the number of nations that may lie.
+// accuse sets the finding of the assessment a. It is a BREACH of the most specific subclause on which enough nations
+// agree, or NO_BREACH if they agree that an exception applies. need is the number of nations that may lie.
 func (j *Judge) accuse(
 	a *treaty.Assessment, g *sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
 ) {
 	p := j.accord.Policy
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
-	// Markings can be faked, so they do not count if the tracks contradict them.
+	// An object's markings can be faked, so they do not identify its owner if the tracks show it coming from the other
+	// side.
 	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need {
 		owner = -1
 	}
@@ -165,8 +166,8 @@ func (j *Judge) accuse(
 	}
 }
 
-// jointProbability combines the nations' probabilities ps after discarding the need highest, which may be lies. It
-// returns 0 unless at least two of the rest reach the accord's threshold.
+// jointProbability combines the nations' probabilities ps. need is the number of nations that may lie, so that many of
+// the highest probabilities are discarded. It returns 0 unless at least two of the rest reach the accord's threshold.
 func (j *Judge) jointProbability(ps []float64, need int) float64 {
 	slices.Sort(ps)
 	ps = ps[:max(0, len(ps)-need)]

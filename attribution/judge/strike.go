@@ -26,7 +26,8 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 	if s == nil {
 		return false
 	}
-	// The sensors heard outgoing fire: either a gun shot the drone down, or they misclassified the strike.
+	// A flight ended here, but the blast sounded like outgoing fire. Either a gun shot the drone down, or the sensors
+	// misclassified the strike.
 	if !base.shot.MayHaveLanded() {
 		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
 		return true
@@ -54,17 +55,17 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 	return true
 }
 
-// joinPassage records the passage g in f, the flight of a strike at time t. It reports whether the flight's origin can
-// be held against a party. A missile or a glide bomb needs a passage that was judged a breach. An aircraft's crash and
-// an interceptor accuse no party.
+// joinPassage records in f that a strike at time t came from the passage g. It reports whether the party from whose
+// ground the flight came can be accused. For a missile or a glide bomb, that requires that the passage itself was
+// judged a breach. No party is accused of an aircraft's crash or of an interceptor.
 func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
 	f.CameFrom, f.Towards = g.CameFrom, g.Towards
 	judged := new(treaty.Passage)
 	if known := flight.Judged(&g.Passage, q.docket.Passages); known != nil {
 		judged, f.Passage, f.Kind = known, known.Verdict, known.Kind
 	}
-	// A passage carries at most one strike. A recorded strike at the same time is this one, which is being assessed
-	// again.
+	// A passage can end in only one strike, so check whether the ledger already has one for it. A recorded strike at
+	// about time t does not count: it is this same strike, which is being assessed again.
 	struck := !judged.Strike.IsZero() && !event.Within(judged.StruckAt, t, sameshot.SplinterWindow)
 	switch {
 	case struck || f.CameFrom == "":
@@ -76,7 +77,7 @@ func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.
 		g.Watch.Honest(q.scene.air.Intercepts(g)) == 0
 }
 
-// decideStrike applies the clauses on strikes to a blast. q.spots must hold the map's samples at the blast.
+// decideStrike judges a blast under the clauses that forbid strikes. q.spots must hold the map's samples at the blast.
 func (q *examination) decideStrike(c *outcome, t treaty.Time) {
 	j, happened := q.judge, num.Logistic(c.shot.Proof())
 	if c.shot.Proof() < minProofNats || !c.shot.MayHaveLanded() {

@@ -10,12 +10,13 @@ import (
 // Clauses, lines and notices change at exact times, but an event's time is uncertain: clocks have errors, and craters
 // are dated only to hours. A shot that may have preceded the ceasefire must not count as a breach.
 
-// maxChanges bounds the times at which one event is judged. An event whose time interval contains this many changes of
-// the rules is INCONCLUSIVE.
+// maxChanges bounds the work of judging an event whose time is uncertain. If the lines, zones, clauses and notices
+// change this many times within the event's possible period, the event is INCONCLUSIVE.
 const maxChanges = 16
 
-// changeTimes returns the sorted times at which the rules change: those of the accord, and the start and end of each
-// notice that f+1 nations have filed or that was carried over from the previous accord.
+// changeTimes returns the sorted times at which a finding could change. They are the times at which a line, zone or
+// clause changes, and the start and end of each valid notice. A notice is valid if f+1 nations have filed it, or if it
+// was carried over from the previous accord.
 func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 	if len(d.Filings) == 0 && len(d.Carried) == 0 {
 		return j.atlas.Changed
@@ -37,8 +38,8 @@ func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 	return slices.Compact(out)
 }
 
-// checkTiming makes c INCONCLUSIVE if the finding varies within the uncertainty of the shot's time. The function at
-// judges the shot as if it had happened at t.
+// checkTiming makes c INCONCLUSIVE if the finding varies within the uncertainty of the shot's time. The callback at(t)
+// judges the shot as if it had happened at time t.
 func (q *examination) checkTiming(c *outcome, at func(t treaty.Time) outcome) {
 	from, until := c.shot.When()
 	changes := q.changes.Between(from, until)

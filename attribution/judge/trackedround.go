@@ -9,21 +9,21 @@ import (
 	"truceline/treaty"
 )
 
-// No microphone hears a gun far behind the line, and few nations have weapon radars. A leave-out run may therefore keep
-// only one nation's track, which could be a sensor error. An impact that microphones heard at the predicted place and
-// time rules that error out.
+// No microphone hears a gun far behind the line, and few nations have weapon radars. With the possible liars left out,
+// only one nation's track may remain, and that track could be a sensor error. Such an error is ruled out if microphones
+// heard an impact at the place and time that the track predicts.
 
 const (
-	// A radar sees only the first seconds of a flight. The gate around its predicted impact is landingSigmas of the
-	// extrapolation error plus landingRangeFraction of the range, up to maxLandingMissM. The time of flight may be off
-	// by flightTimeFraction.
+	// A radar sees only the first seconds of a flight, so a heard impact may differ from the predicted one. The allowed
+	// distance is landingSigmas times the extrapolation error, plus landingRangeFraction of the range, and at most
+	// maxLandingMissM. The time of flight may be off by flightTimeFraction.
 	landingSigmas, landingRangeFraction, maxLandingMissM = 3, 0.05, 3000
 	flightTimeFraction                                   = 0.1
-	// fastestRoundMps bounds a round's mean speed over the ground. It applies if the time of impact is unknown.
+	// fastestRoundMps bounds a projectile's mean speed over the ground. It applies if the time of impact is unknown.
 	fastestRoundMps = 600
 )
 
-// landingTrackers returns the nations whose radars tracked the shot's round to an impact that microphones heard.
+// landingTrackers returns the nations whose radars tracked the shot's projectile to an impact that microphones heard.
 func (q *examination) landingTrackers(c *outcome) (nations []treaty.Nation) {
 	for _, r := range c.shot.Tracks() {
 		if !slices.Contains(nations, r.Nation) && q.trackEndsInBlast(c, r) {
@@ -33,8 +33,8 @@ func (q *examination) landingTrackers(c *outcome) (nations []treaty.Nation) {
 	return nations
 }
 
-// trackedToOwnGround reports whether all of an honest nation's tracks of a round end on the ground of the party that
-// fired it, as on a training range.
+// trackedToOwnGround reports whether the projectile fell on the firing party's own ground, as on a training range. At
+// least one honest nation must have tracked it there, and have no track of it that ends elsewhere.
 func (q *examination) trackedToOwnGround(c *outcome) bool {
 	shot := &c.shot.Places[0]
 	var short, other []treaty.Nation
@@ -53,8 +53,9 @@ func (q *examination) trackedToOwnGround(c *outcome) bool {
 	return q.watch.Honest(short) > 0
 }
 
-// proveByLanding judges a blast again as outgoing fire if it might have been an impact, but a radar tracked a round
-// from it to a landing that was heard. Otherwise it returns c.
+// proveByLanding resolves the doubt whether a blast was outgoing fire or an impact. If a radar tracked a projectile
+// from the blast to a landing that microphones heard, it judges the blast again as outgoing fire. Otherwise it returns
+// c unchanged.
 func (q *examination) proveByLanding(c outcome) outcome {
 	suspect := c
 	suspect.party = q.judge.accord.Holder(c.control)
@@ -65,7 +66,8 @@ func (q *examination) proveByLanding(c outcome) outcome {
 	return q.judgeShot(c.shot)
 }
 
-// judgeByTracks returns the outcome of a leave-out run that uses only radar tracks that end in a heard impact.
+// judgeByTracks judges the shot from the radar tracks of the nations that keep marks. It uses only the tracks that end
+// in an impact that microphones heard.
 func (q *examination) judgeByTracks(base *outcome, keep []bool) outcome {
 	return q.judgeShot(q.review.Traced(keep, func(t sound.Track) bool { return q.trackEndsInBlast(base, t) }))
 }

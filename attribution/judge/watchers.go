@@ -10,11 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// The accord's lists of watchers filter the evidence in two steps. Before the search, Admitted drops a nation's
-// detections about places that it does not watch. An assessment then uses only the nations that count at the event's
-// place.
+// The accord's lists of watchers filter the evidence in two steps. Before the search, [Judge.Admitted] drops a nation's
+// detections about places that the nation does not watch. An assessment then uses only the nations whose evidence
+// counts at the event's place.
 
-// Admitted removes from ev, in place, the detections about places where their nation does not count.
+// Admitted removes from ev, in place, each detection about a place that the detection's nation does not watch.
 func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
 	m := j.atlas.Watches
 	if !m.Any() {
@@ -41,8 +41,8 @@ func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
 		switch {
 		case d.Modality == treaty.ModalityAcoustic && (d.Arrival != nil || d.Status != nil):
 			return !atHome(e)
-		// Air plots are too numerous to test one by one. The code that uses them checks the watchers at the target's
-		// place.
+		// Plots of flying objects are too numerous to test one by one, so they are kept if the nation watches the
+		// sensor's place. The code that uses them checks the watchers again at the object's place.
 		case flies(d.Class) && atHome(e):
 			return false
 		}
@@ -54,11 +54,13 @@ func flies(c treaty.EventClass) bool {
 	return c == treaty.ClassUAV || c == treaty.ClassAircraft || c == treaty.ClassGlideBomb
 }
 
-// admits reports whether nation k counts at the position that d reports or, if it reports none, at its sensor.
+// admits reports whether the evidence of nation k counts at the position that d reports. If d reports no position, the
+// sensor's position is used.
 func admits(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) bool {
 	counts := func(p treaty.Position) bool { return m.At(p, d.Time.Value).Counts(k) }
 	switch {
-	case d.Gap != nil: // a gap only qualifies the sensor's other detections
+	// A report of an outage has no place of its own. It only tells when the sensor's other detections are missing.
+	case d.Gap != nil:
 		return true
 	case d.Location != nil:
 		return counts(d.Location.Position)
@@ -71,8 +73,8 @@ func admits(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) bool {
 		return t.Launch != nil && counts(t.Launch.Position) || t.Impact != nil && counts(t.Impact.Position) ||
 			len(t.Points) > 0 && (counts(t.Points[0].Position) || counts(t.Points[len(t.Points)-1].Position))
 	case d.Status == nil && (d.Modality == treaty.ModalitySeismic || d.Modality == treaty.ModalityInfrasound):
-		// These stations may be hundreds of kilometres from the source. Witnessed checks the event's place after the
-		// search.
+		// Seismic and infrasound stations may be hundreds of kilometres from the source. [Judge.Witnessed] checks the
+		// event's place instead, after the search.
 		return true
 	}
 	return counts(d.Pose.Position)
@@ -86,7 +88,8 @@ func plotPosition(d *treaty.Detection) treaty.Position {
 	return ground.Shifted(d.Pose.Position, num.Mul(metres, east), num.Mul(metres, north), 0)
 }
 
-// Witnessed reports whether enough of an event's nations count at its place: all of them, or at least event.Backing.
+// Witnessed reports whether enough of the nations that detected e are watchers of its place: all of them, or at least
+// event.Backing.
 func (j *Judge) Witnessed(e *event.Event) bool {
 	w, n := j.atlas.Watches.At(e.Position, e.Time), 0
 	for _, k := range e.Nations {
@@ -111,8 +114,9 @@ func countedEvidence(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
 	return out
 }
 
-// satisfiesWatch reports whether the nations used and the resilience e are valid at the assessment's final position.
-// They were chosen for the search's position, which may lie in a neighbouring area with other watchers.
+// satisfiesWatch reports whether an assessment meets the accord's requirements at its final position: the evidence of
+// every nation used must count there, and e must cover the liars tolerated there. The nations and e were chosen for the
+// position that the search first estimated, which may lie in a neighbouring area with other watchers.
 func (j *Judge) satisfiesWatch(a *treaty.Assessment, used []treaty.Nation, e int) bool {
 	w := j.atlas.Watches.At(a.Position, a.Time)
 	return e >= w.Resilience && !slices.ContainsFunc(used, func(k treaty.Nation) bool { return !w.Counts(k) })
