@@ -32,21 +32,24 @@ const (
 )
 
 const (
-	// minProbability is the probability that each sensor must reach on its own. confirmPlots is the number of
-	// consecutive plots that must reach it.
+	// minProbability is the probability of a forbidden act that each sensor must reach from its own plots. confirmPlots
+	// is the number of consecutive plots that must reach that probability.
 	minProbability = 0.9
 	confirmPlots   = 3
-	// citedPlots is the number of plots that an act cites: those that confirm it, and as many before them.
+	// citedPlots is the number of plots that an act cites as evidence: the plots that confirm it, and equally many from
+	// just before.
 	citedPlots = confirmPlots + confirmPlots
-	// marginSigmas is the margin around a position, in sigmas of the sensor and of the drawn line, that must lie
-	// entirely in the forbidden area.
+	// marginSigmas sizes the error region around a position, which must lie entirely in the forbidden area. The sigmas
+	// combine the sensor's error with that of the accord's line.
 	marginSigmas = 2.5
-	// maxActs bounds the acts of one sensor in one search, and maxTracked the plots of one sensor that are tracked.
+	// maxActs bounds the forbidden acts that one sensor can contribute to one search. maxTracked bounds the plots of
+	// one sensor that are tracked.
 	maxActs    = 16
 	maxTracked = 4096
 )
 
-// leastControl returns, for each party, the lowest probability over the spots that it holds the ground.
+// leastControl returns, for each party, the lowest probability that it holds the ground at any of the given map
+// samples.
 func leastControl(spots []ground.Spot) [2]float64 {
 	least := [2]float64{1, 1}
 	for i := range spots {
@@ -85,8 +88,8 @@ func classHypotheses(ps []plot) (hs []treaty.Hypothesis, best treaty.EventClass)
 	return hs, best
 }
 
-// owner returns the index of the party whose markings the track's unambiguous plots show. It returns -1 if they show
-// none, or disagree.
+// owner returns the index of the party whose markings (insignia) the sensor saw on the tracked object. It ignores plots
+// that may be another object's. It returns -1 if the plots show no markings, or those of both parties.
 func (j *Finder) owner(tr *track) int {
 	who := treaty.Party("")
 	for i := range tr.plots[min(tr.ambiguousUntil, len(tr.plots)):] {
@@ -101,12 +104,13 @@ func (j *Finder) owner(tr *track) int {
 	return slices.IndexFunc(j.accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == who })
 }
 
-// acts tracks a sensor's plots, and returns the forbidden acts in them. marks has a sighting for each plot that is part
-// of an act or belongs to a track with known markings. dropped lists the plots beyond the sensor's limits.
+// acts forms tracks from a sensor's plots, and returns the forbidden acts that the tracks show. marks has a sighting
+// for each plot that is part of an act, or whose object's owner is known from its markings. dropped lists the plots
+// that exceed the limits for one sensor.
 //
-// A crossing or an entry into a zone counts as seen to begin only if the track starts outside, so a vehicle that is
-// lost and reacquired beyond the line does not cross twice. A flight or a presence needs no such start: drones take
-// off, and tanks leave cover, inside forbidden areas.
+// A crossing or an entry into a zone can start an event only if the track begins outside the forbidden area. A vehicle
+// that is lost and reacquired beyond the line therefore does not cross twice. A forbidden flight or a parked weapon
+// needs no such beginning, because drones take off, and tanks leave cover, inside forbidden areas.
 func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.Ref) {
 	for i := maxTracked; i < len(w.plots); i++ {
 		dropped = append(dropped, w.plots[i].ref)
@@ -125,7 +129,8 @@ func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.
 		tr.owner = j.owner(tr)
 	}
 	for _, tr := range w.tracks {
-		if len(tr.plots) < confirmPlots && tr.owner < 0 { // one plot is enough to read markings
+		// A track that is too short to confirm an act is still useful if it shows the owner's markings.
+		if len(tr.plots) < confirmPlots && tr.owner < 0 {
 			continue
 		}
 		ks, class := classHypotheses(tr.plots)
@@ -147,7 +152,8 @@ func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.
 				run, came, latest, doing = 0, i > 0, nil, a.What
 			}
 			if doing == 0 {
-				// Keep the markings: this sensor may lose the object before it does anything forbidden.
+				// Keep the sighting because it identifies the owner. This sensor may lose the object before another
+				// sensor sees it do something forbidden.
 				if owner >= 0 {
 					marks = append(marks, a.sighting)
 				}
@@ -156,7 +162,8 @@ func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.
 			run++
 			a.confirmed = run >= confirmPlots
 			marks = append(marks, a.sighting)
-			// Use the later plot if it is deeper in the forbidden area.
+			// If this plot shows the current act with a higher probability, as when it is deeper in the forbidden area,
+			// base the act on this plot.
 			if latest != nil && a.probability > latest.probability && a.t.Sub(latest.t) <= sameActWindow {
 				latest.probability, latest.Conduct, latest.Holds = a.probability, a.Conduct, a.Holds
 				latest.refs[len(latest.refs)-1] = a.ref
@@ -190,8 +197,8 @@ func (a *Act) Modality() treaty.Modality { return a.sensor.modality }
 // isEntry reports whether the act is a crossing of a line or a movement into a zone.
 func (a *Act) isEntry() bool { return a.What == treaty.ActCrossing || a.What == treaty.ActMovement }
 
-// surer reports whether a is better evidence than b, an act of the same nation. A sealed act wins, and then the more
-// probable one.
+// surer reports whether a is better evidence than b, an act that the same nation saw. An act whose plots were sealed
+// too early to be copies wins. Otherwise the more probable act wins.
 func (a *Act) surer(b *Act) bool {
 	return a.Sealed && !b.Sealed || a.Sealed == b.Sealed && a.probability > b.probability
 }
@@ -205,10 +212,12 @@ func (a *Act) cite(ps []plot) {
 }
 
 // matchClause returns the probability that a clause forbids the sighting a, or 0, and fills in a.What and a.Conduct.
+// home is the index of the party on whose ground the track started.
 //
-// Only markings establish an owner, because an unmarked object may be returning home. The party from whose ground the
-// track started (home) is suspected, which makes an event but no accusation. A parked weapon counts against the holder
-// of the ground, unless it came from the other side.
+// Only an object's markings establish its owner, because an unmarked object that crosses the line may be returning to
+// its own side. Without markings, the clauses are tested as if the object belonged to the party home. A match then
+// makes an event, but no accusation. A parked weapon counts against the holder of the ground, unless it came from the
+// other side.
 func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, home int, moved bool) (odds float64) {
 	a.Conduct = treaty.Conduct{Time: a.t, Weapons: ks}
 	for i := range spots {
@@ -247,7 +256,8 @@ func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis
 }
 
 // clauseProbability returns the highest probability that a clause applies to the weapon and place, for either party. It
-// returns 0 below minProbability squared. Exceptions are left to the assessment.
+// returns 0 if that probability is below the square of minProbability. It ignores the clauses' exceptions, which the
+// assessment applies later.
 func clauseProbability(charges []treaty.Charge) (odds float64) {
 	for _, c := range charges {
 		if c.Silent == 0 {

@@ -11,12 +11,13 @@ import (
 )
 
 const (
-	// A target must be detected by targetAfter after the shot. A lost track is coasted for droneLost or missileLost, on
-	// the course of its last lastLeg.
+	// A target must be detected no later than targetAfter after the shot. A lost track is extrapolated for up to
+	// droneLost (drones) or missileLost (missiles). The extrapolation uses the course of the track's final period, of
+	// length lastLeg.
 	targetAfter, droneLost, missileLost, lastLeg = 15 * time.Second, 5 * time.Minute, time.Minute, time.Minute
 	// targetHistory is how far back a target is tracked to find its take-off.
 	targetHistory = 30 * time.Minute
-	// approachS is the time before reaching the line from which a target is a threat.
+	// A flying object counts as a threat if it will reach the line within approachS seconds.
 	approachS = 120
 	// A track shorter than minCourseSpan gives no course, and cruiseSpeedMps is assumed for it.
 	minCourseSpan, cruiseSpeedMps = 10 * time.Second, 30
@@ -24,11 +25,11 @@ const (
 	bearingReachM = 10_000
 )
 
-// AirTargets returns how many nations detected a drone, a bomb or a missile at which a shot from a party's ground may
-// have been aimed: within reach metres of the shot, and over that ground or heading for it. party is an index into the
-// accord's parties.
+// AirTargets returns how many nations detected a possible target of a shot from a party's ground. A target is a drone,
+// a bomb or a missile within reach metres of the shot, which is over that party's ground or heading for it. party is an
+// index into the accord's parties.
 //
-// Deprecated: the judge no longer uses it, because one liar's copy of a false track satisfies it.
+// Deprecated: the judge no longer uses it, because one liar can create a target by copying a radar's false track.
 func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, reach float64) int {
 	var airborne []*event.Evidence
 	for _, e := range ev {
@@ -57,11 +58,12 @@ func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, 
 	return len(slices.Compact(by))
 }
 
-// threatens reports whether a track may be the target of the shot. Markings do not count: they may be false.
+// threatens reports whether a track may be the target of the shot. It ignores the owner's markings on the object,
+// because they may be false.
 func (s *surroundings) threatens(tr *track, reach float64) bool {
 	start, last := &tr.plots[0], tr.last()
 	lost := max(0, s.time.Sub(last.t))
-	// A shell or a missile that appears after the shot may be its own round.
+	// A shell or a missile that first appears after the shot is not a target: it may be the shot's own projectile.
 	if lost > droneLost || start.fast && (lost > missileLost || start.t >= s.time || len(tr.plots) < 2) {
 		return false
 	}
@@ -87,12 +89,12 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 	if hasCourse {
 		closing = (to - from) / seconds(dt)
 	}
-	// A drone may have come over the line and left again within its last leg.
+	// A drone may have come over the line and left again during the final part of its track.
 	wasOver := slices.ContainsFunc(leg, func(p plot) bool { return s.depth(&p) > 0 })
 	return wasOver || max(from, to, to+num.Mul(approachS+seconds(lost), closing)) > -margin
 }
 
-// unlocatedDrone reports whether d reports a drone without a position that may be within reach of the shot.
+// unlocatedDrone reports whether d detects a drone that may be within reach of the shot, but gives no position for it.
 func (s *surroundings) unlocatedDrone(d *treaty.Detection, reach float64) bool {
 	if !flies(d.Class) || d.Location != nil || d.RangeBearing != nil || d.Trajectory != nil ||
 		s.time.Sub(d.Time.Value) > lastLeg {

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// A drone that caused a blast was last plotted at most diveWithin before it, and at most diveAfter after it.
+	// A drone that caused a blast was last plotted between diveWithin before the blast and diveAfter after the blast.
 	diveWithin, diveAfter = 12 * time.Second, 3 * time.Second
 	// diveNearM is how close to the blast the drone's course must lead, in addition to the errors of both positions.
 	diveNearM = 100.0

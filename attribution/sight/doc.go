@@ -1,15 +1,17 @@
 // Package sight processes visual and radar evidence.
 //
-// Finder tracks crossings, flights and parked weapons for each sensor separately, and makes an event of an act that
-// several nations saw. From rules 2 on, the patrols' reports of a heavy weapon are an event too (patrolreport.go).
+// [Finder] tracks crossings, flights and parked weapons for each sensor separately, and makes an event of an act that
+// several nations saw. Under version 2 of the rules and later, the patrols' reports of a heavy weapon are an event too
+// (patrolreport.go).
 //
-// Radars, cameras, direction finders, craters and people also give sight lines (Line), which package sound fits
-// together with the arrivals. Flight extrapolates a radar's plots to the point of origin and the impact, within a
-// budget for each nation. IntruderWitnesses tracks people and vehicles that came over the line near a shot.
+// Radars, cameras, direction finders, craters and people also measure a shot's bearing, range or position. Each such
+// measurement is a sight line ([Line]), which package sound fits together with the microphones' arrival times.
+// [FlightOf] extrapolates a radar's plots to the point of origin and the impact, for a limited number of tracks per
+// nation. [Finder.IntruderWitnesses] tracks people and vehicles that came over the line near a shot.
 //
 // A liar's detections never alter another sensor's track. Package judge decides on responsibility.
 //
-// The comments use these terms:
+// The code and its comments use these terms:
 //
 //	plot       one measured position of an object
 //	track      the plots of one sensor that are associated with one object

@@ -14,8 +14,9 @@ var extrapolated = treaty.Original{Field: "trajectory.launch_point", Value: "ext
 // ascent give its origin to a few hundred metres, but its impact only to a few kilometres.
 const maxImpactErrorM = 6000
 
-// Extrapolate adds the missing origin and impact to a trajectory whose points are a free flight. A judge fits only
-// MaxFlights trajectories per nation itself, and relies on these ends for the rest.
+// Extrapolate adds the missing origin and impact to a trajectory whose points show an unpowered ballistic flight. The
+// judge fits only MaxFlights trajectories per nation itself. For any further trajectories, it relies on the origin and
+// impact that the detection reports.
 func Extrapolate(d *treaty.Detection) {
 	t := d.Trajectory
 	if !MayBeBallistic(d) || t.Launch != nil && t.Impact != nil {

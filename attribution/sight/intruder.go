@@ -13,28 +13,30 @@ import (
 )
 
 const (
-	// Ground within contestedRadiusM of an intruder's sighting counts as contested for the duration contestedFor.
+	// After an intruder is sighted, a shot within contestedRadiusM may be the intruder's, for the duration
+	// contestedFor.
 	contestedRadiusM, contestedFor = 500, event.SightingLookback
 	// intruderReachM is the distance from a shot within which people and vehicles are tracked.
 	intruderReachM = 10_000
 	// A track that starts less than borderStripM inside a party's ground and advances by minAdvanceM may have crossed
 	// the line unseen.
 	borderStripM, minAdvanceM = 1000, 50
-	// A track continues an intruder's track if it starts within rejoinRadiusM and rejoinWithin of one of its plots.
+	// A new track continues an intruder's track if it starts close to one of the intruder's plots: within rejoinRadiusM
+	// in distance, and rejoinWithin in time.
 	rejoinRadiusM, rejoinWithin = 150, 5 * time.Minute
 	// maxCoastM is how far a lost track is extrapolated.
 	maxCoastM = 500
-	// maxIntruders bounds the tracks of one nation's intruders that later tracks are compared with.
+	// maxIntruders bounds how many intruder tracks of one nation are kept for comparison with later tracks.
 	maxIntruders = 64
 )
 
-// Intruders returns the number of IntruderWitnesses.
+// Intruders returns the number of nations that [Finder.IntruderWitnesses] returns.
 func (j *Finder) Intruders(ev []*event.Evidence, shot *event.Event, party int) (nations int) {
 	return len(j.IntruderWitnesses(ev, shot, party))
 }
 
-// IntruderWitnesses returns the nations that saw a person or a vehicle near a shot that had come over the line onto a
-// party's ground. party is an index into the accord's parties.
+// IntruderWitnesses returns the nations that saw an intruder near a shot. An intruder is a person or a vehicle that has
+// come over the line onto the given party's ground. party is an index into the accord's parties.
 func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, party int) (nations []treaty.Nation) {
 	var seen []*event.Evidence
 	for _, e := range ev {
@@ -80,8 +82,9 @@ func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	return false
 }
 
-// extrapolate coasts a lost track until the time of the shot, by at most maxCoastM. It keeps the last course. A brief
-// track without a course on the enemy's ground is moved towards the shot, unless a later track continues it.
+// extrapolate extends a lost track along its last course until the time of the shot, by at most maxCoastM. A track on
+// the enemy's ground that is too brief to have a course is extended towards the shot instead, unless a later track
+// continues it.
 func (s *surroundings) extrapolate(tr *track, later []*track) {
 	last := *tr.last()
 	from := &tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= walkerLost })]

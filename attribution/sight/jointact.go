@@ -14,22 +14,25 @@ import (
 )
 
 const (
-	// sameActWindow is the greatest difference between two sensors' times for one act: a distant sensor has larger
-	// errors, and confirms the act later. actTimeSigma is the error of a joint act's time.
+	// sameActWindow is the greatest difference between two sensors' times for one act. The times differ because a
+	// distant sensor has larger errors, and so confirms the act later. actTimeSigma is the error of the resulting
+	// event's time.
 	sameActWindow, actTimeSigma = settleTime / 2, 7500 * time.Millisecond
-	// continuationWindow is how long after a nation's last sighting of an act a matching sighting continues that act
-	// instead of starting a new one.
+	// continuationWindow is the longest gap between a nation's sightings of one act. After a longer gap, a matching
+	// sighting starts a new act.
 	continuationWindow = 50 * time.Second
-	// presenceWindow replaces continuationWindow for a parked weapon. StillThere covers longer gaps.
+	// presenceWindow replaces continuationWindow for a parked weapon. After a longer gap, [Finder.StillThere]
+	// recognizes the weapon instead.
 	presenceWindow = time.Hour
 	// settleTime is the time after an act by which every sensor that will confirm it has done so.
 	settleTime = sameshot.SightingWindow
-	// sameActRadiusM is the gate between two sightings of one act, in addition to the distance travelled.
+	// sameActRadiusM is how far apart two sightings of one act may be, in addition to the distance that the object
+	// travelled between them.
 	sameActRadiusM = sameshot.SightingRadius
 	// maxActsCompared bounds the acts that one search compares pairwise; every nation has an equal share. maxJointActs
-	// bounds the events made of them.
+	// bounds the events that the search forms from those acts.
 	maxActsCompared, maxJointActs = 512, 64
-	// maxCluesPerNation bounds one nation's readings of markings that are compared with one event.
+	// maxCluesPerNation bounds how many of one nation's sightings of an owner's markings are compared with one event.
 	maxCluesPerNation = 512
 )
 
@@ -37,7 +40,7 @@ const (
 type sighting struct {
 	What   treaty.Act
 	Nation treaty.Nation
-	Sealed bool // set if the plot was sealed before it could have been copied
+	Sealed bool // set if the nation sealed the plot before it could have copied it from others
 
 	sensor     *sensor
 	track      *track
@@ -51,9 +54,9 @@ type sighting struct {
 	confirmed  bool // set once confirmPlots consecutive plots show the act
 }
 
-// mayBeSame reports whether two sightings gate as one object in one act. Both must be vehicles, drones or people; the
-// exact class may differ, because one sensor's tank is another's lorry. Their owners must not conflict, and their
-// distance must be within about 1.5 times the object's travel.
+// mayBeSame reports whether two sightings may show the same object in the same act. They must be two vehicles, two
+// drones or two people. The exact class may differ, because one sensor may see a tank where another sees a lorry. Their
+// owners must not conflict, and their distance must be within about 1.5 times the object's travel between them.
 func mayBeSame(a, b *sighting) bool {
 	o := a.place.Sub(b.place)
 	way := num.Mul(num.Mul(1.5, max(a.speedMps, b.speedMps))+2, seconds(a.t.Sub(b.t).Abs()))
@@ -61,8 +64,8 @@ func mayBeSame(a, b *sighting) bool {
 		(a.owner < 0 || b.owner < 0 || a.owner == b.owner) && num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM+way
 }
 
-// continuesIn reports whether a continues the act that the same nation saw in m. It does not if the nation tracked both
-// objects at once in different places.
+// continuesIn reports whether the act a merely continues the act that the same nation saw in the earlier sighting m. It
+// is false if the nation tracked the two objects at the same time in different places.
 func (m *sighting) continuesIn(a *Act) bool {
 	d := a.t.Sub(m.t)
 	return m.confirmed && d > 0 && (d <= continuationWindow || a.What == treaty.ActPresence && d <= presenceWindow) &&
@@ -75,18 +78,19 @@ func (m *sighting) awayFrom(o *sighting) bool {
 	return followed && !on
 }
 
-// newActs returns the acts in the evidence by nation, each nation's newly begun acts first. An act that one of a
-// nation's sensors already tracks is not new for its other sensors.
+// newActs returns the forbidden acts that each sensor saw, grouped by nation. Within a nation, the acts that were seen
+// to begin come first. An act does not count as beginning if another sensor of the nation was already tracking it.
 //
-// ownerClues are the sightings that indicate an owner: readings of markings, from any sensor, and confirmed crossings.
-// dropped are the plots of the acts that exceed a limit.
+// ownerClues are the sightings that indicate an owner: those with markings, from any sensor, and confirmed crossings of
+// the line. dropped are the plots of the acts that exceed a limit.
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting, dropped []treaty.Ref) {
 	by := map[treaty.Nation][]*sensor{}
 	var ws []*sensor
 	if !slices.ContainsFunc(j.accord.Clauses, isOnSeenAct) {
 		return nil, nil, nil
 	}
-	if !j.bindsDrones() { // tracking drones would otherwise take most of the search's time
+	// Unless a clause concerns drones, discard them, because tracking them would take most of the search's time.
+	if !j.bindsDrones() {
 		ev = slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return flies(e.Detection.Class) })
 	}
 	for _, w := range j.plotsBySensor(ev) {
@@ -135,24 +139,26 @@ func (j *Finder) bindsDrones() bool {
 // isOnSeenAct reports whether a clause forbids an act that this package finds.
 func isOnSeenAct(c treaty.Clause) bool { return !c.Act.IsFlight() && c.Act != treaty.ActFire }
 
-// JointAct is one act as several nations saw it. Acts holds each nation's best track of it. For a parked weapon, Over
-// lists the nations that saw an object cross the line that may be this weapon.
+// JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of it. If the
+// act is a parked weapon, the field Over lists the nations that may have seen this weapon come over the line.
 type JointAct struct {
 	Acts []Act
 	Over []treaty.Nation
 
 	middle Act
-	// reported is the time of the latest report if the acts are single reports (patrolreport.go), and 0 for tracks.
+	// reported is the time of the latest report if the act is known from patrols' reports (patrolreport.go). It is 0 if
+	// sensors tracked the act.
 	reported treaty.Time
 	clues    []ownerClue
 }
 
-// Middle returns the median of the acts that were seen to begin. Liars have the least influence on it.
+// Middle returns one nation's act to represent g: the median in time, among the nations that saw the act begin. The
+// median is used because liars have the least influence on it.
 func (g *JointAct) Middle() *Act { return &g.middle }
 
-// groupActs associates the acts of different nations into joint acts, those with the most nations first. An act that
-// only one nation saw makes no event: it could accuse no party, and a liar could flood the ledger with such acts.
-// dropped are the plots of the acts that remain when maxJointActs is reached.
+// groupActs groups different nations' sightings of the same act, and returns the groups with the most nations first. An
+// act that only one nation saw makes no event: it could accuse no party, and a liar could flood the ledger with such
+// acts. dropped are the plots of the acts that remain when maxJointActs is reached.
 func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dropped []treaty.Ref) {
 	used := make([]bool, len(as))
 	for {
@@ -203,8 +209,9 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 	}
 }
 
-// findMiddle sets g.middle to the act nearest the median time that gates with more than half of the acts. The gate is
-// needed because a late act is compatible with distant places, and may have drawn in another object's acts.
+// findMiddle sets g.middle, the act that represents g. Among the acts that match more than half of g.Acts, it picks the
+// one nearest the median time. The match is required because g may hold another object's acts too: an act with a late
+// time matches distant places, since the object could have travelled there.
 func (g *JointAct) findMiddle() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	g.middle = g.Acts[(len(g.Acts)-1)/2]
@@ -226,8 +233,8 @@ func (g *JointAct) findMiddle() {
 	}
 }
 
-// add adds a to the joint act, keeping only the best act of each nation, so that more sensors give a nation no more
-// votes.
+// add adds the act a to g. It keeps only the best act of each nation, so that a nation with more sensors does not get
+// more votes.
 func (g *JointAct) add(a *Act) {
 	i := slices.IndexFunc(g.Acts, func(b Act) bool { return b.Nation == a.Nation })
 	switch {
@@ -238,9 +245,9 @@ func (g *JointAct) add(a *Act) {
 	}
 }
 
-// addWitnesses adds the nations whose acts lie on the tracks of the first witnesses, and marks such continuations as
-// used, so that they make no separate event. It reports whether the joint act is new, which it is unless more than e
-// nations had seen it before.
+// addWitnesses adds to g the other nations' acts that lie on the tracks already in g. It marks acts that merely
+// continue g as used, so that they make no separate event. It reports whether g is a new act, which is so unless more
+// than e nations had already seen the act earlier.
 func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {
@@ -266,7 +273,8 @@ func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	return before <= w.ResilienceOr(treaty.Resilience(len(began)+before))
 }
 
-// trackVotes counts the acts whose tracks were at the sighting m at its time (yes), and those that were elsewhere (no).
+// trackVotes compares the sighting m with the track of each act, at the time of m. yes counts the tracks that were at
+// m's position, and no counts those that were elsewhere.
 func trackVotes(acts []Act, m *sighting) (yes, no int) {
 	for i := range acts {
 		switch on, there := m.onTrack(acts[i].sensor, acts[i].track); {
@@ -279,8 +287,9 @@ func trackVotes(acts []Act, m *sighting) (yes, no int) {
 	return yes, no
 }
 
-// addOwnerClues attaches the evidence of ownership to g. For each nation and owner, it keeps the reading of markings
-// that the fewest tracks contradict. It also fills g.Over.
+// addOwnerClues attaches to g the evidence of who owns the object. For each nation and each alleged owner, it keeps one
+// sighting of markings: the one that the fewest tracks place on another object. It also fills g.Over with the nations
+// that saw a parked weapon come over the line.
 func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	m, read := g.Middle(), map[treaty.Nation]int{}
 	for i := range ownerClues {
@@ -313,7 +322,7 @@ func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	}
 }
 
-// Events returns the joint acts in a window of evidence as events.
+// Events returns an event for each forbidden act that several nations saw in ev.
 func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 	for _, g := range j.JointActs(ev) {
 		out = append(out, g.Event())
@@ -321,23 +330,24 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 	return out
 }
 
-// JointActs returns the acts that several nations saw in a window of evidence.
+// JointActs returns the forbidden acts that several nations saw in ev.
 func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct {
 	acts, _ := j.Search(ev)
 	return acts
 }
 
-// Search is like JointActs, and also returns plots of the acts that a limit has dropped.
+// Search is like JointActs, but also returns the plots of the acts that were ignored because a size limit was reached.
 func (j *Finder) Search(ev []*event.Evidence) (acts []*JointAct, dropped []treaty.Ref) {
 	seen, ownerClues, dropped := j.newActs(ev)
 	acts, left := j.groupActs(seen, ownerClues)
 	return append(acts, j.reportedWeapons(ev)...), append(dropped, left...)
 }
 
-// Event returns the joint act as an event, at the position of its middle act.
+// Event returns g as an event, at the position of the act that [JointAct.Middle] returns.
 func (g *JointAct) Event() event.Event {
 	m := g.Middle()
-	t := max(m.t, g.reported) // use the latest report's time, because a search ignores old events
+	// For patrols' reports, use the time of the latest report, because a search ignores old events.
+	t := max(m.t, g.reported)
 	e := event.Event{
 		Time: t, TimeSigma: int64(actTimeSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
 		Covariance:    m.covariance(),
@@ -364,8 +374,9 @@ func (g *JointAct) Event() event.Event {
 	return e
 }
 
-// StillThere reports whether e is a repeated sighting of a breach, given that breach's assessment: the same parked
-// weapon at any later time, or the same act within the window in which a search merges sightings.
+// StillThere reports whether the event e only repeats an earlier breach, whose assessment is the argument was. That is
+// so if e shows the same parked weapon at any later time, or the same act so close in time that a search would merge
+// the sightings.
 func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	i := slices.IndexFunc(j.accord.Clauses, func(c treaty.Clause) bool { return c.ID == was.Clause })
 	if e.Act == 0 || i < 0 || j.accord.Clauses[i].Act != e.Act || speedOf(e.ClassGuess) != speedOf(was.Class) {
@@ -389,8 +400,9 @@ func (a *Act) covariance() treaty.Covariance {
 	return event.RoundCovariance([3][3]float64{{a.course.ee, a.course.en, 0}, {a.course.en, a.course.nn, 0}, {0, 0, 1}})
 }
 
-// Onlookers returns how many nations should have seen the act m: those in saw, and those that report a radar, camera or
-// direction finder in range. Silent nations must count, because the reporting nations could all be liars.
+// Onlookers returns how many nations should have seen the act m. They are the nations that did see it (saw), and those
+// that report a radar, camera or direction finder in range. Nations that saw nothing must count too, because all
+// nations that report the act could be liars.
 func (j *Finder) Onlookers(ev []*event.Evidence, m *Act, saw []treaty.Nation) int {
 	all := slices.Clone(saw)
 	for _, e := range ev {

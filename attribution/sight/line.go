@@ -7,9 +7,9 @@ import (
 	"truceline/attribution/num"
 )
 
-// Line is a sight line: a measurement of a shot other than a single microphone's time of arrival. It has any of a
-// bearing, a range, a time and a position. A sigma of 0 marks a quantity as not measured. Residuals is the measurement
-// model.
+// Line is a sight line: any measurement of a shot other than a single microphone's time of arrival. It may have a
+// bearing, a range, a time and a position, in any combination. A sigma of 0 marks a quantity as not measured.
+// [Line.Residuals] compares the measurement with a hypothesis.
 type Line struct {
 	End    End
 	At     ground.Vec // the sensor's position, or the shot's if hasPosition is set
@@ -17,29 +17,29 @@ type Line struct {
 	SigmaT float64
 	Flight *Flight // the shell's fitted trajectory, or nil
 
-	earlyS, lateS  float64 // how long before and after T the shot may have been, excluding travel time
+	earlyS, lateS  float64 // how long before and after T the shot may have been, apart from the wave's travel time
 	speed, spread  float64 // speed of the sensed wave in m/s (0 for light), and its relative sigma
 	east, north    ground.Vec
 	az, sigmaAz    float64 // azimuth and its sigma, radians
 	r, sigmaR      float64 // range and its sigma, metres
 	logRange       bool    // set if r and sigmaR describe the logarithm of an estimated range
 	hasPosition    bool    // set if At is the shot's position
-	seismic        bool    // set if a seismic station measured the line
-	rangePerLagMps float64 // range per second of lag between the P and S waves
+	seismic        bool    // set if the measurement comes from a seismic station
+	rangePerLagMps float64 // metres of range for each second by which the seismic S wave lags the P wave
 	ownSigmaR      float64 // the part of sigmaR that is independent of other stations
 	ee, en, nn     float64 // covariance of At if hasPosition is set, m²
 	round          *round  // the projectile's flight, if a track or a crater shows it
 
-	// The caller that collects the lines sets the remaining fields.
+	// The caller that collects the sight lines sets the remaining fields.
 	Evidence int     // index of the source detection
 	Nation   int     // index of the reporting nation
-	ID       int     // index of this line
-	InFit    int     // number of the same nation's lines in the fit
+	ID       int     // index of this sight line
+	InFit    int     // number of the same nation's sight lines in the shot's fit
 	Interval float64 // mean time between such reports by the nation, seconds
 }
 
-// Sigmas of the bearing, position and time errors that all instruments of one nation share. More lines from one nation
-// do not average them out.
+// Sigmas of the bearing, position and time errors that all instruments of one nation share. More measurements from one
+// nation do not average these errors out.
 const (
 	sharedSigmaRad = math.Pi / 360
 	sharedSigmaM   = 15.0
@@ -53,18 +53,20 @@ type Guess struct {
 	East, North float64
 }
 
-// Residual is one component of a measurement model. R is the measured minus the predicted value, and Sigma its error.
-// Span is the width of the interval over which false reports are uniform. By holds the prediction's partial derivatives
-// with respect to the guess.
+// Residual compares one measured quantity, such as a bearing, with the value that a Guess predicts. R is the measured
+// minus the predicted value, and Sigma is the error of R. Span is the width of the interval over which false reports of
+// the quantity are assumed to be uniform. The field By holds the prediction's partial derivatives with respect to the
+// Guess.
 type Residual struct {
 	R, Sigma, Span float64
 	By             Guess
 }
 
-// MaxResiduals is the most residuals that one line has: azimuth, range and time, or east, north and time.
+// MaxResiduals is the greatest number of residuals of one Line: azimuth, range and time, or east, north and time.
 const MaxResiduals = 3
 
-// Residuals writes the line's residuals for the guess g to out, and returns their number.
+// Residuals writes to out the differences between the measurement w and the values that the guess g predicts. It
+// returns their number.
 func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 	n := 0
 	add := func(r, sigma, span float64) *Residual {
@@ -125,9 +127,9 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 // clutterSpanM is the width of the area over which false reports are assumed to be uniform.
 const clutterSpanM = 50_000.0
 
-// mahalanobis2 returns the squared Mahalanobis distance between the line and a guess, and its degrees of freedom. cov
-// is the guess's covariance of east, north and time, and wind is the wind's sigma in m/s. The residuals are applied one
-// at a time, as in a Kalman update.
+// mahalanobis2 returns the squared Mahalanobis distance between the measurement w and a guess, and its degrees of
+// freedom. cov is the guess's covariance of east, north and time, and wind is the wind's sigma in m/s. The residuals
+// are applied one at a time, as in a Kalman update.
 func (w *Line) mahalanobis2(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numbers int) {
 	travel := 0.0
 	if w.speed > 0 {
@@ -166,7 +168,8 @@ func (w *Line) mahalanobis2(g *Guess, cov *[3][3]float64, wind float64) (d2 floa
 	return d2, n
 }
 
-// Agrees reports whether the line passes the chi-squared gate around a guess. down is set if the guess is an impact.
+// Agrees reports whether the measurement w is consistent with the guess g, by a chi-squared test. down is true if the
+// guess is an impact and not a launch.
 func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) bool {
 	if w.End == Muzzle && down || w.End == Landing && !down {
 		return false
@@ -175,21 +178,21 @@ func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) boo
 	return n > 0 && d2 < num.ChiSquared[n]
 }
 
-// NamesPlace reports whether the line alone determines a position.
+// NamesPlace reports whether the measurement w alone determines a position.
 func (w *Line) NamesPlace() bool {
 	return w.hasPosition || w.sigmaAz > 0 && w.sigmaR > 0 && !w.logRange
 }
 
-// GivesDirection reports whether the line is a bearing without a range.
+// GivesDirection reports whether the measurement w is a bearing without a range.
 func (w *Line) GivesDirection() bool { return !w.NamesPlace() && w.sigmaAz > 0 && !w.logRange }
 
-// Cov returns the east-north covariance of the line's position, in m².
+// Cov returns the east-north covariance of the measured position, in m².
 func (w *Line) Cov() [3][3]float64 { return [3][3]float64{{w.ee, w.en}, {w.en, w.nn}} }
 
-// Spread2 returns the sum of the east and north variances of the line's position, in m².
+// Spread2 returns the sum of the east and north variances of the measured position, in m².
 func (w *Line) Spread2() float64 { return w.ee + w.nn }
 
-// Origin returns the time of emission, in seconds, that the line implies for a source at the given position.
+// Origin returns the time of emission, in seconds, that the measurement w implies for a source at the given position.
 func (w *Line) Origin(at ground.Vec) float64 {
 	if w.speed == 0 {
 		return w.T
@@ -197,7 +200,8 @@ func (w *Line) Origin(at ground.Vec) float64 {
 	return w.T - num.Norm3(w.At[0]-at[0], w.At[1]-at[1], w.At[2]-at[2])/w.speed
 }
 
-// PlaceOf returns the position that the first line determines or, failing that, the intersection of the first two.
+// PlaceOf returns the position that the first measurement in ws determines or, failing that, the intersection of the
+// first two bearings.
 func PlaceOf(ws []Line) (x, y float64, ok bool) {
 	if len(ws) == 0 {
 		return 0, 0, false

@@ -6,11 +6,14 @@ import (
 	"truceline/treaty"
 )
 
-// A liar can merge two real acts by reporting one between them, or one so fast that it gates with both. Any e+1 nations
-// include an honest one, so an event accepts only acts that gate with the acts of e+1 nations.
+// A liar could merge two real acts into one event, by reporting an object that lies between them, or that moves so fast
+// that it matches both. Any e+1 nations include an honest one, so an event accepts only acts that match the acts of e+1
+// nations.
 
-// narrow returns the acts of group that also gate with the acts of e nations other than first, whose act seeded the
-// group. It picks the e acts that keep the most nations, so that a liar cannot split the group.
+// narrow removes from a group the acts that only a liar's report may have linked to it. group holds indices into the
+// slice as, and was formed around an act of the nation named by first. narrow picks one act from each of e further
+// nations, and keeps the acts that match them all. Each pick keeps as many nations as possible, so that a liar cannot
+// split the group.
 func narrow(as []Act, group []int, first treaty.Nation, e int) []int {
 	asked := []treaty.Nation{first}
 	for range e {
@@ -46,7 +49,7 @@ func nationsOf(as []Act, group []int) (n int) {
 	return n
 }
 
-// withinReach reports whether the sighting m gates with more than half of the acts.
+// withinReach reports whether the sighting m may show the same object as more than half of the acts.
 func withinReach(acts []Act, m *sighting) bool {
 	same := 0
 	for i := range acts {

@@ -10,9 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// Only markings identify an object's owner, and the sensor that reads them often does not see the forbidden act. Each
-// reading must therefore be associated with the right track: the markings of a permitted drone must not be attributed
-// to a forbidden one 2 km away.
+// Only markings (insignia) identify an object's owner, and the sensor that reads them often does not see the forbidden
+// act. Each sighting of markings must therefore be associated with the right track: the markings of a permitted drone
+// must not be attributed to a forbidden one 2 km away.
 
 // courseAtTime returns the track's course at time t, extrapolated from the nearest plot. ok is false if the track has
 // no plot close to t.
@@ -33,8 +33,8 @@ func (tr *track) courseAtTime(t treaty.Time) (c course, ok bool) {
 	return c, true
 }
 
-// onTrack reports whether the sighting m lies within the gate around tr, a track of sensor w, at m's time. followed is
-// false if the track does not cover that time.
+// onTrack reports whether the sighting m matches the position of tr, a track of the sensor w, at the time of m. The
+// result followed is false if the track does not cover that time.
 func (m *sighting) onTrack(w *sensor, tr *track) (yes, followed bool) {
 	c, ok := tr.courseAtTime(m.t)
 	if !ok {
@@ -44,8 +44,9 @@ func (m *sighting) onTrack(w *sensor, tr *track) (yes, followed bool) {
 	return num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM+num.Mul(marginSigmas, math.Sqrt(c.ee+c.nn+m.varianceM2)), true
 }
 
-// markingsApply reports whether the markings in m belong to the act's object, according to the act's own sensor. They
-// must lie on its track, and the sensor must have read the same markings or tracked no other object there.
+// markingsApply reports whether the owner's markings seen in m belong to the act's object, according to the sensor that
+// saw the act. m must lie on the act's track. In addition, that sensor must have read the same markings itself, or have
+// tracked no other object at m's position.
 func (a *Act) markingsApply(m *sighting) (yes, followed bool) {
 	if yes, followed = m.onTrack(a.sensor, a.track); !yes || a.track.owner >= 0 {
 		return yes && a.track.owner == m.owner, followed
@@ -61,16 +62,17 @@ func (a *Act) markingsApply(m *sighting) (yes, followed bool) {
 	return true, true
 }
 
-// isDistinctFrom reports whether o is a different object, whose markings do not apply to tr. The two tracks must
-// overlap in time, both fly or both be on the ground, and not travel together.
+// isDistinctFrom reports whether the track o shows a different object than tr, so that markings seen on one do not
+// identify the other's owner. That is so if the tracks overlap in time, are both in the air or both on the ground, and
+// do not travel together.
 func (tr *track) isDistinctFrom(o *track) bool {
 	return flies(tr.last().class) == flies(o.last().class) && o.plots[0].t < tr.last().t &&
 		tr.plots[0].t < o.last().t && !tr.travelsWith(o)
 }
 
-// ownerClue is a reading of markings, with the number of nations whose tracks place it on the act's object (yes) and
-// elsewhere (no). Few nations track an object for long, so yes need not exceed e: that requirement would lose one
-// finding in twenty.
+// ownerClue is a sighting of an owner's markings. yes counts the nations whose tracks place the markings on the object
+// that committed the act, and no counts those whose tracks place them elsewhere. yes need not exceed e, because few
+// nations track an object for long: requiring that would lose one finding in twenty.
 type ownerClue struct {
 	sighting
 	yes, no int
@@ -90,8 +92,9 @@ func (g *JointAct) voteOn(m *sighting) ownerClue {
 }
 
 // Owner returns the index of the party that owns the object, or -1 if it is unknown. need is the number of nations that
-// may lie. At least need+2 nations must have read that party's markings, and at most need the other party's. A reading
-// counts if most tracks place it on this object, and at most need contradict that.
+// may lie. At least need+2 nations must have seen that party's markings, and no more nations than may lie can have seen
+// the other party's. A sighting of markings counts only if most tracks place it on this object, and no more nations
+// than may lie place it elsewhere.
 func (g *JointAct) Owner(need int) int {
 	var by [2][]treaty.Nation
 	for i := range g.clues {
@@ -107,9 +110,10 @@ func (g *JointAct) Owner(need int) int {
 	return -1
 }
 
-// Contradicting returns how many nations' tracks contradict the owner's markings, by starting on the other party's
-// ground and moving towards the owner's. A drone crosses unseen more easily, so either condition suffices for it,
-// except for inward movement after an observed take-off.
+// Contradicting returns how many nations' tracks suggest that the object does not belong to owner, the party whose
+// markings it bears. A track does so if it starts on the other party's ground and moves towards the owner's. A drone
+// crosses the line unseen more easily, so for a drone either condition suffices. However, the direction alone does not
+// count if the drone was seen to take off.
 func (j *Finder) Contradicting(g *JointAct, owner int) (nations int) {
 	for i := range g.Acts {
 		a := &g.Acts[i]

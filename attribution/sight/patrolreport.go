@@ -12,13 +12,14 @@ import (
 	"truceline/treaty"
 )
 
-// A patrol reports a howitzer once, with a compass bearing and an estimated distance, and other nations' patrols pass
-// later. Such a report is an act of presence if a clause forbids the weapon throughout the report's error region. The
-// acts of several nations within sameshot.ReportWindow are one event if their positions agree within their errors.
+// Patrols produce no tracks. A patrol reports a howitzer once, with a compass bearing and an estimated distance, and
+// other nations' patrols pass later. Such a report shows a forbidden presence if a clause forbids the weapon throughout
+// the report's error region. Several nations' reports within sameshot.ReportWindow form one event if their positions
+// agree within their errors.
 
 const (
-	// minReportConfidence is the lowest confidence, in parts per million, at which a report counts. reportProbability
-	// is then the assumed probability of its class.
+	// minReportConfidence is the lowest confidence, in parts per million, at which a patrol's report counts.
+	// reportProbability is the assumed probability that such a report names the right class of weapon.
 	minReportConfidence, reportProbability = 800_000, 0.98
 	// relativeRangeSigma is the relative error of a distance that a person estimates by eye.
 	relativeRangeSigma = 0.2
@@ -26,7 +27,7 @@ const (
 	reportGate = 11.8
 )
 
-// Reported reports whether the acts are single reports and not tracks.
+// Reported reports whether g is known from patrols' reports, and not from sensors' tracks.
 func (g *JointAct) Reported() bool { return g.reported != 0 }
 
 // reportedWeapons returns the weapons that several nations have reported where a clause forbids them.
@@ -65,8 +66,8 @@ func (j *Finder) reportedWeapons(ev []*event.Evidence) (out []*JointAct) {
 	return out
 }
 
-// reportedAct converts a single report to an act of presence. ok is false unless the report clearly shows a forbidden
-// weapon.
+// reportedAct converts a patrol's report to an Act that says that a weapon is present. ok is false unless the report
+// clearly shows a forbidden weapon.
 func (j *Finder) reportedAct(e *event.Evidence) (a Act, ok bool) {
 	d := e.Detection
 	if !d.Class.IsHeavyWeapon() || d.Confidence < minReportConfidence || !event.Counts(j.accord, d) ||
@@ -105,7 +106,7 @@ func (j *Finder) reportedAct(e *event.Evidence) (a Act, ok bool) {
 	return a, a.probability > 0 && max(a.Holds[0], a.Holds[1]) >= minProbability
 }
 
-// reportsAround returns a joint act with each nation's best report of the same weapon as seed.
+// reportsAround returns a JointAct that holds each nation's best report of the weapon that the report seed describes.
 func reportsAround(seed *Act, acts []Act) *JointAct {
 	g := &JointAct{}
 	for i := range acts {
@@ -116,8 +117,8 @@ func reportsAround(seed *Act, acts []Act) *JointAct {
 	return g
 }
 
-// sameWeapon reports whether two reports gate as one weapon. Their classes may differ, because both are forbidden
-// there.
+// sameWeapon reports whether two reports are close enough in time and place to describe one weapon. They may name
+// different classes of weapon, because both classes are forbidden at that place.
 func sameWeapon(a, b *Act) bool {
 	if !event.Within(a.t, b.t, sameshot.ReportWindow) || a.distance(b) > earshotM {
 		return false
@@ -135,8 +136,8 @@ func (a *Act) distance(b *Act) float64 {
 	return num.Norm3(o[0], o[1], o[2])
 }
 
-// findMiddleReport sets g.middle to the position of the report nearest to all others, the median time and the most
-// frequent class, so that a liar cannot move any of them far.
+// findMiddleReport sets g.middle, which represents all the reports. It takes the position of the report nearest to all
+// others, the median time, and the most frequent class. A liar cannot change any of these three much.
 func (g *JointAct) findMiddleReport() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	least, most, class := math.Inf(1), 0, g.Acts[0].class

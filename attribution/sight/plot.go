@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// Crossings, forbidden flights and parked weapons are detected by repeated sightings. A sensor's plots are associated
-// into tracks. A track becomes an act once a clause forbids it, and the acts of several nations form an event:
+// Crossings, forbidden flights and parked weapons are detected by repeated sightings. A sensor's plots (measured
+// positions) are associated into tracks. A track that violates a clause yields an Act, and the acts that several
+// nations saw form an event:
 //
 //	plots ──one sensor──► tracks ──map and clauses──► acts ──several nations──► Event
 //
@@ -25,7 +26,7 @@ type plot struct {
 	t          treaty.Time
 	at         ground.Vec // in the sensor's frame
 	ee, en, nn float64    // covariance of the random error, m²
-	biasM2     float64    // variance of the systematic error: the sensor's survey and north alignment
+	biasM2     float64    // variance of the systematic error from the sensor's position and north alignment
 	class      treaty.EventClass
 	owner      treaty.Party // the party whose markings the sensor read, if any
 
@@ -115,13 +116,13 @@ func (w *sensor) plotOf(e *event.Evidence) plot {
 	return p
 }
 
-// actTimeMargin is three times actTimeSigma. An act this close to a change of the accord cannot be dated before or
-// after it.
+// actTimeMargin is three times actTimeSigma. If a line, zone or clause changes within this margin of an act, it is
+// unknown which came first.
 const actTimeMargin = 22500 * time.Millisecond
 
-// splitAtChanges splits a sensor's plots at each change of the accord. An act near such a change is not attributed,
-// and an object that is beyond a line when the line takes effect has not crossed it. Plots from before the map was
-// redrawn are dropped.
+// splitAtChanges splits a sensor's plots at each time when a line, zone or clause changes, so that no track spans a
+// change. An object that is already beyond a line when the line takes effect has then not crossed it. Plots within
+// actTimeMargin of a change are dropped, and so are all plots from before the last change of a line or zone.
 func (j *Finder) splitAtChanges(w *sensor) (out []*sensor) {
 	rest := w.plots
 	from := func(t treaty.Time) int {

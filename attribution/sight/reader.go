@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Reader converts detections to sight lines, in the caller's local frame and time base.
+// Reader converts detections to sight lines (measurements of a shot's bearing, range or position), in the caller's
+// local frame and time base.
 type Reader struct {
 	Frame  *ground.Frame
 	Base   treaty.Time // the time that is 0 s
@@ -20,8 +21,8 @@ type Reader struct {
 
 func (s *Reader) seconds(t treaty.Time) float64 { return float64(t-s.Base) / 1e9 }
 
-// Read returns the sight lines of a detection: at most one, or the two ends of a radar track. f is the track's fitted
-// trajectory, or nil.
+// Read returns the measurements of a shot that a detection gives. A radar track gives up to two, for its origin and its
+// impact, and any other detection at most one. f is the track's fitted trajectory, or nil.
 func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
 	if isMover(d.Class) {
 		return nil
@@ -50,10 +51,11 @@ func isFastFlyer(c treaty.EventClass) bool {
 // craterSigmaRad is the smallest error of an azimuth from crater analysis: 5 degrees.
 const craterSigmaRad = 0.087
 
-// Infrasound refracted by the upper atmosphere has a celerity of 300 ± 20 m/s (Blom et al. 2015).
+// Infrasound that is refracted by the upper atmosphere covers the ground at 300 ± 20 m/s (Blom et al. 2015).
 const infraSpeedMps, infraSpread = 300.0, 0.067
 
-// line converts a detection other than a track. ok is false if the detection does not constrain a shot's position.
+// line converts a detection other than a track to a Line. ok is false if the detection does not constrain a shot's
+// position.
 func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 	// The plot of a missile or shell in flight gives its current position, not its point of origin.
 	if d.Class == treaty.ClassIllumination || isFastFlyer(d.Class) && d.Arrival == nil && d.Human == nil {
@@ -70,7 +72,7 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		w.speed, w.spread = infraSpeedMps, infraSpread
 	case d.Modality == treaty.ModalityAcoustic:
 		w.speed, w.spread = s.Sound, s.Spread
-	// A single seismic onset gives no range. Tremors pairs them (seismic.go).
+	// A single seismic onset gives no range. [Reader.Tremors] handles onsets in pairs instead.
 	case d.Modality == treaty.ModalitySeismic && d.Arrival != nil:
 		return w, false
 	}
@@ -87,7 +89,7 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		}
 		switch {
 		case event.Heard(d):
-			w.SigmaT = 0 // the fit already uses this time as an arrival
+			w.SigmaT = 0 // omit the time, which the acoustic fit already uses
 		case w.speed == s.Sound: // a bullet's shock wave comes from its path, not from the gun
 			return w, false
 		}
@@ -112,9 +114,9 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 	return w, true
 }
 
-// readReport converts a human report. A crater (FOUND, with the azimuth from which the round came) points to the gun
-// within 5 degrees at best (ATP 3-09.12). Listeners underestimate distances, with a sigma of a third (ARL-TR-6520).
-// Times in a log book are good to a few minutes.
+// readReport converts a human report to a Line. A crater (observation FOUND, with the azimuth from which the shell
+// came) points to the gun within 5 degrees at best (US Army manual ATP 3-09.12). Listeners underestimate distances, and
+// their relative error is a third (report ARL-TR-6520). Times in a log book are accurate to a few minutes.
 func (w *Line) readReport(d *treaty.Detection) (Line, bool) {
 	h := d.Human
 	w.earlyS, w.lateS = 300, 300
@@ -145,7 +147,8 @@ func (w *Line) setPlace(s *Reader, p *treaty.Position, c treaty.Covariance) {
 // ends returns the origin and impact of a radar track: from the fitted trajectory f, or else as the radar reports them.
 func (s *Reader) ends(d *treaty.Detection, f *Flight) []Line {
 	out := s.endpoints(d, f)
-	// A launch point without plots or an impact has no flight to check, and is accepted as reported.
+	// Record the projectile's flight, so that ShowsFire can check it. A launch point with neither plots nor an impact
+	// has no flight to check, and is accepted as reported.
 	if len(out) > 1 || len(out) == 1 && len(d.Trajectory.Points) > 0 {
 		r := &round{rose: climbs(d), landsSigmaM: -1}
 		if last := &out[len(out)-1]; last.End == Landing {
@@ -188,13 +191,14 @@ func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	return out
 }
 
-// Infrasound reports whether d is an infrasound detection. It also checks the phase, because an infrasound microphone
-// may be reported as an ordinary one.
+// Infrasound reports whether d is an infrasound detection. It checks the type of the wave (Arrival.Phase) as well as
+// the type of the sensor, because an infrasound microphone may be reported as an ordinary one.
 func Infrasound(d *treaty.Detection) bool {
 	return d.Modality == treaty.ModalityInfrasound || d.Arrival != nil && d.Arrival.Phase == treaty.PhaseInfrasound
 }
 
-// HasLine reports whether d may give a sight line. Statuses, gaps and arrivals without a bearing do not.
+// HasLine reports whether [Reader.Read] may return a Line for d. It is false for status and outage reports, and for
+// sounds without a bearing.
 func HasLine(d *treaty.Detection) bool {
 	return d.Status == nil && d.Gap == nil && !(event.Heard(d) && d.Arrival.BackAzimuth == nil)
 }

@@ -10,9 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// An explosion's P wave precedes its S wave by about 0.11 s per kilometre in typical rock, so the pair gives a range
-// and an origin time. A single onset is not used: a station triggers several times an hour, so some onset would fit any
-// blast by chance.
+// An explosion's seismic P wave precedes its S wave by about 0.11 s per kilometre in typical rock, so the two onsets
+// give a range and an origin time. A single onset is not used: a station triggers several times an hour, so some onset
+// would fit any blast by chance.
 
 // Rock holds the speeds of a region's P and S waves, in m/s.
 type Rock struct{ P, S float64 }
@@ -29,16 +29,18 @@ const (
 	// regionSigma is the relative error of the accord's wave speeds over the whole region. pathSigma is the additional
 	// relative error along the path to one station.
 	regionSigma, pathSigma = 0.04, 0.02
-	// siteSigmaS is the sigma of the delay in the ground below one station. sWaveDelayS is the sigma of a delay common
-	// to all S picks: soft ground slows S waves more, and the P coda hides their onset.
+	// siteSigmaS is the sigma of the delay that the ground below one station adds. sWaveDelayS is the sigma of a delay
+	// that all stations' S onsets share: soft ground slows S waves more than P waves, and the tail of the P wave hides
+	// the S wave's onset.
 	siteSigmaS, sWaveDelayS = 0.15, 0.3
 	// tremorTries is the number of onsets after a P wave that are tried as its S wave, since false triggers may
 	// intervene.
 	tremorTries = 3
 )
 
-// Tremors pairs each station's onsets into P-S lines, keyed by the index in ev of the earlier onset. Pickers seldom
-// identify the phase, so any two onsets with a plausible lag form a pair, and the fit selects among them.
+// Tremors pairs each seismic station's onsets as P and S waves, and returns a Line with a range for each pair. The
+// map's key is the index in ev of the earlier onset. Stations seldom say which wave an onset is, so any two onsets with
+// a plausible lag form a pair, and the shot's fit later selects among the pairs.
 func (s *Reader) Tremors(ev []*event.Evidence, onsets []int) map[int][]Line {
 	var felt []int
 	for _, i := range onsets {
@@ -68,10 +70,11 @@ func (s *Reader) Tremors(ev []*event.Evidence, onsets []int) map[int][]Line {
 	return out
 }
 
-// tremor returns the line for a P onset and a later S onset. ok is false if they cannot be such a pair.
+// tremor returns the range measurement that a P onset and a later S onset give. ok is false if they cannot be such a
+// pair.
 func (s *Reader) tremor(p, after *treaty.Detection) (w Line, ok bool) {
 	apart := after.Time.Value.Sub(p.Time.Value).Seconds()
-	metres := s.Rock.P / (s.Rock.P/s.Rock.S - 1) // range per second of lag
+	metres := s.Rock.P / (s.Rock.P/s.Rock.S - 1) // metres of range for each second by which S lags P
 	r := num.Mul(apart, metres)
 	if p.Arrival.Phase == treaty.PhaseS || r <= 0 || r > TremorReach {
 		return w, false
@@ -88,16 +91,16 @@ func (s *Reader) tremor(p, after *treaty.Detection) (w Line, ok bool) {
 	}, true
 }
 
-// Own reduces a seismic line's errors to those of its own station. A caller that combines stations then adds the common
-// errors once, with SharedErrors.
+// Own removes from a seismic measurement the errors that all stations share, and leaves those of its own station. A
+// caller that combines stations then adds the shared errors once, with SharedErrors.
 func (w *Line) Own() {
 	if w.seismic {
 		w.sigmaR, w.spread = w.ownSigmaR, pathSigma
 	}
 }
 
-// SharedErrors has a function for each error that all seismic stations share. Each shifts a line by one sigma of that
-// error.
+// SharedErrors has a function for each error that all seismic stations share. Each function shifts a measurement by one
+// sigma of its error.
 var SharedErrors = [...]func(w *Line){
 	func(w *Line) {
 		if w.seismic {
@@ -111,11 +114,11 @@ var SharedErrors = [...]func(w *Line){
 	},
 }
 
-// Felt reports whether the line comes from a seismic station.
+// Felt reports whether the measurement w comes from a seismic station.
 func (w *Line) Felt() bool { return w.seismic }
 
-// Crossings returns the two intersections of two stations' range circles. If the circles do not meet, it returns one
-// point on the stations' baseline twice.
+// Crossings returns the two intersections of two stations' range circles. If the circles do not meet, both results are
+// the same point on the straight line through the stations.
 func Crossings(a, b *Line) (at [2][2]float64) {
 	dx, dy := b.At[0]-a.At[0], b.At[1]-a.At[1]
 	far := max(1, math.Sqrt(num.Sq(dx)+num.Sq(dy)))
@@ -130,7 +133,7 @@ func Crossings(a, b *Line) (at [2][2]float64) {
 	}
 }
 
-// SameTremor reports whether the origin times of two seismic lines agree within four sigmas.
+// SameTremor reports whether the origin times of two seismic measurements agree within four sigmas.
 func SameTremor(a, b *Line) bool {
 	when := func(w *Line) (t, v float64) {
 		return w.T - w.r/w.speed, num.Sq(w.SigmaT) + num.Sq(w.sigmaR/w.speed)

@@ -11,8 +11,8 @@ const (
 	Landing            // the point of impact
 )
 
-// EndSaid returns the end of the trajectory that a detection reports. Most microphones cannot classify, and give
-// Either.
+// EndSaid returns whether a detection claims to be of a launch or of an impact. Most microphones cannot tell the two
+// apart, and for them the result is Either.
 func EndSaid(d *treaty.Detection) End {
 	if d.Arrival != nil {
 		switch d.Arrival.Phase {

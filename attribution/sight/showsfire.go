@@ -8,20 +8,21 @@ import (
 	"truceline/treaty"
 )
 
-// A sight line that fits a blast and reports fire may still be wrong. A radar can extrapolate a falling bomb back to a
-// gun that does not exist, and the gun that an observer heard may stand beyond the impact of its own shell.
+// A measurement that reports outgoing fire at the place of a blast may still be wrong, because the blast may be an
+// impact. A radar can extrapolate a falling bomb back to a gun that does not exist. An observer may hear a real gun
+// that stands further away, in the same direction as the impact of its shell.
 
 // round is a projectile's flight, as a track or a crater shows it.
 type round struct {
 	rose        bool       // set if the track climbs from the ground
 	lands       ground.Vec // point of impact
-	landsSigmaM float64    // sigma of lands; negative if the impact is unknown
+	landsSigmaM float64    // sigma of the point of impact; negative if the impact is unknown
 }
 
 const (
-	// sharpTimeS is the largest time sigma at which a bearing is tied to a single blast.
+	// sharpTimeS is the largest time error (sigma) at which a bearing can still be assigned to one particular blast.
 	sharpTimeS = 2
-	// footprintSigmas is the size of a vague report's error region, in sigmas.
+	// footprintSigmas is the size, in sigmas, of the error region of a report without a position or a precise time.
 	footprintSigmas = 2.5
 	// earshotM is the greatest assumed range of a report without a distance.
 	earshotM = 15_000
@@ -29,11 +30,12 @@ const (
 	minClimbM = 100
 )
 
-// Vague reports whether the line has neither a position nor a precise time, so that it may fit several blasts.
+// Vague reports whether the measurement w has neither a position nor a precise time, so that it may fit several blasts.
 func (w *Line) Vague() bool { return !w.NamesPlace() && (w.SigmaT == 0 || w.SigmaT > sharpTimeS) }
 
-// ShowsFire reports whether a line that reports fire can be held against the party on whose ground the blast was.
-// overLine returns how far a point lies beyond the contact line from that ground, in metres.
+// ShowsFire reports whether w, a measurement that reports fire, is evidence that the party on whose ground the blast
+// lies has fired. The callback overLine returns how far a point lies beyond the contact line, in metres, as seen from
+// that party's ground.
 func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	if w.round != nil {
 		return w.round.rose || w.LandsOver(overLine)
@@ -48,13 +50,14 @@ func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	return true
 }
 
-// LandsOver reports whether the line's round lands beyond the contact line by more than two sigmas.
+// LandsOver reports whether the projectile that w describes lands beyond the contact line by more than two sigmas.
 func (w *Line) LandsOver(overLine func(ground.Vec) float64) bool {
 	r := w.round
 	return r != nil && r.landsSigmaM >= 0 && overLine(r.lands) > float64(2*r.landsSigmaM)
 }
 
-// Lands returns the impact point of the round whose origin the line gives, and its sigma in metres, if they are known.
+// Lands returns the projectile's point of impact and that point's sigma in metres. known is false unless w measures the
+// projectile's origin and also knows its impact.
 func (w *Line) Lands() (at ground.Vec, sigma float64, known bool) {
 	if r := w.round; r != nil && r.landsSigmaM >= 0 && w.End == Muzzle {
 		return r.lands, r.landsSigmaM, true
@@ -62,7 +65,7 @@ func (w *Line) Lands() (at ground.Vec, sigma float64, known bool) {
 	return at, 0, false
 }
 
-// footprint returns points that outline the error region of a vague line.
+// footprint returns points that outline the region in which the source of an imprecise measurement may lie.
 func (w *Line) footprint() (out []ground.Vec) {
 	near, far := 0.0, float64(earshotM)
 	if w.logRange {
@@ -86,8 +89,9 @@ func (w *Line) footprint() (out []ground.Vec) {
 	return out
 }
 
-// climbs reports whether a track shows a launch: it gains more height than its errors explain, and at least half of its
-// initial height above the radar. A bomb that is tossed from an aircraft gains less.
+// climbs reports whether a track shows a launch from the ground. The track must gain more height than its errors
+// explain. The gain must also be at least half of the first point's height above the radar, which excludes a bomb that
+// is tossed from an aircraft.
 func climbs(d *treaty.Detection) bool {
 	points := d.Trajectory.Points
 	for i := range points {

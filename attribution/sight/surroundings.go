@@ -44,7 +44,7 @@ type nationTracks struct {
 }
 
 // tracks associates the plots and trajectories in ev into tracks, grouped by nation. It drops plots more than radiusM
-// from the shot, and passes home to sensor.follow.
+// from the shot. The callback home returns the index of the party on whose ground a plot lies.
 func (s *surroundings) tracks(ev []*event.Evidence, radiusM float64, home func(*plot) int) (out []nationTracks) {
 	add := func(n treaty.Nation, tracks ...*track) {
 		i := slices.IndexFunc(out, func(x nationTracks) bool { return x.nation == n })
@@ -97,7 +97,8 @@ func (s *surroundings) trackOf(d *treaty.Detection) *track {
 	return tr
 }
 
-// tookOff reports whether a track begins on the ground and climbs. The ground is as high as the frame's origin.
+// tookOff reports whether a track begins on the ground and climbs. It assumes that the ground is at the height of the
+// frame's origin.
 func (tr *track) tookOff() bool {
 	const lowest, climb = 25, 60 // metres
 	first := tr.plots[0].at[2]

@@ -10,15 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// track is the sequence of one sensor's plots of one object. Objects that came from the same side may be swapped within
-// it, which does not affect who crossed.
+// track is the sequence of one sensor's plots of one object. The tracker may confuse objects that came from the same
+// side of the line, which is harmless because it does not change which party crossed.
 type track struct {
 	plots          []plot
 	startParty     int      // index of the party that holds the ground at the track's start; -1 if uncertain
 	endParty       int      // like startParty, for the last plot
-	ambiguousUntil int      // plots before this index may be another object's, so their markings do not count
+	ambiguousUntil int      // plots before this index may be another object's, so they do not identify the owner
 	confusedWith   []*track // tracks that competed with this one for a plot
-	owner          int      // index of the party whose markings it bears; -1 if unknown
+	owner          int      // index of the party whose markings the object bears; -1 if unknown
 }
 
 const (
@@ -71,7 +71,7 @@ func seconds(d time.Duration) float64 { return float64(d) / 1e9 }
 
 func (tr *track) last() *plot { return &tr.plots[len(tr.plots)-1] }
 
-// before returns the track's plots from before the scan of p.
+// before returns the track's plots, without the last one if that belongs to the same sensor scan as p.
 func (tr *track) before(p *plot) []plot {
 	if p.t.Sub(tr.last().t) < scanInterval {
 		return tr.plots[:len(tr.plots)-1]
@@ -79,11 +79,12 @@ func (tr *track) before(p *plot) []plot {
 	return tr.plots
 }
 
-// follow associates the sensor's plots into tracks. home returns the index of the party on whose ground a plot lies.
+// follow associates the sensor's plots into tracks. The callback home returns the index of the party on whose ground a
+// plot lies.
 //
-// If a plot gates with tracks from different sides, or two plots compete for a track of unknown origin, the association
-// is ambiguous. Those tracks then end and new ones start without a history, so that vehicles that meet are never
-// swapped.
+// The association is ambiguous if a plot fits tracks from different sides of the line, or if two plots compete for a
+// track of unknown origin. Those tracks then end, and new ones start without a history, so that opposing vehicles that
+// meet are never swapped.
 func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 	var open []*track
 	for i := range w.plots {
@@ -105,14 +106,17 @@ func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 		}), best == nil && candidates[0].startParty < 0:
 			own = &track{plots: []plot{*p}, startParty: home(p)}
 			open = slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(candidates, tr) })
-			for _, tr := range candidates { // plots that this scan already added are ambiguous too
+			// A plot that a candidate track has already received in this scan is ambiguous too, so it starts a new
+			// track.
+			for _, tr := range candidates {
 				if n := len(tr.before(p)); n < len(tr.plots) {
 					other := &track{plots: slices.Clone(tr.plots[n:]), startParty: home(tr.last())}
 					tr.plots = tr.plots[:n]
 					open, out = append(open, other), append(out, other)
 				}
 			}
-		case best == nil: // every candidate already has a plot in this scan: p is another object from their side
+		// Every candidate track already has a plot in this scan, so p is another object from the same side.
+		case best == nil:
 			own = &track{plots: []plot{*p}, startParty: candidates[0].startParty}
 		default:
 			best.plots = append(best.plots, *p)
@@ -161,8 +165,8 @@ func (tr *track) repeats(p *plot) bool {
 		off <= num.Mul(2, l.noise())+num.Mul(p.topSpeed(p.class)/2, seconds(dt))
 }
 
-// nearest returns the track whose prediction is closest to p, among those without a plot in p's scan. It returns nil if
-// there is none.
+// nearest returns the track whose predicted position is closest to p, or nil. It skips the tracks that already have a
+// plot from the same sensor scan as p.
 func nearest(trs []*track, p *plot) (best *track) {
 	least := 0.0
 	for _, tr := range trs {
@@ -175,7 +179,8 @@ func nearest(trs []*track, p *plot) (best *track) {
 	return best
 }
 
-// offCourse returns the distance of p from the position that ps predict, and whether p is within the gate.
+// offCourse returns the distance of p from the position that the plots ps predict, and whether p is close enough to
+// continue their track.
 func offCourse(ps []plot, p *plot) (off float64, ok bool) {
 	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) || ps[0].fast != p.fast {
 		return 0, false
@@ -209,7 +214,8 @@ type course struct {
 	ee, en, nn   float64 // covariance of a single plot, m²: errors are correlated, so averaging does not reduce it
 }
 
-// fitLine returns the course through the plots at time t, with their mean covariance plus their largest bias.
+// fitLine fits a straight course to the plots, and returns its state at time t. The covariance is the plots' mean
+// covariance plus their largest systematic error.
 func fitLine(ps []plot, t treaty.Time) course {
 	line, n := fit(ps), float64(len(ps))
 	at := line.At(t)

@@ -10,23 +10,27 @@ import (
 	"truceline/treaty"
 )
 
-// The judge fits a radar's plots itself, because it cannot check the radar's own solution and covariance. But one fit
-// costs as much as thousands of arrivals, and the sender chooses the number of tracks. These limits bound the work. For
-// further tracks the judge uses the launch point that the radar reports.
+// The judge fits a trajectory to a radar's plots itself, because it cannot check the radar's own solution and
+// covariance. But one fit costs as much as processing thousands of microphone detections, and a liar can send any
+// number of tracks. These limits bound the work. For further tracks, the judge uses the launch point that the radar
+// reports.
 const (
-	MaxFlights  = 8  // MaxFlights is the number of fits per nation and call: about 25 ms on a slow core.
+	// MaxFlights is the most trajectories of one nation that are fitted at a time. They take about 25 ms on a slow
+	// core.
+	MaxFlights  = 8
 	flightPlots = 16 // plots per fit, spread evenly over the track
 	flightStepS = 0.25
 )
 
-// Priors for an unknown projectile. The mean of ln K, the drag constant, lies between the 155 mm shell (2.1e-4 m²/kg)
-// and the 120 mm mortar bomb (3.5e-4). The 82 mm mortar bomb (8.5e-4) and the 122 mm rocket (0.9e-4) are two sigmas
-// from it.
+// Priors for an unknown projectile. K is the drag constant. The mean of ln K lies between the values for the 155 mm
+// shell (K = 2.1e-4 m²/kg) and the 120 mm mortar bomb (3.5e-4). The 82 mm mortar bomb (8.5e-4) and the 122 mm rocket
+// (0.9e-4) are two sigmas from the mean.
 const (
 	shellLogK, shellLogKSigma = -8.2, 0.6
 	northSigmaRad             = 0.001 // error of the radar's north alignment: one mil
 	surveySigmaM              = 5.0   // error of the radar's position
-	// Errors of the ground's height at the trajectory's ends. If the radar reports no height, its own is assumed.
+	// Errors of the ground's height at the trajectory's ends. The first applies if the radar reports that height. The
+	// second applies if it does not, and the ground is assumed to be level with the radar.
 	statedGroundSigmaM, guessedGroundSigmaM = 10.0, 40.0
 )
 
@@ -44,8 +48,8 @@ type Flight struct {
 	Elevation       float64 // at the origin, radians
 }
 
-// FlightOf fits a trajectory to the plots of d. It returns nil if they are not a free flight, or locate its ends too
-// poorly.
+// FlightOf fits a trajectory to the plots of d. It returns nil if the plots do not show an unpowered ballistic flight,
+// or if the origin or the impact is too uncertain.
 func FlightOf(d *treaty.Detection) *Flight { return flightOf(d, 0) }
 
 // flightOf is like FlightOf, but accepts an impact error of up to vaguestImpact metres (see ballistic.Track).
@@ -111,7 +115,8 @@ func MayBeBallistic(d *treaty.Detection) bool {
 	}
 	first, mid, last := &ps[0], &ps[len(ps)/2], &ps[len(ps)-1]
 	before, after := seconds(mid.Time.Sub(first.Time)), seconds(last.Time.Sub(mid.Time))
-	// freeFall is the height of the middle point above the chord in a vacuum, in millimetres.
+	// freeFall is how far, in a vacuum, the middle point would lie above the straight line between the first and the
+	// last point, in millimetres.
 	freeFall := num.Mul(9810/2, num.Mul(before, after))
 	if freeFall <= float64(8*mid.SigmaMm) {
 		rise := last.Position.HAEmm - first.Position.HAEmm
@@ -119,11 +124,12 @@ func MayBeBallistic(d *treaty.Detection) bool {
 			max(rise, -rise) >= max(int64(minClimbM*1000), int64(4*(first.SigmaMm+last.SigmaMm)))
 	}
 	chord := num.Mul(float64(last.Position.HAEmm-first.Position.HAEmm), before/(before+after))
-	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4 // drag straightens a shell's fall
+	// Require only a quarter of the bend in a vacuum, because drag straightens a shell's fall.
+	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4
 }
 
-// SpeedAlong returns the median speed between consecutive track points in m/s, taking each step as the shortest that
-// its errors allow. It returns 0 for fewer than five points.
+// SpeedAlong returns the median speed between consecutive track points, in m/s. It subtracts the points' errors from
+// each distance, so that noise does not inflate the speed. It returns 0 for fewer than five points.
 func SpeedAlong(ps []treaty.TrackPoint) float64 {
 	var vs []float64
 	for i := 1; i < len(ps); i++ {
