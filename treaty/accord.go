@@ -13,28 +13,32 @@ import (
 // network, and every signature covers it. People write an accord as YAML with GeoJSON (file_accord.go).
 type Accord struct {
 	Name string `cbor:"1,keyasint" json:"name"`
-	// Origin is the C2SP checkpoint origin, such as "verdicts.example.org/line-1". It starts with "EXERCISE" exactly
-	// when the accord is an exercise.
+	// Origin is the unique name of the accord's log in C2SP checkpoints, such as "verdicts.example.org/line-1". It
+	// starts with "EXERCISE" if and only if the accord is an exercise.
 	Origin string `cbor:"2,keyasint" json:"origin"`
 	Epoch  uint32 `cbor:"3,keyasint" json:"epoch"` // number in the succession of accords, from 1
-	// Exercise makes detections count that are not REAL, and marks every result as EXERCISE.
-	Exercise bool        `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
-	Founded  Time        `cbor:"5,keyasint" json:"founded"`
-	Members  []Member    `cbor:"6,keyasint" json:"members"` // sorted by nation
-	Parties  []PartyInfo `cbor:"7,keyasint" json:"parties"` // exactly two: [0] holds the left of each line, [1] the right
-	Lines    []Line      `cbor:"8,keyasint" json:"lines"`
-	Zones    []Zone      `cbor:"9,keyasint,omitempty" json:"zones,omitempty"` // sorted by id
-	Clauses  []Clause    `cbor:"10,keyasint" json:"clauses"`                  // sorted by id
-	Policy   Policy      `cbor:"11,keyasint" json:"policy"`
-	// Weapons are classes narrowed by calibre, which clauses name by id.
+	// Exercise marks a practice accord: detections count even if their Mode is not REAL, and every result is marked as
+	// EXERCISE.
+	Exercise bool     `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
+	Founded  Time     `cbor:"5,keyasint" json:"founded"`
+	Members  []Member `cbor:"6,keyasint" json:"members"` // sorted by nation
+	// Parties are exactly two. Parties[0] holds the ground to the left of each line, and Parties[1] that to the right.
+	Parties []PartyInfo `cbor:"7,keyasint" json:"parties"`
+	Lines   []Line      `cbor:"8,keyasint" json:"lines"`
+	Zones   []Zone      `cbor:"9,keyasint,omitempty" json:"zones,omitempty"` // sorted by id
+	Clauses []Clause    `cbor:"10,keyasint" json:"clauses"`                  // sorted by id
+	Policy  Policy      `cbor:"11,keyasint" json:"policy"`
+	// Weapons define the kinds of weapon that clauses name by id, each as event classes with a range of calibres.
 	Weapons []Weapon `cbor:"12,keyasint,omitempty" json:"weapons,omitempty"` // sorted by id
-	// Stretches, Triggers, Answers and QuietNs define when a consultation opens and ends (consult_terms.go). The other
-	// three need Answers, except that under rules 2 stretches may stand alone, to name watchers (accord_watch.go).
+	// Stretches, Triggers, Answers and QuietNs define when a consultation opens and ends (consult_terms.go). Stretches,
+	// Triggers and QuietNs are valid only if Answers is set. From rules 2 on, Stretches are also valid without Answers,
+	// because they can name watchers (accord_watch.go).
 	Stretches []Stretch `cbor:"13,keyasint,omitempty" json:"stretches,omitempty"` // in order along the line
 	Triggers  []Trigger `cbor:"14,keyasint,omitempty" json:"triggers,omitempty"`  // sorted by id
 	Answers   *Answers  `cbor:"15,keyasint,omitempty" json:"answers,omitempty"`
 	QuietNs   int64     `cbor:"16,keyasint,omitempty" json:"quiet_ns,omitempty"`
-	// Follows is the digest of the accord that this one replaces at Founded, or zero if it has no predecessor.
+	// Follows is the digest of the predecessor, which this accord replaces at the time Founded. It is zero if there is
+	// no predecessor.
 	Follows Hash `cbor:"17,keyasint,omitzero" json:"follows,omitzero"`
 	// Flights, under rules 2, set how long the tally keeps a passage (a flight over the line). They affect no finding.
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // sorted by kind
@@ -42,7 +46,8 @@ type Accord struct {
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // in ascending order
 	// Inquiries, under rules 3, are the terms for inquiries, or nil if the accord allows none.
 	Inquiries *InquiryTerms `cbor:"20,keyasint,omitempty" json:"inquiries,omitempty"`
-	// Guarantee, under rules 4, is the wording of the commitment that a consultation asks about. It affects no count.
+	// Guarantee, under rules 4, is the wording of the commitment that a consultation asks about. It is only quoted, and
+	// affects no result.
 	Guarantee string `cbor:"21,keyasint,omitempty" json:"guarantee,omitempty"`
 }
 
@@ -58,8 +63,9 @@ type Line struct {
 	Until    Time       `cbor:"2,keyasint,omitempty" json:"until,omitempty"` // 0: still in force
 	SigmaMm  int64      `cbor:"3,keyasint" json:"sigma_mm"`                  // 1-sigma uncertainty of the drawn line
 	Vertices []Position `cbor:"4,keyasint" json:"vertices"`
-	// BorderOf, under rules 2, makes the line this party's border or coast. The party holds its usual side, and the
-	// other side is the sea or a third state. Distances from the contact line ignore a border.
+	// BorderOf, under rules 2, makes the line this party's border or coast. The party holds the same side as on a
+	// contact line (left or right), and the other side is the sea or a third state. Distances from the contact line
+	// ignore a border.
 	BorderOf Party `cbor:"5,keyasint,omitempty" json:"border_of,omitempty"`
 }
 
@@ -86,13 +92,13 @@ func (z *ZoneKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Zone is an area that clauses can name. It is either a closed ring, whose last vertex equals the first, or a band that
-// moves with the line in force.
+// Zone is an area that clauses can name. It is either a polygon (Ring, whose last vertex equals the first), or a strip
+// along the contact line (Band) that moves whenever a new line comes into force.
 type Zone struct {
 	ID    string     `cbor:"1,keyasint" json:"id"`
 	Name  string     `cbor:"2,keyasint" json:"name"`
 	Kind  ZoneKind   `cbor:"3,keyasint" json:"kind"`
-	Party Party      `cbor:"4,keyasint,omitempty" json:"party,omitempty"` // the party bound; empty: both
+	Party Party      `cbor:"4,keyasint,omitempty" json:"party,omitempty"` // the party it applies to; empty: both
 	From  Time       `cbor:"5,keyasint" json:"from"`
 	Until Time       `cbor:"6,keyasint,omitempty" json:"until,omitempty"`
 	Ring  []Position `cbor:"7,keyasint,omitempty" json:"ring,omitempty"`
@@ -129,9 +135,11 @@ func (a *Act) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Clause is a node of the clause tree: "2.1" refines "2", and applies only where "2" does. A clause applies to an event
-// whose class is in Classes or whose weapon is in Weapons, whose place is in one of Zones (without zones: within
-// WithinMm of the line), and whose time is in [From, Until). Rules.Weigh computes this.
+// Clause is one prohibition of the accord. Clauses form a tree: "2.1" is a subclause of "2", and applies only where "2"
+// does. A clause applies to an event that meets three conditions, which Rules.Weigh evaluates:
+//   - its class is in Classes, or its weapon is in Weapons;
+//   - its place is in one of Zones or, if Zones is empty, within WithinMm of the line;
+//   - its time is in [From, Until).
 type Clause struct {
 	ID       ClauseID     `cbor:"1,keyasint" json:"id"`
 	Text     string       `cbor:"2,keyasint" json:"text"`
@@ -148,7 +156,8 @@ type Clause struct {
 	Weapons []string `cbor:"11,keyasint,omitempty" json:"weapons,omitempty"` // in ascending order
 	// Exceptions allow or excuse the act. They are sorted by kind, with at most one of each.
 	Exceptions []Exception `cbor:"12,keyasint,omitempty" json:"exceptions,omitempty"`
-	// By, under rules 3, names the party responsible for a strike of unknown ownership. Subclauses inherit it.
+	// By, under rules 3, is the rule for blaming a party for a strike when the owner of the flying object is unknown.
+	// Subclauses inherit the rule.
 	By Blame `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
 }
 
@@ -167,17 +176,18 @@ type Policy struct {
 	GraceNs     int64 `cbor:"2,keyasint" json:"grace_ns"`     // wait between a window's end and its reveal
 	HeartbeatNs int64 `cbor:"3,keyasint" json:"heartbeat_ns"` // longest time between two seals of a nation
 	DeadlineNs  int64 `cbor:"4,keyasint" json:"deadline_ns"`  // time until an undecided incident is INCONCLUSIVE
-	HorizonNs   int64 `cbor:"5,keyasint" json:"horizon_ns"`   // how long seals can be cited and incidents amended
-	// MinLikelihood is the probability that a finding needs, and MinFactor the probability that each of its factors
-	// needs. Within Guard of either threshold the result is INCONCLUSIVE.
+	HorizonNs   int64 `cbor:"5,keyasint" json:"horizon_ns"`   // how long late evidence is still weighed
+	// MinLikelihood is the overall probability that a finding needs. MinFactor is the probability that each single
+	// factor of the finding needs, such as the weapon or the side. If a probability is closer to its threshold than the
+	// margin Guard, the result is INCONCLUSIVE.
 	MinLikelihood PPM `cbor:"6,keyasint" json:"min_likelihood_ppm"`
 	MinFactor     PPM `cbor:"7,keyasint" json:"min_factor_ppm"`
 	Guard         PPM `cbor:"8,keyasint" json:"guard_ppm"`
 	// Resilience is the minimum of e, the number of nations that may lie about an event. If it is 0, e depends only on
-	// the number of contributors (quorum.go).
+	// the number of nations that contribute evidence (quorum.go).
 	Resilience uint32 `cbor:"9,keyasint,omitempty" json:"resilience,omitempty"`
-	// OneModalityNations is the number of independent nations that a finding needs if all used one kind of sensor. With
-	// two kinds it needs e+1.
+	// OneModalityNations is the number of nations with independent evidence that a finding needs if they all used the
+	// same kind of sensor. With two kinds of sensor, a finding needs e+1 such nations.
 	OneModalityNations uint32 `cbor:"10,keyasint" json:"one_modality_nations"`
 	// PWaveMm and SWaveMm are the speeds of seismic P and S waves in mm/s. If both are 0, they are 6.5 and 3.75 km/s.
 	// The accord fixes them so that all nations locate an explosion at the same place.
@@ -194,7 +204,8 @@ func (p Policy) SeismicWaves() (primary, secondary int64) {
 	return cmp.Or(p.PWaveMm, 6_500_000), cmp.Or(p.SWaveMm, 3_750_000)
 }
 
-// DefaultPolicy returns the usual policy: 2 s windows, 2 s grace, a heartbeat a minute, thresholds 95 % and 90 %.
+// DefaultPolicy returns the usual policy: windows of 2 s that are revealed at least 2 s after their end, at least one
+// seal a minute, and probability thresholds of 95 % and 90 %.
 func DefaultPolicy() Policy {
 	return Policy{
 		WindowNs: int64(2 * time.Second), GraceNs: int64(2 * time.Second), HeartbeatNs: int64(time.Minute),
@@ -212,20 +223,26 @@ func (p Policy) Grace() time.Duration { return time.Duration(p.GraceNs) }
 // Heartbeat returns the longest time between two seals of a nation.
 func (p Policy) Heartbeat() time.Duration { return time.Duration(p.HeartbeatNs) }
 
-// SealWait returns how long after a window's end nodes wait for an active nation's seal, before they reveal the window
-// without it. The default, 30 s, is longer than a leader can delay a record without being replaced (20 s, the inclusion
-// deadline), and leaves most of the deadline for attesting. Before rules 4 it is measured in ledger time, which jumps
-// when a backlog is ordered; see Seal.Waited.
+// SealWait returns how long after a window's end the nodes wait for an active nation's seal. After that they reveal the
+// window without the seal.
+//
+// The default is 30 s. That is longer than a leader can delay a record without being replaced (20 s), and it leaves
+// most of Policy.Deadline for attesting. Before rules 4 the wait is measured in ledger time, which jumps forward when a
+// backlog of records is ordered. Rules 4 measure it with Seal.Waited instead.
 func (p Policy) SealWait() time.Duration { return max(p.Grace(), p.Deadline()/4) }
 
-// SealAhead returns how far beyond ledger time a seal's window may end. Ledger time may be a heartbeat old on an idle
-// network, and an honest clock a minute fast. It also bounds how long a nation is ignored after it corrects its clock.
+// SealAhead returns how far beyond ledger time a seal's window may end. The margin is needed because ledger time may
+// lag by one Heartbeat on an idle network, and an honest clock may be a minute fast.
+//
+// Each window is sealed only once, so a nation that sets its fast clock back is ignored until it reaches a window that
+// it has not sealed. SealAhead also bounds that time.
 func (p Policy) SealAhead() time.Duration { return p.Heartbeat() + time.Minute }
 
 // Deadline returns how long an incident waits for attestations after it is ordered.
 func (p Policy) Deadline() time.Duration { return time.Duration(p.DeadlineNs) }
 
-// Horizon returns how long seals can be cited and incidents amended.
+// Horizon returns how long a seal's detections can be cited as evidence, and how long late evidence can reopen an
+// incident.
 func (p Policy) Horizon() time.Duration { return time.Duration(p.HorizonNs) }
 
 // Digest returns the SHA-256 of the accord's canonical encoding, which identifies the network.
@@ -240,7 +257,7 @@ func DecodeAccord(b []byte) (*Accord, error) {
 	return a, a.Check()
 }
 
-// exerciseMark begins the origin of every exercise.
+// exerciseMark is the prefix of Accord.Origin in every accord that is an exercise.
 const exerciseMark = "EXERCISE"
 
 // Check validates an accord. The error lists up to 32 problems, not only the first.
@@ -332,7 +349,7 @@ func (p *problems) addIf(failed bool, format string, args ...any) {
 
 func (p *problems) checkText(name, s string, low, high int) {
 	p.addIf(len(s) < low || len(s) > high, "%s has %d bytes, must be %d to %d", name, len(s), low, high)
-	// A name must be a single line, because names are written into line-oriented files such as the observers' policy.
+	// A name must be a single line, because names are written into line-oriented files such as the C2SP policy file.
 	p.addIf(high <= MaxName && strings.ContainsAny(s, "\n\u0085\u2028\u2029"), "%s %q has more than one line", name, s)
 	if err := checkText(name, s, high); err != nil {
 		p.addIf(len(s) <= high, "%v", err)

@@ -6,12 +6,13 @@ import (
 	"time"
 )
 
-// termsLeadTime is how long before its founding a successor's terms apply. It exceeds the period around a changeover in
-// which both accords judge acts.
+// termsLeadTime is how long before its founding a successor's lines, zones and clauses already apply. Around the change
+// of accord there is a short period in which both accords judge acts, and termsLeadTime is longer than that period.
 const termsLeadTime = time.Minute
 
-// AroundChange returns the accord to use for judging acts. In a successor, the lines, zones and clauses that begin at
-// its founding are moved termsLeadTime earlier. Otherwise it could not judge an act just before the changeover.
+// AroundChange returns the accord to use for judging acts. For a successor it returns a copy in which the lines, zones
+// and clauses that begin at the founding begin termsLeadTime earlier. Without that shift, the successor could not judge
+// an act that happened just before it took over.
 func (a *Accord) AroundChange() *Accord {
 	if a.Follows.IsZero() {
 		return a
@@ -35,9 +36,11 @@ func (a *Accord) AroundChange() *Accord {
 	return &b
 }
 
-// Carry converts notices that count under the predecessor or successor, other, into notices under a. It drops a notice
-// whose zone differs between the two accords. A notice that was early enough under other is early enough under a, so
-// that a longer notice period cannot turn an announced exercise into a breach.
+// Carry converts notices that count under the accord other, which is a's predecessor or successor, into notices under
+// a. It drops a notice whose zone differs between the two accords.
+//
+// A notice that was filed early enough for the other accord stays valid, even if a requires earlier filing. Otherwise
+// the change of accord could turn an announced exercise into a breach.
 func (a *Accord) Carry(other *Accord, notices []CountedNotice) (out []CountedNotice) {
 	for _, n := range notices {
 		if n.Notice.Zone != "" && !a.sameZone(other, n.Notice.Zone) {

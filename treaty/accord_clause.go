@@ -6,15 +6,16 @@ import (
 	"time"
 )
 
-// Band is the strip on both sides of the line in force, at a distance in [FromMm, ToMm). A zone with a band can bind a
-// single party, so the two parties' zones may have different widths.
+// Band is the strip on both sides of the current contact line, at a distance in [FromMm, ToMm). A zone with a band can
+// apply to a single party, so an accord can give the two parties bands of different widths.
 type Band struct {
 	FromMm int64 `cbor:"1,keyasint,omitempty" json:"from_mm,omitempty"`
 	ToMm   int64 `cbor:"2,keyasint" json:"to_mm"`
 }
 
-// Weapon is a kind of weapon that clauses can name: one of Classes, with a calibre in [FromMm, BelowMm). Without bounds
-// any calibre matches. With a bound, a weapon of unknown calibre is only a possible match.
+// Weapon is a kind of weapon that clauses can name: its class is in Classes, and its calibre in [FromMm, BelowMm). If
+// both bounds are 0, any calibre matches. If a bound is set, a detected weapon of unknown calibre matches only
+// possibly, never certainly.
 type Weapon struct {
 	ID      string       `cbor:"1,keyasint" json:"id"`
 	Name    string       `cbor:"2,keyasint" json:"name"`
@@ -32,9 +33,9 @@ type ExceptionKind uint8
 // The kinds of exception.
 const (
 	ExceptExercise    ExceptionKind = iota + 1 // announced training: allowed
-	ExceptReturnFire                           // fire claimed as a response to fire: left for people to decide
+	ExceptReturnFire                           // fire claimed to answer enemy fire: people must decide
 	ExceptObserverFly                          // the observers' own flights: allowed
-	// under rules 2: fire at an object that crossed the line; needs no notice
+	// ExceptAirDefence, under rules 2, allows fire at an object that has flown over the line. It needs no notice.
 	ExceptAirDefence
 )
 
@@ -49,8 +50,8 @@ func (k *ExceptionKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Allows reports whether the exception makes the act lawful. Return fire does not, because sensors cannot check the
-// party's claim: it makes the result INCONCLUSIVE, never NO_BREACH.
+// Allows reports whether the exception makes the act lawful. That is true of every kind but return fire. Sensors cannot
+// check a claim of return fire, so such a claim makes the result INCONCLUSIVE, never NO_BREACH.
 func (k ExceptionKind) Allows() bool { return k != ExceptReturnFire }
 
 // Exception allows or excuses an act that its clause forbids. Every kind except air defence needs a notice in the
@@ -64,7 +65,7 @@ type Exception struct {
 	AfterNs int64 `cbor:"4,keyasint,omitempty" json:"notice_after_ns,omitempty"`
 }
 
-// maxNoticeNs bounds the period of a notice, and how long before or after an act an exception may require it.
+// maxNoticeNs bounds the period that a notice covers. It also bounds Exception.AheadNs and Exception.AfterNs.
 const maxNoticeNs = int64(30 * 24 * time.Hour)
 
 func (p *problems) checkShape(z Zone) {

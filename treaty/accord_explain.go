@@ -8,9 +8,11 @@ import (
 	"truceline/internal/decimal"
 )
 
-// This file describes clauses, triggers and charges in plain English, for duty officers and negotiators.
+// This file describes clauses, triggers and the result of applying clauses to an act in plain English, for duty
+// officers and negotiators.
 
-// Explain returns the reasoning from a conduct to its charges, one step per line. charges is the result of Weigh for c.
+// Explain describes, one step per line, how the accord's clauses apply to the act c. The argument charges must be the
+// result of Rules.Weigh for c.
 func (r *Rules) Explain(c *Conduct, charges []Charge) []string {
 	out := []string{fmt.Sprintf("Act: %s at %s.", c.Act, c.Time)}
 	for _, h := range c.Weapons {
@@ -210,7 +212,8 @@ func (a *Accord) exceptionWords(e *Exception) string {
 
 // DescribeFlights returns nothing.
 //
-// Deprecated: the limits of flights affect no finding. Describe says whom a clause on flights names.
+// Deprecated: Accord.Flights affects no finding. Use Accord.Describe, which says which party a clause on flights
+// blames.
 func (a *Accord) DescribeFlights() []string { return nil }
 
 // DescribeTrigger returns a trigger's condition and its consequence in plain words.

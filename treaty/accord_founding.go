@@ -11,8 +11,8 @@ import (
 // ErrIncomplete means that some members have not signed the accord. Obtain their signature files and merge them.
 var ErrIncomplete = errors.New("not signed by every member")
 
-// consent is the payload that a nation signs to found a network: the accord's digest. The header repeats the digest,
-// and adds the nation and the epoch.
+// consent is the payload that a nation signs to found a network: the accord's digest. The COSE header of the signature
+// repeats the digest, and adds the nation and Accord.Epoch.
 type consent struct {
 	Accord Hash `cbor:"1,keyasint"`
 }
@@ -110,8 +110,9 @@ func (f *Founding) Open() (net *Network, missing []Nation, err error) {
 	return net, net.Missing(have), nil
 }
 
-// Merge adds signatures in any order, and skips those of nations that have already signed. If one is invalid it adds
-// none, and the error gives that signature's position in sigs, from 1.
+// Merge adds members' signatures, given in any order, to the document. It skips those of nations that have already
+// signed. If any signature is invalid, Merge adds none, and the error gives the invalid signature's position in sigs,
+// counting from 1.
 func (f *Founding) Merge(sigs ...[]byte) error {
 	net, missing, err := f.Open()
 	if err != nil {
@@ -163,7 +164,8 @@ func VerifyFounding(b []byte) (*Network, error) {
 }
 
 // Fingerprint formats the digest for reading aloud: groups of four hexadecimal characters, four groups per line. People
-// must compare all of it, because a drafter can find two accords whose digests share any short part.
+// must compare the whole fingerprint, because a dishonest drafter could construct two accords whose digests agree in
+// any short part.
 func (h Hash) Fingerprint() string {
 	var b strings.Builder
 	for i := 0; i < len(h); i += 2 {

@@ -6,8 +6,8 @@ import (
 )
 
 // This file computes distances along and from the contact line. It uses only integers, because every node must assign a
-// breach to the same stretch. It treats the Earth as flat around each vertex, with the lengths of a degree that the WGS
-// 84 ellipsoid has at the vertex's latitude.
+// breach to the same stretch. It treats the Earth as flat around each vertex, and takes the lengths of a degree from
+// the WGS 84 ellipsoid at the vertex's latitude.
 
 // maxAlongMm bounds a distance along a line: half the Earth's circumference.
 const maxAlongMm = int64(20_000_000_000)
@@ -78,7 +78,7 @@ func squareRoot(v int64) int64 {
 }
 
 // project finds the point of the line nearest to p. It returns that point's distance from the line's start, its squared
-// distance from p in cm², and the line's length. Of equally near points the first counts.
+// distance from p in cm², and the line's length. If several points are equally near, it uses the first along the line.
 func (l *Line) project(p Position) (alongCm, distSq, lengthCm int64) {
 	distSq = -1
 	for i := range l.Vertices[1:] {
@@ -89,7 +89,8 @@ func (l *Line) project(p Position) (alongCm, distSq, lengthCm int64) {
 	return alongCm, distSq, lengthCm
 }
 
-// segment is the part of a line between two vertices, in centimetres on the plane of the first.
+// segment is the part of a line between two vertices. Its lengths are in centimetres, measured on the Plane whose
+// origin is the first vertex.
 type segment struct {
 	plane               Plane
 	north, east, length int64
@@ -103,8 +104,9 @@ func newSegment(from, to Position, startCm int64) segment {
 	return s
 }
 
-// nearer projects p onto the segment. It returns the projection's distance along the line and squared distance from p
-// if that is below distSq, or if distSq is -1. Otherwise it returns alongCm and distSq unchanged.
+// nearer updates the best result so far (alongCm, distSq) in a search for the line's nearest point to p. If this
+// segment has a nearer point, or distSq is -1 (no result yet), it returns that point's distance along the line and its
+// squared distance from p. Otherwise it returns alongCm and distSq unchanged.
 func (s *segment) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	pn, pe := s.plane.Offset(p)
 	dot := pn*s.north + pe*s.east
@@ -131,8 +133,8 @@ func (a *Accord) StretchOf(p Position, t Time) int {
 	return -1
 }
 
-// Along returns the distance in millimetres, along the lines in force at t, of the point nearest to p. ok is false if
-// no line is in force.
+// Along finds the point nearest to p on the lines in force at t, and returns how many millimetres along those lines the
+// point lies. ok is false if no line is in force.
 func (a *Accord) Along(p Position, t Time) (mm int64, ok bool) {
 	alongCm, distSq := a.project(p, t)
 	return alongCm * 10, distSq >= 0

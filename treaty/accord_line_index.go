@@ -16,8 +16,9 @@ const (
 // lineBlock is a run of segments with its bounding box.
 type lineBlock struct {
 	segments []segment
-	// centre is the plane at the box's middle, with the smallest scale of any of its vertices. north and east are half
-	// the box's height and width, in centimetres.
+	// centre is a Plane whose origin is the middle of the box. Its lengths of a degree are the smallest at any of the
+	// block's vertices, so that it never overestimates a distance. north and east are half the box's height and width,
+	// in centimetres.
 	centre      Plane
 	north, east int64
 }

@@ -8,8 +8,8 @@ type Stop struct {
 	north, east int64 // a vector along the line, in centimetres
 }
 
-// stops divides the lines in force at t into pieces of pieceMm, measured as in StretchOf, and returns their midpoints.
-// A remainder shorter than half a piece has no stop.
+// stops joins the lines in force at t end to end, divides them into pieces of length pieceMm, and returns the midpoint
+// of each piece. A last piece shorter than half of pieceMm is ignored.
 func (a *Accord) stops(pieceMm int64, t Time) (stops []Stop) {
 	piece := pieceMm / 10
 	length := int64(0) // distance along the line so far, in centimetres
@@ -38,8 +38,8 @@ func (a *Accord) SameLines(t, u Time) bool {
 		func(l Line) bool { return inSpan(l.From, l.Until, t) != inSpan(l.From, l.Until, u) })
 }
 
-// Beside returns the position leftMm to the left of the stop, at right angles to the line. A negative leftMm means
-// right.
+// Beside returns the position that lies leftMm millimetres to the left of the sample point s, at right angles to the
+// line. A negative leftMm means to the right.
 func (s Stop) Beside(leftMm int64) Position {
 	left, segment := leftMm/10, squareRoot(s.north*s.north+s.east*s.east)
 	l := PlaneAt(s.At)

@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// Link is the file that proves to an observer which accord follows a trusted one. It holds either the Successor entry
-// of the trusted accord's ledger or, if that network can no longer finalize, the handovers of a quorum of governments.
+// Link is the file that proves to an observer which accord follows an accord that the observer already trusts. Normally
+// the proof is the Successor entry in the trusted accord's ledger. If that ledger can no longer make entries FINAL, the
+// proof is a signed Handover from each of a quorum of governments.
 type Link struct {
 	Founding []byte `cbor:"1,keyasint"` // the successor's founding document, signed by all its members
 	// Entry is the Successor entry, and Proof the C2SP tlog-proof that the entry is FINAL.
@@ -30,10 +31,11 @@ func DecodeLink(b []byte) (*Link, error) {
 	return l, nil
 }
 
-// Handover is a government's statement that its accord's network can no longer finalize, and which accord replaces it.
+// Handover is a government's statement that its accord's network can no longer make entries FINAL. It names the accord
+// that replaces the failed one.
 type Handover struct {
 	Accord Hash `cbor:"1,keyasint" json:"accord"` // the successor's digest
-	// Size and Root are the last checkpoint of the ledger that nations cosigned.
+	// Size and Root identify the last cosigned checkpoint of the failed network's ledger.
 	Size uint64 `cbor:"2,keyasint" json:"size"`
 	Root Hash   `cbor:"3,keyasint" json:"root"`
 }
@@ -65,7 +67,8 @@ func (n *Network) openHandover(raw []byte) (h Handover, who Nation, err error) {
 }
 
 // Follow verifies a link, and returns the successor's network. confirmed is true if this accord's ledger names the
-// successor, and false if only the governments' handovers do. A confirmed successor takes precedence.
+// successor, and false if only the governments' Handover statements do. If two links disagree, the confirmed one takes
+// precedence.
 // Errors: those of VerifyFounding and VerifyEntry; ErrNoQuorum with too few governments.
 func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 	if next, err = VerifyFounding(l.Founding); err != nil {

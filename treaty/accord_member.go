@@ -16,7 +16,8 @@ const (
 	RoleTreaty KeyRole = iota + 1 // signs records and finality votes
 	RoleCosign                    // signs C2SP cosignatures of checkpoints
 	RoleNode                      // the libp2p identity
-	// RoleGovernment signs a government's answers, on a separate machine. RoleSpare is the backup for that key.
+	// RoleGovernment signs a government's answers in consultations, on a machine apart from the node. RoleSpare is a
+	// second key for the same purpose, kept in reserve.
 	RoleGovernment
 	RoleSpare
 )
@@ -64,7 +65,8 @@ type Key struct {
 	Public []byte  `cbor:"3,keyasint" json:"public"`
 }
 
-// Member is one nation of the accord. It has one Ed25519 key for each of its roles, and may add one of another kind.
+// Member is one nation of the accord. It has one Ed25519 key for each KeyRole that it uses, and may add a key of
+// another algorithm for the same role.
 type Member struct {
 	Nation Nation `cbor:"1,keyasint" json:"nation"`
 	Name   string `cbor:"2,keyasint" json:"name"`
@@ -110,7 +112,8 @@ func isSafeKey(public []byte) bool {
 	return !a.IsSmallOrder()
 }
 
-// key returns the member's Ed25519 key for a role, or nil. Accord.Check ensures a treaty, a cosign and a node key.
+// key returns the member's Ed25519 key for a role, or nil. Accord.Check ensures that every member has keys for
+// RoleTreaty, RoleCosign and RoleNode.
 func (m *Member) key(r KeyRole) ed25519.PublicKey {
 	for _, k := range m.Keys {
 		if k.Role == r && k.Kind == KindEd25519 {

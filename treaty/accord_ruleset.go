@@ -9,29 +9,30 @@ import (
 )
 
 // The "rules" are the numbered versions of the protocol. Policy.Rules fixes which records exist, how they are counted,
-// and the text of derived entries. A ledger never changes its rules, or its nodes would disagree on its bytes.
+// and the text of the entries that the tally derives. A ledger never changes its rules, because its nodes would then
+// compute different entries.
 
 const (
 	// NewestRules is the newest version that this program supports. It supports all earlier ones too. An accord that
 	// names no version has rules 0.
 	NewestRules = 4
-	// DefaultRules is the version for new accords. A released version never changes, because two releases of the
-	// program would then count one ledger differently.
+	// DefaultRules is the version of the rules for new accords. A released version of the rules never changes, because
+	// two releases of the program would then count one ledger differently.
 	DefaultRules = 3
 	// frozenRules is the newest version that no longer changes. Only exercises may use a later one.
 	frozenRules = 3
 )
 
-// SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one can be disclosed
-// without the others (Opening).
+// SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one detection can be
+// disclosed without the others (see Opening).
 func (p Policy) SealsHaveRoots() bool { return p.Rules >= 1 }
 
-// CountsHourly reports whether the ledger has an HourlyCount each hour, with which readers check lists for
-// completeness.
+// CountsHourly reports whether the tally adds an HourlyCount entry to the ledger each hour. Readers use these entries
+// to check that a list of verdicts is complete.
 func (p Policy) CountsHourly() bool { return p.Rules >= 1 }
 
-// RoundsBind reports whether the last deadline of a consultation's round is binding, so that a later answer cannot
-// change the round's outcome (consensus/tally/consult).
+// RoundsBind reports whether the last deadline for the governments' answers in a consultation is binding. If it is, a
+// later answer cannot change the outcome of that round of answers (consensus/tally/consult).
 func (p Policy) RoundsBind() bool { return p.Rules >= 1 }
 
 // WithdrawsVerdicts reports whether a quorum can withdraw a finding that turns out wrong, however old it is
@@ -41,10 +42,12 @@ func (p Policy) WithdrawsVerdicts() bool { return p.Rules >= 1 }
 // NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (Watch).
 func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 
-// ReportsDenseFire reports whether a day's coverage includes where fire was too dense to judge (Coverage.TooDense).
+// ReportsDenseFire reports whether a day's coverage report also states where there was too much fire at once to judge
+// (Coverage.TooDense).
 func (p Policy) ReportsDenseFire() bool { return p.Rules >= 2 }
 
-// LimitsRemarks reports whether a nation's remarks beyond MaxRemarks in an hour have no effect.
+// LimitsRemarks reports whether the tally limits a nation to MaxRemarks remarks (free-text records) an hour. Further
+// remarks then have no effect.
 func (p Policy) LimitsRemarks() bool { return p.Rules >= 2 }
 
 // WithdrawalsAreFinal reports whether the tally refuses a new finding on an act whose verdict was withdrawn.
@@ -53,21 +56,25 @@ func (p Policy) WithdrawalsAreFinal() bool { return p.Rules >= 2 }
 // WithdrawsEarlierVerdicts reports whether a quorum can withdraw a finding of an earlier accord (Remark.Earlier).
 func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 
-// AnchorsEarlierLogs reports whether a quorum can file the final state of an earlier accord's log (Anchor).
+// AnchorsEarlierLogs reports whether a quorum can record the final size and root of an earlier accord's log in this
+// accord's ledger (see Anchor).
 func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
 
-// KeepsKeys reports whether members may keep their keys from the previous accord. The log's origin then ends with the
-// accord's digest, because a cosignature covers only the origin, which rival successors would otherwise share.
+// KeepsKeys reports whether members may keep their keys from the previous accord. If they may, the log's name (its C2SP
+// origin) ends with the accord's digest. A cosignature covers that name but not the accord, so without the digest it
+// would be valid for two rival successors with the same name and keys.
 func (p Policy) KeepsKeys() bool { return p.Rules >= 2 }
 
-// HidesRecipients reports whether a file of confidential measures conceals whom it is for. Programs that know only
-// earlier rules cannot open such a file.
+// HidesRecipients reports whether a file with a government's confidential measures (see Confidential) conceals which
+// governments it is for. Programs that know only earlier rules cannot open such a file.
 func (p Policy) HidesRecipients() bool { return p.Rules >= 2 }
 
-// JudgesFlights reports whether the rules have passages, strikes and air defence, with their classes and reasons.
+// JudgesFlights reports whether the rules define passages, strikes and air defence, and the EventClass and Reason
+// values that go with them.
 func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 
-// JudgesSightings reports whether detections can be NotFiring, so that patrols can show the presence of a weapon.
+// JudgesSightings reports whether Detection.NotFiring may be set. With that flag a patrol can report a weapon that is
+// present but does not fire.
 func (p Policy) JudgesSightings() bool { return p.Rules >= 2 }
 
 // PresumesStrikes reports whether a clause can make a party responsible for strikes from its ground (ByOrigin).
@@ -76,32 +83,38 @@ func (p Policy) PresumesStrikes() bool { return p.Rules >= 3 }
 // NamesGround reports whether a verdict names the party that holds the event's place (Verdict.Ground).
 func (p Policy) NamesGround() bool { return p.Rules >= 3 }
 
-// NarrowsNotices reports whether a notice must name the classes and the area that it excuses.
+// NarrowsNotices reports whether a notice must name the event classes and the area that it excuses.
 func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 
 // AllowsInquiries reports whether the accord can have inquiries.
 func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
 
-// SealsReportWait reports whether windows time out by the nations' Seal.Waited, and not by ledger time.
+// SealsReportWait reports whether each seal states how long its nation has waited for other seals (Seal.Waited). If so,
+// the tally uses those statements instead of ledger time to decide when to stop waiting for a missing seal.
 func (p Policy) SealsReportWait() bool { return p.Rules >= 4 }
 
 // QuotesGuarantee reports whether the accord can hold the wording of its guarantee (Accord.Guarantee).
 func (p Policy) QuotesGuarantee() bool { return p.Rules >= 4 }
 
-// BindsDeterminations reports whether a determination counts only for the verdict that its officer saw.
+// BindsDeterminations reports whether a determination counts only for the verdict that the officer examined, and not
+// for a later verdict that supersedes it.
 func (p Policy) BindsDeterminations() bool { return p.Rules >= 4 }
 
-// WeighsSources reports whether an inquiry counts only evidence against the accused towards its required sources, and
-// takes a file's description from the first exhibit of that file.
+// WeighsSources reports whether only evidence against the accused party counts towards the sources that an inquiry
+// needs for a BREACH (InquiryTerms.Sources). If so, a file that several exhibits share is also taken to be what the
+// first of those exhibits describes.
 func (p Policy) WeighsSources() bool { return p.Rules >= 4 }
 
-// HearsNamedParty reports whether a hearing starts when f+1 nations have named a party, and not with the inquiry.
+// HearsNamedParty reports whether an inquiry's hearing starts only when f+1 nations have accused the same party.
+// Otherwise the hearing starts when the inquiry opens.
 func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
 
-// CountsActTimes reports whether a breach by inquiry counts for triggers at the time of its act, not of its verdict.
+// CountsActTimes reports whether triggers date a breach that an inquiry found by the time of the act. Otherwise they
+// date it by the time of the verdict.
 func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 
-// NearestDetection returns d, with any class or field that the rules lack replaced by its nearest equivalent.
+// NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
+// rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {
 	if d.NotFiring && !p.JudgesSightings() { // without NotFiring, a weapon's class would mean that it fired
 		d.Class, d.NotFiring = ClassVehicle, false
@@ -129,14 +142,15 @@ func (p Policy) NearestReason(r Reason) Reason {
 	return ReasonOwnerUnknown
 }
 
-// canExpress reports whether the rules define the class, the reasons and the flight of an assessment or a verdict.
+// canExpress reports whether the accord's rules allow an assessment or a verdict with the given class, reasons and
+// Flight, which may be nil.
 func (p Policy) canExpress(c EventClass, reasons []Reason, f *Flight) bool {
 	return p.NearestClass(c) == c && (f == nil || p.JudgesFlights()) &&
 		!slices.ContainsFunc(reasons, func(r Reason) bool { return p.NearestReason(r) != r })
 }
 
-// CheckRules returns an error if a batch has a class that the accord's rules lack. Programs that know only those rules
-// refuse such a batch, and all nodes must have the same evidence.
+// CheckRules returns an error if a batch uses a class or field that the accord's rules do not define. Older programs
+// would refuse such a batch, so newer ones must too: all nodes need the same evidence.
 func (b *Batch) CheckRules(p Policy) error {
 	for i := range b.Detections {
 		if c := b.Detections[i].Class; p.NearestClass(c) != c {
@@ -149,8 +163,8 @@ func (b *Batch) CheckRules(p Policy) error {
 	return nil
 }
 
-// CheckRules returns an error unless the record has the fields that the accord's rules require, and none that they
-// lack. Older programs would refuse a record with a later field.
+// CheckRules returns an error if the record lacks a field that the accord's rules require, or uses one that only later
+// rules define. Older programs would refuse a record with such a field.
 func (r *Record) CheckRules(p Policy) error {
 	if r.Seal != nil && r.Seal.Root.IsZero() != (r.Seal.Count == 0 || !p.SealsHaveRoots()) {
 		return fmt.Errorf("%w: seal: a root is required exactly if there are detections, from rules 1 on", ErrMalformed)
@@ -198,8 +212,8 @@ func (r *Record) CheckRules(p Policy) error {
 // can still verify the members' signatures, but cannot recount the ledger.
 var ErrUnknownRules = errors.New("unknown rules")
 
-// CheckRules returns ErrUnknownRules unless this program supports the accord's rules. If it fails, the program must not
-// run a node, or sign, support or found anything under the accord.
+// CheckRules returns ErrUnknownRules unless this program supports the accord's rules. After that error the program must
+// not found the accord, vote for it as a successor, sign under it or run a node for it.
 func (a *Accord) CheckRules() error {
 	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
 		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in "+
@@ -216,8 +230,8 @@ func checkRules(set uint32) error {
 		ErrUnknownRules, set, NewestRules, set)
 }
 
-// withUnknownRules prefixes a non-nil err with ErrUnknownRules if the rules are too new, since they may allow the
-// accord.
+// withUnknownRules prefixes a non-nil validation error with ErrUnknownRules if the rules version is newer than this
+// program supports. The accord may be valid under those newer rules.
 func withUnknownRules(set uint32, err error) error {
 	if newer := checkRules(set); err != nil && newer != nil {
 		return fmt.Errorf("%w (%w)", newer, err)

@@ -8,10 +8,11 @@ import (
 	"time"
 )
 
-// Each accord has its own ledger and origin. At its time of founding, a successor replaces the accord named in Follows.
+// Each accord has its own ledger, with its own name (Accord.Origin). At its time of founding, a successor replaces the
+// accord named in Accord.Follows.
 
-// SuccessorLead returns how long before a changeover the successor must be chosen, so that nodes and observers can
-// prepare. It is shorter for an exercise, whose clock may run fast.
+// SuccessorLead returns how long before its founding a successor must be chosen, so that nodes and observers can
+// prepare. The time is shorter for an exercise, whose clock may run fast.
 func (a *Accord) SuccessorLead() time.Duration {
 	if a.Exercise {
 		return time.Minute
@@ -19,7 +20,8 @@ func (a *Accord) SuccessorLead() time.Duration {
 	return 24 * time.Hour
 }
 
-// CheckFollows returns an error that lists every reason why a, which must pass Check, cannot succeed before.
+// CheckFollows checks that the receiver can be the successor of the given accord. The error lists every reason why it
+// cannot. The receiver must already have passed Accord.Check.
 func (a *Accord) CheckFollows(before *Accord) error {
 	var p problems
 	digest := before.Digest()
@@ -55,8 +57,8 @@ func (a *Accord) CheckFollows(before *Accord) error {
 	return p.err("successor")
 }
 
-// Successor returns a draft of the accord that follows a at the given time. It has the same terms and at least
-// DefaultRules, but no members, and no lines that have ended by then.
+// Successor returns a draft of an accord that replaces the receiver at the given time. The draft has the same terms,
+// with the rules raised to at least DefaultRules. It omits the members, and the lines that have ended by that time.
 func (a *Accord) Successor(at Time) *Accord {
 	next := *a
 	next.Follows, next.Epoch, next.Founded, next.Origin, next.Members = a.Digest(), a.Epoch+1, at, nextOrigin(a.Origin),
@@ -66,7 +68,7 @@ func (a *Accord) Successor(at Time) *Accord {
 	return &next
 }
 
-// nextOrigin increments the last part of an origin: line.example/1 becomes line.example/2.
+// nextOrigin increments the last part of a log's name (Accord.Origin): line.example/1 becomes line.example/2.
 func nextOrigin(origin string) string {
 	i := strings.LastIndexByte(origin, '/')
 	if n, err := strconv.ParseUint(origin[i+1:], 10, 32); i > 0 && err == nil {

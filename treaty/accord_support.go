@@ -2,14 +2,15 @@ package treaty
 
 import "fmt"
 
-// Support is a nation's vote for a successor, filed in the ledger of the accord in force. Its latest vote counts, and
-// one without an accord retracts the earlier vote.
+// Support is a nation's vote for a successor, filed in the ledger of the accord in force. Only the nation's latest
+// Support counts. A Support whose Accord is zero retracts the earlier vote.
 type Support struct {
 	Accord Hash `cbor:"1,keyasint,omitzero" json:"accord,omitzero"`
 	From   Time `cbor:"2,keyasint,omitempty" json:"from,omitempty"` // the successor's time of founding
 }
 
-// Check validates a support. A nation must also call Accord.CheckFollows before it signs one.
+// Check validates the form of the vote. Before a nation signs a Support, it must also check the successor with
+// Accord.CheckFollows.
 func (s *Support) Check() error {
 	if s.From < 0 || s.Accord.IsZero() != (s.From == 0) {
 		return fmt.Errorf("%w: a support names an accord and when it is founded, or neither", ErrMalformed)
@@ -21,7 +22,7 @@ func (s *Support) Check() error {
 // and no nation signs it. A ledger has at most one.
 type Successor struct {
 	Accord     Hash     `cbor:"1,keyasint" json:"accord"`
-	From       Time     `cbor:"2,keyasint" json:"from"`       // the time of the changeover
+	From       Time     `cbor:"2,keyasint" json:"from"`       // when the successor takes over
 	Supporters []Nation `cbor:"3,keyasint" json:"supporters"` // in ascending order
 	LedgerTime Time     `cbor:"4,keyasint" json:"ledger_time"`
 	Exercise   bool     `cbor:"5,keyasint,omitempty" json:"exercise,omitempty"`

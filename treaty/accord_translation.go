@@ -50,7 +50,7 @@ func (a *Accord) In(language string) *Accord {
 	return &b
 }
 
-// PartyName returns a party's name in a language, or the code of a party that the accord lacks.
+// PartyName returns a party's name in the given language. If the accord has no such party, it returns the code p.
 func (a *Accord) PartyName(language string, p Party) string {
 	if i := a.Party(p); i >= 0 {
 		return a.translated(language, "parties", string(p), a.Parties[i].Name)
@@ -90,7 +90,7 @@ func (a *Accord) checkTranslations(p *problems) {
 	}
 }
 
-// docTranslations are texts by language, kind and id.
+// docTranslations is the YAML form of the translations. It maps language, then Translation.Of, then id to the text.
 type docTranslations map[string]map[string]map[string]string
 
 func (d docTranslations) list() (out []Translation) {

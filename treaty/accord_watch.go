@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// Under rules 2 a stretch or a zone can name its watchers, and the number e of them that may lie. Otherwise e depends
-// on how many nations claim a sensor nearby, and any nation can claim one anywhere.
+// Under rules 2 a stretch or a zone can name its watchers, and e, the number of watchers that may lie. Without
+// watchers, e depends on how many nations claim to have a sensor nearby, and any nation can make that claim for any
+// place.
 
 const (
 	// NeighbourReachMm is how far beyond a stretch or zone its watchers still count: the range at which a gun is heard.
@@ -25,13 +26,13 @@ type Watch struct {
 	// Area is the id of the stretch, or of the zone if IsZone is set.
 	Area   string
 	IsZone bool
-	// Watchers are the area's own. Neighbours are the other nations that watch an area within NeighbourReachMm. Both
-	// are ascending and read-only.
+	// Watchers are the nations that watch this area. Neighbours are the other nations that watch another area within
+	// NeighbourReachMm of the place. Both lists are sorted, and must not be modified.
 	Watchers, Neighbours []Nation
 	// Resilience is e, the number of Watchers that may lie.
 	Resilience int
-	// NeighbourResilience is the number of Neighbours that may also lie: the sum of their areas' e, each capped by the
-	// number of nations that the area adds.
+	// NeighbourResilience is the number of Neighbours that may lie, in addition to the lying Watchers. Each
+	// neighbouring area contributes its own e, but at most the number of its watchers that are not in Watchers.
 	NeighbourResilience int
 	// Microphones is the number of microphones that the area declares, or 0 if it declares none.
 	Microphones int
@@ -45,8 +46,8 @@ func (w Watch) Counts(k Nation) bool {
 	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
 }
 
-// Honest returns the minimum number of honest nations among the given distinct nations. Near the edge of an area, the
-// liars among its watchers and among its neighbours add up.
+// Honest returns how many of the given distinct nations are honest in the worst case. Near the edge of an area, it
+// assumes that both the area's watchers and its neighbours include as many liars as they may.
 func (w Watch) Honest(nations []Nation) int {
 	own, neighbours := 0, 0
 	for _, k := range nations {
@@ -93,7 +94,8 @@ func (a *Accord) WatchAt(p Position, t Time) Watch { return NewWatchMap(a).At(p,
 // MicrophonesAt is like WatchMap.MicrophonesAt, but builds the map on each call.
 func (a *Accord) MicrophonesAt(p Position, t Time) Watch { return NewWatchMap(a).MicrophonesAt(p, t) }
 
-// NationList is a list of nations. Stretch holds it by pointer, because programs compare stretches with ==.
+// NationList is a list of nations. Stretch holds it by pointer, because a slice field would prevent callers from
+// comparing stretches with ==.
 type NationList []Nation
 
 // ListOf returns a list of nations, or nil for none.
@@ -118,14 +120,14 @@ func (a *Accord) HasWatchers() bool {
 		slices.ContainsFunc(a.Zones, func(z Zone) bool { return len(z.Watchers) > 0 })
 }
 
-// StretchWatch returns the watch of a stretch, without neighbours.
+// StretchWatch returns the Watch that lists a stretch's watchers. It leaves Neighbours empty.
 func (a *Accord) StretchWatch(s *Stretch) Watch {
 	return a.completeWatch(Watch{
 		Area: s.ID, Watchers: s.Watchers.All(), Resilience: int(s.Resilience), Microphones: int(s.Microphones),
 	})
 }
 
-// ZoneWatch returns the watch of a zone, without neighbours.
+// ZoneWatch returns the Watch that lists a zone's watchers. It leaves Neighbours empty.
 func (a *Accord) ZoneWatch(z *Zone) Watch {
 	return a.completeWatch(Watch{
 		Area: z.ID, IsZone: true, Watchers: z.Watchers, Resilience: int(z.Resilience), Microphones: int(z.Microphones),
@@ -156,7 +158,8 @@ func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
 	return n
 }
 
-// checkWatchers validates the watchers of all stretches and zones. Package lint checks whether there are enough.
+// checkWatchers validates the watchers of all stretches and zones. Package lint checks whether an area has enough
+// watchers.
 func (a *Accord) checkWatchers(p *problems) {
 	check := func(area string, watchers []Nation, resilience, microphones uint32) {
 		if len(watchers) == 0 {

@@ -6,7 +6,7 @@ import "slices"
 type WatchMap struct {
 	accord *Accord // nil if the accord names no watchers
 	lines  []lineIndex
-	rings  []lineIndex // by zone index; empty for a zone without watchers
+	rings  []lineIndex // each zone's outline, by zone index; empty for a zone without watchers
 }
 
 // NewWatchMap returns the WatchMap of an accord that passes Check.
@@ -30,15 +30,17 @@ func NewWatchMap(a *Accord) *WatchMap {
 // Any reports whether the accord names watchers anywhere.
 func (m *WatchMap) Any() bool { return m.accord != nil }
 
-// At returns the Watch for an act at a place and time. The judge, the tally and coverage all use it. A zone with
-// watchers takes precedence over the stretch, and of two such zones the one with the lower id does.
+// At returns the Watch for an act at a place and time. Judging, the tally and coverage reports all use it. A zone with
+// watchers takes precedence over the stretch. If two such zones contain the place, the one with the lower id wins.
 func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
 
-// AreaAt is like At, but faster, and may leave neighbours out. It is for callers that need only e.
+// AreaAt is like At, but faster, and the result's Neighbours may be incomplete. It is for callers that need only e
+// (Watch.Resilience).
 func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
 
-// MicrophonesAt returns the nations whose microphones may stand at a place. A microphone outside the areas that its
-// nation watches never counts, so a neighbour's evidence reaches only as far as sound carries from its own area.
+// MicrophonesAt returns the nations whose microphones may stand at a place. A microphone never counts outside the areas
+// that its nation watches. So a nation can give evidence on a neighbouring area only as far as sound carries to
+// microphones in its own area.
 func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
 
 func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
@@ -117,8 +119,8 @@ func outside(x, from, to int64) (inside bool, by int64) {
 	return x >= from && x < to, max(0, from-x, x-to)
 }
 
-// inRing reports whether a place lies in a closed ring whose edges are straight in longitude and latitude, as in
-// GeoJSON. Each product is below 2^63.
+// inRing reports whether a place lies in a closed polygon whose edges are straight in longitude and latitude, as in
+// GeoJSON. The products of coordinate differences stay below 2^63, so they cannot overflow.
 func inRing(ring []Position, p Position) (in bool) {
 	for i := 1; i < len(ring); i++ {
 		low, high := ring[i-1], ring[i]

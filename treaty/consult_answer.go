@@ -32,7 +32,7 @@ func (s *Stance) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Mandate is a parliament's decision on its government's measures.
+// Mandate is a parliament's decision on the measures (actions) that its government announces in an answer.
 type Mandate uint8
 
 // The mandates.
@@ -62,18 +62,20 @@ type Answer struct {
 	Number       uint64  `cbor:"2,keyasint" json:"number"`
 	Stance       Stance  `cbor:"3,keyasint" json:"stance"`
 	Mandate      Mandate `cbor:"4,keyasint" json:"mandate"`
-	// Until is the time at which a given mandate expires. Act is the SHA-256 of the parliament's act.
+	// Until is the time at which the parliament's approval (MandateGiven) expires. Act is the SHA-256 of the act of
+	// parliament.
 	Until Time `cbor:"5,keyasint,omitempty" json:"until,omitempty"`
 	Act   Hash `cbor:"6,keyasint,omitzero" json:"act,omitzero"`
 	// Measures describes in free text the actions that the government takes.
 	Measures string `cbor:"7,keyasint,omitempty" json:"measures,omitempty"`
 	Time     Time   `cbor:"8,keyasint" json:"time"`
-	// Office and Person identify the author of the answer, and Article the provision of the guarantee on which it
-	// rests. All three need rules 1.
+	// Office and Person identify the author of the answer. Article is the provision of the guarantee on which the
+	// answer rests. All three fields need rules 1.
 	Office  string `cbor:"9,keyasint,omitempty" json:"office,omitempty"`
 	Person  string `cbor:"10,keyasint,omitempty" json:"person,omitempty"`
 	Article string `cbor:"11,keyasint,omitempty" json:"article,omitempty"`
-	// Confidential, under rules 1, is the digest of measures that are disclosed only to some governments.
+	// Confidential, under rules 1, is the digest of a text on further measures, which is disclosed only to some
+	// governments.
 	Confidential Hash `cbor:"12,keyasint,omitzero" json:"confidential,omitzero"`
 }
 
@@ -105,8 +107,8 @@ func (a *Answer) Check() error {
 		checkText("person", a.Person, MaxName), checkText("article", a.Article, MaxName))
 }
 
-// checkRules returns an error if the answer uses a field or value that the accord's rules lack. Older programs would
-// refuse such an answer.
+// checkRules returns an error if the answer uses a field or value that the accord's rules do not define. Older programs
+// would refuse such an answer.
 func (a *Answer) checkRules(p Policy) error {
 	switch {
 	case p.RoundsBind():
@@ -226,8 +228,8 @@ func PeekAnswer(raw []byte) (*Answer, Nation, error) {
 	return a, s.Header.Claims.Issuer, a.Check()
 }
 
-// Request is a nation's request for a consultation about a party. Requests of f+1 nations open one, even if no trigger
-// is met.
+// Request is a nation's request for a consultation about a party. The requests of f+1 nations open a consultation, even
+// if no trigger is met.
 type Request struct {
 	Party Party  `cbor:"1,keyasint" json:"party"`
 	Text  string `cbor:"2,keyasint" json:"text"` // the reason for the request

@@ -2,8 +2,9 @@ package treaty
 
 import "fmt"
 
-// Confidential holds measures that a government discloses to some other governments, but not to the public. The public
-// answer contains only their digest, with which a recipient can later prove the text.
+// Confidential describes measures (actions) that a government discloses to some other governments, but not to the
+// public. The government's public answer contains only the digest of the text. With that digest a recipient can later
+// prove what the text said.
 type Confidential struct {
 	Answer []byte `cbor:"1,keyasint" json:"answer"` // the government's signed answer
 	Salt   Hash   `cbor:"2,keyasint" json:"salt"`   // prevents guessing a short text from its digest

@@ -16,7 +16,7 @@ const (
 	ConsultationLapsed
 	// ConsultationVoid means that the breaches which opened the consultation have been superseded or withdrawn.
 	ConsultationVoid
-	// ConsultationStandingDown means that no relevant breach occurred for the accord's quiet period.
+	// ConsultationStandingDown means that the party has not breached any trigger's clauses for the period Accord.Quiet.
 	ConsultationStandingDown
 	// ConsultationClosed means that enough governments have voted to close the consultation.
 	ConsultationClosed
@@ -39,13 +39,13 @@ type ConsultationEvent uint8
 // The events.
 const (
 	EventTrigger   ConsultationEvent = iota + 1 // a trigger is met: a round of answers begins
-	EventAsked                                  // f+1 nations requested a consultation: a round begins
+	EventAsked                                  // f+1 nations asked to consult: a round of answers begins
 	EventFirst                                  // the first deadline for answers has passed
 	EventFull                                   // the last deadline for answers has passed
 	EventAffirmed                               // enough governments have affirmed
-	EventUndone                                 // the remaining breaches no longer meet any trigger
-	EventQuiet                                  // the quiet period has passed without a breach
-	EventAgain                                  // a new breach has ended the quiet period
+	EventUndone                                 // the breaches that still stand no longer meet any trigger
+	EventQuiet                                  // the period Accord.Quiet has passed without a breach
+	EventAgain                                  // a new breach has ended the state STANDING_DOWN
 	EventClosed                                 // enough governments have closed the consultation
 	EventAnswer                                 // a government has answered
 	EventTooFew                                 // affirmations have fallen below the required number
@@ -76,40 +76,41 @@ type Consultation struct {
 	State  ConsultationState `cbor:"3,keyasint" json:"state"`
 	Event  ConsultationEvent `cbor:"4,keyasint" json:"event"`
 	Round  uint32            `cbor:"5,keyasint" json:"round"` // number of the round of answers, from 1
-	// Grounds are the breaches that began the round. They are set with EventTrigger.
+	// Grounds describes the breaches that started this round of answers. It is set if Event is EventTrigger.
 	Grounds *Grounds `cbor:"6,keyasint,omitempty" json:"grounds,omitempty"`
-	// Answers holds each government's latest answer, sorted by nation. Silent lists the governments that have neither
-	// answered since the round began nor affirmed earlier.
+	// Answers holds each government's latest answer, sorted by nation. Silent lists the governments that have not
+	// answered in this round of answers, and had not affirmed the guarantee earlier.
 	Answers []GovernmentStance `cbor:"7,keyasint" json:"answers"`
 	Silent  []Nation           `cbor:"8,keyasint" json:"silent"`
-	// First and Full are the times of the round's two deadlines, assuming that ledger time keeps advancing. Each is 0
-	// once it has passed or no longer applies.
+	// First and Full are the first and the last deadline for the governments' answers, assuming that ledger time keeps
+	// advancing. Each is 0 once it has passed or no longer applies.
 	First Time `cbor:"9,keyasint,omitempty" json:"first_deadline,omitempty"`
 	Full  Time `cbor:"10,keyasint,omitempty" json:"full_deadline,omitempty"`
-	// LedgerTime is the ledger time of the event.
+	// LedgerTime is the ledger time of the change that this entry reports.
 	LedgerTime Time `cbor:"11,keyasint" json:"ledger_time"`
 	Exercise   bool `cbor:"12,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
 	Summary string `cbor:"13,keyasint" json:"summary"`
-	// Answer is the id of the record that delivered the answer of an EventAnswer. Answered counts all such records so
-	// far, so that a reader can check that a list of answers is complete. Both need rules 1.
+	// Answer is set if Event is EventAnswer: it is the id of the record that delivered the government's answer.
+	// Answered counts all such records so far, so that a reader can check that a list of answers is complete. Both
+	// fields need rules 1.
 	Answer   Hash         `cbor:"14,keyasint,omitzero" json:"answer,omitzero"`
 	Answered RunningCount `cbor:"15,keyasint,omitzero" json:"answered,omitzero"`
-	// Withdrawn is the id of the withdrawn verdict, in an EventWithdrawn.
+	// Withdrawn is the id of the withdrawn verdict. It is set if Event is EventWithdrawn.
 	Withdrawn Hash `cbor:"16,keyasint,omitzero" json:"withdrawn,omitzero"`
 }
 
-// Grounds describes the breaches that met a trigger: all breaches of its clauses from From to Until that were neither
-// superseded nor withdrawn at that moment.
+// Grounds describes the breaches that met a trigger. They are all the breaches of the trigger's clauses in the period
+// [From, Until), except those that had been superseded or withdrawn when the trigger was met.
 type Grounds struct {
 	Trigger  string `cbor:"1,keyasint" json:"trigger"`
 	From     Time   `cbor:"2,keyasint" json:"from"`
 	Until    Time   `cbor:"3,keyasint" json:"until"`
 	Quarters uint32 `cbor:"4,keyasint" json:"quarters"`
-	// stretches with a breach, in line order
+	// Stretches are the stretches that had a breach, in order along the line.
 	Stretches []string `cbor:"5,keyasint,omitempty" json:"stretches,omitempty"`
-	// Count is the number of verdicts, and Verdicts the SHA-256 of their ids, concatenated in ascending order. A reader
-	// can check with them that a list of the verdicts is complete.
+	// Count is the number of the BREACH verdicts. Verdicts is the SHA-256 of their ids, concatenated in ascending
+	// order. With these two fields a reader can check that a list of the verdicts is complete.
 	Count    uint32 `cbor:"6,keyasint" json:"count"`
 	Verdicts Hash   `cbor:"7,keyasint" json:"verdicts"`
 }
@@ -119,12 +120,13 @@ type GovernmentStance struct {
 	Nation Nation `cbor:"1,keyasint" json:"nation"`
 	Stance Stance `cbor:"2,keyasint" json:"stance"`
 	Record Hash   `cbor:"3,keyasint" json:"record"`
-	// Mandate and Until are copied from the answer. Late is true if the answer arrived while no round was running.
-	// These fields and Holds need rules 1.
+	// Mandate and Until are copied from the government's Answer. Late is true if the answer arrived while no round of
+	// answers was running. These three fields and Holds need rules 1.
 	Mandate Mandate `cbor:"4,keyasint,omitempty" json:"mandate,omitempty"`
 	Until   Time    `cbor:"5,keyasint,omitempty" json:"until,omitempty"`
 	Late    bool    `cbor:"6,keyasint,omitempty" json:"late,omitempty"`
-	// Holds is set if this answer withdraws an earlier affirmation, which still counts until that time.
+	// Holds is set if this answer withdraws an earlier affirmation. It is the time until which that affirmation still
+	// counts.
 	Holds Time `cbor:"7,keyasint,omitempty" json:"holds,omitempty"`
 }
 
@@ -174,7 +176,8 @@ func (n *Network) ParseConsultation(entry []byte) (*Consultation, error) {
 	return c, nil
 }
 
-// Name returns the id of the consultation, which is the id of its first entry. id is the id of c's own entry.
+// Name returns the id of the whole consultation, which is the id of its first ledger entry. The argument is the id of
+// the entry c itself.
 func (c *Consultation) Name(id Hash) Hash {
 	if c.Opened.IsZero() {
 		return id

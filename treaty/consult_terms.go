@@ -9,8 +9,8 @@ import (
 // This file defines an accord's terms for consultations: which breaches open one, and how long governments have to
 // answer. An accord without Answers has no consultations.
 
-// Quarter is the unit in which triggers count breaches. A quarter-hour counts if the act of at least one current BREACH
-// lies in it. So thirty shells of one salvo are thirty verdicts, but one quarter.
+// Quarter is the unit in which triggers count breaches. A quarter-hour counts if it contains the act of at least one
+// BREACH verdict that still stands. So thirty shells of one salvo give thirty verdicts, but count as one quarter-hour.
 const Quarter = 15 * time.Minute
 
 // Stretch is a named part of the contact line, between two distances along it. Triggers count the stretches that have
@@ -19,16 +19,18 @@ type Stretch struct {
 	ID     string `cbor:"1,keyasint" json:"id"`
 	FromMm int64  `cbor:"2,keyasint,omitempty" json:"from_mm,omitempty"`
 	ToMm   int64  `cbor:"3,keyasint" json:"to_mm"`
-	// Watchers are the nations whose evidence counts here, in ascending order. If it is nil, every nation's counts.
+	// Watchers are the nations whose evidence counts in this stretch, in ascending order. If the list is nil, every
+	// nation's evidence counts.
 	Watchers *NationList `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
 	// Resilience is e, the number of watchers that may lie. If it is 0, the function Resilience gives the default.
 	Resilience uint32 `cbor:"5,keyasint,omitempty" json:"resilience,omitempty"`
-	// Microphones is the total number that the watchers deploy here. It determines their evidence quotas.
+	// Microphones is the total number of microphones that the watchers deploy in this stretch. It determines how many
+	// detections and sensor statuses of each watcher the search accepts.
 	Microphones uint32 `cbor:"6,keyasint,omitempty" json:"microphones,omitempty"`
 }
 
-// Trigger is a condition that opens a consultation: one party has breached any of Clauses in at least Quarters
-// quarter-hours within a period of WithinNs.
+// Trigger is a condition that opens a consultation. It is met when one party has breached the listed Clauses in enough
+// different quarter-hours (the field Quarters) within one period (the field WithinNs).
 type Trigger struct {
 	ID       string     `cbor:"1,keyasint" json:"id"`
 	Clauses  []ClauseID `cbor:"2,keyasint" json:"clauses"` // sorted; each includes its subclauses
@@ -48,9 +50,10 @@ func (t *Trigger) Covers(c ClauseID) bool {
 	})
 }
 
-// Answers holds the governments' deadlines in a consultation, in ledger time, and the numbers that decide it.
+// Answers holds the terms for the governments' answers in a consultation: the deadlines, in ledger time, and the
+// numbers of governments needed to decide.
 type Answers struct {
-	FirstNs int64 `cbor:"1,keyasint" json:"first_ns"` // time until silent governments are first listed
+	FirstNs int64 `cbor:"1,keyasint" json:"first_ns"` // time until governments that have not answered are listed
 	FullNs  int64 `cbor:"2,keyasint" json:"full_ns"`  // time until a consultation lapses, unless it is affirmed
 	// Affirm is the number of governments needed to affirm that the guarantee applies, and Close the number needed to
 	// close the consultation. 0 means a quorum.
@@ -64,7 +67,8 @@ func (a *Answers) First() time.Duration { return time.Duration(a.FirstNs) }
 // Full returns the time from the start of a round of answers to its last deadline.
 func (a *Answers) Full() time.Duration { return time.Duration(a.FullNs) }
 
-// Quiet returns the time without a relevant breach after which an affirmed consultation stands down.
+// Quiet returns how long a party must go without breaching any trigger's clauses before an affirmed consultation
+// changes to the state STANDING_DOWN.
 func (a *Accord) Quiet() time.Duration { return time.Duration(a.QuietNs) }
 
 // GuaranteeLines returns the lines of the guarantee's wording that are not blank.
@@ -92,7 +96,7 @@ func (n *Network) governmentsNeeded(stated uint32) int {
 
 // Limits on an accord's terms for consultations.
 const (
-	// MaxStretches bounds the stretches: a line of 1,000 km in stretches of 10 km.
+	// MaxStretches bounds the number of stretches. It is enough for a line of 1,000 km in stretches of 10 km.
 	MaxStretches = 100
 	// MaxTriggers bounds the number of triggers in an accord.
 	MaxTriggers = 32

@@ -13,21 +13,22 @@ import (
 // cannot be presented as a signature on another.
 type ContentType string
 
-// The content types, each with the claim that its signer makes. A new encoding gets a new version number, and the old
-// one stays.
+// The content types, each with the claim that its signer makes. A new encoding gets a content type with a new version
+// number, and the old content type stays.
 //
-// Two more signatures use C2SP's format, and name the log's origin instead of the accord. A cosignature, made with a
-// separate key, claims "I verified a commit certificate for this checkpoint, and executed every rule up to it". The log
-// signature claims nothing: C2SP tools require one, and anybody can derive its key from the accord.
+// Two further kinds of signature use the C2SP format, and identify the log by its name (origin) instead of by the
+// accord. A cosignature, made with a separate key, claims "I verified a commit certificate for this checkpoint, and
+// executed every rule up to it". The log's own signature claims nothing: C2SP tools require one, and anybody can derive
+// its key from the accord.
 const (
 	// TypeSeal claims "this is the hash of all my sensors' detections in that window".
 	TypeSeal ContentType = "application/vnd.truceline.seal-v1+cbor"
-	// TypeIncident claims "these detections are one event; judge it". It binds no nation.
+	// TypeIncident claims "these detections are one event; judge it". It commits no nation to a finding.
 	TypeIncident ContentType = "application/vnd.truceline.incident-v1+cbor"
 	// TypeAttestation claims "this is the result of my own computation, from evidence that I hold".
 	TypeAttestation ContentType = "application/vnd.truceline.attestation-v1+cbor"
 	// TypeRemark marks a free-text statement, a report of a day's coverage, or the withdrawal of a verdict. Once a
-	// quorum has withdrawn a verdict, however late, a verdict without a finding replaces it.
+	// quorum has withdrawn a verdict, however old it is, a new verdict without a finding replaces it.
 	TypeRemark ContentType = "application/vnd.truceline.remark-v1+cbor"
 	// TypeMisbehaviour marks two contradictory statements. They are the proof, so the reporter need not be trusted.
 	TypeMisbehaviour ContentType = "application/vnd.truceline.misbehaviour-v1+cbor"
@@ -41,9 +42,10 @@ const (
 	// TypeReply claims "this party sent us this reply". It counts when f+1 nations file it.
 	TypeReply ContentType = "application/vnd.truceline.reply-v1+cbor"
 	// TypeSupport claims "this accord should follow the one in force; all its members have signed it, and it passes
-	// CheckFollows". A successor is chosen when it has the latest support of a quorum.
+	// CheckFollows". A successor is chosen when the latest Support records of a quorum of nations all name it.
 	TypeSupport ContentType = "application/vnd.truceline.support-v1+cbor"
-	// TypeAnchor claims "this is my node's log of that earlier accord". It counts when a quorum files the same.
+	// TypeAnchor claims "my node's log of that earlier accord ends with this size and root". It counts when a quorum
+	// files the same claim.
 	TypeAnchor ContentType = "application/vnd.truceline.anchor-v1+cbor"
 	// TypeInquiryRequest claims "my nation requests this inquiry". It counts when f+1 nations file the same.
 	TypeInquiryRequest ContentType = "application/vnd.truceline.inquiry-request-v1+cbor"
@@ -51,14 +53,20 @@ const (
 	TypeInquiryExhibit ContentType = "application/vnd.truceline.inquiry-exhibit-v1+cbor"
 	// TypeDetermination claims "my officer concludes this from these exhibits, whose files my node holds".
 	TypeDetermination ContentType = "application/vnd.truceline.determination-v1+cbor"
-	// TypeStatus and TypeProposal mark hints in the finality protocol. A false one delays it, but cannot break safety.
+	// TypeStatus and TypeProposal mark hints in the finality protocol. A false hint can delay finality, but cannot
+	// break its safety.
 	TypeStatus   ContentType = "application/vnd.truceline.status-v1+cbor"
 	TypeProposal ContentType = "application/vnd.truceline.proposal-v1+cbor"
-	// TypeVote marks a prepare or a commit. A prepare claims "I have applied exactly these records, they extend the
-	// last certificate, and they omit no overdue record that I hold", or in later rounds "the wishes bind me to the
-	// checkpoint that q nations prepared". A commit claims "q nations prepared this in this round; I am locked on it".
+	// TypeVote marks a finality vote, which is a prepare or a commit.
+	//
+	// A prepare in round 0 claims "I have applied exactly these records; they extend the last certificate, and they
+	// omit no overdue record that I hold". A prepare in a later round may instead claim "the wishes that opened this
+	// round show that q nations prepared this checkpoint, so I must vote for it".
+	//
+	// A commit claims "q nations prepared this checkpoint in this round, and I am locked on it".
 	TypeVote ContentType = "application/vnd.truceline.vote-v1+cbor"
-	// TypeWish claims "I will vote in no earlier round; this is the highest prepare certificate that I know".
+	// TypeWish claims "I will not vote in any round before this one; here is the prepare certificate of the highest
+	// round that I know".
 	TypeWish ContentType = "application/vnd.truceline.wish-v1+cbor"
 	// TypeViewChange claims "the leader of this view, or of a later one, should lead Raft now".
 	TypeViewChange ContentType = "application/vnd.truceline.view-change-v1+cbor"
@@ -76,7 +84,7 @@ type Header struct {
 	Type   ContentType `cbor:"3,keyasint"`
 	KeyID  []byte      `cbor:"4,keyasint"`
 	Claims Claims      `cbor:"15,keyasint"` // CWT claims (RFC 9597)
-	// Accord and Epoch are the network's identity, under private labels (RFC 9052: below -65536).
+	// Accord and Epoch identify the network. Their COSE labels are below -65536, the range for private use in RFC 9052.
 	Accord Hash   `cbor:"-65537,keyasint"`
 	Epoch  uint32 `cbor:"-65538,keyasint"`
 }
@@ -110,7 +118,8 @@ type Signed struct {
 // ID returns the SHA-256 of the whole signed message, which is a record's id.
 func (s *Signed) ID() Hash { return HashOf(s.Raw) }
 
-// tagSign1 is the encoding of CBOR tag 18, COSE_Sign1; 0x84 follows, an array of four.
+// tagSign1 is the encoding of CBOR tag 18, the first byte of a COSE_Sign1. The next byte is 0x84, which begins an array
+// of four items.
 const tagSign1 = 0xd2
 
 // readByteString reads one CBOR byte string in its shortest form from the front of b.
@@ -142,7 +151,7 @@ func readByteString(b []byte) (s, rest []byte, ok bool) {
 }
 
 // readSign1 parses the canonical array of a COSE_Sign1: protected header, an empty map, payload, signature. It avoids
-// the CBOR library for speed, since every message passes through it. A fuzz test compares the two.
+// the CBOR library for speed, since it runs for every message. A fuzz test compares its results with the library's.
 func readSign1(b []byte) (protected, payload, sig []byte, ok bool) {
 	if len(b) == 0 || b[0] != 0x84 {
 		return nil, nil, nil, false
@@ -230,7 +239,8 @@ type Signer struct {
 	Key    crypto.Signer
 }
 
-// NewSigner returns a signer for one nation of a network. key must be the nation's treaty key in the accord.
+// NewSigner returns a signer for one nation of a network. key must be the key that the accord lists for the nation with
+// RoleTreaty.
 func NewSigner(net *Network, nation Nation, key crypto.Signer) (*Signer, error) {
 	if err := net.Accord.CheckRules(); err != nil {
 		return nil, err

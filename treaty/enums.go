@@ -28,10 +28,11 @@ func (n names) parse(what string, b []byte) (uint8, error) {
 
 func (n names) valid(v uint8) bool { return v > 0 && int(v) < len(n) && n[v] != "" }
 
-// Modality is a kind of sensor. Values below 32 are SAPIENT's NodeType (BSI Flex 335 v2); the others are Truceline's.
+// Modality is a kind of sensor. Values below 32 are the NodeType numbers of the sensor standard SAPIENT (BSI Flex 335
+// v2). The others are Truceline's own.
 type Modality uint8
 
-// The modalities; SAPIENT numbers below 32.
+// The modalities.
 const (
 	ModalityRadar       Modality = 2
 	ModalityLidar       Modality = 3
@@ -114,8 +115,8 @@ func (t *Trust) UnmarshalText(b []byte) error {
 // EventClass is the kind of event that a sensor or an assessment reports.
 type EventClass uint8
 
-// The classes. Sensors report those of the first block. An assessment may also conclude the more specific ones after
-// it.
+// The classes. Sensors report those from ClassUndetermined to ClassOther. An assessment may also conclude one of the
+// more specific classes that follow.
 const (
 	ClassUndetermined EventClass = iota + 1
 	ClassExplosion
@@ -139,8 +140,8 @@ const (
 	ClassQuarryBlast
 	ClassThunder
 
-	// ClassTank and ClassMissile need a sighting or a human report: a tank's gun sounds like any gun, and a missile's
-	// launch like a rocket's.
+	// ClassTank and ClassMissile need a sighting or a human report, because a tank's gun sounds like any gun, and a
+	// missile's launch sounds like a rocket's.
 	ClassTank
 	ClassMissile
 
@@ -158,7 +159,7 @@ var classNames = names{
 	"TANK", "MISSILE", "DRONE_STRIKE", "AIRCRAFT", "GLIDE_BOMB",
 }
 
-// IsHeavyWeapon reports whether a class names a weapon that a withdrawal clause can forbid.
+// IsHeavyWeapon reports whether a class is a heavy weapon, which a clause can ban from a withdrawal zone.
 func (c EventClass) IsHeavyWeapon() bool {
 	return c == ClassArtillery || c == ClassMortar || c == ClassRocketArtillery || c == ClassTank || c == ClassMissile
 }
@@ -172,7 +173,7 @@ func (c *EventClass) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Phase is the kind of wave that caused an arrival (QuakeML phaseHint).
+// Phase is the kind of sound or seismic wave that reached a sensor (phaseHint in the standard QuakeML).
 type Phase uint8
 
 // The phases.
@@ -288,7 +289,7 @@ func Likelihood(p PPM) string {
 // Reason is a code that explains the outcome of an assessment or a verdict.
 type Reason uint8
 
-// The reasons. Their numbers are signed, so add new ones only at the end.
+// The reasons. Their numbers appear in signed records, so add new reasons only at the end.
 const (
 	ReasonCloseToLine     Reason = iota + 1 // the line is within the position's uncertainty
 	ReasonSingleNation                      // only one nation's sensors detected the event
@@ -297,22 +298,23 @@ const (
 	ReasonLowCoverage                       // too few sensors were in range of the event
 	ReasonException                         // an exception of the accord applies, or the fire may be air defence
 	ReasonMirrorSolution                    // a second place fits nearly as well
-	ReasonNearThreshold                     // a probability is within the guard band of a threshold
+	ReasonNearThreshold                     // a probability is within Policy.Guard of its threshold
 	ReasonNotFire                           // natural or civil source
 	ReasonOutsideZones                      // no clause covers that place and time
 	ReasonNotConfirmed                      // this nation's own computation finds no such event
 	ReasonDeadline                          // the deadline passed before a quorum agreed
 	ReasonNoQuorum                          // all nations have attested, and no finding has a quorum
-	ReasonNotIndependent                    // too few nations' evidence was sealed before it could be copied
-	ReasonOneModality                       // too few kinds of sensor, and too few nations
+	ReasonNotIndependent                    // too few nations sealed evidence before they could copy others'
+	ReasonOneModality                       // only one kind of sensor, and too few nations to make up for it
 	ReasonExcluded                          // none of the detections has mode REAL
 	ReasonOperator                          // the duty officer changed or declined the automatic finding
 	ReasonPoorFit                           // the measurements do not agree with one place and time
 	ReasonQuietCoverage                     // sensors that should have detected the event did not
-	ReasonBelowLikelihood                   // a factor lies below the accord's threshold
+	ReasonBelowLikelihood                   // a probability lies below the accord's threshold
 	ReasonOwnerUnknown                      // the evidence does not show which party acted
 
-	// The remaining reasons need rules 2. Only nodes of version 1.0 give the first two.
+	// The remaining reasons need rules 2. Only nodes of program version 1.0 give ReasonMayBeReturning and
+	// ReasonNotWatched.
 	ReasonMayBeReturning  // the object may be returning from an earlier flight the other way
 	ReasonNotWatched      // the line was not watched well enough to exclude a return flight
 	ReasonAirDefence      // nothing shows that the fire was aimed across the line

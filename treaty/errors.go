@@ -2,8 +2,8 @@ package treaty
 
 import "errors"
 
-// Sentinel errors for invalid outside input and failed signing. Callers wrap them with context, and users see the
-// chain.
+// Sentinel errors for invalid outside input and failed signing. Callers wrap them with context, and users see the whole
+// wrapped message.
 var (
 	// ErrMalformed means that input is not the canonical encoding of a valid value. Refuse it; never repair it.
 	ErrMalformed = errors.New("malformed")
@@ -15,12 +15,13 @@ var (
 	ErrUnknownNation = errors.New("not in the roster")
 	// ErrBadSignature means that a signature does not verify under the signer's key.
 	ErrBadSignature = errors.New("bad signature")
-	// ErrNotFinal means that a proof does not lead to a checkpoint that satisfies the policy.
+	// ErrNotFinal means that a proof does not lead to a checkpoint with the cosignatures that the C2SP policy file
+	// requires.
 	ErrNotFinal = errors.New("not proven final")
 	// ErrNoQuorum means that there are fewer valid signatures than the accord's quorum.
 	ErrNoQuorum = errors.New("no quorum")
-	// ErrNotSigned means that the key failed to sign, as a key in hardware or behind an agent can. The caller may
-	// retry.
+	// ErrNotSigned means that signing failed, which can happen with a key in a hardware token or behind an agent. The
+	// caller may retry.
 	ErrNotSigned = errors.New("not signed")
 	// ErrNoConflict means that an honest nation could have signed both statements, so they prove no misbehaviour.
 	ErrNoConflict = errors.New("no contradiction")

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Window is the number of a period of ingest time. Window k is [k*W, (k+1)*W) since 1970, where W is Policy.Window.
+// Window numbers the periods in which a node receives detections. Window k is [k*W, (k+1)*W) since 1970, where W is
+// Policy.Window.
 type Window uint64
 
 // WindowOf returns the window that contains t, for windows of length w.
@@ -109,9 +110,11 @@ type Seal struct {
 	Prev Hash `cbor:"4,keyasint" json:"prev"`
 	// Root is Batch.Root. It is set exactly if the batch has detections and Policy.SealsHaveRoots is true.
 	Root Hash `cbor:"5,keyasint,omitzero" json:"root,omitzero"`
-	// Waited, under rules 4, is the ledger time until which the author has waited for other nations' seals. The author
-	// saw a FINAL ledger time of at least Waited minus Policy.SealWait, and every record that it held one SealWait
-	// later is now FINAL. Waited is at most the author's FINAL ledger time, and 0 if its node has not run long enough.
+	// Waited, under rules 4, is the ledger time until which the signing nation has waited for other nations' seals. It
+	// makes two claims. First, the nation saw a FINAL ledger time of at least Waited minus Policy.SealWait. Second, it
+	// then waited for SealWait, and every record that it held at the end of that wait is now FINAL.
+	//
+	// Waited never exceeds the nation's FINAL ledger time. It is 0 if the node has not yet run long enough.
 	Waited Time `cbor:"6,keyasint,omitempty" json:"waited,omitempty"`
 }
 
@@ -138,7 +141,8 @@ type Ref struct {
 	Index uint32
 }
 
-// Cites is a set of cited detections, grouped by seal. Seals and indexes are in ascending order. NewCites builds one.
+// Cites is a set of detections cited as evidence, grouped by seal. Seals and indexes are in ascending order. Use
+// NewCites to build a Cites.
 type Cites []SealCite
 
 // SealCite lists the cited detections of one sealed batch.

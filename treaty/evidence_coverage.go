@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// Coverage is a nation's report on one UTC day. For each piece of the contact line, it gives the number of hours in
-// which fire of one class would have been detected anywhere in that piece. It never names the hours: gaps recur, so
-// that would tell a party when to fire.
+// Coverage is a nation's report on one UTC day. For each 10 km piece of the contact line, it gives the number of hours
+// in which fire of one class would have been detected anywhere in that piece. It never says which hours those were:
+// gaps in coverage recur, so their times would tell a party when to fire unobserved.
 //
-// It is filed as a remark, which does not affect the tally. So it is valid under any accord, and older programs show
-// its text:
+// The report is filed as a Remark (a free-text record), which does not affect the tally. So it is valid under any
+// accord, and older programs show its text:
 //
 //	COVERAGE 2026-12-20 MORTAR
 //	12*24 1*20 87*0
@@ -28,24 +28,27 @@ import (
 type Coverage struct {
 	Day   Time // the start of the day
 	Class EventClass
-	Hours []uint8 // for each piece, in order along the lines in force at the day's end
-	// TooDense means that Hours are those in which fire was too dense to judge. Class is then 0.
+	Hours []uint8 // hours for each 10 km piece, in order along the lines in force at the day's end
+	// TooDense means that the field Hours counts the hours with too much fire at once to judge, instead of the covered
+	// hours. Class is then 0.
 	TooDense bool
 }
 
-// tooDense replaces the class in the text of a remark on dense fire.
+// tooDense stands in place of the class name in the text of a report with Coverage.TooDense.
 const tooDense = "TOO_DENSE"
 
 const (
-	// CoverageKmMm is the spacing at which coverage is computed. CoveragePieceMm is the length of a reported piece,
-	// which is long enough to hide where a single sensor is missing.
+	// CoverageKmMm is the spacing of the points along the line at which coverage is computed. CoveragePieceMm is the
+	// length of line for which a report gives one number. A piece is long enough to hide where a single sensor is
+	// missing.
 	CoverageKmMm    = int64(1_000_000)
 	CoveragePieceMm = 10 * CoverageKmMm
 	// CoverageDelay is the time from the end of a day until its coverage may be filed.
 	CoverageDelay = 24 * time.Hour
 	// CoverageDay is the period that one report covers.
 	CoverageDay = 24 * time.Hour
-	// maxPieces limits a report to 4,000 km of line, whose text fits in MaxText even if all pieces differ.
+	// maxPieces limits a report to 4,000 km of line. The report's text then fits in MaxText, even if the hours differ
+	// from each piece to the next.
 	maxPieces = 400
 )
 
@@ -55,8 +58,8 @@ func DayOf(t Time) Time { return t - t%Time(CoverageDay) }
 // Date returns the UTC date of t, such as 2026-12-20.
 func (t Time) Date() string { return t.Std().Format(time.DateOnly) }
 
-// CoverageAbout returns the value of Remark.About that all coverage reports of a day share, so that an index groups
-// them.
+// CoverageAbout returns the value of Remark.About that all coverage reports of a day share. An index of remarks by that
+// field therefore lists the day's reports together.
 func CoverageAbout(day Time) Hash { return HashOf([]byte("coverage " + day.Date())) }
 
 // CoverageStops returns the points at which a day's coverage is computed: the midpoint of each kilometre of the lines
@@ -66,7 +69,7 @@ func (a *Accord) CoverageStops(day Time) []Stop {
 	return stops[:min(len(stops), maxPieces*int(CoveragePieceMm/CoverageKmMm))]
 }
 
-// CoveragePieces returns the number of pieces in a day's coverage report.
+// CoveragePieces returns the number of 10 km pieces of line in a day's coverage report.
 func (a *Accord) CoveragePieces(day Time) int {
 	const km = int(CoveragePieceMm / CoverageKmMm)
 	return (len(a.CoverageStops(day)) + km - 1) / km
@@ -75,7 +78,7 @@ func (a *Accord) CoveragePieces(day Time) int {
 // Due returns the earliest time at which the report may be filed.
 func (c *Coverage) Due() Time { return c.Day.Add(CoverageDay + CoverageDelay) }
 
-// Remark returns the remark with which a nation files the report.
+// Remark returns the report as a Remark, the free-text record in which a nation files it.
 func (c *Coverage) Remark() *Remark {
 	var b strings.Builder
 	subject := tooDense
@@ -97,8 +100,8 @@ func (c *Coverage) Remark() *Remark {
 	return &Remark{About: CoverageAbout(c.Day), Text: b.String()}
 }
 
-// ReadCoverage parses the coverage report in a record. It reports false if the record has none, if the text is not
-// exactly as Remark writes it, or if the record was signed before the report was due.
+// ReadCoverage parses the coverage report in a record. It reports false if the record has no report, if the text
+// differs from the output of Coverage.Remark, or if the record was signed before Coverage.Due.
 func ReadCoverage(r *Record) (*Coverage, bool) {
 	if r.Remark == nil || len(r.Remark.Text) > MaxText {
 		return nil, false
@@ -128,15 +131,16 @@ func ReadCoverage(r *Record) (*Coverage, bool) {
 	return c, r.Time >= c.Due() && *r.Remark == *c.Remark()
 }
 
-// CountCoverage returns, for each piece of the line, the largest number of covered hours that a quorum of nations
-// report for a day and class. If a nation filed several reports its maximum counts, so their order does not matter. It
-// does not verify signatures.
+// CountCoverage combines the nations' reports for a day and class. For each piece of the line, it returns the largest
+// number h such that a quorum of nations report at least h covered hours. If a nation filed several reports, the
+// highest of its numbers is used, so the order of the records does not matter. CountCoverage does not verify
+// signatures.
 func (n *Network) CountCoverage(day Time, class EventClass, records []*Record) []uint8 {
 	return n.countHours(day, records, func(c *Coverage) bool { return !c.TooDense && c.Class == class })
 }
 
-// CountTooDense is like CountCoverage, for the hours in which fire was too dense to judge. It returns nil if a quorum
-// finds none anywhere.
+// CountTooDense is like CountCoverage, but counts the hours with too much fire at once to judge. It returns nil if the
+// result is 0 for every piece of the line.
 func (n *Network) CountTooDense(day Time, records []*Record) (out []int) {
 	hours := n.countHours(day, records, func(c *Coverage) bool { return c.TooDense })
 	if !n.Accord.Policy.ReportsDenseFire() || len(hours) == 0 || slices.Max(hours) == 0 {

@@ -1,7 +1,7 @@
 package treaty
 
-// CoverageRecords is the file of a day's coverage: the nations' records on that day, each with an inclusion proof
-// under one checkpoint.
+// CoverageRecords is the file that proves a day's coverage. It holds the records in which the nations reported on that
+// day, each with an inclusion proof under the same checkpoint.
 type CoverageRecords struct {
 	Day        string         `json:"day"`
 	Exercise   bool           `json:"exercise"`

@@ -22,14 +22,15 @@ type Pose struct {
 	SigmaMm int64 `cbor:"2,keyasint" json:"sigma_mm"`
 }
 
-// Detection is one measurement by one sensor, before any fusion with others. Exactly one of the measurement fields,
-// Arrival to Gap, is set. Field names follow QuakeML, SAPIENT and FIRMS.
+// Detection is one measurement by one sensor, before it is combined with others. Exactly one of the pointer fields from
+// Arrival to Gap is set. Field names follow the standards QuakeML (seismology), SAPIENT (sensor messages) and NASA
+// FIRMS (satellite fire data).
 type Detection struct {
 	Sensor   SensorID `cbor:"1,keyasint" json:"sensor"`
 	NativeID string   `cbor:"2,keyasint,omitempty" json:"native_id,omitempty"` // the source's id, to detect duplicates
 	Modality Modality `cbor:"3,keyasint" json:"modality"`
 	Mode     Mode     `cbor:"4,keyasint" json:"mode"`
-	// Time is the phenomenon time: of arrival at the sensor, of exposure, or of the report.
+	// Time is the time of the measurement: when a wave reached the sensor, an image was exposed, or a report was made.
 	Time       TimeQuantity `cbor:"5,keyasint" json:"time"`
 	TimeSource TimeSource   `cbor:"6,keyasint" json:"time_source"`
 	Pose       Pose         `cbor:"7,keyasint" json:"pose"`
@@ -39,7 +40,7 @@ type Detection struct {
 	Trust      Trust `cbor:"10,keyasint" json:"trust"`
 	// Raw is the SHA-256 of the sensor's raw message, which the node stores.
 	Raw Hash `cbor:"11,keyasint" json:"raw"`
-	// Originals are the source's own values for fields that were converted.
+	// Originals keep the values that the source sent, for fields that were converted to other units or references.
 	Originals []Original `cbor:"12,keyasint,omitempty" json:"originals,omitempty"`
 	// Owner is the code of the party that owns the vehicle, aircraft, weapon or person, judging by markings or an
 	// observer's report. It is empty if the sensor cannot tell.
@@ -58,7 +59,8 @@ type Detection struct {
 	Gap          *Gap          `cbor:"28,keyasint,omitempty" json:"gap,omitempty"`
 }
 
-// MotionClass returns the class by which a detection is tracked: a weapon that is not firing moves like a vehicle.
+// MotionClass returns the class that tracking uses for the detection. A weapon that is not firing is tracked as a
+// vehicle, unless it is a tank.
 func (d *Detection) MotionClass() EventClass {
 	if d.NotFiring && d.Class != ClassTank {
 		return ClassVehicle
@@ -66,12 +68,13 @@ func (d *Detection) MotionClass() EventClass {
 	return d.Class
 }
 
-// Arrival is a wave reaching a sensor at Detection.Time (QuakeML Pick).
+// Arrival is a sound or seismic wave that reaches a sensor at Detection.Time (a Pick in the standard QuakeML).
 type Arrival struct {
 	Phase Phase `cbor:"1,keyasint" json:"phase"`
 	// BackAzimuth is the direction towards the source, if an array measured it.
 	BackAzimuth *Angle `cbor:"2,keyasint,omitempty" json:"back_azimuth,omitempty"`
-	// SNRmB is the signal to noise ratio in millibel (1/100 dB), AmplitudeMB the level in millibel re 20 uPa.
+	// SNRmB is the signal to noise ratio in millibel (1/100 dB). AmplitudeMB is the sound level in millibel, relative
+	// to 20 micropascals.
 	SNRmB       int64 `cbor:"3,keyasint,omitempty" json:"snr_mb,omitempty"`
 	AmplitudeMB int64 `cbor:"4,keyasint,omitempty" json:"amplitude_mb,omitempty"`
 	// PeriodUs is the dominant period, microseconds.
@@ -84,7 +87,8 @@ type Angle struct {
 	SigmaUrad int64 `cbor:"2,keyasint" json:"sigma_urad"`
 }
 
-// AnyDirection returns an angle whose uncertainty is half a turn. It is the wind direction of a measured calm.
+// AnyDirection returns an angle whose uncertainty is half a turn. It serves as the wind direction when a sensor has
+// measured that there is no wind.
 func AnyDirection() *Angle { return &Angle{SigmaUrad: fullTurnUrad / 2} }
 
 // Bearing is a direction without a distance.
@@ -125,25 +129,27 @@ type TrackPoint struct {
 // MaxTrack bounds the points of one trajectory, so that a detection stays under MaxDetection.
 const MaxTrack = 64
 
-// ThermalPixel is a hot spot from a satellite (NASA FIRMS names). Position is the pixel's centre.
+// ThermalPixel is a hot spot seen by a satellite, with the field names of NASA FIRMS. Position is the pixel's centre.
 type ThermalPixel struct {
 	Position  Position `cbor:"1,keyasint" json:"position"`
 	ScanM     int64    `cbor:"2,keyasint" json:"scan_m"`
 	TrackM    int64    `cbor:"3,keyasint" json:"track_m"`
-	BrightMK  int64    `cbor:"4,keyasint" json:"bright_mk"` // brightness temperature (ti4 or t21), millikelvin
+	BrightMK  int64    `cbor:"4,keyasint" json:"bright_mk"` // brightness temperature (FIRMS ti4 or t21), millikelvin
 	FRPkW     int64    `cbor:"5,keyasint" json:"frp_kw"`    // fire radiative power, kW
 	Satellite string   `cbor:"6,keyasint" json:"satellite"`
 	Day       bool     `cbor:"7,keyasint,omitempty" json:"day,omitempty"`
 }
 
-// HumanReport is the report of a patrol, camera crew or observation post, in the terms of the OSCE SMM daily reports.
+// HumanReport is the report of a patrol, camera crew or observation post. It uses the terms of the daily reports of the
+// OSCE Special Monitoring Mission to Ukraine.
 type HumanReport struct {
 	Means       string `cbor:"1,keyasint" json:"means"`       // PATROL, CAMERA, UAV, STATIC
 	Observation string `cbor:"2,keyasint" json:"observation"` // HEARD, SAW, RECORDED, FOUND
 	CountMin    uint32 `cbor:"3,keyasint" json:"count_min"`
 	CountMax    uint32 `cbor:"4,keyasint" json:"count_max"`
-	// Azimuth is the direction towards the event. A 16-point compass word becomes its sector's middle, with a sigma of
-	// 22.5/sqrt(12) degrees. For a crater (FOUND) it points to where the round came from.
+	// Azimuth is the direction towards the event. A word of the 16-point compass, such as NNE, becomes the middle of
+	// its sector, with a sigma of 22.5/sqrt(12) degrees. For a crater (Observation FOUND) it points to where the shell
+	// came from.
 	Azimuth *Angle `cbor:"5,keyasint,omitempty" json:"azimuth,omitempty"`
 	// DistanceMinMm and DistanceMaxMm bound the distance to the event. Both are 0 if none was reported.
 	DistanceMinMm int64  `cbor:"6,keyasint,omitempty" json:"distance_min_mm,omitempty"`
@@ -162,7 +168,8 @@ type SensorStatus struct {
 	WindMmS  int64 `cbor:"4,keyasint,omitempty" json:"wind_mm_s,omitempty"`
 	TempMC   int64 `cbor:"5,keyasint,omitempty" json:"temp_mc,omitempty"` // air temperature, 1/1000 degree Celsius
 	HaveTemp bool  `cbor:"6,keyasint,omitempty" json:"have_temp,omitempty"`
-	// WindFrom is the direction from which the wind blows, if measured. A calm has speed 0 and AnyDirection.
+	// WindFrom is the direction from which the wind blows, if measured. In calm air the speed is 0 and WindFrom is
+	// AnyDirection().
 	WindFrom *Angle `cbor:"7,keyasint,omitempty" json:"wind_from,omitempty"`
 	// Clock is LOCKED, HOLDOVER (free-running since it lost its reference), UNLOCKED, or empty if unknown. A status
 	// without RangeM and Sectors describes only the clock, and does not show that the sensor can detect anything.
@@ -216,8 +223,8 @@ const PseudonymPrefix = "observer:~"
 // HasPseudonym reports whether a detection is a person's report whose name and free text were removed.
 func (d *Detection) HasPseudonym() bool { return strings.HasPrefix(string(d.Sensor), PseudonymPrefix) }
 
-// SealedFrom reports whether the sealed detection d was made from the one that an adapter sent. A pseudonym hides the
-// sensor and its native id, so then only the raw digest and the time are compared.
+// SealedFrom reports whether the sealed detection d was made from the argument, a detection that a sensor's adapter
+// sent to the node. If d has a pseudonym, which hides Sensor and NativeID, only the fields Raw and Time are compared.
 func (d *Detection) SealedFrom(sent *Detection) bool {
 	return sent.Raw == d.Raw && sent.Time.Value == d.Time.Value &&
 		(d.HasPseudonym() || sent.Sensor == d.Sensor && sent.NativeID == d.NativeID)
@@ -254,7 +261,7 @@ func checkText(name, s string, limit int) error {
 }
 
 const (
-	maxSigmaNs   = 86_400_000_000_000 // one day, for a report from memory
+	maxSigmaNs   = 86_400_000_000_000 // one day, enough for a person who reports from memory
 	fullTurnUrad = 6_283_186
 )
 

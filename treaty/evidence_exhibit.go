@@ -6,13 +6,17 @@ import (
 	"slices"
 )
 
-// Exhibit is a file with which a nation discloses one recording behind a finding. If the accord's seals have roots, it
-// reveals none of the nation's other recordings. It proves that the nation sealed this recording, and that other
-// nations cited it. It does not prove that the sensor was truthful.
+// Exhibit is a file with which a nation discloses one sensor recording behind a finding. It is unrelated to the
+// exhibits of an inquiry (InquiryExhibit). It proves that the nation sealed the recording, and that other nations cited
+// it. It does not prove that the sensor was truthful.
+//
+// If the accord's seals have Merkle roots (Policy.SealsHaveRoots), the file reveals none of the nation's other
+// recordings.
 type Exhibit struct {
 	Seal  []byte `cbor:"1,keyasint"` // the seal's record, as it is in the ledger
 	Proof []byte `cbor:"2,keyasint"` // the seal's C2SP tlog-proof, whose checkpoint shows by when it was sealed
-	// Opening discloses the detection. If seals have no roots, Batch is set instead, and Index selects the detection.
+	// Opening discloses the detection with a Merkle proof. If the accord's seals have no Merkle roots, Batch holds the
+	// whole batch instead, and Index selects the detection in it.
 	Opening *Opening `cbor:"3,keyasint,omitempty"`
 	Batch   []byte   `cbor:"4,keyasint,omitempty"`
 	Index   uint32   `cbor:"5,keyasint"`
@@ -36,15 +40,17 @@ type Exhibited struct {
 	// Index is the seal's index in the ledger, and Size the size of the checkpoint in its proof.
 	Index uint64 `json:"index"`
 	Size  uint64 `json:"checkpoint_size"`
-	// Incidents are the incidents whose attestations cite the detection, and By the nations that signed those.
+	// Incidents are the incidents whose attestations cite the detection. By lists the nations that signed those
+	// attestations.
 	Incidents []Hash   `json:"incidents"`
 	By        []Nation `json:"cited_by"`
 	MediaType string   `json:"media_type,omitempty"`
 	Message   []byte   `json:"-"`
 }
 
-// OpenExhibit verifies an exhibit offline. The exhibit's message may be an adapter's message, which only names the
-// recording; read decodes such a message. If read is nil, the message must be the recording itself.
+// OpenExhibit verifies an Exhibit offline. Exhibit.Message is either the recording itself, or a message from a sensor's
+// adapter that only refers to the recording. The function read decodes an adapter's message. If read is nil, only the
+// recording itself is accepted.
 func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, error)) (*Exhibited, error) {
 	x := new(Exhibit)
 	if err := Decode(raw, MaxExhibit, x); err != nil {

@@ -39,12 +39,14 @@ func (d *Detection) PublicPart() PublicPart {
 	return PublicPart{Modality: d.Modality, Mode: d.Mode, Time: d.Time, Class: d.Class, Raw: d.Raw}
 }
 
-// leafSalt derives a leaf's salt from the batch's salt, so it needs no storage. It reveals no other leaf's salt.
+// leafSalt derives the salt of one Merkle leaf from the batch's salt, so that leaf salts need not be stored. Disclosing
+// one leaf's salt reveals no other leaf's salt.
 func (b *Batch) leafSalt(leaf int64) Hash {
 	return HashOf(binary.BigEndian.AppendUint64(b.Salt[:len(b.Salt):len(b.Salt)], uint64(leaf)))
 }
 
-// tree returns the batch's Merkle tree (RFC 6962). Each detection has two leaves: its public part, then all of it.
+// tree returns the batch's Merkle tree (RFC 6962). Each detection has two leaves: first its PublicPart, then the whole
+// detection.
 func (b *Batch) tree() storedHashes {
 	var t storedHashes
 	for i := range b.Detections {
@@ -71,7 +73,7 @@ func (t storedHashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return out, nil
 }
 
-// mustReadTree returns v, and panics on an error, which reading a tree from storedHashes cannot cause.
+// mustReadTree returns v, or panics if err is not nil. Reading a tree from storedHashes never fails.
 func mustReadTree[T any](v T, err error) T {
 	if err != nil {
 		panic(fmt.Sprintf("treaty: tree of a batch: %v", err))
@@ -88,7 +90,8 @@ func (b *Batch) Root() Hash {
 	return Hash(mustReadTree(tlog.TreeHash(int64(2*len(b.Detections)), b.tree())))
 }
 
-// Open returns the opening of one detection or, if whole is false, of its public part.
+// Open returns an Opening, the Merkle proof that discloses one detection. If whole is false, it discloses only the
+// detection's PublicPart.
 func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 	if index < 0 || index >= len(b.Detections) {
 		return nil, fmt.Errorf("%w: the batch has %d detections, and none of index %d", ErrMalformed, len(b.Detections),
@@ -120,7 +123,7 @@ func DecodeOpening(b []byte) (*Opening, error) {
 	return o, nil
 }
 
-// leaf returns the index of the opened leaf in the batch's tree.
+// leaf returns the index of the disclosed leaf in the batch's Merkle tree.
 func (o *Opening) leaf() int64 {
 	if o.Detection != nil {
 		return 2*int64(o.Index) + 1
@@ -128,7 +131,7 @@ func (o *Opening) leaf() int64 {
 	return 2 * int64(o.Index)
 }
 
-// CheckOpening returns an error unless the opened detection, or public part, is in the batch that s commits to.
+// CheckOpening returns an error unless the detection or PublicPart that o discloses is in the batch that s commits to.
 func (s *Seal) CheckOpening(o *Opening) error {
 	if s.Root.IsZero() {
 		return fmt.Errorf("%w: this seal has no root to open single detections by", ErrMalformed)

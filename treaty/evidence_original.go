@@ -6,11 +6,11 @@ import (
 	"unicode/utf8"
 )
 
-// Original is a value as the source reported it, before conversion. It lets an auditor check the conversion years
-// later. Attribution reads only the originals that SetTrack and SetSelfReported add.
+// Original is a value as a sensor reported it, before conversion. It lets an auditor check the conversion years later.
+// Package attribution ignores all Originals except those that SetTrack and SetSelfReported add.
 type Original struct {
 	// Field is the name of the converted field in the format of sensorio/ndjson, such as "pose_sigma_m" or
-	// "location.hae_m". If one value yields several fields, it names the first.
+	// "location.hae_m". If one value yields several fields, Field names the first of them.
 	Field string `cbor:"1,keyasint" json:"field"`
 	// Value is the source's text with its unit, such as "37UDQ1234567890" or "25.0 m".
 	Value string `cbor:"2,keyasint" json:"value"`
@@ -21,10 +21,10 @@ type Original struct {
 	Statistic string `cbor:"4,keyasint,omitempty" json:"statistic,omitempty"`
 }
 
-// TrackField names the original that holds the sensor's own number or name of the track that a plot belongs to.
+// TrackField is the Original.Field under which a detection stores the sensor's own number or name for its track.
 const TrackField = "track"
 
-// SetTrack records the sensor's own name of the track that a plot belongs to.
+// SetTrack records the sensor's own name for the track that the detection belongs to.
 func (d *Detection) SetTrack(name string) { d.AddOriginal(Original{Field: TrackField, Value: name}) }
 
 // Track returns the name that SetTrack has recorded, or "".
@@ -46,12 +46,12 @@ func (d *Detection) SetSelfReported() { d.AddOriginal(selfReported) }
 // SelfReported reports whether SetSelfReported has marked the detection.
 func (d *Detection) SelfReported() bool { return slices.Contains(d.Originals, selfReported) }
 
-// MaxOriginals bounds the originals of one detection.
+// MaxOriginals bounds the length of Detection.Originals.
 const MaxOriginals = 8
 
-// AddOriginal adds an original, and never makes the detection invalid. It truncates a long value with "…". It drops an
-// original that has invalid UTF-8 or control characters, or that exceeds MaxOriginals. The raw message keeps
-// everything.
+// AddOriginal appends o to d.Originals, and never makes the detection invalid. It truncates a long value with "…". It
+// drops o if o has invalid UTF-8 or control characters, or if d already has MaxOriginals. Nothing is lost, because the
+// node also stores the sensor's raw message.
 func (d *Detection) AddOriginal(o Original) {
 	const more = "…"
 	if at := MaxName - len(more); len(o.Value) > MaxName && utf8.ValidString(o.Value) {
@@ -89,7 +89,7 @@ type Sector struct {
 	RangeM    int64 `cbor:"3,keyasint" json:"range_m"`
 }
 
-// MaxSectors bounds the sectors of one status.
+// MaxSectors bounds the length of SensorStatus.Sectors.
 const MaxSectors = 16
 
 func checkSectors(ss []Sector) error {

@@ -16,8 +16,9 @@ import (
 // "95%". The line and zones are GeoJSON, inline or in separate files. Lists may be in any order, and the parser sorts
 // them. Nations sign the canonical CBOR of the result, never the YAML.
 
-// ParseAccordYAML parses an accord file. The function file returns the content of a line's or zone's `file:`, and may
-// be nil if there are none. The error lists every problem found, with its line number if known.
+// ParseAccordYAML parses an accord file. It calls file to read each file that a line or zone names with the key
+// `file:`. That function may be nil if the accord names no files. The error lists every problem found, with its line
+// number if known.
 func ParseAccordYAML(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
 	return parseAccord(b, file, (*Accord).Check)
 }
@@ -56,7 +57,7 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 	}
 	a.sort()
 	if len(found) == 0 {
-		// Validate only if everything parsed, or check would report the unparsed parts as missing.
+		// Validate only if everything parsed. Otherwise the validation would report the unparsed parts as missing.
 		if err := check(a); err != nil {
 			return nil, fmt.Errorf("accord file: %w", err)
 		}
@@ -70,8 +71,8 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 	return nil, withUnknownRules(doc.Policy.Rules, err)
 }
 
-// decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. It returns problems with single
-// values in found, and an error if the whole document is unreadable.
+// decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. The result found lists the problems
+// with single values. The error is set only if the whole document is unreadable.
 func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 	if len(b) > limit {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), limit)
@@ -142,10 +143,12 @@ func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Po
 	if err != nil {
 		return nil, fmt.Errorf("file %q: %s", s.File, strings.Join(problemsOf("", err), "; "))
 	}
-	return withoutRepeats(ps), nil // only for files: inline geometry may have been signed already
+	// Drop repeated vertices only from files. Inline geometry must stay as it is, because it may have been signed
+	// already.
+	return withoutRepeats(ps), nil
 }
 
-// ring returns the zone's vertices, or nil for a band.
+// ring returns the vertices of the zone's polygon, or nil if the zone is a band along the line.
 func (z *docZone) ring(file func(string) ([]byte, error)) ([]Position, error) {
 	if z.Band == nil {
 		return z.resolve("Polygon", file)

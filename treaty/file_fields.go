@@ -2,8 +2,8 @@ package treaty
 
 import "gopkg.in/yaml.v3"
 
-// accordDoc is the accord file. Its fields have the names of Accord's, so that fill can copy between the two.
-// docs/reference/accord.md is generated from the comments on the fields.
+// accordDoc is the YAML form of an accord. Its fields have the same names as the fields of Accord, so that the function
+// fill can copy between the two. docs/reference/accord.md is generated from the comments on the fields.
 type accordDoc struct {
 	// The name that pages and reports show.
 	Name string `yaml:"name"`
@@ -11,33 +11,33 @@ type accordDoc struct {
 	Origin string `yaml:"origin"`
 	// The accord's number in its succession, from 1.
 	Epoch uint32 `yaml:"epoch"`
-	// Counts detections that are not REAL, and marks every verdict as an exercise.
+	// Makes the accord an exercise: detections count even if they are not REAL, and every verdict is marked.
 	Exercise bool `yaml:"exercise,omitempty"`
 	// When the accord comes into force.
 	Founded docTime `yaml:"founded"`
 	// The predecessor's digest, which `accord amend` writes.
 	Follows docHash `yaml:"follows,omitempty"`
-	// The 4 to 40 nations, which `accord draft` takes from their cards.
+	// The 4 to 40 nations. `accord draft` takes them from the nations' cards (files of public keys).
 	Members []docMember `yaml:"members,omitempty"`
-	// Exactly two. The first holds the left side of each line.
+	// The two parties. The first holds the ground to the left of each line.
 	Parties []docParty `yaml:"parties"`
 	// The contact line in each period, and any borders.
 	Lines []docLine `yaml:"lines"`
 	// Areas that clauses and notices can name.
 	Zones []docZone `yaml:"zones,omitempty"`
-	// Classes narrowed by calibre, which clauses can name.
+	// The kinds of weapon that clauses can name, each defined by classes and a range of calibres.
 	Weapons []docWeapon `yaml:"weapons,omitempty"`
 	// Obsolete. It affects no finding.
 	Flights []docFlight `yaml:"flights,omitempty"`
 	// The forbidden acts.
 	Clauses []docClause `yaml:"clauses"`
-	// Deadlines, thresholds and the protocol version. The usual values are those of `accord init`.
+	// Deadlines, thresholds and the protocol version. `accord init` writes the usual values.
 	Policy docPolicy `yaml:"policy"`
 
 	GuaranteeTerms `yaml:",inline"`
 
 	// For each language, the texts of `parties`, `stretches`, `zones` and `clauses` by id. From rules 2.
-	// From rules 4 also `guarantee`, with the id `text`.
+	// From rules 4, `guarantee` can be translated too, under the id `text`.
 	Languages docTranslations `yaml:"translations,omitempty"`
 }
 
@@ -46,7 +46,7 @@ type docMember struct {
 	Nation Nation `yaml:"nation"`
 	// The nation's name.
 	Name string `yaml:"name"`
-	// Its public keys.
+	// The nation's public keys.
 	Keys []docKey `yaml:"keys"`
 }
 
@@ -60,7 +60,7 @@ type docKey struct {
 }
 
 type docParty struct {
-	// The code in verdicts and filters, up to 8 bytes.
+	// The party's short code in verdicts and filters, up to 8 bytes.
 	Code Party `yaml:"code"`
 	// The party's name.
 	Name string `yaml:"name"`
@@ -69,7 +69,7 @@ type docParty struct {
 type docLine struct {
 	// When the line comes into force.
 	From docTime `yaml:"from"`
-	// When it ends. Default: never.
+	// When the line ceases to be in force. Default: never.
 	Until docTime `yaml:"until,omitempty"`
 	// The uncertainty of the drawn line, as one standard deviation.
 	SigmaMm docLength `yaml:"sigma"`
@@ -79,33 +79,34 @@ type docLine struct {
 }
 
 type docZone struct {
-	// The id in clauses and notices.
+	// The id by which clauses and notices name the zone.
 	ID string `yaml:"id"`
 	// The name that pages show.
 	Name string `yaml:"name"`
 	// The zone's purpose. Neither party holds a `buffer`.
 	Kind docEnum[ZoneKind, *ZoneKind] `yaml:"kind"`
-	// The party that the zone binds. Default: both.
+	// The party to which the zone applies. Default: both.
 	Party Party `yaml:"party,omitempty"`
 	// When the zone comes into force.
 	From docTime `yaml:"from"`
-	// When it ends. Default: never.
+	// When the zone ceases to be in force. Default: never.
 	Until docTime `yaml:"until,omitempty"`
-	// A strip that moves with the line, instead of `geometry` or `file`.
+	// Defines the zone as a strip along the contact line, which moves with the line. Use it instead of `geometry` or
+	// `file`.
 	Band     *docBand `yaml:"band,flow,omitempty"`
 	docWatch `yaml:",inline"`
 	docShape `yaml:",inline"`
 }
 
-// docBand is a strip along the line, instead of a shape.
+// docBand defines a zone as a strip along the contact line, instead of as a polygon.
 type docBand struct {
-	// The distance of its inner edge from the line. Default: 0.
+	// The distance from the line to the strip's inner edge. Default: 0.
 	FromMm docLength `yaml:"from,omitempty"`
-	// The distance of its outer edge.
+	// The distance from the line to the strip's outer edge.
 	ToMm docLength `yaml:"to"`
 }
 
-// docShape is GeoJSON, inline or the name of a file.
+// docShape is the shape of a line or zone: inline GeoJSON, or the name of a file.
 type docShape struct {
 	// The shape in WGS 84: a LineString for a line, a Polygon for a zone.
 	Geometry yaml.Node `yaml:"geometry,omitempty"`
@@ -114,44 +115,47 @@ type docShape struct {
 }
 
 type docClause struct {
-	// The clause's number. `"2.1"` refines `"2"`.
+	// The clause's number. `"2.1"` is a subclause of `"2"`.
 	ID ClauseID `yaml:"id"`
 	// The wording that verdicts quote.
 	Text string `yaml:"text"`
-	// The forbidden act. Fire implies presence, and a crossing implies movement. Passages and strikes need rules 2.
+	// The forbidden act. Firing also counts as presence, and a crossing as movement. Passages and strikes need rules 2.
 	Act docEnum[Act, *Act] `yaml:"act"`
-	// Makes a party answer for strikes from its ground, with `basis: presumed`. From rules 3.
+	// Makes a party responsible for strikes that come from its ground. Such verdicts have `basis: presumed`. From rules
+	// 3.
 	By docEnum[Blame, *Blame] `yaml:"by,omitempty"`
-	// The forbidden classes. A passage or strike without classes or weapons covers everything that flies.
+	// The forbidden classes. A clause on passages or strikes that lists no classes or weapons covers everything that
+	// flies.
 	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow,omitempty"`
 	// The ids of forbidden `weapons`, in addition to the classes.
 	Weapons []string `yaml:"weapons,flow,omitempty"`
 	// The ids of the zones in which the clause applies.
 	Zones []string `yaml:"zones,flow,omitempty"`
-	// The distance from the line within which it applies. Without this and `zones` it applies everywhere.
+	// The clause applies within this distance of the line. Without this key and `zones`, it applies everywhere.
 	WithinMm docLength `yaml:"within,omitempty"`
 	// The ids of exercise zones in which the act is allowed without notice.
 	ExceptIn []string `yaml:"except_in,flow,omitempty"`
 	// Exceptions, at most one of each kind.
 	Exceptions []docException `yaml:"except,omitempty"`
-	// 0 to 5. Of two clauses at the same depth, a verdict names the more severe.
+	// The gravity of a breach, 0 to 5. If an act breaks two clauses at the same level of numbering, the verdict names
+	// the more severe.
 	Severity uint32 `yaml:"severity"`
 	// The clause applies to acts from this time on.
 	From docTime `yaml:"from"`
-	// It applies to acts before this time. Default: no end.
+	// The clause applies to acts before this time. Default: no end.
 	Until docTime `yaml:"until,omitempty"`
 }
 
 type docWeapon struct {
-	// The id in clauses.
+	// The id by which clauses name the weapon.
 	ID string `yaml:"id"`
 	// The weapon's name.
 	Name string `yaml:"name"`
-	// The classes that it includes.
+	// The classes that count as this weapon.
 	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow"`
-	// `100mm` means 100 mm and more.
+	// The smallest calibre included: `100mm` means 100 mm and more.
 	FromMm docCalibre `yaml:"calibre_from,omitempty"`
-	// `121mm` means up to 120 mm.
+	// The smallest calibre that is too large: `121mm` means up to 120 mm.
 	BelowMm docCalibre `yaml:"calibre_below,omitempty"`
 }
 
@@ -162,9 +166,9 @@ type docFlight struct {
 }
 
 type docException struct {
-	// The exception. All but `air_defence` need either `notice_ahead` or `notice_after`.
+	// The kind of exception. All but `air_defence` need either `notice_ahead` or `notice_after`.
 	Kind docEnum[ExceptionKind, *ExceptionKind] `yaml:"kind"`
-	// The ids of the zones in which it applies. Default: wherever the clause does.
+	// The ids of the zones in which the exception applies. Default: wherever the clause does.
 	Zones []string `yaml:"zones,flow,omitempty"`
 	// The notice must precede the act by this long, at most 30d.
 	AheadNs docDuration `yaml:"notice_ahead,omitempty"`
@@ -177,7 +181,7 @@ type docPolicy struct {
 	WindowNs docDuration `yaml:"window"`
 	// The shortest wait between a window's end and revealing its detections: 100ms to 1m, usually 2s.
 	GraceNs docDuration `yaml:"grace"`
-	// A nation without detections seals this often: up to 1h, usually 1m.
+	// How often a nation sends a seal even if it has no detections: up to 1h, usually 1m.
 	HeartbeatNs docDuration `yaml:"heartbeat"`
 	// An incident without a quorum becomes INCONCLUSIVE after this long: up to 24h, usually 2m.
 	DeadlineNs docDuration `yaml:"deadline"`
@@ -187,18 +191,19 @@ type docPolicy struct {
 	MinLikelihood docPPM `yaml:"min_likelihood"`
 	// The probability that each factor of a breach needs, such as weapon and side: above 50%, usually 90%.
 	MinFactor docPPM `yaml:"min_factor"`
-	// The margin around both thresholds in which the result is INCONCLUSIVE: up to 10%, usually 0.5%.
+	// The result is INCONCLUSIVE within this margin of `min_likelihood` or `min_factor`: up to 10%, usually 0.5%.
 	Guard docPPM `yaml:"guard"`
 	// The minimum of e, the number of nations that may lie about an event.
 	Resilience uint32 `yaml:"resilience,omitempty"`
-	// The nations whose evidence a finding needs if all used one kind of sensor: 2 or more, usually 3.
+	// The number of nations whose evidence a finding needs if all used the same kind of sensor: 2 or more, usually 3.
 	OneModalityNations uint32 `yaml:"one_modality_nations"`
 	// The distance that a seismic P wave travels in a second: 2km to 9km. Default: 6.5km.
 	PWaveMm docLength `yaml:"p_wave,omitempty"`
-	// The same for an S wave: 0.4 to 0.7 of `p_wave`. Set both or neither. Default: 3.75km.
+	// The distance that a seismic S wave travels in a second: 0.4 to 0.7 of `p_wave`. Set both keys or neither.
+	// Default: 3.75km.
 	SWaveMm docLength `yaml:"s_wave,omitempty"`
 	// The protocol version (docs/DATA.md#rules). Without this key it is 0.
 	Rules uint32 `yaml:"rules,omitempty"`
-	// `findings` hides the sensors from the public, from rules 2. Default: `everything`.
+	// What the public can read. `findings` hides the sensors from the public, and needs rules 2. Default: `everything`.
 	Publish docEnum[Publish, *Publish] `yaml:"publish,omitempty"`
 }

@@ -12,11 +12,13 @@ import (
 	"truceline/internal/geojson"
 )
 
-// This file reads and writes GeoJSON (RFC 7946) without a library. github.com/paulmach/orb depends on a MongoDB driver
-// and parses coordinates as floats, but signed positions must be converted from decimal digits.
+// This file reads and writes GeoJSON (RFC 7946) without a library. The usual one, github.com/paulmach/orb, depends on a
+// MongoDB driver. It also parses coordinates as floats, whereas positions that will be signed must be converted exactly
+// from their decimal digits.
 
-// geometryOf returns the LineString or the Polygon's only ring in a geometry, a Feature or a FeatureCollection. A line
-// may come in pieces. Everything else in the file (properties, bbox) is ignored.
+// geometryOf returns the vertices of the LineString, or of the Polygon's only ring, in n. The node n is a GeoJSON
+// geometry, Feature or FeatureCollection. A line that comes in several pieces is joined. Everything else in the file
+// (properties, bbox) is ignored.
 func geometryOf(n *yaml.Node, want string) ([]Position, error) {
 	pieces, err := piecesOf(n, want)
 	if err != nil {
@@ -164,7 +166,7 @@ func withoutExponent(s string) string {
 	return strings.TrimSuffix(digits, ".")
 }
 
-// checkCRS returns an error unless a crs member names WGS 84.
+// checkCRS returns an error unless the GeoJSON field "crs" (coordinate reference system) names WGS 84.
 func checkCRS(n *yaml.Node) error {
 	var crs geojson.CRS
 	if err := n.Decode(&crs); err != nil {
@@ -244,7 +246,8 @@ func (a *Accord) LinesFeatureCollection() FeatureCollection {
 	return c
 }
 
-// ZonesFeatureCollection returns the accord's zones as GeoJSON. It omits bands, whose shape depends on the line.
+// ZonesFeatureCollection returns the accord's zones as GeoJSON. It omits zones that are a Band, because their shape
+// depends on the line.
 func (a *Accord) ZonesFeatureCollection() FeatureCollection {
 	c := FeatureCollection{Type: "FeatureCollection", Features: []Feature{}}
 	for _, z := range a.Zones {

@@ -19,8 +19,8 @@ type GuaranteeTerms struct {
 	Triggers []docTrigger `yaml:"triggers,omitempty"`
 	// Enables consultations. Every nation then needs a government key.
 	Answers *docAnswers `yaml:"answers,omitempty"`
-	// The time without a breach of a trigger's clauses after which an affirmed consultation stands down. Only
-	// governments can close it. Required with `answers`.
+	// An affirmed consultation stands down (state STANDING_DOWN) after this long without a breach of a trigger's
+	// clauses. Only the governments can close a consultation. Required with `answers`.
 	Quiet docDuration `yaml:"quiet,omitempty"`
 	// Enables inquiries. From rules 3.
 	Inquiries *docInquiries `yaml:"inquiries,flow,omitempty"`
@@ -29,22 +29,22 @@ type GuaranteeTerms struct {
 type docStretch struct {
 	// The stretch's name.
 	ID string `yaml:"id"`
-	// Where it begins, measured along the line from its start.
+	// Where the stretch begins, measured along the line from its start.
 	FromMm docKm `yaml:"from_km"`
-	// Where it ends.
+	// Where the stretch ends.
 	ToMm     docKm `yaml:"to_km"`
 	docWatch `yaml:",inline"`
 }
 
-// docWatch holds the keys that name the watchers of a stretch or a zone.
+// docWatch holds the YAML keys that name the watchers of a stretch or a zone.
 type docWatch struct {
-	// The members whose sensors and weather count here. All members still judge and vote. From rules 2.
+	// The members whose detections and weather reports count here. All members still judge and vote. From rules 2.
 	Watchers []Nation `yaml:"watchers,flow,omitempty"`
 	// The number e of watchers that may lie. Default for w watchers: max(1, ⌊(w-1)/3⌋). It is never less than
 	// `resilience` in `policy`.
 	Resilience uint32 `yaml:"resilience,omitempty"`
-	// How many the watchers deploy here together. It raises each watcher's quota to twice that many statuses, and twice
-	// that many detections in 20 s, up to 700.
+	// The total number of microphones that the watchers deploy in this area. It raises each watcher's quota to two
+	// sensor statuses per microphone, and to two detections per microphone in 20 s (at most 700 detections).
 	Microphones uint32 `yaml:"microphones,omitempty"`
 }
 
@@ -53,31 +53,32 @@ type docTrigger struct {
 	ID string `yaml:"id"`
 	// The ids of the clauses whose breaches count.
 	Clauses []ClauseID `yaml:"clauses,flow"`
-	// The number of quarter-hours in which one party must have breached them.
+	// The number of different quarter-hours in which one party must have breached the trigger's clauses.
 	Quarters uint32 `yaml:"quarters"`
-	// The period in which they must lie: whole quarter-hours, up to 31d.
+	// The period in which the breaches must lie: whole quarter-hours, up to 31d.
 	WithinNs docDuration `yaml:"within"`
-	// The number of stretches in which they must lie. Default: any.
+	// The number of different stretches in which the breaches must lie. Default: their place does not matter.
 	Stretches uint32 `yaml:"stretches,omitempty"`
 }
 
 type docAnswers struct {
-	// The first deadline. Silent governments are listed after it.
+	// The first deadline for answers. After it, the governments that have not answered are listed.
 	FirstNs docDuration `yaml:"first"`
 	// The last deadline. A consultation that is not affirmed by then lapses.
 	FullNs docDuration `yaml:"full"`
-	// The number of governments that affirm a consultation: more than f. Default: a quorum.
+	// The number of governments needed to affirm that the guarantee applies: more than f. Default: a quorum.
 	Affirm uint32 `yaml:"affirm,omitempty"`
-	// The number that close it: more than f. Default: a quorum.
+	// The number of governments needed to close a consultation: more than f. Default: a quorum.
 	Close uint32 `yaml:"close,omitempty"`
 }
 
 type docInquiries struct {
-	// The time in which the accused can reply: from the opening or, under rules 4, from its naming by f+1 nations.
+	// The time in which the accused party can reply. It starts when the inquiry opens or, under rules 4, when f+1
+	// nations have accused that party.
 	HearingNs docDuration `yaml:"hearing"`
 	// The time after which an inquiry lapses, at most 30d.
 	WithinNs docDuration `yaml:"within"`
-	// The number of sources that a breach needs, at least 2.
+	// The number of sources (nations whose evidence is relied on) that a breach needs, at least 2.
 	Sources uint32 `yaml:"sources"`
 }
 

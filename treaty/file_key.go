@@ -79,15 +79,16 @@ func ParseKeyFile(b []byte, nation Nation, role KeyRole) (*KeyFile, error) {
 	return k, nil
 }
 
-// TypeCard marks the signature of a card. A card precedes the accord, so its header has a zero digest and epoch 0, and
-// it cannot be mistaken for a message signed under an accord.
+// TypeCard marks the signature of a Card, a nation's file of public keys. A card is made before the accord exists, so
+// its header has a zero digest and epoch 0. It therefore cannot be mistaken for a message signed under an accord.
 const TypeCard ContentType = "application/vnd.truceline.card-v1+cbor"
 
-// TypeLocatedCard marks the signature of a card that has an address.
+// TypeLocatedCard marks the signature of a Card that includes the address of the nation's node.
 const TypeLocatedCard ContentType = "application/vnd.truceline.card-v2+cbor"
 
-// Card holds a nation's public keys, which it sends to the drafter of the accord. Its signature shows that the card is
-// intact and that the sender holds the treaty key. People confirm the sender's identity by comparing the Fingerprint.
+// Card is the file of public keys that a nation sends to the drafter of the accord. The card's signature shows that the
+// card is intact, and that the sender holds the listed key of RoleTreaty. People confirm the sender's identity by
+// comparing the card's Fingerprint.
 type Card struct {
 	Member Member
 	// Address is the optional HOST:PORT of the nation's node. It does not become part of the accord.
@@ -128,7 +129,8 @@ type cardDoc struct {
 	Signature docBytes `yaml:"signature"`
 }
 
-// MaxCard bounds a card: ten keys, of which five have 1,752 base64 characters.
+// MaxCard bounds the size of a Card. It leaves room for ten keys, of which five are ML-DSA-44 keys of 1,752 base64
+// characters.
 const MaxCard = 12 << 10
 
 // MakeCard returns a nation's signed card for its three keys.
@@ -161,7 +163,7 @@ func MakeGovernmentCard(
 // address matches HOST:PORT, where HOST is a name or an IP address.
 var address = regexp.MustCompile(`^([0-9A-Za-z.-]{1,253}|\[[0-9A-Fa-f:.]{2,45}\]):[1-9][0-9]{0,4}$`)
 
-// check validates the card's address, and its member as Accord.Check would.
+// check validates the card's address. It also validates c.Member, as Accord.Check would.
 func (c *Card) check() error {
 	var p problems
 	m := c.Member
@@ -179,7 +181,7 @@ func (c *Card) Encode() []byte {
 	return marshalYAML(doc)
 }
 
-// Fingerprint returns the digest of the card's member, formatted for comparison by telephone.
+// Fingerprint returns the digest of c.Member (the nation and its keys), formatted for comparison by telephone.
 func (c *Card) Fingerprint() string { return HashOf(Encode(c.Member)).Fingerprint() }
 
 // ParseCard reads a card and checks its signature. Errors: ErrMalformed, ErrTooLarge, ErrBadSignature.
@@ -214,7 +216,7 @@ type docGovernment struct {
 	Keys   []docKey `yaml:"keys"`
 }
 
-// FormatGovernmentKeys returns a government's public keys as YAML, for inclusion in its nation's card.
+// FormatGovernmentKeys returns a government's public keys as YAML, for inclusion in its nation's Card.
 func FormatGovernmentKeys(nation Nation, keys []Key) []byte {
 	var doc docGovernment
 	fill(&doc, &Member{Nation: nation, Keys: keys})

@@ -11,7 +11,7 @@ import (
 // joinToleranceE7 is the largest gap between two pieces of a line that are joined: about a metre.
 const joinToleranceE7 = 100
 
-// maxLinePieces bounds the pieces of one line, each of which is compared with all others.
+// maxLinePieces bounds the number of pieces of one line, because joining compares each piece with all others.
 const maxLinePieces = 2000
 
 // joinPieces joins pieces, given in any order, end to end into one line. The line has the direction of the first piece.
@@ -24,7 +24,7 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 		return nil, fmt.Errorf("the line has %d pieces, at most %d: merge them", len(pieces), maxLinePieces)
 	}
 	line, rest := pieces[0], pieces[1:]
-	for range 2 { // extend the line's end and reverse the line, twice, to extend both ends
+	for range 2 { // each pass extends the line's end and then reverses the line, so two passes extend both ends
 		for i := 0; i < len(rest); i++ {
 			end, next := line[len(line)-1], rest[i]
 			if !meet(end, next[0]) {

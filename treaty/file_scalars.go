@@ -128,8 +128,8 @@ func ParseLength(s string) (mm int64, err error) {
 	return 0, fmt.Errorf("%q is not a length: write 15mm, 20m or 7.5km", s)
 }
 
-// thousands matches a number such as 2.500, which much of Europe reads as 2500. This program never writes one, because
-// it drops trailing zeros.
+// thousands matches an ambiguous number such as 2.500, which much of Europe reads as 2500. This program never writes
+// such a number, because it drops trailing zeros.
 var thousands = regexp.MustCompile(`^[1-9]\d{0,2}\.\d\d0 *$`)
 
 // lengthUnits are tried in this order, because "m" is a suffix of "mm" and "km".
@@ -188,7 +188,7 @@ type docBytes []byte
 
 func (b *docBytes) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
-		// A 32-byte key has 64 hexadecimal characters, or 44 in base64, which ends in "=": never both.
+		// The two encodings cannot be confused: a 32-byte key in base64 ends in "=", which is not a hexadecimal digit.
 		v, err := hex.DecodeString(s)
 		if err != nil {
 			v, err = base64.StdEncoding.Strict().DecodeString(s)
@@ -202,8 +202,8 @@ func (b *docBytes) UnmarshalYAML(n *yaml.Node) error {
 }
 func (b docBytes) MarshalYAML() (any, error) { return base64.StdEncoding.EncodeToString(b), nil }
 
-// fill copies the fields of the struct from to the fields of the same name in to, recursively. It converts between
-// numeric types, and wraps or unwraps a docEnum. It ignores fields that only one of the structs has.
+// fill copies each field of the second struct to the field of the same name in the first, recursively. It converts
+// between numeric types, and wraps or unwraps a docEnum. It ignores fields that only one of the structs has.
 func fill(to, from any) { fillValue(reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()) }
 
 func fillValue(to, from reflect.Value) {
@@ -270,8 +270,8 @@ func FormatAccordYAML(a *Accord) []byte {
 	return marshalYAML(docOf(a))
 }
 
-// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. lines holds the name of the
-// GeoJSON file of each contact line.
+// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. The argument lines holds, for
+// each contact line, the name of its GeoJSON file.
 func FormatAccordTerms(a *Accord, lines []string) []byte {
 	doc := docOf(a)
 	doc.Members = nil

@@ -61,8 +61,8 @@ func (n Nation) Valid() bool {
 	return true
 }
 
-// Party is a side of the conflict that can be found responsible: a short code of the accord, such as "A".
-// The empty Party means nobody.
+// Party is the accord's short code, such as "A", for a side of the conflict that can be found responsible. The empty
+// Party means nobody.
 type Party string
 
 // Time is a point in UTC, nanoseconds since 1970-01-01. Signed bytes carry no other kind of time.
@@ -99,8 +99,9 @@ func (t *Time) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// UnmarshalJSON is like UnmarshalText, but also accepts years outside 1971 to 2200 in the form of MarshalText. A nation
-// can sign any time, and one such record must not make a whole JSON response unreadable.
+// UnmarshalJSON is like UnmarshalText, but also accepts years outside 1971 to 2200 if the text is exactly as
+// MarshalText writes it. A nation can sign a record with any time, and one such record must not make a whole JSON
+// response unreadable.
 func (t *Time) UnmarshalJSON(b []byte) error {
 	var text *string
 	err := json.Unmarshal(b, &text)

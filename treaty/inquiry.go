@@ -9,11 +9,11 @@ import (
 type InquiryTerms struct {
 	HearingNs int64 `cbor:"1,keyasint" json:"hearing_ns"`
 	WithinNs  int64 `cbor:"2,keyasint" json:"within_ns"`
-	// Sources is the number of nations on whose files a BREACH must rely.
+	// Sources is the minimum number of different nations whose files a BREACH must rely on.
 	Sources uint32 `cbor:"3,keyasint" json:"sources"`
 }
 
-// Hearing returns the period in which the accused can reply. The tally derives no BREACH before it ends.
+// Hearing returns the period in which the accused party can reply. The tally derives no BREACH before this period ends.
 func (t *InquiryTerms) Hearing() time.Duration { return time.Duration(t.HearingNs) }
 
 // Within returns the time after the opening at which an undecided inquiry lapses.
@@ -48,7 +48,7 @@ func (a *Accord) DescribeInquiries() []string {
 // verdict, or an area and a period.
 type InquiryRequest struct {
 	// Verdict is the ledger entry of the verdict in question, of this accord or an earlier one. The request carries the
-	// whole entry because the tally may have pruned the verdict's case.
+	// whole entry, and not only its id, because the tally may already have discarded its data on that verdict.
 	Verdict  []byte `cbor:"1,keyasint,omitempty" json:"verdict,omitempty"`
 	Area     Circle `cbor:"2,keyasint,omitzero" json:"area,omitzero"`
 	From     Time   `cbor:"3,keyasint,omitempty" json:"from,omitempty"`
@@ -102,8 +102,8 @@ func (q *InquiryRequest) checkVerdict() error {
 	return v.Position.Check()
 }
 
-// admitInquiry returns an error for a record of an inquiry if the accord allows no inquiries, or if the verdict in
-// question belongs neither to this accord nor to a predecessor.
+// admitInquiry checks a record that belongs to an inquiry. It returns an error if the accord allows no inquiries, or if
+// the verdict in question belongs neither to this accord nor to a predecessor.
 func (n *Network) admitInquiry(r *Record) error {
 	if !r.InquiryID().IsZero() && n.Accord.Inquiries == nil {
 		return fmt.Errorf("%w: this accord has no inquiries", ErrMalformed)
@@ -136,7 +136,7 @@ type InquiryState uint8
 
 // The states.
 const (
-	InquiryRequested   InquiryState = iota + 1 // at most f nations have joined; no entry has this state
+	InquiryRequested   InquiryState = iota + 1 // at most f nations have asked; no ledger entry has this state
 	InquiryOpen                                // the officers' determinations are being counted
 	InquiryDecided                             // the inquiry has produced a verdict
 	InquiryLapsed                              // the deadline passed without a verdict
@@ -154,8 +154,9 @@ func (s *InquiryState) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Inquiry is the entry that the tally derives when an inquiry opens, and again when it ends. Under rules 4 it also
-// derives one, with the state InquiryOpen, when a hearing starts and when the subject is superseded.
+// Inquiry is the ledger entry that the tally derives when an inquiry opens, and again when the inquiry ends. Under
+// rules 4 the tally also derives such an entry, with the state InquiryOpen, when a hearing starts and when the verdict
+// in question is superseded.
 type Inquiry struct {
 	Request InquiryRequest `cbor:"1,keyasint" json:"request"`
 	State   InquiryState   `cbor:"2,keyasint" json:"state"`
@@ -164,17 +165,17 @@ type Inquiry struct {
 	Opened      Time `cbor:"4,keyasint" json:"opened,omitempty"`
 	HearingEnds Time `cbor:"5,keyasint" json:"hearing_ends,omitempty"`
 	Deadline    Time `cbor:"6,keyasint" json:"deadline,omitempty"`
-	// Votes are the determinations that count, by nation. The entries of an open inquiry have none.
+	// Votes are the determinations that count, sorted by nation. The list is empty while the inquiry is open.
 	Votes []InquiryVote `cbor:"7,keyasint" json:"votes"`
-	// Verdict is set with InquiryDecided.
+	// Verdict is the id of the resulting verdict. It is set if State is InquiryDecided.
 	Verdict    Hash   `cbor:"8,keyasint,omitzero" json:"verdict,omitzero"`
 	LedgerTime Time   `cbor:"9,keyasint" json:"ledger_time,omitempty"`
 	Exercise   bool   `cbor:"10,keyasint,omitempty" json:"exercise,omitempty"`
 	Summary    string `cbor:"11,keyasint" json:"summary,omitempty"`
-	// Successor, under rules 4, is the verdict that has superseded the inquiry's subject.
+	// Successor, under rules 4, is the id of the verdict that has superseded the verdict in question.
 	Successor Hash `cbor:"12,keyasint,omitzero" json:"successor,omitzero"`
-	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While it is empty no hearing has started,
-	// and HearingEnds is only a lower bound.
+	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While Accused is empty, no hearing has
+	// started, and HearingEnds is only the earliest possible end.
 	Accused Party `cbor:"13,keyasint,omitempty" json:"accused,omitempty"`
 }
 

@@ -10,30 +10,34 @@ import (
 type Determination struct {
 	Inquiry Hash    `cbor:"1,keyasint" json:"inquiry"`
 	Finding Finding `cbor:"2,keyasint" json:"finding"`
-	// Party and Clause are set exactly for a Breach.
+	// Party and Clause are set if and only if Finding is Breach.
 	Party  Party    `cbor:"3,keyasint,omitempty" json:"party,omitempty"`
 	Clause ClauseID `cbor:"4,keyasint,omitempty" json:"clause,omitempty"`
 	// Class, Time and Position describe the act.
-	Class      EventClass     `cbor:"5,keyasint" json:"class"`
-	Time       Time           `cbor:"6,keyasint" json:"time"`
-	Position   Position       `cbor:"7,keyasint" json:"position"`
-	Confidence Confidence     `cbor:"8,keyasint" json:"confidence"`
-	Exhibits   []CitedExhibit `cbor:"9,keyasint" json:"exhibits"` // those relied on, sorted by id
-	Reasons    string         `cbor:"10,keyasint" json:"reasons"`
-	// Successor, under rules 4, is the verdict that the officer examined, if it had superseded the inquiry's subject.
+	Class      EventClass `cbor:"5,keyasint" json:"class"`
+	Time       Time       `cbor:"6,keyasint" json:"time"`
+	Position   Position   `cbor:"7,keyasint" json:"position"`
+	Confidence Confidence `cbor:"8,keyasint" json:"confidence"`
+	// Exhibits are the exhibits that the officer relied on, sorted by id.
+	Exhibits []CitedExhibit `cbor:"9,keyasint" json:"exhibits"`
+	Reasons  string         `cbor:"10,keyasint" json:"reasons"`
+	// Successor, under rules 4, is set if the verdict in question had already been superseded. It is the id of the
+	// later verdict, which the officer examined instead.
 	Successor Hash `cbor:"11,keyasint,omitzero" json:"successor,omitzero"`
 }
 
 const placeholderPrefix = "LAPSED. This is not an officer's conclusion."
 
-// PlaceholderReasons returns the Reasons text of a placeholder determination. When the verdict that an officer examined
-// is superseded, the node cancels the officer's determination with a placeholder, because rules 3 have no abstention.
+// PlaceholderReasons returns the text of Determination.Reasons for a placeholder. A node files a placeholder
+// determination to cancel its officer's determination, when the verdict that the officer examined has been superseded.
+// A placeholder is needed because rules 3 offer no way to abstain.
 func PlaceholderReasons(successor Hash) string {
 	return fmt.Sprintf("%s The node has replaced a determination that was signed before verdict %s.",
 		placeholderPrefix, successor.Short())
 }
 
-// IsPlaceholder reports whether d has the reasons of a placeholder.
+// IsPlaceholder reports whether d is not an officer's conclusion, but only cancels an earlier determination (see
+// PlaceholderReasons).
 func (d *Determination) IsPlaceholder() bool { return strings.HasPrefix(d.Reasons, placeholderPrefix) }
 
 // Check validates a determination.

@@ -18,7 +18,7 @@ const (
 	ExhibitCrater
 	ExhibitRecording
 	ExhibitDocument
-	ExhibitSubmission // a party's submission, which a nation files for it
+	ExhibitSubmission // a party's own submission, which a nation files on the party's behalf
 )
 
 var exhibitKindNames = names{
@@ -48,12 +48,13 @@ type InquiryExhibit struct {
 	Until     Time       `cbor:"9,keyasint,omitempty" json:"until,omitempty"`
 	Position  *Position  `cbor:"10,keyasint,omitempty" json:"position,omitempty"`
 	Footprint []Position `cbor:"11,keyasint,omitempty" json:"footprint,omitempty"` // outline of the area shown
-	// DerivedFrom holds the File of each exhibit from which this one was made. The zero hash stands for an original
-	// that the filer has not named.
+	// DerivedFrom holds the file hash of each exhibit from which this exhibit was made. A zero hash stands for a source
+	// file that the filing nation has not named.
 	DerivedFrom []Hash `cbor:"12,keyasint,omitempty" json:"derived_from,omitempty"`
 }
 
-// Cite returns the reference to this exhibit as filed by the given nation. It stays valid across a change of accord.
+// Cite returns the reference to this exhibit as filed by the given nation. The reference stays valid across a change of
+// accord.
 func (x *InquiryExhibit) Cite(filedBy Nation) CitedExhibit {
 	id := HashOf(append([]byte(string(TypeInquiryExhibit)+string(filedBy)), Encode(x)...))
 	return CitedExhibit{ID: id, File: x.File, Kind: x.Kind}

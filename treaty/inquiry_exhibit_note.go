@@ -2,8 +2,8 @@ package treaty
 
 import "strings"
 
-// ExhibitNote is a nation's retraction of one of its exhibits, or the exhibit's chain of custody. It is signed as a
-// remark, so that all rules with inquiries accept it.
+// ExhibitNote is a nation's retraction of one of its exhibits, or the exhibit's chain of custody. It is filed as a
+// Remark (a free-text record), so that it is valid under every version of the rules that has inquiries.
 type ExhibitNote struct {
 	Exhibit Hash `json:"exhibit"`
 	// Retracts is true if the nation retracts the exhibit, and Text is then the reason. Otherwise Text lists the
@@ -12,7 +12,8 @@ type ExhibitNote struct {
 	Text     string `json:"text"`
 }
 
-// These prefixes of a note's text are signed and must not change: under rules 4 the tally parses retractions.
+// These prefixes begin the text of an ExhibitNote's remark. They must not change, because they appear in signed
+// records, and under rules 4 the tally parses retractions.
 const (
 	custodyPrefix    = "EXHIBIT HELD BY "
 	retractionPrefix = "EXHIBIT RETRACTED "

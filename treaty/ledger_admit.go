@@ -2,9 +2,11 @@ package treaty
 
 import "fmt"
 
-// Admit returns an error unless a record is valid under the accord. It does not verify the signature. The author, the
-// pool and the tally all call it, because they must agree: nodes would wait for ever for a record that the pool
-// accepted and the tally refused, and no checkpoint could become final.
+// Admit returns an error unless a record is valid under the accord. It does not verify the signature.
+//
+// The code that signs records, the pool of records that wait to be ordered, and the tally all call Admit, because they
+// must agree. If the pool accepted a record that the tally refused, nodes would wait for that record for ever, and no
+// checkpoint could become FINAL.
 //
 // Errors: ErrWrongAccord and ErrUnknownNation for a record of another network, otherwise ErrMalformed or ErrTooLarge.
 func (n *Network) Admit(r *Record) error {

@@ -6,8 +6,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Anchor is a nation's statement of the final size and root of an earlier accord's log, up to its last verdict or
-// consultation. Nodes stop at different checkpoints, but agree on that prefix.
+// Anchor is a nation's statement of the final size and root of an earlier accord's log. It covers the log only up to
+// its last verdict or consultation, because nodes stop at different checkpoints, but all agree on that prefix.
 //
 // Once a quorum has filed the same anchor, the old log's entries can be proven with this accord's keys, even if the old
 // keys have been stolen or their algorithm broken.
@@ -28,23 +28,25 @@ func (a *Anchor) Check() error {
 	return nil
 }
 
-// Anchored is the entry that the tally derives when a quorum has filed the same anchor.
+// Anchored is the ledger entry that the tally derives when a quorum has filed the same Anchor, and so has confirmed the
+// final size and root of an earlier accord's log.
 type Anchored struct {
 	Anchor     Anchor   `cbor:"1,keyasint" json:"anchor"`
 	Nations    []Nation `cbor:"2,keyasint" json:"nations"` // in ascending order
 	LedgerTime Time     `cbor:"3,keyasint" json:"ledger_time"`
 }
 
-// TypeAnchored marks the entry of an Anchored.
+// TypeAnchored marks a ledger entry of type Anchored.
 const TypeAnchored ContentType = "application/vnd.truceline.anchored-v1+cbor"
 
-// IsAnchored reports whether an entry is an Anchored, by its first bytes.
+// IsAnchored reports whether a ledger entry is of type Anchored, by its first bytes.
 func IsAnchored(entry []byte) bool { return isDerivedAs(entry, TypeAnchored) }
 
-// AnchoredEntry returns the entry of an Anchored.
+// AnchoredEntry encodes an Anchored value as a ledger entry.
 func (n *Network) AnchoredEntry(a *Anchored) []byte { return n.derivedEntry(TypeAnchored, a) }
 
-// PeekAnchored decodes the entry of an Anchored of any network, and returns the accord and epoch that derived it.
+// PeekAnchored decodes a ledger entry of type Anchored from any network. It also returns the accord and epoch that the
+// entry names.
 func PeekAnchored(entry []byte) (a *Anchored, accord Hash, epoch uint32, err error) {
 	a = new(Anchored)
 	if accord, epoch, err = peekDerived(entry, TypeAnchored, a); err == nil {
@@ -56,12 +58,13 @@ func PeekAnchored(entry []byte) (a *Anchored, accord Hash, epoch uint32, err err
 	return a, accord, epoch, nil
 }
 
-// AnchorProof is the file that proves an entry of an earlier accord under a later one.
+// AnchorProof is the file that proves, with the keys of a later accord, that an entry is in an earlier accord's log.
 type AnchorProof struct {
 	// Entry is the later accord's Anchored entry, and Proof the C2SP tlog-proof of that entry.
 	Entry []byte `cbor:"1,keyasint"`
 	Proof []byte `cbor:"2,keyasint"`
-	// Index and Path are the RFC 6962 inclusion proof of the old entry in the anchored tree.
+	// Index and Path are the RFC 6962 inclusion proof of the old entry in the earlier accord's log, at the size and
+	// root that the Anchor states.
 	Index uint64 `cbor:"3,keyasint"`
 	Path  []Hash `cbor:"4,keyasint"`
 }
@@ -81,7 +84,8 @@ func DecodeAnchorProof(b []byte) (*AnchorProof, error) {
 	return p, nil
 }
 
-// Includes returns an error unless path proves that entry is at index in the anchored tree.
+// Includes returns an error unless path proves that entry is at the given index in the log whose size and root the
+// anchor states.
 func (a *Anchor) Includes(entry []byte, index uint64, path []Hash) error {
 	if index >= a.Size {
 		return fmt.Errorf("%w: the anchor covers %d entries, and this is entry %d", ErrNotFinal, a.Size, index)

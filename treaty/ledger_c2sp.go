@@ -23,11 +23,12 @@ import (
 
 // This file implements the C2SP formats that observers verify: tlog-checkpoint, -cosignature, -policy and -proof.
 
-// LogKey returns the key of the log signature, which C2SP tools require on every checkpoint. Anybody can derive it from
-// the accord's digest, so it proves nothing. Trust rests on the nations' cosignatures.
+// LogKey returns the key of the log's own signature, which C2SP tools require on every checkpoint. Anybody can derive
+// the key from the accord's digest, so that signature proves nothing. Trust rests on the nations' cosignatures.
 func (n *Network) LogKey() ed25519.PrivateKey { return n.logKey }
 
-// prepareC2SP sets the log's origin, and derives its keys and key ids once, because that costs more than a checkpoint.
+// prepareC2SP sets the log's name (origin), and derives the log's key and all C2SP key ids. It runs once, because
+// deriving them costs more than producing a checkpoint.
 func (n *Network) prepareC2SP(origin string) error {
 	n.origin, n.logKey = origin, logKey(n.Digest)
 	log, err := note.NewVerifier(n.LogVerifierKey())
@@ -59,13 +60,13 @@ func logKey(accord Hash) ed25519.PrivateKey {
 func (n *Network) LogVerifierKey() string {
 	k, err := LogVerifierKeyOf(n.origin, n.Digest)
 	if err != nil {
-		panic(err) // Accord.Check has accepted the name
+		panic(err) // Accord.Check has already validated the log's name
 	}
 	return k
 }
 
-// LogVerifierKeyOf returns the log's verifier key for an origin and an accord's digest. With it an observer can check
-// that a policy belongs to an accord, without having the accord.
+// LogVerifierKeyOf returns the log's verifier key, given the log's name (origin) and the accord's digest. With this key
+// an observer can check that a C2SP policy file belongs to an accord, without having the accord.
 func LogVerifierKeyOf(origin string, accord Hash) (string, error) {
 	k, err := note.NewEd25519VerifierKey(origin, logKey(accord).Public().(ed25519.PublicKey))
 	if err != nil {
@@ -125,8 +126,8 @@ func (n *Network) cosignMessage(size uint64, root Hash, unix uint64) []byte {
 }
 
 // Cosign signs a checkpoint with a nation's cosign key. Call it only after verifying the checkpoint's commit
-// certificate, and sync the result to disk before sending it. A node that lost a cosignature in a crash could be led to
-// cosign another root, and would be convicted.
+// certificate, and sync the result to disk before sending it. A node that lost a cosignature in a crash could be
+// tricked into cosigning a conflicting root, and the two signatures would prove misbehaviour.
 func (n *Network) Cosign(k Nation, key crypto.Signer, c Checkpoint, unix uint64) (*Cosignature, error) {
 	sig, err := key.Sign(nil, n.cosignMessage(c.Size, c.Root, unix), crypto.Hash(0))
 	if err != nil {
@@ -139,7 +140,7 @@ func (n *Network) Cosign(k Nation, key crypto.Signer, c Checkpoint, unix uint64)
 var stdlibRules = &voi.Options{Verify: voi.VerifyOptionsStdLib}
 
 // VerifyCosignature verifies one cosignature by the rules of crypto/ed25519, as observers' tools do. Call it before
-// CheckpointNote, because one invalid signature of a known key makes the whole note unverifiable.
+// CheckpointNote, because those tools reject a whole cosigned checkpoint if one signature of a known key is invalid.
 func (n *Network) VerifyCosignature(c *Cosignature) error {
 	g, ok := n.Member(c.Nation)
 	if !ok {
@@ -184,7 +185,8 @@ func (n *Network) VerifyCosigned(cs []*Cosignature) error {
 	return nil
 }
 
-// CheckpointNote joins verified cosignatures, at least q, all of one size and root, into the cosigned checkpoint.
+// CheckpointNote joins cosignatures into a cosigned checkpoint in the C2SP signed-note format. There must be at least q
+// cosignatures, already verified, and all of the same size and root.
 func (n *Network) CheckpointNote(cosigs []*Cosignature) ([]byte, error) {
 	if len(cosigs) == 0 {
 		return nil, fmt.Errorf("%w: no cosignatures", ErrNoQuorum)
@@ -218,8 +220,8 @@ func (n *Network) CheckpointNote(cosigs []*Cosignature) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// VerifyNote verifies a cosigned checkpoint as an observer does. It must have this log's origin, the given size and
-// root, and q cosignatures.
+// VerifyNote verifies a cosigned checkpoint as an observer does. The checkpoint must have this log's name (origin), the
+// given size and root, and q cosignatures.
 func (n *Network) VerifyNote(size uint64, root Hash, note []byte) error {
 	text := n.CheckpointText(Checkpoint{Size: size, Root: root})
 	if len(note) > MaxCheckpointNote || !strings.HasPrefix(string(note), text+"\n") {
@@ -245,8 +247,8 @@ func FormatProof(index uint64, p tlog.RecordProof, checkpoint []byte) []byte {
 	return torchwood.FormatProof(int64(index), p, checkpoint)
 }
 
-// VerifyEntry verifies offline that an entry is final: its proof must lead to a checkpoint that satisfies the policy.
-// It returns the checkpoint's size and the entry's index.
+// VerifyEntry verifies offline that an entry is FINAL: its proof must lead to a checkpoint with the cosignatures that
+// the C2SP policy file requires. It returns the checkpoint's size and the entry's index.
 func VerifyEntry(entry, proof, policy []byte) (size, index uint64, err error) {
 	if len(entry) > MaxRecord || len(proof) > MaxProof || len(policy) > MaxPolicy {
 		return 0, 0, fmt.Errorf("%w: entry, proof or policy file", ErrTooLarge)
@@ -264,9 +266,11 @@ func VerifyEntry(entry, proof, policy []byte) (size, index uint64, err error) {
 	return proofIndex(proof)
 }
 
-// checkPolicy refuses policies that torchwood accepts and the specification forbids: one public key under two names, or
-// one name twice in groups. Either would count a nation twice. It also refuses a policy without a quorum, because
-// anybody can compute the log key, and white space on which torchwood's parser panics.
+// checkPolicy refuses C2SP policy files that the library torchwood would mishandle:
+//   - One public key under two names, or one name twice in the groups. The specification forbids both, because they
+//     would count a nation twice.
+//   - "quorum none". Only the log's own signature would then be needed, and anybody can derive its key.
+//   - Unusual white space, on which torchwood's parser panics.
 func checkPolicy(policy []byte) error {
 	if !utf8.Valid(policy) || bytes.ContainsFunc(policy, func(r rune) bool {
 		return r != ' ' && r != '\t' && r != '\n' && (unicode.IsSpace(r) || unicode.IsControl(r))

@@ -53,8 +53,8 @@ func IsSuccessor(entry []byte) bool { return isDerivedAs(entry, TypeSuccessor) }
 // IsHourlyCount reports whether a ledger entry is an hourly count, by its first bytes.
 func IsHourlyCount(entry []byte) bool { return isDerivedAs(entry, TypeHourlyCount) }
 
-// isDerivedAs reports whether entry begins as a derived entry of type t does: a CBOR array of four items, whose first
-// is t as a text of 24 to 255 bytes.
+// isDerivedAs reports whether a ledger entry starts like a tally-derived entry of type t. Such an entry is a CBOR array
+// of four items, and the first item is t as a text of 24 to 255 bytes.
 func isDerivedAs(entry []byte, t ContentType) bool {
 	const head = 3
 	return len(entry) >= head+len(t) && entry[0] == 0x84 && entry[1] == 0x78 && int(entry[2]) == len(t) &&

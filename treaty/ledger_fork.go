@@ -18,11 +18,12 @@ type Fork struct {
 	// Sizes and Roots are those of the smaller checkpoint, then of the larger.
 	Sizes [2]uint64
 	Roots [2]Hash
-	// Conflict is true if no ledger has both checkpoints as prefixes, and Consistent if one does. Both are false if the
-	// sizes differ and no consistency proof was given.
+	// Conflict is true if the two checkpoints cannot belong to the same ledger, and Consistent is true if they provably
+	// do. Both are false if the sizes differ and no consistency proof was given.
 	Conflict, Consistent bool
-	// Both lists the nations that validly cosigned both checkpoints, sorted by their names in the policy. In a conflict
-	// each of them is provably at fault, and there are at least Least = f+1 of them.
+	// Both lists the nations that validly cosigned both checkpoints, sorted by their names in the C2SP policy file. If
+	// the checkpoints conflict, each of these nations is provably at fault. Least is f+1, the minimum number of such
+	// nations in a conflict.
 	Both  []string
 	Least int
 }
@@ -30,9 +31,9 @@ type Fork struct {
 // forkFiles names the two inputs of CheckFork in error messages.
 var forkFiles = [2]string{"the first checkpoint", "the second checkpoint"}
 
-// CheckFork compares two cosigned checkpoints offline. Both must satisfy the policy. Checkpoints of equal size conflict
-// if their roots differ. Different sizes need a consistency proof (RFC 9162 section 2.1.4) from the larger ledger, as
-// FormatConsistency writes it; proof may be nil.
+// CheckFork compares two cosigned checkpoints offline. Both must satisfy the C2SP policy file. Checkpoints of equal
+// size conflict if their roots differ. To compare different sizes, CheckFork needs a consistency proof (RFC 9162
+// section 2.1.4) from the larger ledger, as FormatConsistency writes it. The proof may be nil.
 //
 // Errors: ErrMalformed, ErrTooLarge, ErrNotFinal; ErrNoQuorum if the checkpoints conflict, but the policy is so weak
 // that fewer than f+1 nations signed both.
@@ -98,7 +99,8 @@ func CheckFork(a, b, policy, proof []byte) (*Fork, error) {
 	return f, nil
 }
 
-// policyWitnesses returns the verifiers of a valid policy's witnesses, by name.
+// policyWitnesses returns, by name, a verifier for each cosigning nation (a "witness" line) in a valid C2SP policy
+// file.
 func policyWitnesses(policy []byte) (map[string]*torchwood.CosignatureVerifier, error) {
 	out := map[string]*torchwood.CosignatureVerifier{}
 	for line := range strings.SplitSeq(string(policy), "\n") {
@@ -116,7 +118,8 @@ func policyWitnesses(policy []byte) (map[string]*torchwood.CosignatureVerifier, 
 	return out, nil
 }
 
-// cosigners returns the names of the witnesses that signed n. note.Open has already verified n.Sigs.
+// cosigners returns the names of the nations (C2SP witnesses) that cosigned the checkpoint n. The signatures in n.Sigs
+// have already been verified by note.Open.
 func cosigners(n *note.Note, witnesses map[string]*torchwood.CosignatureVerifier) map[string]bool {
 	out := map[string]bool{}
 	for _, s := range n.Sigs {

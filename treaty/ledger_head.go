@@ -2,8 +2,8 @@ package treaty
 
 import "fmt"
 
-// Head is a Raft leader's signed commitment to its log, sent with its entries. A leader that sends two followers
-// different logs thereby signs the proof of its equivocation, which Raft alone would not detect.
+// Head is a Raft leader's signed hash of its log, which it sends with its entries. If a leader sends two followers
+// different logs, its two heads prove that equivocation. Raft alone would not detect it.
 type Head struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
@@ -31,12 +31,14 @@ func (h *Head) Check() error {
 	return nil
 }
 
-// Contradicts reports whether two heads commit to different logs at the same index, term and run.
+// Contradicts reports whether two heads commit to different logs, although they have the same index, term and run of
+// the leader's process (Start).
 func (h *Head) Contradicts(o Head) bool {
 	return h.Term == o.Term && h.Start == o.Start && h.Index == o.Index && h.Chain != o.Chain
 }
 
-// SignHead signs a head. An honest leader never signs two that contradict each other.
+// SignHead signs a Head, the leader's hash of its log. An honest leader never signs two heads that contradict each
+// other.
 func (s *Signer) SignHead(h Head) ([]byte, error) { return s.Sign(TypeHead, Encode(h)) }
 
 // ParseHead parses a signed head. Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
@@ -56,9 +58,9 @@ func ParseHead(raw []byte) (s *Signed, h Head, err error) {
 	return s, h, nil
 }
 
-// CheckHeads returns the leader that signed two contradictory heads. It needs only the accord, so anybody can repeat
-// it. An error means that the heads prove nothing: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation,
-// ErrBadSignature, ErrNoConflict.
+// CheckHeads verifies that two signed heads contradict each other, and returns the leader that signed them. The check
+// needs only the accord, so anybody can repeat it. An error means that the heads prove nothing: ErrMalformed,
+// ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature, ErrNoConflict.
 func (n *Network) CheckHeads(a, b []byte) (Nation, error) {
 	sa, ha, err := ParseHead(a)
 	if err != nil {

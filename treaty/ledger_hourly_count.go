@@ -2,11 +2,12 @@ package treaty
 
 import "fmt"
 
-// HourlyCount is the entry that the tally derives once per hour of ledger time, to count its derived entries so far.
-// With two hourly counts, anybody can check that a list of the verdicts between them is complete.
+// HourlyCount is the entry that the tally derives once per hour of ledger time. It counts all the entries that the
+// tally has derived so far, except the hourly counts themselves. With two hourly counts, anybody can check that a list
+// of the verdicts between them is complete.
 //
-// Verdicts are counted separately from the other derived entries, such as consultations, so that a server cannot hide a
-// verdict as an entry that the reader need not fetch. Hourly counts themselves are not counted.
+// Verdicts are counted separately from the other derived entries, such as consultations. Otherwise a server could hide
+// a verdict by passing it off as another kind of entry, which the reader need not fetch.
 type HourlyCount struct {
 	Verdicts   RunningCount `cbor:"1,keyasint" json:"verdicts"`
 	Others     RunningCount `cbor:"2,keyasint" json:"others"`
@@ -33,8 +34,9 @@ func (c RunningCount) Check() error {
 	return nil
 }
 
-// Whole returns an error unless verdicts and others are exactly the verdict ids and the other derived entries between
-// the counts since and c, in ledger order. A nil since means the start of the ledger.
+// Whole checks that two lists cover exactly the period from the earlier count, since, to c. The list verdicts must hold
+// the ids of the period's verdicts, and the list others the remaining entries that the tally derived, both in ledger
+// order. If since is nil, the period begins at the start of the ledger.
 func (c *HourlyCount) Whole(since *HourlyCount, verdicts []Hash, others [][]byte) error {
 	if since == nil {
 		since = new(HourlyCount)

@@ -9,20 +9,21 @@ import (
 // honest node never makes, whatever its peers do and whenever it crashes (docs/governments/trust.md).
 type MisbehaviourKind uint8
 
-// The kinds of misbehaviour. Their numbers are signed, so add new ones only at the end.
+// The kinds of misbehaviour. Their numbers appear in signed records, so add new kinds only at the end.
 const (
-	// TwoVotes are two finality votes of one height, round and step for different checkpoints.
+	// TwoVotes are two finality votes for different checkpoints, with the same Height, Round and Step.
 	TwoVotes MisbehaviourKind = iota + 1
 	// TwoAttestations are two different assessments of one incident.
 	TwoAttestations
 	// TwoSeals are seals of one window that commit to different batches.
 	TwoSeals
-	// TwoHeads are two different Raft logs that a leader signed for the same index, term and run.
+	// TwoHeads are two different Raft logs that a leader signed for the same index and term, in one run of its process.
 	TwoHeads
 	// TwoRecords are different records with the same sequence number.
 	TwoRecords
-	// Censorship is a leader's receipt for a record, and its own vote (Vote.Own) for a ledger that omits the record
-	// after the promised index. A third statement, which the accused did not sign, is the proof of the Omission.
+	// Censorship means that a leader broke its promise to order a record. The first statement is the promise (a
+	// Receipt). The second is the leader's vote (see Vote.Own) for a ledger that has passed the promised index without
+	// the record. A third statement, which the accused did not sign, proves that the record is missing (an Omission).
 	Censorship
 )
 
@@ -44,13 +45,13 @@ func (k *MisbehaviourKind) UnmarshalText(b []byte) error {
 type Misbehaviour struct {
 	Accused Nation           `cbor:"1,keyasint" json:"accused"`
 	Kind    MisbehaviourKind `cbor:"2,keyasint" json:"kind"`
-	// Statements are the two signed messages, in ascending order of their bytes. For Censorship they are the receipt,
-	// the vote and the Omission.
+	// Statements are the two signed messages, in ascending order of their bytes. For Censorship there are three, in
+	// this order: the Receipt, the Vote and the Omission.
 	Statements [][]byte `cbor:"3,keyasint" json:"statements"`
 }
 
-// NewMisbehaviour returns a Misbehaviour with two statements in canonical order, or ErrTooLarge if they exceed a
-// record.
+// NewMisbehaviour returns a Misbehaviour with two statements in canonical order. It returns ErrTooLarge if the
+// statements do not fit in one record.
 func NewMisbehaviour(accused Nation, kind MisbehaviourKind, a, b []byte) (*Misbehaviour, error) {
 	if bytes.Compare(a, b) > 0 {
 		a, b = b, a

@@ -8,15 +8,15 @@ import (
 // Proven describes a verified misbehaviour.
 type Proven struct {
 	// About identifies the occasion of the contradiction, such as a window or a round of voting. All pairs of
-	// statements of one kind on one occasion have the same About, so that a nation is convicted of it only once.
+	// statements of one kind on one occasion have the same About, so that a nation is convicted only once per occasion.
 	About Hash
 	// Text describes the misbehaviour in neutral words.
 	Text string
 }
 
-// CheckMisbehaviour returns an error unless the statements convict the accused: it signed both under this accord, and
-// an honest node never signs both. The result depends only on the record and the accord. A repeated statement, or a
-// second signature on the same content, is not a contradiction.
+// CheckMisbehaviour returns an error unless the two statements convict the accused nation. They do if that nation
+// signed both under this accord, and an honest node would never sign both. The result depends only on the record and
+// the accord. A repeated statement, or a second signature on the same content, is not a contradiction.
 // Errors: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature, ErrNoConflict.
 func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	if err := m.Check(); err != nil {
@@ -49,7 +49,8 @@ func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	return p, nil
 }
 
-// conviction returns a Proven whose About is the hash of m.Kind and place, the occasion of the contradiction.
+// conviction returns the Proven for m. The argument place identifies the occasion of the contradiction, such as a
+// window. Proven.About is the hash of that occasion and m.Kind.
 func (m *Misbehaviour) conviction(place any, format string, args ...any) Proven {
 	about := HashOf(Encode(struct {
 		_     struct{} `cbor:",toarray"`
@@ -80,9 +81,9 @@ func parseVote(raw []byte) (*Signed, Vote, error) {
 	return s, v, v.Check()
 }
 
-// proveTwoVotes checks that two votes of one height, round and step name different checkpoints. An honest nation stores
-// each vote before sending it, and never votes twice. A commit's prepare certificate is ignored, because it depends
-// only on which signatures arrived first.
+// proveTwoVotes checks that two votes with the same Height, Round and Step name different checkpoints. An honest nation
+// stores each vote before sending it, and never votes twice. A difference in Vote.Prepared is ignored, because that
+// field depends only on which signatures reached the nation first.
 func (m *Misbehaviour) proveTwoVotes() (signed [2]*Signed, p Proven, err error) {
 	var v [2]Vote
 	for i, raw := range m.Statements {
@@ -99,7 +100,8 @@ func (m *Misbehaviour) proveTwoVotes() (signed [2]*Signed, p Proven, err error) 
 		v[0].Step, v[0].Height, v[0].Round), nil
 }
 
-// proveTwoHeads checks that two heads contradict each other. It yields one conviction per term and run, at any index.
+// proveTwoHeads checks that a leader signed two contradictory hashes of its log (see Head). All contradictions within
+// one term and one run of the leader's process count as a single misbehaviour, whatever their index.
 func (m *Misbehaviour) proveTwoHeads() (signed [2]*Signed, p Proven, err error) {
 	var h [2]Head
 	for i, raw := range m.Statements {
@@ -118,8 +120,9 @@ func (m *Misbehaviour) proveTwoHeads() (signed [2]*Signed, p Proven, err error) 
 	return signed, m.conviction(place, "orders as leader of term %d", h[0].Term), nil
 }
 
-// proveCensorship checks that a leader voted for a ledger without a record for which it gave a receipt. An honest
-// leader stores a receipt before sending it, and in round 0 never prepares a checkpoint that breaks it.
+// proveCensorship checks that a leader promised in a Receipt to order a record, and then voted for a ledger without
+// that record. An honest leader stores a receipt before sending it, and in round 0 never votes for a checkpoint that
+// breaks the promise.
 func (n *Network) proveCensorship(m *Misbehaviour) (signed [2]*Signed, p Proven, err error) {
 	var r Receipt
 	var v Vote

@@ -9,8 +9,9 @@ import (
 // Publish selects the part of the ledger that the public can read.
 //
 // With PublishEverything the ledger itself is public, and its seals reveal when each nation detected something. With
-// PublishFindings only members read the ledger, and the public gets a second log: the ledger's derived entries, in the
-// same order and with the same ids. That log grows only at whole minutes of ledger time.
+// PublishFindings only members read the ledger, and the public gets a second log. That public log holds the entries
+// that the tally derives, in the same order and with the same ids as in the ledger. It grows only at whole minutes of
+// ledger time.
 type Publish uint8
 
 // The settings. PublishFindings needs rules 2.
@@ -46,7 +47,7 @@ func (p Policy) HasPublicLog() bool { return p.Publish == PublishFindings }
 // PublishEvery is the interval of ledger time at which a public log grows.
 const PublishEvery = time.Minute
 
-// PublicTime returns a time as the public may learn it: with a public log, the whole minute at or before it.
+// PublicTime returns t as the public may learn it. If the accord has a public log, t is rounded down to a whole minute.
 func (p Policy) PublicTime(t Time) Time {
 	if !p.HasPublicLog() {
 		return t
@@ -54,8 +55,9 @@ func (p Policy) PublicTime(t Time) Time {
 	return t - t%Time(PublishEvery)
 }
 
-// EntryTime returns the ledger time to write into an entry derived at t. With a public log it is the next whole minute,
-// when the entry is published, because a verdict's exact time would reveal how far the sensors are from the gun.
+// EntryTime returns the ledger time to write into an entry that the tally derives at t. If the accord has a public log,
+// that is the next whole minute, at which the entry is published. A verdict's exact time would show how long the sound
+// took to reach the sensors, and so how far they are from the gun.
 func (p Policy) EntryTime(t Time) Time {
 	if !p.HasPublicLog() {
 		return t
@@ -63,15 +65,15 @@ func (p Policy) EntryTime(t Time) Time {
 	return p.PublicTime(t).Add(PublishEvery)
 }
 
-// ledgerSuffix is appended to the origin of the members' ledger, to distinguish it from the public log.
+// ledgerSuffix is appended to the C2SP name (origin) of the members' ledger, to distinguish it from the public log.
 const ledgerSuffix = "/ledger"
 
-// Origin returns the C2SP name of the log that n's checkpoints, cosignatures and policy describe. That is the log that
-// the public reads, unless n is the result of Ledger.
+// Origin returns the C2SP name of the log that n's checkpoints, cosignatures and policy file describe. Normally that is
+// the log that the public reads. For a Network returned by the method Ledger, it is the members' ledger.
 func (n *Network) Origin() string { return n.origin }
 
-// Ledger returns the network with the checkpoints, cosignatures and policy of the members' ledger. Without a public log
-// that is n itself.
+// Ledger returns a variant of n whose checkpoints, cosignatures and policy file describe the members' ledger instead of
+// the public log. If the accord has no public log, it returns n itself.
 func (n *Network) Ledger() *Network { return n.ledger }
 
 // IsPublicLog reports whether the checkpoints of n are those of a public log, which holds no signed records.

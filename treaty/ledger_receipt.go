@@ -6,9 +6,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Receipt is a Raft leader's promise to order a record in its term, no later than index By. A leader that omits the
-// record, and then votes for that ledger (Vote.Own), is guilty of Censorship. Leaders no longer issue receipts, because
-// a view change replaces a leader that censors, but an old receipt is still valid proof.
+// Receipt is a Raft leader's promise to order a record during its term, no later than the index in the field By. A
+// leader that votes for a ledger without the record (see Vote.Own) is guilty of Censorship. Leaders no longer issue
+// receipts, because a view change replaces a leader that censors. An old receipt is still valid proof.
 type Receipt struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
@@ -34,12 +34,13 @@ func (r *Receipt) Check() error {
 	return nil
 }
 
-// Bound reports whether the receipt requires checkpoint c to include the record: c ends in the receipt's term, at or
-// after index By.
+// Bound reports whether the receipt requires checkpoint c to include the promised record. It does if c is of the
+// receipt's Raft term, and has reached the index r.By.
 func (r *Receipt) Bound(c Checkpoint) bool { return c.Term == r.Term && c.Index >= r.By }
 
-// Own reports whether the vote claims that its signer applied the checkpoint itself, as only a prepare in round 0 does.
-// In later rounds and in commits, an honest nation may follow a quorum to a log that it never had.
+// Own reports whether the vote claims that its signer computed the checkpoint from its own Raft log. Only a prepare
+// vote in round 0 claims that. In later rounds and in commit votes, an honest nation may follow a quorum and vote for a
+// log that it never had.
 func (v *Vote) Own() bool { return v.Step == StepPrepare && v.Round == 0 }
 
 // SignReceipt signs a receipt. The caller must store the receipt first, and honour it.
@@ -62,10 +63,10 @@ func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 	return s, r, nil
 }
 
-// Omission proves that a ledger of some size lacks a record: a certified larger ledger extends it, and has the record
-// in the extension. This suffices because a ledger holds each record only once.
+// Omission proves that a ledger lacks a record. It shows a larger, certified ledger that extends the first, and that
+// has the record in the added part. This suffices because a ledger holds each record only once.
 type Omission struct {
-	// Certificate certifies the larger ledger. At is the record's index in that ledger, from 0.
+	// Certificate certifies the larger ledger. The field At is the missing record's index in that ledger, from 0.
 	Certificate Certificate `cbor:"1,keyasint"`
 	At          uint64      `cbor:"2,keyasint"`
 	// Record is the RFC 6962 inclusion proof of the record, and Tree the consistency proof of the two ledgers.
@@ -89,7 +90,8 @@ func ParseOmission(raw []byte) (*Omission, error) {
 	return o, nil
 }
 
-// checkOmission returns an error unless o proves that the ledger with checkpoint small lacks the leaf.
+// checkOmission returns an error unless o proves that the record with the given leaf hash is missing from the ledger at
+// the given checkpoint.
 func (n *Network) checkOmission(o *Omission, small Checkpoint, leaf Hash) error {
 	c := &o.Certificate
 	if err := checkVoteTarget(c.Height, c.Round, c.Checkpoint); err != nil {

@@ -5,7 +5,8 @@ import (
 	"fmt"
 )
 
-// Record is a signed statement that enters the ledger. Exactly one of the bodies is set.
+// Record is a signed statement that enters the ledger. Exactly one of the body fields, from Seal to Determination, is
+// set.
 //
 // Each nation numbers its records 1, 2, 3, ..., and the tally accepts number k+1 only after k. So a record enters at
 // most once, a leader cannot drop one from the middle, and replaying the Raft log is harmless.
@@ -23,7 +24,7 @@ type Record struct {
 	Remark       *Remark
 	Misbehaviour *Misbehaviour
 	Notice       *Notice
-	// Request, Delivery and Reply are valid only under an accord with Answers.
+	// Request, Delivery and Reply are valid only if the accord has consultations (Accord.Answers).
 	Request  *Request
 	Delivery *Delivery
 	Reply    *Reply
@@ -176,7 +177,8 @@ func (s *Signer) SignRecord(seq uint64, at Time, body Body) (*Record, error) {
 func ParseRecord(raw []byte) (*Record, error) { return parseRecord(raw, nil) }
 
 // ParseRecord is like the function ParseRecord, but faster for members' records. It also refuses a record that the
-// accord's rules do not allow: the tally would never accept it, and a node waiting for it would blame the leader.
+// accord's rules do not allow. The tally would never accept such a record, so a node that waited for it would wrongly
+// suspect the leader of censorship.
 func (n *Network) ParseRecord(raw []byte) (*Record, error) {
 	r, err := parseRecord(raw, n.knownHeaders)
 	if err == nil {
@@ -218,8 +220,8 @@ func parseRecord(raw []byte, known map[string]Header) (*Record, error) {
 // PeekType returns the content type of a record that was validated earlier, such as a ledger entry, without parsing it.
 // The canonical encoding has the type at a fixed offset. It returns "" for anything that is not a record.
 func PeekType(entry []byte) ContentType {
-	// The prefix is d2 84 (COSE_Sign1), 58 n (protected header), a6 (map of six), 01 27 (alg EdDSA), 03 (content type).
-	// Then follow 78 n and the type's n bytes.
+	// A record begins with these bytes, in hexadecimal: d2 84 (COSE_Sign1), 58 and a length (protected header), a6 (map
+	// of six), 01 27 (alg EdDSA), 03 (label of the content type). Then follow 78, the type's length, and the type.
 	const at = 2 + 2 + 1 + 2 + 1
 	if len(entry) < at+2 || entry[0] != tagSign1 || entry[2] != 0x58 || entry[at-1] != 0x03 || entry[at] != 0x78 {
 		return ""

@@ -4,17 +4,20 @@ import (
 	"fmt"
 )
 
-// Statement is the public form of a record that people wrote, under an accord with a public log. The tally derives it.
-// It omits the record's exact time, and its sequence number, which would reveal how many seals the nation made. The
-// nation's signature covers both, so it is omitted too, and the log's cosignatures vouch for the statement.
+// Statement is the form in which the public log shows a record that people wrote, such as a notice or a reply. The
+// tally derives it from the record.
 //
-// Exactly one of the bodies is set.
+// A Statement omits the record's exact time. It also omits the sequence number, which would reveal how many seals the
+// nation made. The nation's signature covers both values, so the signature is omitted too, and the public log's
+// cosignatures vouch for the statement instead.
+//
+// Exactly one of the pointer fields is set.
 type Statement struct {
 	Record Hash   `cbor:"1,keyasint"` // the record's id in the ledger
 	Nation Nation `cbor:"2,keyasint"`
 	Time   Time   `cbor:"3,keyasint"` // the minute in which the nation signed the record
 
-	Remark   *Remark   `cbor:"4,keyasint,omitempty"` // a report of harm or coverage, or a withdrawal
+	Remark   *Remark   `cbor:"4,keyasint,omitempty"` // a report of casualties or coverage, or a verdict's withdrawal
 	Notice   *Notice   `cbor:"5,keyasint,omitempty"`
 	Request  *Request  `cbor:"6,keyasint,omitempty"`
 	Delivery *Delivery `cbor:"7,keyasint,omitempty"`
@@ -36,18 +39,19 @@ func (c *Convicts) Text() string {
 		c.Accused, c.Kind)
 }
 
-// TypeStatement marks a statement's entry.
+// TypeStatement marks a ledger entry that holds a Statement.
 const TypeStatement ContentType = "application/vnd.truceline.statement-v1+cbor"
 
-// maxStatement bounds a statement's entry. The largest honest one is a withdrawal: a text and a verdict with a clause's
-// text in its summary.
+// maxStatement bounds an encoded Statement. The largest one from an honest nation withdraws a verdict: it holds the
+// reason and the whole verdict, whose summary quotes a clause.
 const maxStatement = 16 << 10
 
-// IsStatement reports whether an entry is a statement, by its first bytes.
+// IsStatement reports whether an entry is a Statement (the public log's form of a record), by its first bytes.
 func IsStatement(entry []byte) bool { return isDerivedAs(entry, TypeStatement) }
 
-// StatementEntry returns the public form of a record, or nil if it has none. Of remarks, only reports of harm or
-// coverage and withdrawals are public, because the others may reveal details of the sensors.
+// StatementEntry returns the form of a record for the public log, or nil if the record is not published. A Remark is
+// published only if it reports harm (casualties and damage) or coverage, or withdraws a verdict. Other remarks may
+// reveal details of the sensors.
 func (n *Network) StatementEntry(r *Record) []byte {
 	s := &Statement{
 		Record: r.ID, Nation: r.Nation, Time: n.Accord.Policy.PublicTime(r.Time),
@@ -81,8 +85,8 @@ func (s *Statement) record() *Record {
 	return r
 }
 
-// PeekRecord reads an entry that is a record or a statement, without knowing the network. The result for a statement
-// has no Signed and no Seq, and its Misbehaviour has no Statements.
+// PeekRecord reads an entry of any network that is either a signed record or a Statement (the public log's form of a
+// record). For a Statement, the result's fields Signed, Seq and Misbehaviour.Statements are empty.
 func PeekRecord(entry []byte) (*Record, error) {
 	if !IsStatement(entry) {
 		return ParseRecord(entry)
@@ -126,7 +130,8 @@ func peekStatement(entry []byte) (r *Record, accord Hash, epoch uint32, err erro
 	return r, accord, epoch, nil
 }
 
-// EntryID returns the id by which other entries name an entry: its SHA-256 or, for a statement, its record's id.
+// EntryID returns the id by which other entries refer to an entry. That is the entry's SHA-256, except that a Statement
+// (the public log's form of a record) has the id of the original record.
 func EntryID(entry []byte) Hash {
 	if IsStatement(entry) {
 		if r, _, _, err := peekStatement(entry); err == nil {

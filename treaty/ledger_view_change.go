@@ -8,7 +8,7 @@ type ViewChange struct {
 	View uint64 `cbor:"1,keyasint"`
 }
 
-// MaxView bounds the number of a view: one each second for 500 years.
+// MaxView bounds the number of a view. It is enough for one view change each second for 500 years.
 const MaxView = 1 << 34
 
 // Check validates the number of the view.
@@ -41,7 +41,7 @@ func ParseViewChange(raw []byte) (s *Signed, c ViewChange, err error) {
 	return s, c, nil
 }
 
-// ViewProof holds signed view changes. Those of q nations prove that a view has started.
+// ViewProof holds signed view changes. The view changes of q nations prove that a view has started.
 type ViewProof struct {
 	Changes [][]byte `cbor:"1,keyasint"`
 }

@@ -28,14 +28,16 @@ const (
 
 func (s Step) String() string { return names{"", "prepare", "commit"}.text(uint8(s)) }
 
-// Vote is a prepare or commit for one checkpoint in one round.
+// Vote is a nation's prepare or commit vote for one checkpoint in one round. Height numbers the successive checkpoints
+// that the nations decide.
 type Vote struct {
 	Height     uint64     `cbor:"1,keyasint"`
 	Round      uint64     `cbor:"2,keyasint"`
 	Step       Step       `cbor:"3,keyasint"`
 	Checkpoint Checkpoint `cbor:"4,keyasint"`
-	// Prepared is the digest of the prepare certificate on which a commit rests, and zero in a prepare. It provides
-	// accountability: a nation that later votes against that certificate has signed the proof (BFT Protocol Forensics).
+	// Prepared is the digest of the prepare certificate on which a commit vote rests. It is zero in a prepare vote. If
+	// the nation later votes against that certificate, this signed digest proves its fault (see the paper "BFT Protocol
+	// Forensics").
 	Prepared Hash `cbor:"5,keyasint,omitzero"`
 }
 
@@ -46,8 +48,8 @@ type VoteSig struct {
 	Sig      []byte `cbor:"3,keyasint"`
 }
 
-// Certificate is q votes of one round and step for one checkpoint. A prepare certificate locks the nations that see it
-// on the checkpoint. A commit certificate decides the checkpoint.
+// Certificate holds q votes of one round and step for one checkpoint. A nation that sees a certificate of prepare votes
+// is locked on the checkpoint, as in PBFT. A certificate of commit votes decides the checkpoint.
 type Certificate struct {
 	Height     uint64     `cbor:"1,keyasint"`
 	Round      uint64     `cbor:"2,keyasint"`
@@ -59,7 +61,8 @@ type Certificate struct {
 // Digest returns the SHA-256 of the certificate's canonical encoding.
 func (c *Certificate) Digest() Hash { return HashOf(Encode(c)) }
 
-// maxRound bounds heights and rounds: far beyond 15 years of several certificates a second.
+// maxRound bounds Vote.Height and Vote.Round. It is far more than several certificates a second would reach in 15
+// years.
 const maxRound = 1 << 40
 
 func checkVoteTarget(height, round uint64, c Checkpoint) error {
@@ -151,21 +154,22 @@ func (n *Network) VerifyCertificate(c *Certificate) error {
 
 // Status reports a nation's progress in the finality protocol.
 type Status struct {
-	Height    uint64     `cbor:"1,keyasint"` // the height being decided: that of the last certificate plus 1
+	Height    uint64     `cbor:"1,keyasint"` // number of the checkpoint being decided: the last certified one's, plus 1
 	Frontier  Checkpoint `cbor:"2,keyasint"` // the checkpoint of all records that the nation has applied
 	Certified Checkpoint `cbor:"3,keyasint"` // the last certificate's checkpoint; zero size at the start
 }
 
-// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the highest prepare
-// certificate that its signer has seen at this height.
+// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the prepare certificate of
+// the highest round that its signer has seen for the checkpoint number Height.
 type Wish struct {
 	Height   uint64       `cbor:"1,keyasint"`
 	Round    uint64       `cbor:"2,keyasint"`
 	Prepared *Certificate `cbor:"3,keyasint,omitempty"`
 }
 
-// Proposal names the checkpoint to vote on. After round 0 it carries the q signed wishes that opened the round, and
-// must name the checkpoint of the highest prepare certificate among them, if there is one.
+// Proposal names the checkpoint to vote on. After round 0 it carries the q signed wishes that opened the round. If any
+// of those wishes hold a prepare certificate, the proposal must name the checkpoint of the certificate with the highest
+// round.
 type Proposal struct {
 	Height     uint64     `cbor:"1,keyasint"`
 	Round      uint64     `cbor:"2,keyasint"`

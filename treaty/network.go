@@ -12,7 +12,8 @@ import (
 
 // Network is a validated accord with its quorum and parsed keys. It is immutable and safe for concurrent use.
 //
-// It verifies signatures under ZIP-215, so that single and batch verification give every node the same result.
+// It verifies Ed25519 signatures by the rules of ZIP-215, under which single and batch verification always agree. So
+// every node gets the same result.
 type Network struct {
 	Accord *Accord
 	Digest Hash
@@ -28,8 +29,8 @@ type Network struct {
 	// knownHeaders caches the decoded protected headers of the members' frequent message types. Their KeyID slices are
 	// shared, and must not be modified.
 	knownHeaders map[string]Header
-	// origin is the C2SP name of the log that checkpoints describe. ledger is the result of Ledger: this network, with
-	// the origin of the members' ledger.
+	// origin is the C2SP name of the log that checkpoints describe, which is the public log if there is one. ledger is
+	// the variant of this Network for the members' ledger, which the method Ledger returns.
 	origin string
 	ledger *Network
 	// logKey and logKeyID are derived once, because every cosigned checkpoint needs them.
@@ -39,9 +40,8 @@ type Network struct {
 	verified *sigcache.Cache // signatures known to be valid; affects only speed
 }
 
-// Guarantor is a member with its keys ready for use.
+// Guarantor is a member of the accord with its public keys parsed.
 type Guarantor struct {
-	// Node is the public key of the nation's libp2p identity, and Cosign the key of its checkpoint cosignatures.
 	Nation Nation
 	Name   string
 	// Node is the Ed25519 public key of the nation's libp2p identity, Cosign that of its checkpoint cosignatures.
@@ -52,7 +52,7 @@ type Guarantor struct {
 	government []ed25519.PublicKey // the keys that sign the government's answers
 	expanded   *voi.ExpandedPublicKey
 	cosign     *voi.ExpandedPublicKey
-	// cosigner and cosignerID are the C2SP name and key id of its cosignatures.
+	// cosigner and cosignerID are the C2SP name and key id in the nation's cosignatures.
 	cosigner   string
 	cosignerID uint32
 }
@@ -184,7 +184,8 @@ func (n *Network) checkHeader(s *Signed) (*Guarantor, error) {
 	return m, nil
 }
 
-// Verify checks one signed message: accord, epoch, roster, key, signature.
+// Verify checks one signed message. The message must name this accord and epoch, and have a valid signature by a
+// member's key of RoleTreaty.
 func (n *Network) Verify(s *Signed) error { return n.VerifyAll([]*Signed{s})[0] }
 
 // VerifyAll is like Verify for many messages, and faster. errs[i] is the result for msgs[i].

@@ -10,16 +10,16 @@ import (
 
 var zip215 = &voi.Options{Verify: voi.VerifyOptionsZIP_215}
 
-// minBatch is the number of signatures from which a batch is faster than single verifications.
+// minBatch is the smallest number of signatures for which batch verification is faster than verifying each alone.
 const minBatch = 4
 
-// treatySignature is an unverified signature that is attributed to a member's treaty key.
+// treatySignature is an unverified signature that claims to be by a member's key of RoleTreaty.
 type treatySignature struct {
 	by           *Guarantor
 	message, sig []byte
 }
 
-// verifySignatures reports for each signature whether it is valid under ZIP-215.
+// verifySignatures reports for each Ed25519 signature whether it is valid by the rules of ZIP-215.
 func (n *Network) verifySignatures(sigs ...treatySignature) []bool {
 	valid, ids := make([]bool, len(sigs)), make([]sigcache.ID, len(sigs))
 	var unknown []int

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// SpanWords formats a duration in its largest whole unit: "7 days", "36 hours", "15 minutes". The ledger's entries on
-// consultations contain the result, so it must not change.
+// SpanWords formats a duration in its largest whole unit: "7 days", "36 hours", "15 minutes". The format must not
+// change, because the ledger's entries on consultations contain the result.
 func SpanWords(d time.Duration) string {
 	for _, u := range []struct {
 		unit time.Duration

@@ -18,14 +18,15 @@ type Dissent struct {
 // it. It becomes final when a quorum cosigns a checkpoint of the ledger that contains it.
 type Verdict struct {
 	Incident Hash `cbor:"1,keyasint" json:"incident"` // record id of the incident judged
-	// Amends is the id of the verdict that this one supersedes, zero for a first one.
+	// Amends is the id of the verdict that this one supersedes, or zero for the first verdict on an event.
 	Amends  Hash    `cbor:"2,keyasint,omitzero" json:"amends,omitzero"`
 	Outcome Finding `cbor:"3,keyasint" json:"outcome"`
-	Party   Party   `cbor:"4,keyasint,omitempty" json:"party,omitempty"` // set exactly for Breach
-	// Clause is the most specific clause with q votes. It is set exactly for a Breach.
+	Party   Party   `cbor:"4,keyasint,omitempty" json:"party,omitempty"` // set if and only if Outcome is Breach
+	// Clause is the most specific clause that q nations find broken. It is set if and only if Outcome is Breach.
 	Clause ClauseID `cbor:"5,keyasint,omitempty" json:"clause,omitempty"`
-	// Class is the class most attesters name. Time, Position and Likelihood are lower medians over the nations that
-	// agree with the outcome; with no quorum, over all that attested.
+	// Class is the class that most attesting nations name. Time, Position and Likelihood are the lower medians of the
+	// values of the nations that agree with the outcome. If no outcome has a quorum, the medians are taken over all
+	// nations that attested.
 	Class      EventClass `cbor:"6,keyasint" json:"class"`
 	Time       Time       `cbor:"7,keyasint" json:"time"`
 	Position   Position   `cbor:"8,keyasint" json:"position"`
@@ -50,24 +51,28 @@ type Verdict struct {
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
 	// EarlierAccord, under rules 2, is set if the superseded verdict and its incident are in an earlier accord's ledger.
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
-	// Flight, under rules 2, is set for a passage or a strike, as more than f of the attesting nations describe it.
+	// Flight, under rules 2, is set for a passage or a strike. It holds the description on which more than f of the
+	// attesting nations agree.
 	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
 	// Basis is the kind of evidence by which a BREACH names its party.
 	Basis Basis `cbor:"27,keyasint,omitempty" json:"basis"`
 	// Ground, under rules 3, is the party that holds the event's place, if that is certain. It is not an accusation.
 	Ground Party `cbor:"28,keyasint,omitempty" json:"ground,omitempty"`
-	// Inquiry is the id of the inquiry that produced this verdict, or the verdict that it withdraws. Independent then
-	// lists the nations whose files were relied on. If the subject was an area, Incident holds the first inquiry's id.
+	// Inquiry is the id of the inquiry that produced this verdict. A withdrawal copies it from the withdrawn verdict.
+	// In a verdict by inquiry, Independent lists the nations whose files the officers relied on. If the event was first
+	// examined by an inquiry into an area, it has no incident, and Incident holds that inquiry's id.
 	Inquiry Hash `cbor:"29,keyasint,omitzero" json:"inquiry,omitzero"`
-	// CountsAt is set in a BREACH by inquiry; see TriggerTime.
+	// CountsAt is the time at which a BREACH by inquiry counts for triggers; see TriggerTime.
 	CountsAt Time `cbor:"30,keyasint,omitempty" json:"counts_at,omitempty"`
 
-	// The remaining fields are set only under an accord with a public log, which has no incidents and attestations.
-	// Witnesses is the number of independent nations; Independent is then empty.
+	// The remaining fields are set only under an accord with a public log, whose readers cannot see incidents and
+	// attestations. Witnesses is the number of nations with independent evidence. It replaces the list Independent,
+	// which is then empty.
 	Witnesses uint32 `cbor:"24,keyasint,omitempty" json:"witnesses,omitempty"`
-	// UncertaintyM is the median radius of the attesting nations' 95 % regions, in metres.
+	// UncertaintyM is the uncertainty of Position in metres: the median, over the attesting nations, of the radius that
+	// contains the event with a probability of 95 %.
 	UncertaintyM uint32 `cbor:"25,keyasint,omitempty" json:"uncertainty_m,omitempty"`
-	// Case is the id of the event's first incident, if Incident is an amendment.
+	// Case is the id of the event's first incident. It is set if Incident is a later incident that reopened the event.
 	Case Hash `cbor:"26,keyasint,omitzero" json:"case,omitzero"`
 }
 
@@ -79,14 +84,16 @@ func (v *Verdict) needsRules3() bool {
 	return v.Basis != BasisMeasured || v.Ground != "" || !v.Inquiry.IsZero() || v.CountsAt != 0
 }
 
-// TriggerTime returns the time at which a BREACH counts for triggers: the time of the act or, under rules 3, the time
-// of the verdict if an inquiry was the first to find the breach. A confirmed breach keeps its earlier time.
+// TriggerTime returns the time at which a BREACH counts for triggers. Normally that is the time of the act. Under rules
+// 3, a breach that an inquiry was the first to find counts at the time of the verdict instead. If an inquiry only
+// confirms a known breach, the breach keeps its earlier time.
 func (v *Verdict) TriggerTime() Time { return cmp.Or(v.CountsAt, v.Time) }
 
 // Overturns reports whether v, which supersedes old, clears the party that old accused.
 func (v *Verdict) Overturns(old *Verdict) bool { return old.Outcome == Breach && v.Party != old.Party }
 
-// IndependentNations returns the number of nations whose independent evidence carries the finding.
+// IndependentNations returns the number of nations whose evidence supports the finding and cannot have been copied from
+// others.
 func (v *Verdict) IndependentNations() int { return len(v.Independent) + int(v.Witnesses) }
 
 // Word returns the verdict in one word: its outcome, or WITHDRAWN.
@@ -97,9 +104,10 @@ func (v *Verdict) Word() string {
 	return v.Outcome.String()
 }
 
-// SameAct reports whether two verdicts may be about one act: their origins are within a second and about a kilometre.
-// It lets a reader of two consecutive accords' ledgers count an act near the changeover once. Merging two distinct acts
-// that close does not change whether a trigger is met.
+// SameAct reports whether two verdicts may be about one act: their times are within a second, and their positions
+// within about a kilometre. Both accords may judge an act around a change of accord, and SameAct lets a reader of both
+// ledgers count the act once. If it merges two distinct acts, they are so close together that the mistake does not
+// change whether a trigger is met.
 func (v *Verdict) SameAct(w *Verdict) bool {
 	return sameshot.Act(v.origin(), w.origin())
 }

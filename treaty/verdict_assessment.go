@@ -7,7 +7,8 @@ import (
 
 // Incident proposes that some detections, from any nations, are one event to be judged.
 type Incident struct {
-	// Time and Position are the proposer's estimate of the event's origin. They are for display, and bind no nation.
+	// Time and Position are the proposer's estimate of when and where the event happened. They are only for display:
+	// each nation computes its own.
 	Time     Time       `cbor:"1,keyasint" json:"time"`
 	Position Position   `cbor:"2,keyasint" json:"position"`
 	Class    EventClass `cbor:"3,keyasint" json:"class"`
@@ -45,9 +46,9 @@ type PartyOdds struct {
 // likelihood of a finding is separate from the confidence in its evidence.
 type Assessment struct {
 	Finding Finding `cbor:"1,keyasint" json:"finding"`
-	// Party is the responsible party. It is set exactly when Finding is Breach.
+	// Party is the responsible party. It is set if and only if Finding is Breach.
 	Party Party `cbor:"2,keyasint,omitempty" json:"party,omitempty"`
-	// Clause is the deepest clause broken; set exactly when Finding is Breach.
+	// Clause is the most specific subclause that was broken. It is set if and only if Finding is Breach.
 	Clause     ClauseID   `cbor:"3,keyasint,omitempty" json:"clause,omitempty"`
 	Class      EventClass `cbor:"4,keyasint" json:"class"`
 	Time       Time       `cbor:"5,keyasint" json:"time"`
@@ -60,13 +61,14 @@ type Assessment struct {
 	// Contributors are the nations whose detections the finding rests on, sorted.
 	Contributors []Nation   `cbor:"11,keyasint" json:"contributors"`
 	Modalities   []Modality `cbor:"12,keyasint" json:"modalities"` // in ascending order
-	// Resilience is e: the finding was tested to hold without any e contributors. If there are too many such subsets,
-	// only the e that contribute most to each of the finding's factors were left out.
+	// Resilience is e: the finding was tested to hold when any e of the Contributors are left out. If there are too
+	// many such subsets, only some were tested: for each factor of the finding, such as weapon or side, the e nations
+	// that contribute most to that factor.
 	Resilience uint32   `cbor:"13,keyasint" json:"resilience"`
 	Reasons    []Reason `cbor:"14,keyasint" json:"reasons"` // in ascending order
 	// Cites are the detections that the finding rests on.
 	Cites Cites `cbor:"15,keyasint" json:"cites"`
-	// Method names the code and parameters that computed it, for later audit.
+	// Method names the code and parameters that computed the assessment, for later audit.
 	Method string `cbor:"16,keyasint" json:"method"`
 	// Flight, under rules 2, is set for a passage or a strike.
 	Flight *Flight `cbor:"17,keyasint,omitempty" json:"flight,omitempty"`
@@ -168,7 +170,8 @@ func (a *Attestation) Check() error {
 type Remark struct {
 	About Hash   `cbor:"1,keyasint,omitzero" json:"about,omitzero"`
 	Text  string `cbor:"2,keyasint" json:"text"`
-	// Withdraws, under rules 1, is a verdict that the nation withdraws. About is its id, and Text gives the reason.
+	// Withdraws, under rules 1, is a verdict that the nation votes to withdraw. The field About is then the verdict's
+	// id, and Text gives the reason.
 	Withdraws *Verdict `cbor:"3,keyasint,omitempty" json:"withdraws,omitempty"`
 	// Earlier, under rules 2, is the accord whose ledger holds the withdrawn verdict, or nil for this accord.
 	Earlier *EarlierAccord `cbor:"4,keyasint,omitempty" json:"earlier,omitempty"`

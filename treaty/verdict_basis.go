@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Basis is the way in which a verdict blames a party. Before rules 3 every verdict is BasisMeasured.
+// Basis is the kind of evidence by which a verdict blames a party. Before rules 3 every verdict has BasisMeasured.
 type Basis uint8
 
 // The bases.
@@ -58,7 +58,8 @@ func (b *Blame) UnmarshalText(text []byte) error {
 	return err
 }
 
-// BlamesOrigin reports whether a clause, or one that it refines, has `by: origin`.
+// BlamesOrigin reports whether a clause makes a party responsible for strikes that come from its ground. It does if the
+// clause or one of its ancestors has `by: origin`.
 func (a *Accord) BlamesOrigin(id ClauseID) bool {
 	for ; id != ""; id = id.Parent() {
 		if slices.ContainsFunc(a.Clauses, func(c Clause) bool { return c.ID == id && c.By == ByOrigin }) {

@@ -5,13 +5,15 @@ import (
 	"slices"
 )
 
-// Rules is an accord's clauses, prepared for judging acts. It is immutable and uses only integers, so the same conduct
-// and docket give every nation the same charges.
+// Rules holds an accord's clauses, prepared for judging acts. It is unrelated to the protocol version Policy.Rules. It
+// is immutable and uses only integers, so the same act (Conduct) and notices (Docket) give every nation the same
+// results.
 type Rules struct {
 	accord    *Accord
 	chains    [][]resolvedClause // for each clause: the clause itself, then its ancestors
 	minFilers int                // f+1: the number of nations that must file a notice for it to count
-	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a band begins or ends.
+	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a zone's Band starts or
+	// stops applying.
 	breakpoints []int64
 }
 
@@ -20,7 +22,7 @@ type resolvedClause struct {
 	*Clause
 	zones, exceptIn []int
 	weapons         []*Weapon
-	exceptions      [][]int // zones of each exception
+	exceptions      [][]int // zone indexes for each of the clause's exceptions
 }
 
 // PPB is a probability in parts per billion. PPM is too coarse for terms that are summed over thousands of places.
@@ -39,14 +41,15 @@ func (p PPB) times(q PPB) PPB { return PPB(uint64(p) * uint64(q) / uint64(Whole)
 type Conduct struct {
 	Act     Act
 	Time    Time
-	Weapons []Hypothesis // the possible weapons; their odds sum to at most Whole
-	Places  []Spot       // the possible places; their odds sum to at most Whole
+	Weapons []Hypothesis // the possible weapons; their probabilities sum to at most 1 (Whole)
+	Places  []Spot       // the possible places; their probabilities sum to at most 1 (Whole)
 	// Owner holds the probability that each of the two parties owns an object that moves, flies or crosses. It is not
 	// used for fire and presence, which are attributed to the party that holds the place.
 	Owner [2]PPB
 	// AirDefence is true if the act is to be judged as air defence.
 	AirDefence bool
-	// Region is a circle around Places. If it is zero, a notice with a circle is only a possible match.
+	// Region is a circle around all of Places. If Region is zero, a notice that is limited to a circle can match the
+	// act only possibly, never certainly.
 	Region Circle
 }
 
@@ -61,9 +64,9 @@ type Hypothesis struct {
 // Spot is one possible place of an act, with its probability and its relation to the line and zones at that time.
 type Spot struct {
 	Odds   PPB
-	Holds  [2]PPB  // probability that each party holds the place; the rest: neither
+	Holds  [2]PPB  // probability that each party holds the place; the remainder is that neither does
 	LineMm int64   // distance to the nearest line in force; negative if there is none
-	Rings  ZoneSet // the ring zones in force that contain the place
+	Rings  ZoneSet // the polygon zones in force that contain the place
 }
 
 // ZoneSet is a set of indexes into Accord.Zones.
@@ -75,27 +78,27 @@ func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
 // Has reports whether zone i is in the set.
 func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
-// Charge is the result of applying one clause to a conduct. Area is the probability that the clause binds the acting
-// party at the act's place. It is the sum of Place, Exempt and Claimed.
+// Charge is the result of applying one clause to an act (a Conduct). Its field Area is the probability that the clause
+// applies to the acting party at the act's place. Area is the sum of Place, Exempt and Claimed.
 type Charge struct {
 	Clause  *Clause
-	Depth   int // 1 at the top of the clause tree
+	Depth   int // 1 for a top-level clause, 2 for its subclauses, and so on
 	Silent  Silence
 	Class   PPB    // probability that the weapon is of a forbidden kind
 	Maybe   PPB    // probability that the weapon may be forbidden, but its calibre or make is unknown
-	Place   [2]PPB // for each party: probability that it acted where it is bound, without an exception
+	Place   [2]PPB // for each party: probability that it acted where the clause applies to it, with no exception
 	Area    PPB
 	Exempt  PPB // probability that an exception allows the act at its place
-	Claimed PPB // probability that an exception is claimed, or may still be notified
+	Claimed PPB // probability that an exception is claimed but unproven, or that a notice may still arrive
 }
 
-// Silence is the reason why a clause does not apply to a conduct.
+// Silence is the reason why a clause does not apply to an act.
 type Silence uint8
 
 // The values of Silence. Zero means that the clause applies.
 const (
-	SilentTime Silence = iota + 1 // the clause, or one that it refines, is not in force
-	SilentAct                     // the clause, or one that it refines, forbids another act
+	SilentTime Silence = iota + 1 // the clause, or one of its ancestors, is not in force
+	SilentAct                     // the clause, or one of its ancestors, forbids another kind of act
 )
 
 // NewRules returns the Rules of an accord that passes Check.
@@ -144,8 +147,8 @@ func NewRules(a *Accord) *Rules {
 	return r
 }
 
-// Weigh applies every clause to a conduct, and returns the charges in the accord's order. A clause applies only where
-// all its ancestors do, and it inherits their exceptions.
+// Weigh applies every clause to the act c, given the notices in d. It returns one Charge per clause, in the accord's
+// order. A subclause applies only where all its ancestors do, and it inherits their exceptions.
 func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 	notices := d.countNotices(c.Time, r.minFilers)
 	merged := *c
@@ -171,11 +174,12 @@ func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 	return out
 }
 
-// mergeSpots merges consecutive spots that no clause can distinguish, by adding their odds. This saves time: a
-// posterior has hundreds of spots, which usually all lie in the same zones, far from the line.
+// mergeSpots merges consecutive possible places of an act that no clause can distinguish, by adding their
+// probabilities. This saves time: a position estimate has hundreds of possible places, which usually all lie in the
+// same zones, far from the line.
 func (r *Rules) mergeSpots(places []Spot) []Spot {
 	out := make([]Spot, 0, min(16, len(places)))
-	low, high := int64(0), int64(0) // the breakpoints around the last spot
+	low, high := int64(0), int64(0) // the interval between breakpoints that contains the last place in out
 	for i := range places {
 		s := &places[i]
 		if n := len(out) - 1; n >= 0 && s.LineMm >= low && s.LineMm < high && s.Holds == out[n].Holds && s.Rings == out[n].Rings {
@@ -195,8 +199,8 @@ func (r *Rules) mergeSpots(places []Spot) []Spot {
 	return out
 }
 
-// impliedBy reports whether committing the act did also commits a. Firing or moving implies presence, and crossing the
-// line implies movement.
+// impliedBy reports whether the committed act, which is the argument, also counts as the act a. Firing or moving
+// implies presence, and crossing the line implies movement.
 func (a Act) impliedBy(did Act) bool {
 	switch did {
 	case ActFire, ActMovement:
@@ -207,8 +211,8 @@ func (a Act) impliedBy(did Act) bool {
 	return a == did
 }
 
-// sumSpots sets the charge's Place, Area, Exempt and Claimed by summing over the conduct's spots. The sums cannot
-// overflow: they are at most Whole squared, which is below 2^60.
+// sumSpots sets the fields Place, Area, Exempt and Claimed of ch, by summing over the act's possible places. The sums
+// cannot overflow: they are at most the square of the constant Whole, which is below 2^60.
 func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
 	var free [2]uint64
 	var area, exempt, claimed uint64
@@ -247,7 +251,7 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	return c.Owner[x]
 }
 
-// binds reports whether every clause of the chain binds party x at a spot.
+// binds reports whether a clause and all its ancestors (chain) apply to the party with index x at the place s.
 func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	for i := range chain {
 		p := &chain[i]
@@ -263,7 +267,8 @@ func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	return true
 }
 
-// inBindingZone reports whether a spot lies in one of the given zones that binds party x.
+// inBindingZone reports whether the place s lies in one of the given zones, counting only zones that apply to the party
+// with index x.
 func (r *Rules) inBindingZone(zones []int, s *Spot, x int, t Time) bool {
 	for _, i := range zones {
 		z := &r.accord.Zones[i]
@@ -274,7 +279,7 @@ func (r *Rules) inBindingZone(zones []int, s *Spot, x int, t Time) bool {
 	return false
 }
 
-// contains reports whether the zone, whose index in the accord is i, contains a spot at time t.
+// contains reports whether the zone, whose index in the accord is i, contains the place s at time t.
 func (z *Zone) contains(i int, s *Spot, t Time) bool {
 	if z.Band == nil {
 		return s.Rings.Has(i)
@@ -282,7 +287,9 @@ func (z *Zone) contains(i int, s *Spot, t Time) bool {
 	return inSpan(z.From, z.Until, t) && s.LineMm >= z.Band.FromMm && s.LineMm < z.Band.ToMm
 }
 
-// exceptionAt reports whether an exception allows party x's act at a spot, and whether one is merely claimed.
+// exceptionAt checks the exceptions of a clause and its ancestors (chain) for an act by the party with index x at the
+// place s. It reports whether an exception certainly allows the act, and whether one is claimed but unproven or may
+// still be notified.
 func (r *Rules) exceptionAt(
 	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
 ) (allowed, claimed bool) {
@@ -315,7 +322,7 @@ func (r *Rules) exceptionAt(
 	return allowed, claimed
 }
 
-// due returns the ledger time by which a notice must count to excuse an act at t.
+// due returns the ledger time by which enough nations must have filed a notice for it to excuse an act at t.
 func (e *Exception) due(t Time) Time {
 	if e.AheadNs > 0 {
 		return t - Time(e.AheadNs)
@@ -323,7 +330,8 @@ func (e *Exception) due(t Time) Time {
 	return t + Time(e.AfterNs)
 }
 
-// matchNotices returns how certainly any of the notices covers party x's act at a spot under exception e.
+// matchNotices returns how certainly any of the notices excuses the act c under the exception e, if the party with
+// index x committed the act at the place s.
 func (r *Rules) matchNotices(e *Exception, s *Spot, x int, c *Conduct, notices []CountedNotice) (best match) {
 	for i := range notices {
 		n := &notices[i].Notice

@@ -9,10 +9,12 @@ import (
 // Under rules 2 an accord can forbid passages and strikes. A passage is one flying object crossing a line. A strike is
 // the blast in which a passage ends.
 
-// FlightKind is the type of a flying object, as inferred from its speed, its height and the sensors' classes.
+// FlightKind is the type of a flying object, as inferred from its speed, its height and the classes that sensors report
+// for it.
 type FlightKind uint8
 
-// The kinds of flight. The first five are exact, and each of the last three stands for several exact kinds.
+// The kinds of flying object. The first five are exact kinds. FlightDrone, FlightMunition and FlightUnknown each stand
+// for several exact kinds that the evidence cannot tell apart.
 const (
 	FlightSmallDrone FlightKind = iota + 1
 	FlightWingedDrone
@@ -37,7 +39,8 @@ func (k *FlightKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// MayBe reports whether an object of kind k may be of the given exact kind.
+// MayBe reports whether an object of kind k, which may be a broad kind such as FlightDrone, could be of the given
+// specific kind.
 func (k FlightKind) MayBe(exact FlightKind) bool {
 	switch k {
 	case FlightDrone:
@@ -48,13 +51,13 @@ func (k FlightKind) MayBe(exact FlightKind) bool {
 	return k == exact || k == FlightUnknown
 }
 
-// IsMunition reports whether k is certainly a missile or a glide bomb. Those never fly back, so their origin identifies
-// their owner.
+// IsMunition reports whether k is certainly a missile or a glide bomb. Such weapons never fly back across the line, so
+// the side from which they come identifies their owner.
 func (k FlightKind) IsMunition() bool {
 	return k == FlightMissile || k == FlightGlideBomb || k == FlightMunition
 }
 
-// Class returns the class by which clauses and verdicts name a kind.
+// Class returns the EventClass by which clauses and verdicts name this kind of flying object.
 func (k FlightKind) Class() EventClass {
 	switch k {
 	case FlightSmallDrone, FlightWingedDrone, FlightDrone:
@@ -71,8 +74,9 @@ func (k FlightKind) Class() EventClass {
 	return ClassUndetermined
 }
 
-// FlightLimit gives the time and the distance from its passage within which an object of one exact kind may fly back.
-// It affects no finding, but under rules 2 it determines how long the tally keeps a passage.
+// FlightLimit states, for one specific kind of flying object, how long after a passage and how far from it the object
+// may fly back across the line. It affects no finding, but under rules 2 it determines how long the tally keeps a
+// passage.
 type FlightLimit struct {
 	Kind         FlightKind `cbor:"1,keyasint" json:"kind"`
 	OpenForNs    int64      `cbor:"2,keyasint" json:"open_for_ns"`
@@ -82,11 +86,11 @@ type FlightLimit struct {
 // OpenFor returns how long after a passage an object of this kind may fly back, or 0 if it cannot.
 func (l FlightLimit) OpenFor() time.Duration { return time.Duration(l.OpenForNs) }
 
-// maxOpenFor bounds FlightLimit.OpenFor, and with it the passages that the tally keeps.
+// maxOpenFor bounds FlightLimit.OpenFor, and so bounds how long the tally keeps a passage.
 const maxOpenFor = 48 * time.Hour
 
-// FlightLimit returns the accord's limit for an exact kind, or the default. By default missiles and glide bombs cannot
-// fly back.
+// FlightLimit returns the accord's limit on return flights for one specific kind of flying object, or the default. By
+// default missiles and glide bombs cannot fly back.
 func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
 	if i := slices.IndexFunc(a.Flights, func(l FlightLimit) bool { return l.Kind == k }); i >= 0 {
 		return a.Flights[i]
@@ -100,7 +104,8 @@ func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
 	return FlightLimit{Kind: k}
 }
 
-// ReturnLimits returns the limits of the exact kinds that k includes and that can fly back.
+// ReturnLimits returns the FlightLimit of each specific kind that an object of kind k may be. It omits the kinds that
+// cannot fly back across the line.
 func (a *Accord) ReturnLimits(k FlightKind) (limits []FlightLimit) {
 	for exact := FlightSmallDrone; exact <= FlightAircraft; exact++ {
 		if l := a.FlightLimit(exact); k.MayBe(exact) && l.OpenForNs > 0 {
@@ -129,16 +134,18 @@ type Flight struct {
 	Act  Act        `cbor:"1,keyasint" json:"act"` // ActPassage or ActStrike
 	Kind FlightKind `cbor:"2,keyasint" json:"kind"`
 	// CameFrom is the party from whose ground the object crossed the line. It is empty for the sea, a third state, or a
-	// strike without a known passage. It is not an accusation; only a BREACH is.
+	// strike without a known passage. Naming a party here does not accuse it; only a BREACH does.
 	CameFrom Party `cbor:"3,keyasint,omitempty" json:"came_from,omitempty"`
 	// Towards is the party onto whose ground the object flew. It is empty for the sea or a third state.
 	Towards Party `cbor:"4,keyasint,omitempty" json:"towards,omitempty"`
 	// Path has PathPoints positions in the order of flight, or none.
 	Path []Position `cbor:"5,keyasint,omitempty" json:"path,omitempty"`
-	// Passage, for a strike, is the id of the verdict on the passage to which a chain of tracks links the strike.
+	// Passage is set only for a strike. It is the id of the verdict on the passage of the same object, if a chain of
+	// tracks links that passage to the strike.
 	Passage Hash `cbor:"6,keyasint,omitzero" json:"passage,omitzero"`
-	// Candidates are the sorted ids of verdicts on related passages: those from which this object may be returning, or
-	// those that could have caused a strike without linking tracks. Only nodes of version 1.0 list any.
+	// Candidates are the sorted ids of verdicts on passages that may be related. For a passage, they are earlier
+	// flights from which the object may be returning. For a strike, they are flights that could have caused it,
+	// although no track links them to it. Only nodes of program version 1.0 list any.
 	Candidates []Hash `cbor:"7,keyasint,omitempty" json:"candidates,omitempty"`
 }
 
@@ -212,7 +219,7 @@ func (a *Accord) checkFlights(p *problems) {
 	}
 }
 
-// BeforeFlights returns the nearest class that rules 0 and 1 have.
+// BeforeFlights returns c, or its nearest equivalent if rules 0 and 1 do not define c.
 func (c EventClass) BeforeFlights() EventClass {
 	switch c {
 	case ClassAircraft:
@@ -226,7 +233,7 @@ func (c EventClass) BeforeFlights() EventClass {
 // IsFlight reports whether an act is a passage or a strike.
 func (a Act) IsFlight() bool { return a == ActPassage || a == ActStrike }
 
-// Excepts reports whether the clause itself has an exception of a kind.
+// Excepts reports whether the clause has an exception of the given kind. It ignores inherited exceptions.
 func (c *Clause) Excepts(kind ExceptionKind) bool {
 	return slices.ContainsFunc(c.Exceptions, func(e Exception) bool { return e.Kind == kind })
 }

@@ -15,7 +15,8 @@ import (
 //
 //	HARM killed=2 hurt=5 buildings=1 source=own-patrol
 type Harm struct {
-	// Numbers holds the reported counts. A Harm without any retracts the nation's earlier report from the same source.
+	// Numbers holds the reported counts. A Harm without any count retracts the nation's earlier report from the same
+	// source.
 	Numbers HarmNumbers
 	Source  HarmSource
 }
@@ -35,7 +36,7 @@ func (n *HarmNumbers) all() [3]**uint32 { return [3]**uint32{&n.Killed, &n.Hurt,
 // Of returns the count with the given index in HarmKinds, or nil if it is unknown.
 func (n *HarmNumbers) Of(kind int) *uint32 { return *n.all()[kind] }
 
-// HarmSource is the source of a nation's report of harm.
+// HarmSource says where a nation got its report of casualties and damage.
 type HarmSource string
 
 // HarmSources lists the valid sources.
@@ -60,7 +61,8 @@ func (h *Harm) Check() error {
 	return nil
 }
 
-// Remark returns the remark with which a nation files the report about an incident or a verdict.
+// Remark returns the report as a Remark, the free-text record in which a nation files it. The argument is the id of the
+// incident or verdict that the report is about.
 func (h *Harm) Remark(about Hash) *Remark {
 	text := "HARM"
 	for i, name := range HarmKinds {
@@ -71,7 +73,8 @@ func (h *Harm) Remark(about Hash) *Remark {
 	return &Remark{About: about, Text: text + " source=" + string(h.Source)}
 }
 
-// ReadHarm parses the report of harm in a remark. It reports false unless the text is exactly as Remark writes it.
+// ReadHarm parses the report of casualties and damage in a remark. It reports false unless the text is exactly as
+// Harm.Remark writes it.
 func ReadHarm(r *Remark) (*Harm, bool) {
 	if r == nil || !strings.HasPrefix(r.Text, "HARM ") || len(r.Text) > 100 {
 		return nil, false
@@ -98,11 +101,13 @@ type SaidHarm struct {
 	Harm
 }
 
-// HarmCount combines the nations' reports of the harm of one event.
+// HarmCount combines the nations' reports of the casualties and damage of one event.
 type HarmCount struct {
-	// Confirmed holds the highest counts that f+1 nations, and so at least one honest nation, report first-hand.
+	// Confirmed holds, for each count, the highest number that the first-hand reports of f+1 nations reach. At least
+	// one of those nations is honest.
 	Confirmed HarmNumbers `json:"confirmed"`
-	// Least and Most are the range of all reported counts. From lists the reports' sources, and By their nations.
+	// Least and Most are the lowest and the highest reported counts. From lists the reports' sources, and By lists the
+	// reporting nations.
 	Least HarmNumbers  `json:"least"`
 	Most  HarmNumbers  `json:"most"`
 	From  []HarmSource `json:"from"`

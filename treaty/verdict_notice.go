@@ -61,28 +61,31 @@ type Filing struct {
 	Notice Notice `json:"notice"`
 }
 
-// Docket holds the ledger's notices up to the ledger time Through. With the zero Docket every notice may still arrive,
-// so no act that a notice could excuse is a breach.
+// Docket holds the ledger's notices up to the ledger time in the field Through. The zero Docket has seen none of the
+// ledger, so any notice may still arrive. It therefore yields no breach for an act that a notice could excuse.
 type Docket struct {
 	Through Time
 	Filings []Filing // in any order
 	// Carried are notices that count because they were filed under the predecessor or successor (Accord.Carry).
 	Carried []CountedNotice
-	// Passages are the decided passages to which a strike may belong.
+	// Passages are the passages that already have a verdict, and to which a strike may belong.
 	Passages Passages
 	// Deprecated: PassagesSince has no effect.
 	PassagesSince Time
 }
 
-// NoticeWait is the longest time after an act that nations wait for a notice of it. It is well within the period that
-// the live search covers. If an exception allows more time, the acts that it could excuse stay INCONCLUSIVE.
+// NoticeWait is the longest time after an act that nations wait for a notice of that act. It is well within the period
+// that a node's search of recent evidence covers. If an exception allows a notice to come later than that, the acts
+// that the exception could excuse stay INCONCLUSIVE.
 const NoticeWait = 90 * time.Second
 
-// actTimeSlack bounds the difference between estimates of one act's time, among nations or leave-out runs.
+// actTimeSlack bounds the difference between two estimates of one act's time. Estimates differ between nations, and
+// when a computation is repeated with some nations' evidence left out.
 const actTimeSlack = 10 * time.Second
 
-// NoticesUntil returns the ledger time up to which filed notices count for an act at t. It depends only on the accord
-// and t, so every nation considers the same notices. asked is false if no clause asks for notices.
+// NoticesUntil returns the ledger time up to which filed notices count for an act at t. The result depends only on the
+// accord and t, so every nation considers the same notices. asked is false if no clause has an exception that needs a
+// notice.
 func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	wait := int64(0)
 	for i := range a.Clauses {
@@ -93,9 +96,9 @@ func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	return t.Add(min(time.Duration(wait), NoticeWait) + actTimeSlack), asked
 }
 
-// NoticeCovers returns the earliest time at which a notice excuses an act under some clause, given the ledger time
-// since which the notice counts. from is 0 if it came too late for every clause. asked is false if no clause has an
-// exception of the notice's kind.
+// NoticeCovers returns the time of the earliest act that a notice can excuse under any clause. The argument since is
+// the ledger time at which enough nations had filed the notice. The result from is 0 if the notice came too late for
+// every clause. The result asked is false if no clause has an exception of the notice's kind.
 func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 	for i := range a.Clauses {
 		for _, e := range a.Clauses[i].Exceptions {
@@ -103,7 +106,8 @@ func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 				continue
 			}
 			asked = true
-			// An act at t is covered if since <= e.due(t), and e.due moves with t.
+			// The notice excuses an act at t if since <= e.due(t). As e.due(t) is t plus a fixed offset, the earliest
+			// such t is since minus that offset.
 			if t := max(n.From, since-(e.due(n.From)-n.From)); t < n.Until && (from == 0 || t < from) {
 				from = t
 			}
@@ -120,7 +124,8 @@ type CountedNotice struct {
 	Accord Hash `cbor:"3,keyasint,omitzero" json:"accord,omitzero"`
 }
 
-// Counted returns the notices that at least need distinct nations have filed, and the carried ones, in a fixed order.
+// Counted returns, in a fixed order, the notices that the given number of distinct nations have filed, followed by the
+// notices taken over from another accord (d.Carried).
 func (d *Docket) Counted(need int) []CountedNotice {
 	return append(countFilings(d.Filings, d.Through, need), d.Carried...)
 }
@@ -142,8 +147,9 @@ func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 	return out
 }
 
-// countFilings returns the notices that need distinct nations have filed by the ledger time through, each with the time
-// of the filing that completed it. Only a nation's first MaxFilings count, so a flood cannot displace others.
+// countFilings returns the notices that the required number of distinct nations have filed by the given ledger time.
+// Each notice has the time of the filing that reached that number. Only a nation's first MaxFilings filings count, so
+// that a flood from one nation cannot displace other notices.
 func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	fs := slices.DeleteFunc(slices.Clone(filings), func(f Filing) bool { return f.At > through })
 	slices.SortFunc(fs, func(a, b Filing) int {

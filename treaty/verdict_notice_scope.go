@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Under rules 3 a notice names the classes and the area that it excuses.
+// Under rules 3 a notice names the event classes and the area that it excuses.
 
 // ClassSet is a set of classes, with one bit for each. It is not a slice, so that notices can be compared with ==.
 type ClassSet uint64
@@ -45,7 +45,8 @@ type Circle struct {
 	RadiusM uint32   `cbor:"2,keyasint" json:"radius_m"`
 }
 
-// maxNoticeRadiusM bounds the circle of a notice. Plane is accurate to about 100 m at that distance.
+// maxNoticeRadiusM bounds the radius of a notice's area. At that distance the flat-Earth approximation (Plane) is
+// accurate to about 100 m.
 const maxNoticeRadiusM = 50_000
 
 // contains returns matchSure if c contains all of o, matchMaybe if the circles overlap, and otherwise matchNone.
@@ -65,7 +66,8 @@ func (c Circle) contains(o Circle) match {
 // munitions are the classes of missiles and glide bombs.
 var munitions = []EventClass{ClassProjectile, ClassMissile, ClassGlideBomb}
 
-// Excusable returns the widest classes that a notice of this kind can name.
+// Excusable returns the classes that a notice of this kind must name to excuse as much as it can. It omits a class that
+// a broader class in the set already includes.
 func (k ExceptionKind) Excusable() (widest ClassSet) {
 	if k == ExceptObserverFly {
 		return ClassesOf(ClassUAV, ClassAircraft)
@@ -79,7 +81,7 @@ func (k ExceptionKind) Excusable() (widest ClassSet) {
 	return widest
 }
 
-// checkScope checks the classes and the circle of a notice, which may be absent.
+// checkScope validates the notice's Classes and Area. Both may be empty.
 func (n *Notice) checkScope() error {
 	classes := n.Classes.All()
 	switch {
@@ -109,7 +111,7 @@ func (n *Notice) CheckRules(p Policy) error {
 	return nil
 }
 
-// describes returns how certainly a conduct matches the classes and the circle of the notice.
+// describes returns how certainly the act c matches the notice's Classes and Area.
 func (n *Notice) describes(c *Conduct, p Policy) match {
 	m := matchSure
 	if n.Classes != 0 {
@@ -124,7 +126,8 @@ func (n *Notice) describes(c *Conduct, p Policy) match {
 	return min(m, n.Area.contains(c.Region))
 }
 
-// matchOdds returns how certainly the weapon belongs to one of classes, by the policy's thresholds.
+// matchOdds returns how certainly an act's weapon belongs to one of the given classes. It compares the probabilities of
+// the possible weapons with the policy's thresholds.
 func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
 	const perPPM = Whole / PPB(Certain)
 	var sure, maybe PPB
@@ -145,8 +148,8 @@ func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
 	return matchNone
 }
 
-// mayBeObservers returns how certainly a conduct is compatible with an observers' flight, which is never a munition or
-// a strike.
+// mayBeObservers returns how certainly the act c could be an observers' flight. A strike, a missile or a glide bomb
+// never is one.
 func (c *Conduct) mayBeObservers(p Policy) match {
 	if c.Act == ActStrike {
 		return matchNone

@@ -14,7 +14,7 @@ type Passage struct {
 	Towards  Party      `cbor:"5,keyasint,omitempty"`
 	// Verdict is the id of the verdict on the passage, or zero if a search found the passage and it has no verdict.
 	Verdict Hash `cbor:"6,keyasint,omitzero"`
-	// Breach is true if the verdict is a BREACH by CameFrom, and has not been superseded.
+	// Breach is true if the verdict is a BREACH by the party in CameFrom, and has not been superseded.
 	Breach bool `cbor:"7,keyasint,omitempty"`
 	// Strike is the id of the verdict on the blast in which the flight ended, or zero.
 	Strike Hash `cbor:"8,keyasint,omitzero"`

@@ -15,8 +15,8 @@ func (c EventClass) Covers(class EventClass) bool {
 	return false
 }
 
-// mayBe reports whether a detected class could be c, although sensors cannot tell: a tank's gun sounds like any gun,
-// and a missile's launch like a rocket's.
+// mayBe reports whether a weapon that was detected as the given class could really be of class c, because sensors
+// cannot tell the two apart. A tank's gun sounds like any gun, and a missile's launch sounds like a rocket's.
 func (c EventClass) mayBe(class EventClass) bool {
 	return c == ClassTank && class == ClassArtillery || c == ClassMissile && class == ClassRocketArtillery
 }
@@ -43,7 +43,7 @@ func matchClass(names []EventClass, class EventClass) match {
 	return best
 }
 
-// matches returns how certainly a hypothesis is a weapon of this kind, by its class and its range of calibres.
+// matches returns how certainly the possible weapon h is of the kind w, judging by its class and its range of calibres.
 func (w *Weapon) matches(h *Hypothesis) match {
 	f := matchClass(w.Classes, h.Class)
 	if f == matchNone || w.FromMm == 0 && w.BelowMm == 0 {
@@ -65,10 +65,11 @@ func (w *Weapon) matches(h *Hypothesis) match {
 	return matchMaybe
 }
 
-// namesNoWeapon reports whether a clause lists no classes or weapons. A clause on passages or strikes then covers all.
+// namesNoWeapon reports whether a clause lists no classes or weapons. A clause on passages or strikes then covers
+// everything that flies.
 func (c *Clause) namesNoWeapon() bool { return len(c.Classes) == 0 && len(c.Weapons) == 0 }
 
-// matches returns how certainly the clause forbids the weapon of a hypothesis.
+// matches returns how certainly the clause forbids the possible weapon h.
 func (p *resolvedClause) matches(h *Hypothesis) match {
 	if p.namesNoWeapon() {
 		return matchSure
@@ -80,7 +81,8 @@ func (p *resolvedClause) matches(h *Hypothesis) match {
 	return f
 }
 
-// weaponOdds returns the probabilities that all clauses of a chain certainly, or only possibly, forbid the weapon.
+// weaponOdds returns two probabilities, summed over an act's possible weapons hs: that a clause and all its ancestors
+// (chain) certainly forbid the weapon, and that they only possibly forbid it.
 func weaponOdds(chain []resolvedClause, hs []Hypothesis) (sure, maybe PPB) {
 	for i := range hs {
 		f := matchSure

@@ -2,8 +2,8 @@ package treaty
 
 import "fmt"
 
-// EarlierAccord identifies a direct or indirect predecessor of this accord. An accord that has ended can sign nothing
-// more, so under rules 2 a later accord can withdraw its verdicts.
+// EarlierAccord identifies a direct or indirect predecessor of this accord. The network of an accord that has ended can
+// sign nothing more, so it cannot withdraw its own verdicts. Under rules 2 a later accord can withdraw them.
 type EarlierAccord struct {
 	Digest Hash   `cbor:"1,keyasint" json:"digest"`
 	Epoch  uint32 `cbor:"2,keyasint" json:"epoch"`
@@ -21,7 +21,7 @@ func (n *Network) checkEarlier(e *EarlierAccord) error {
 	return nil
 }
 
-// WithdrawnID returns the id of the verdict that a withdrawal carries. The withdrawal counts only if About is this id.
+// WithdrawnID returns the id of the verdict in r.Withdraws. The withdrawal counts only if r.About equals this id.
 func (n *Network) WithdrawnID(r *Remark) Hash {
 	if e := r.Earlier; e != nil {
 		return HashOf(Encode(derived{Type: TypeVerdict, Accord: e.Digest, Epoch: e.Epoch, Body: Encode(r.Withdraws)}))
@@ -29,7 +29,8 @@ func (n *Network) WithdrawnID(r *Remark) Hash {
 	return HashOf(n.VerdictEntry(r.Withdraws))
 }
 
-// Withdrawal returns the remark that withdraws the verdict in a ledger entry of this accord or of an earlier one.
+// Withdrawal returns the Remark with which a nation votes to withdraw a verdict. The argument entry is the verdict's
+// ledger entry, of this accord or of an earlier one.
 func (n *Network) Withdrawal(entry []byte, why string) (*Remark, error) {
 	v, accord, epoch, err := PeekVerdict(entry)
 	if err != nil {
