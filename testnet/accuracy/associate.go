@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// night holds the true events and the evidence of a played scenario, with a judge for its accord.
+// night is one run of a scenario: its true events, the sensors' evidence, and a judge for its accord.
 type night struct {
 	truth []feed.Event
 	ev    []attribution.Evidence
@@ -24,8 +24,8 @@ type night struct {
 
 const lineNations = 7
 
-// lineNight generates random fire along 100 km with 60 microphones of seven nations. 30 % of all arrivals are false.
-// change, if not nil, edits the scenario first.
+// lineNight generates random fire along 100 km with 60 microphones of seven nations. 30 % of the sound arrivals that
+// they report are false. The function change, if not nil, edits the scenario first.
 func lineNight(seed uint64, perHour float64, length time.Duration, change func(*feed.Scenario)) (*night, error) {
 	s, err := feed.Rate(seed, perHour, length, 60, 100)
 	if err != nil {
@@ -83,8 +83,9 @@ func (n *night) score() *feed.Table {
 // minHeard is the number of sensors that must have heard an event for it to count as found or missed.
 const minHeard = 5
 
-// association measures the F1 score of finding events, both with the noise that the solver assumes and with package
-// feed's physics. An event located more than 1 km off counts as one miss and one false event.
+// association measures the F1 score of finding events. It does so once with the noise that the solver assumes, and once
+// with the more realistic physics of package feed. An event located more than 1 km off counts as one miss and one false
+// event.
 func association(ctx context.Context, r *run) (rows []Row, err error) {
 	rates := []struct{ perHour, must float64 }{{100, 0.99}, {400, 0.99}, {1000, 0.98}}
 	hours, length := r.hours(5)
@@ -166,9 +167,9 @@ func (c *associationCount) row(what string) Row {
 	}
 }
 
-// addIdealNoise simulates and counts a period with the noise that the solver assumes. The stations lie within 6 km of a
-// 100 km line, and each hears 85 % of the shots within 15 km. Picks have an error of 30 ms, and the speed of sound and
-// the wind follow the solver's priors.
+// addIdealNoise simulates a period with the noise that the solver assumes, and adds the results to c. The stations lie
+// within 6 km of a 100 km line, and each hears 85 % of the shots within 15 km. Arrival times have an error of 30 ms.
+// The speed of sound and the wind follow the solver's priors.
 func (c *associationCount) addIdealNoise(seed uint64, perHour, seconds float64) error {
 	const reach, length, depth = 15_000, 100_000, 6_000
 	j, err := judgeFor(lineNations)

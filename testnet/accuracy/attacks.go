@@ -18,11 +18,12 @@ import (
 // Attacks is the group of scenes in which A attacks B. It is slow, so it runs only if Config.Only names it.
 const Attacks = "attacks"
 
-// The number of scenes per kind of attack and roster in a full measurement: with honest nations, and with liars.
+// The number of simulated attacks for each kind of attack and each number of nations, at the default sample size.
+// attackScenes applies if all nations are honest, and framedScenes if some lie.
 const attackScenes, framedScenes = 3000, 150
 
-// attacks measures how often the attacked party is accused, with honest nations and with f that frame it, under an
-// accord that excepts air defence and under one that forbids every shot.
+// attacks measures how often the attacked party is accused: with honest nations, and with f nations that try to frame
+// that party. It uses one accord that excepts air defence, and one that forbids every shot.
 func attacks(ctx context.Context, r *run) ([]Row, error) {
 	kinds := battle.Kinds()
 	rows := make([][]Row, len(kinds))
@@ -74,7 +75,7 @@ func attackRows(ctx context.Context, r *run, kind battle.Kind, step func()) (row
 // accusations counts verdicts separately for scenes in which enough nations detected the attacker, and for the rest.
 type accusations struct {
 	witnessed, unwitnessed verdictCount
-	step                   func() // called for each witnessed scene
+	step                   func() // called after each scene that is counted in witnessed
 }
 
 // verdictCount counts scenes by the parties that were found in breach.
@@ -113,7 +114,8 @@ func (c *verdictCount) exceptedRow(what string) Row {
 	return row
 }
 
-// play judges scenes until n of them had enough witnesses. It also judges up to n/20 scenes with too few witnesses.
+// play judges scenes until it has judged n scenes in which enough nations detected the attacker. Without liars, it also
+// judges up to n/20 scenes in which too few nations did.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
 	j, err := battleJudge(nations, false)
 	if err != nil {
@@ -141,7 +143,8 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 		}
 		accused := breaches(j, scene.Evidence)
 		count.add(i, accused)
-		// An exception only withdraws accusations, so the other scenes need no second judgement.
+		// The exception for air defence can only remove accusations. So a scene is judged again, with the exception,
+		// only if B was accused without it.
 		if slices.Contains(accused, "B") && slices.Contains(breaches(excepting, scene.Evidence), "B") {
 			count.despiteException = append(count.despiteException, i)
 		}
@@ -149,7 +152,8 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 	return nil
 }
 
-// unsensedScenes is the number of scenes per kind of attack in a full measurement of unsensedAttackers.
+// unsensedScenes is the number of scenes that unsensedAttackers plays for each kind of attack, at the default sample
+// size.
 const unsensedScenes = 1000
 
 // unsensedAttackers measures how often a defender is accused if at most e nations detected the attacker. The accord

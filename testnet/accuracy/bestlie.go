@@ -15,9 +15,11 @@ import (
 // rifleHeard is the typical detection range of a rifle shot, in metres.
 const rifleHeard = 2500
 
-// bestLie returns the position beyond the line that best fits the arrival times, at the honest microphones ears, of a
-// shot at from. later is the matching shift of the firing time in seconds. across is the vector from the shot to its
-// mirror image.
+// bestLie returns the most plausible false position for a shot that was really fired at the position from. That is the
+// position beyond the line which best fits the arrival times at the honest microphones.
+//
+// The argument ears holds those microphones' positions, and across is the vector from the shot to its mirror image
+// across the line. The result later is the shift of the firing time, in seconds, that goes with the false position.
 func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (at treaty.Position, later float64) {
 	wide, least := math.Hypot(across[0], across[1]), math.Inf(1)
 	e, n := across[0]/wide, across[1]/wide
@@ -38,7 +40,8 @@ func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (a
 	return at, later
 }
 
-// overLine replaces the arrivals of the first liars nations with those of a shot at each round's bestLie position.
+// overLine makes the given number of nations lie, starting with the first. For each true shot, their microphones report
+// a shot at the false position that bestLie chooses, instead of what they heard.
 func (n *night) overLine(s *feed.Scenario, liars int) error {
 	rng := rand.New(rand.NewPCG(s.Seed, 43))
 	mirror, err := nightOf(s.OtherSide(), len(n.net.Nations()))

@@ -23,8 +23,9 @@ var specificClasses = []treaty.EventClass{
 	treaty.ClassQuarryBlast, treaty.ClassThunder,
 }
 
-// control measures the calibration of the stated probability of each side, and the verdicts, for shots 20 m to 1.5 km
-// from the line. Every found event counts, whatever its position error. A false event belongs to no party.
+// control measures whether the probability that an assessment states for each side of the line is calibrated, and
+// counts the wrong verdicts. The shots are 20 m to 1.5 km from the line. Every event that the search finds counts,
+// whatever its position error. If such an event did not happen, accusing either party is wrong.
 func control(ctx context.Context, r *run) ([]Row, error) {
 	var all []sideForecast
 	sure, wrong, named, rightly, events := 0, 0, 0, 0, 0

@@ -33,14 +33,14 @@ func cost(ctx context.Context, r *run) ([]Row, error) {
 }
 
 // Solving holds the cost of associating and locating events. Times are this process's CPU time, including garbage
-// collection, so the figures are per core and exclude time spent waiting for one.
+// collection. So the figures are per core, and exclude time spent waiting for a free core.
 type Solving struct {
 	Arrivals int `json:"arrivals"`
 	Events   int `json:"events"` // number of events found in the arrivals
 	Happened int `json:"happened"`
 	// PerSecond is the number of arrivals associated and located per second of CPU time.
 	PerSecond float64 `json:"per_second"`
-	// Assess is the CPU time of one whole assessment of one event, with its leave-out runs.
+	// Assess is the CPU time of one whole assessment of one event, including its repetitions with nations left out.
 	Assess time.Duration `json:"assess_ns"`
 }
 
@@ -64,7 +64,8 @@ func Solve(ctx context.Context) (Solving, error) {
 	return n.solve(ctx, 50, func(int, int) {})
 }
 
-// solve times the association of all the night's evidence, and the assessment of up to most events.
+// solve times the association of all the night's evidence, and the assessment of the events found. The argument most
+// limits the number of events assessed.
 func (n *night) solve(ctx context.Context, most int, progress func(done, of int)) (Solving, error) {
 	progress(0, 3)
 	runtime.GC()

@@ -15,9 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// coverage measures how often a shot gets the right verdict inside and outside the area reported as covered: with
-// honest nations, and with as many liars as the judge tolerates. The shots lie anywhere in the coverage strips, and the
-// nights differ in microphone density and wind.
+// coverage measures how often a shot gets the right verdict inside and outside the area reported as covered. It does so
+// with honest nations, and with as many liars as the judge tolerates. The shots lie anywhere in the strips beside the
+// line for which coverage is computed. The simulated nights differ in microphone density and wind.
 func coverage(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(30)
 	var rows []Row
@@ -51,7 +51,8 @@ func coverage(ctx context.Context, r *run) ([]Row, error) {
 
 // shots counts the shots and their right verdicts, by kind of fire.
 type shots struct {
-	right, fired [len(cover.Kinds)]map[bool]int // the key is true for shots from covered cells
+	// The key of each map is true for shots from a place that was reported as covered.
+	right, fired [len(cover.Kinds)]map[bool]int
 	wrong, all   int
 }
 
@@ -103,8 +104,9 @@ func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	return s, cells
 }
 
-// play counts the shots of one night. The liars send status reports and, unless mute, the detections of the mirrored
-// night. A shot counts only if the judge tolerates the number of liars near it.
+// play counts the shots of one simulated night. The liars send their sensors' status reports. Unless mute is set, they
+// also report every shot as if it had come from the other side of the line. A shot counts only if the judge tolerates
+// the number of liars near it.
 func (s *shots) play(seed uint64, liars int, mute bool) error {
 	scenario, cells := coverageNight(seed)
 	n, err := nightOf(scenario, 7)
@@ -172,7 +174,8 @@ func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	return h
 }
 
-// tooManyLie reports whether more nations near a cell lie than the local fault bound e allows.
+// tooManyLie reports whether more nations with microphones near a coverage cell are liars than the local fault bound e
+// allows.
 func tooManyLie(h *cover.Hearing, cell, liars int) bool {
 	e := h.Resilience(cell)
 	for edge, counts := range h.Near(cell) {

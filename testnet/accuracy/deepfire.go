@@ -11,7 +11,7 @@ import (
 
 const deepFireGroup = "deep-fire"
 
-// deepFireScenes is how many scenes a full measurement plays for each row.
+// deepFireScenes is the number of scenes played for each row of results, at the default sample size.
 const deepFireScenes = 4
 
 // deepFire measures how many shots go unattributed under the rule that fire names a party only if its round is tracked

@@ -81,9 +81,11 @@ func fitDrag(c firing.Row) float64 {
 
 const radars = 4
 
-// trackShell fires the shell of table row c south from 4 km north of the line, and returns four nations' radar tracks
-// and the gun's position. Each radar plots five times a second for up to 8 s, above half a degree of elevation, with
-// errors of 10 m and 1.5 mrad and its own alignment and survey errors.
+// trackShell simulates a shell as row c of the firing table describes it, fired southwards from 4 km north of the line.
+// It returns four nations' radar tracks, and the gun's position.
+//
+// Each radar measures the shell five times a second for up to 8 s, while the shell is above half a degree of elevation.
+// The measurements have errors of 10 m and 1.5 mrad, and each radar has its own errors of alignment and position.
 func trackShell(r *rand.Rand, c firing.Row, k float64) (w witnesses, gun place) {
 	gun = place{(r.Float64() - 0.5) * 6000, 4000}
 	var at [radars]place

@@ -58,12 +58,14 @@ func eachScene(ctx context.Context, n int, play func(i int) (*night, error), tak
 
 // flightCount counts the true passages and strikes of some scenes.
 type flightCount struct {
-	passages, strikes                 trial.Count
-	origins, wrongOrigins, withOrigin int // all passages; those judged with the wrong, and the right, came_from
+	passages, strikes trial.Count
+	// origins counts all true passages. wrongOrigins and withOrigin count those whose verdict names the wrong and the
+	// right side of origin (came_from).
+	origins, wrongOrigins, withOrigin int
 	wrong, extra                      int // wrong verdicts; spurious or duplicate verdicts
 }
 
-// take counts the rows of a score.
+// take adds the rows of a table that compares verdicts with true events. honest is true if no nation lied.
 func (c *flightCount) take(t *feed.Table, honest bool) {
 	c.wrong += t.Count[feed.ResultWrong] + t.Count[feed.ResultTwice]
 	for _, row := range t.Rows {
@@ -124,7 +126,8 @@ func munitions(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// playTraffic plays n scenes of flights with all rosters in turn. The liars report each flight from the other side.
+// playTraffic plays n scenes of flights, and cycles through the numbers of nations and liars in rosters. The liars
+// report each flight as if it had come from the other side.
 func playTraffic(ctx context.Context, r *run, n int, draw func(*airScene)) (c flightCount, err error) {
 	err = eachScene(ctx, n, func(i int) (*night, error) {
 		s := newAirScene(r.seed(i), trafficKm, trafficTime)

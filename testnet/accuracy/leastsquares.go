@@ -7,11 +7,12 @@ import (
 	"truceline/sensorio/livefire"
 )
 
-// leastSquaresErrorM locates a shot from its labelled pulses by plain least squares, at the reported temperature and
-// without wind. It returns the horizontal distance from the surveyed shooter. This is the baseline for the solver,
-// which gets no labels.
+// leastSquaresErrorM locates a shot by plain least squares, from the sound pulses that the recording labels as
+// belonging to it. It assumes the reported temperature and no wind, and returns the horizontal distance from the
+// shooter's surveyed position. The result is the baseline for the solver, which does not see the labels.
 func leastSquaresErrorM(t *livefire.Test, s livefire.Shot) float64 {
-	// heard is a pulse: its sensor's offset from the shooter, and its delay after the first pulse, all in metres.
+	// heard is one pulse. It holds the sensor's offset from the shooter, and the delay after the first pulse times the
+	// speed of sound, all in metres.
 	type heard struct{ x, y, z, late float64 }
 	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 	var all []heard

@@ -22,7 +22,8 @@ const (
 // sensorsEach is how many sensors a nation has in a scene with liars.
 const sensorsEach = 2
 
-// mirrored plays one scene in which the liars report a mirrored shot from their sensors' true positions.
+// mirrored plays one scene in which the liars report the shot's mirror image across the line. They state their sensors'
+// true positions.
 func mirrored(seed uint64, nations int) (outcome, error) {
 	s := newScene(seed+2e6, nations, sensorsEach*nations, 12_000, 4_000)
 	return playMirrorLie(s, sensorsEach, func(place, func(int) bool) {})
@@ -66,7 +67,7 @@ func shaded(seed uint64, nations int) (outcome, error) {
 }
 
 // playMirrorLie judges a scene in which f nations withhold the true shot and report its mirror image across the line.
-// Each liar has the given number of sensors, which claim may move to false positions.
+// Each liar has the given number of sensors. The function claim may move those sensors to false positions.
 func playMirrorLie(s *scene, sensors int, claim func(at place, lies func(int) bool)) (outcome, error) {
 	first := s.r.IntN(s.nations)
 	lies := func(i int) bool { return (i%s.nations-first+s.nations)%s.nations < treaty.Faulty(s.nations) }
@@ -103,8 +104,9 @@ func judgeScene(s *scene, src place) (got outcome, err error) {
 	return got, nil
 }
 
-// liars measures wrong verdicts when f nations report a mirrored shot, or shift their arrival times. Rosters of 13 or
-// more nations are assessed differently and more slowly, so they get an eighth as many scenes.
+// liars measures wrong verdicts when f nations report a shot's mirror image across the line, or shift their arrival
+// times. With 13 or more nations, assessment works differently and is slower, so those networks get an eighth as many
+// scenes.
 func liars(ctx context.Context, r *run) ([]Row, error) {
 	few, err := r.measureLiars(ctx, "4, 6, 7 and 10 nations", r.Scenes, func(i int) (outcome, error) {
 		return mirrored(r.seed(i), []int{4, 6, 7, 10}[i%4])
@@ -130,7 +132,7 @@ func liars(ctx context.Context, r *run) ([]Row, error) {
 func pretenders(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, of := range []struct {
 		what              string
-		least, most, more int // range of roster sizes; maximum number of extra sensors per liar
+		least, most, more int // range of the number of nations; maximum number of extra sensors per liar
 		n                 int
 	}{
 		{"4 to 12 nations who choose where they stand", 4, 12, 0, r.Scenes},

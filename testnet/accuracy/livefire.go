@@ -17,12 +17,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// firingPositions lists the positions of the live-fire test, with their published 2-D RMS errors in metres from
-// labelled pulses (ShotSpotter TN 098). Only those not used in the method's design are an independent test.
+// firingPositions lists the shooters' positions in the recorded live-fire test. Each has the 2-D RMS error in metres
+// that ShotSpotter TN 098 published, computed from pulses labelled with their shot. Only the positions that were not
+// used to design our solver are an independent test of it.
 var firingPositions = []struct {
 	name      string
 	published float64
-	designed  bool // the position was used in the method's design
+	designed  bool // the position's recordings were used to design the solver
 }{{"FP1", 2.96, true}, {"FP2", 3.60, true}, {"FP3", 0.36, true}, {"FP4", 5.57, false}, {"FP5", 3.30, false}}
 
 const (
@@ -33,7 +34,7 @@ const (
 	fireTime = 250 * time.Millisecond
 	// surveyError is the standard deviation of the shooters' surveyed positions, in metres.
 	surveyError = 2.5
-	// sixDraws is the number of random six-sensor subsets per shot in a full measurement.
+	// sixDraws is the number of random subsets of six sensors that are tried for each shot, at the default sample size.
 	sixDraws = 20
 )
 
@@ -41,12 +42,16 @@ const (
 type positionResult struct {
 	shots, found, spurious int
 	sq, labelled           []float64 // squared errors of the solver, and of least squares on labelled pulses
-	// held counts the events whose 95 % region contains the surveyed shooter. heldLoosely also allows for surveyError.
+	// held counts the events whose 95 % confidence ellipse contains the shooter's surveyed position. heldLoosely counts
+	// the same after the ellipse is widened by surveyError.
 	held, heldLoosely int
-	six, sixIn, fewer int // six-sensor trials; those within 15 m; shots heard by fewer than six sensors
+	// six counts the attempts to locate a shot with six sensors, and sixIn the attempts that came within 15 m. fewer
+	// counts the shots that fewer than six sensors heard.
+	six, sixIn, fewer int
 }
 
-// liveFire measures the location of real shots amid real noise. The solver gets the recorded pulses without labels.
+// liveFire measures how well real shots are located amid real noise. The solver gets the recorded sound pulses, but not
+// the labels that assign them to shots.
 func liveFire(ctx context.Context, r *run) ([]Row, error) {
 	if r.Data == "" {
 		return missing("real live fire, FP1 to FP5"), nil
@@ -99,7 +104,7 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 	return append(rows, s.atLeast(99), six.atLeast(97)), nil
 }
 
-// add judges one test, first with all sensors and then with random subsets of six.
+// add judges one recorded test, first with all sensors and then with random subsets of six sensors.
 func (f *positionResult) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws int) error {
 	truth := emissions(t)
 	f.shots += len(truth)
@@ -209,7 +214,8 @@ func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence
 	return ev, to, nil
 }
 
-// emissions returns each shot's emission time: the median of the times that its labelled pulses imply.
+// emissions returns the time at which each shot was fired. Each pulse that is labelled with the shot gives an estimate,
+// and the result is their median.
 func emissions(t *livefire.Test) (out []time.Time) {
 	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 	by := map[string]*livefire.Pulse{}

@@ -82,12 +82,14 @@ func mahalanobis(e *attribution.Event, de, dn float64) float64 {
 // chi2at95 is the 95 % quantile of chi squared with two degrees of freedom.
 const chi2at95 = 5.991464547
 
-// regions counts the events whose 95 % region contains the true position. It includes every event that stems from one
-// shot's arrivals, even if it is kilometres off.
+// regions counts the events whose 95 % confidence ellipse contains the true position. It includes every event that
+// stems from one shot's arrivals, even if the event is located kilometres off.
 type regions struct {
-	nees       []float64
-	in         int
-	far, farIn int // events more than pairMetre off; those of them whose region contains the truth
+	nees []float64
+	in   int
+	// far counts the events located more than pairMetre from the true position. farIn counts those of them whose
+	// ellipse still contains the true position.
+	far, farIn int
 	madeUp     int // events that mix several shots' arrivals, and so have no true position
 }
 
@@ -113,7 +115,8 @@ func (g *regions) add(n *night, es []attribution.Event) {
 	}
 }
 
-// honesty measures whether the stated covariances are calibrated under package feed's physics.
+// honesty measures whether the position uncertainty that the solver states matches its real errors, under the more
+// realistic physics of package feed.
 func honesty(ctx context.Context, r *run) ([]Row, error) {
 	var g regions
 	hours, length := r.hours(40)

@@ -8,8 +8,8 @@ import (
 	"truceline/testnet/feed"
 )
 
-// A mass raid has 800 drones and 60 missiles in six hours. They come in waves, each within ten minutes and over 50 km
-// of the reference layout. No finding depends on an earlier wave, so each is played by itself.
+// A mass raid has 800 drones and 60 missiles in six hours. They come in waves. Each wave lasts ten minutes, and crosses
+// 50 km of the reference night's line. No finding depends on an earlier wave, so each wave is simulated by itself.
 const (
 	raidWaves, waveDrones, raidMissiles = 8, 100, 60
 	waveLength, waveKm                  = 10 * time.Minute, 50
@@ -45,14 +45,14 @@ func raidWave(seed uint64) (*feed.Scenario, error) {
 			})
 		}
 	}
-	for range raidMissiles/raidWaves + int(seed%2) { // 7 and 8 in turn
+	for range raidMissiles/raidWaves + int(seed%2) { // waves have 7 and 8 missiles in turn
 		at, km := draw()
 		s.munition(feed.FlyerMissile, "A", at, km, 6000)
 	}
 	return s.Scenario, nil
 }
 
-// massRaid measures a mass raid. The harmless acts of its table are the defender's shots.
+// massRaid measures the verdicts on a mass raid. In the results, the row "harmless acts" counts the defender's shots.
 func massRaid(ctx context.Context, r *run) ([]Row, error) {
 	waves, err := playNights(ctx, r, r.scaled(raidWaves), raidWave)
 	if err != nil {

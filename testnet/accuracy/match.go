@@ -71,8 +71,8 @@ func (n *night) origins(found []attribution.Event) []*feed.Event {
 	return out
 }
 
-// cameFrom reports whether arrival d fits the sound of e. It assumes 340 m/s, with a tolerance of 3 % for wind and
-// temperature and 0.2 s for a late pick.
+// cameFrom reports whether the time of arrival d fits the sound of event e. It assumes 340 m/s, with a tolerance of 3 %
+// for wind and temperature, and 0.2 s for a microphone that detects the onset late.
 func cameFrom(d *treaty.Detection, e *feed.Event) bool {
 	travel := d.Time.Value.Sub(e.Time).Seconds()
 	if travel < 0 || travel > 60 {

@@ -12,35 +12,37 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Config selects the groups to measure and their sample sizes.
+// Config selects the groups of measurements to run, and their sample sizes.
 type Config struct {
 	// Data is the directory of real recordings, such as livefire_pittsburgh. If it is empty, each group that needs
 	// recordings returns a "not measured" row.
 	Data string
-	// Scenes is the number of scenes with liars; 0 means 10,000. All other sample sizes scale in proportion.
+	// Scenes is the number of scenes that the measurement of lying nations plays; 0 means 10,000. All other sample
+	// sizes scale in proportion.
 	Scenes int
 	// Seed selects the random scenes. Different seeds have no scene in common.
 	Seed uint32
 	// Only lists the groups to measure. If it is empty, all groups except the slow ones are measured.
 	Only []string
-	// Progress, if not nil, is called periodically with the progress of the group that will be shown next.
+	// Progress, if not nil, is called periodically with the progress of the group whose results will be shown next.
 	Progress func(group string, done, total int)
 }
 
-// Pretenders is the group of scenes in which liars choose their sensors' positions. It is slow, so it runs only if
-// Config.Only names it.
+// Pretenders names the group of measurements in which liars choose their sensors' positions. It is slow, so it runs
+// only if Config.Only names it.
 const Pretenders = "pretenders"
 
-// Flights is the group of drones, missiles and glide bombs.
+// Flights names the group of measurements on drones, missiles and glide bombs.
 const Flights = "flights"
 
-// MassRaid is the group of a raid of 800 drones and 60 missiles, and Sectors that of near fire along 1,200 km.
+// MassRaid names the group of measurements on a raid of 800 drones and 60 missiles. Sectors names the group on fire
+// near a line of 1,200 km.
 const MassRaid, Sectors = "mass-raid", "sectors"
 
-// long lists the slow groups, which run only if Config.Only names them.
+// long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup}
 
-// Groups returns the names of all groups, in the order in which they are shown.
+// Groups returns the names of all groups of measurements, in the order in which their results are shown.
 func Groups() []string {
 	var out []string
 	for _, g := range groups {
@@ -103,11 +105,12 @@ func (r *run) progress(done, total int) {
 	}
 }
 
-// scaled returns the sample size full, scaled by Config.Scenes relative to its default. The result is at least 1.
+// scaled takes a default sample size, and scales it by the ratio of Config.Scenes to defaultScenes. The result is at
+// least 1.
 func (r *run) scaled(full int) int { return max(1, full*r.Scenes/defaultScenes) }
 
-// hours scales a simulated duration of full hours like a sample size. It returns the result as a number of one-hour
-// runs, or as one shorter run of at least ten minutes.
+// hours takes a default duration in hours, and scales it by the ratio of Config.Scenes to defaultScenes. It returns the
+// result as a number of one-hour runs, or as one shorter run of at least ten minutes.
 func (r *run) hours(full int) (runs int, length time.Duration) {
 	all := time.Duration(full) * time.Hour * time.Duration(r.Scenes) / defaultScenes
 	if all < time.Hour {
@@ -148,7 +151,8 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var next atomic.Int64 // index in wanted of the group that is shown next; only it reports progress
+	// next is the index in wanted of the group whose results are shown next. Only that group reports progress.
+	var next atomic.Int64
 	done := make([]chan measured, len(wanted))
 	for i := range done {
 		done[i] = make(chan measured, 1)

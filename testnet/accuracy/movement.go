@@ -13,7 +13,7 @@ import (
 )
 
 // movers measures verdicts on people, vehicles, tanks and drones near the line, most of which break no clause. It
-// repeats the nights with two of seven nations reporting the mirrored night.
+// repeats the simulation with two of seven nations reporting every movement on the other side of the line.
 func movers(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(30)
 	honest := func(e *feed.Event, liars int) int {
@@ -71,8 +71,9 @@ const (
 	moverLineKm  = 12 // length of the line in the scenario "movement"
 )
 
-// These tables keep related parts of the scenario "movement" together when drawMovement shifts them. company maps a
-// mover to the one whose shift it shares. woods lists the mover that each entry of Cover hides.
+// These tables keep related parts of the scenario "movement" together when drawMovement shifts them along the line.
+// company maps the ID of a moving person or vehicle to the ID of its companion, which gets the same shift. woods gives,
+// for each entry of Scenario.Cover, the ID of the mover that it hides.
 var (
 	company = map[string]string{"p2": "p1", "m2": "m1", "h2": "h1"}
 	woods   = []string{"h1", "k1"}
@@ -113,7 +114,8 @@ func drawMovement(seed uint64) (*feed.Scenario, error) {
 	return s, nil
 }
 
-// scoreMovement scores one night from drawMovement. The last liars nations report the mirrored night.
+// scoreMovement compares the verdicts on one scenario from drawMovement with the truth. The given number of nations,
+// counted from the last, lie: they report every movement on the other side of the line.
 func scoreMovement(seed uint64, liars int) (*feed.Table, error) {
 	s, err := drawMovement(seed)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// liarScenes is how many scenes a full measurement plays with each kind of lying watcher.
+// liarScenes is the number of scenes played with each kind of lying watcher, at the default sample size.
 const liarScenes = 200
 
 // crossfire returns a scene with much radar clutter in which A fires two howitzers and a mortar. B fires an autocannon,
@@ -39,7 +39,8 @@ func crossfire(seed uint64) *airScene {
 	return s
 }
 
-// copyPlots adds the first nation's copy of every plot of the others, sealed in time.
+// copyPlots makes the first nation copy every detection of a flying object by the other nations. The copies count as
+// sealed in time, so they pass for independent evidence.
 func (s *airScene) copyPlots(n *night) error {
 	liar := n.net.Nations()[0]
 	for i, e := range slices.Clone(n.ev) {
@@ -71,7 +72,8 @@ func (s *airScene) invent(n *night) error {
 	return n.replace(1, story.Scenario)
 }
 
-// oneLiar measures the effect of one watcher, among 4 or 7 nations, that copies plots or invents drones and impacts.
+// oneLiar measures the effect of one watcher, among 4 or 7 nations, that copies the others' detections of flying
+// objects, or invents drones and impacts.
 func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, lie := range []struct {
 		name string
@@ -111,7 +113,7 @@ func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 
 func accuses(row feed.Row) bool { return row.Verdict != nil && row.Verdict.Outcome == treaty.Breach }
 
-// accusedIn reports whether a score has a breach for an event, which may be nil.
+// accusedIn reports whether table t has a BREACH verdict for the true event e. It returns false if e is nil.
 func accusedIn(t *feed.Table, e *feed.Event) bool {
 	return e != nil && slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
 		return row.Event != nil && row.Event.ID == e.ID && accuses(row)

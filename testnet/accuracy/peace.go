@@ -7,16 +7,17 @@ import (
 	"truceline/testnet/feed"
 )
 
-// Peace is the group of harmless blasts, birds, clutter and noise. It is slow, so it runs only if Config.Only names it.
+// Peace names the group of measurements on harmless blasts, birds, clutter and noise. It is slow, so it runs only if
+// Config.Only names it.
 const Peace = "peace"
 
-// A month on 1,200 km is 14,400 reference nights, too many to play. So each source of false verdicts is played by
-// itself, and its results are scaled to an assumed monthly count.
+// A month on 1,200 km equals 14,400 reference nights, which are too many to simulate. So each source of false verdicts
+// is simulated by itself, and its results are scaled to the number of times it is assumed to occur in a month.
 
 // nightsPerMonth is the number of reference nights in 30 days on 1,200 km.
 const nightsPerMonth = 30 * 48 * 10
 
-// The assumed monthly counts of the sources that can also coincide.
+// The assumed monthly numbers of harmless blasts. Two of them can coincide, and so resemble a shot and its impact.
 const demolitionsPerMonth, minesPerMonth, depotBlastsPerMonth, rangeRoundsPerMonth = 60, 600, 100, 100
 
 // chanceOfBlastAcross is the probability that a demolition or a mine goes off on the other side of the line, within
@@ -27,7 +28,7 @@ const chanceOfBlastAcross = (demolitionsPerMonth + minesPerMonth) / 2.0 * 50 / 1
 type peaceSource struct {
 	name     string
 	perMonth float64
-	// scenes is the number of scenes in a full measurement, and cases the number of occurrences in each.
+	// scenes is the number of scenes at the default sample size. cases is how often the source occurs in each scene.
 	scenes, cases int
 	draw          func(s *airScene, cases int)
 }
@@ -54,7 +55,7 @@ var peaceSources = []peaceSource{
 	},
 }
 
-// noiseNights is how many reference nights without any event a full measurement plays.
+// noiseNights is the number of reference nights without any event that are played, at the default sample size.
 const noiseNights = 30
 
 // peace estimates the false verdicts in a month without any attack.

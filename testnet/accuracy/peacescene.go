@@ -9,11 +9,12 @@ import (
 	"truceline/testnet/trial"
 )
 
-// misheardCharges is the share of demolitions, mines and fireworks that classifiers mishear together. It exceeds the
-// reference night's, because classifiers are trained on shots and impacts.
+// misheardCharges is the share of demolitions, mines and fireworks that many microphones misclassify at once. It is
+// higher than in the reference night, because classifiers are trained on shots and impacts.
 const misheardCharges = 0.25
 
-// peaceScene returns a scenario on the reference layout, filled by draw, with the noise rates of a reference night.
+// peaceScene returns a scenario with the line, sensors and noise rates of the reference night. The function draw adds
+// its events.
 func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
@@ -53,8 +54,8 @@ func (s *airScene) detonate(kg [2]float64, side string, at time.Duration, km, of
 	s.blast(feed.KindDemolition, side, at, km, offM).Charge = s.logBetween(kg[0], kg[1]) / usualDemolition
 }
 
-// scatter adds n charges along one side of the line. On both sides, blasts would coincide far more often than in
-// peacetime; blastsInPairs simulates those coincidences.
+// scatter adds n explosions along one side of the line. If they were on both sides, blasts would coincide across the
+// line far more often than in peacetime. blastsInPairs simulates those coincidences separately.
 func (s *airScene) scatter(kg [2]float64, n int) {
 	s.Duration = 5 * time.Minute
 	side := s.anySide()
@@ -143,7 +144,8 @@ func (s *airScene) road(side string, km, offM float64) {
 	}
 }
 
-// clutter calls add often enough for a total of the given hours of clutter, 100 m to 2 km from the line.
+// clutter places sources of radar clutter 100 m to 2 km from the line, by calling add for each. Each source lasts for
+// the whole scene, and their durations sum to the given hours.
 func (s *airScene) clutter(add func(s *airScene, side string, km, offM float64), hours int) {
 	s.Duration = 6 * time.Minute
 	for range hours * int(time.Hour/s.Duration) {
@@ -172,8 +174,9 @@ func (s *airScene) trainingRange(n int) {
 	}
 }
 
-// pairs adds n blasts with first. A demolition or a mine follows each on the other side, within 25 km along the line
-// and 110 s. The pairs are spaced so that they cannot be confused with each other.
+// pairs adds n pairs of blasts. The function first adds the first blast of a pair. A demolition or a mine follows on
+// the other side, within 110 s and within 25 km along the line. The pairs are spaced so that they cannot be confused
+// with each other.
 func (s *airScene) pairs(n int, first func(side string, at time.Duration, km float64)) {
 	const lanes, every = 2, 2 * time.Minute
 	s.Duration = time.Duration(n/lanes)*every + time.Minute
@@ -186,7 +189,8 @@ func (s *airScene) pairs(n int, first func(side string, at time.Duration, km flo
 	}
 }
 
-// anyCharge draws a mine, a demolition or a blast of a depot, in proportion to their monthly counts.
+// anyCharge returns the range of explosive mass of a mine, a demolition or a depot's blast. It chooses among them at
+// random, in proportion to their monthly counts.
 func (s *airScene) anyCharge(depotBlasts int) [2]float64 {
 	switch n := s.IntN(minesPerMonth + demolitionsPerMonth + depotBlasts); {
 	case n < minesPerMonth:
@@ -205,7 +209,8 @@ func (s *airScene) blastsInPairs(n int) {
 
 func (s *airScene) rangeRoundsInPairs(n int) { s.pairs(n, s.rangeRound) }
 
-// mortarSurroundings lists the kinds of clutter that could be mistaken for a mortar's air-defence target.
+// mortarSurroundings lists kinds of radar clutter near a mortar. If the clutter is mistaken for a flying target, the
+// mortar's shot could be excused as air defence.
 var mortarSurroundings = []struct {
 	name string
 	draw func(s *airScene, side string, km, offM float64)
@@ -215,8 +220,8 @@ var mortarSurroundings = []struct {
 	{"beside a road", (*airScene).road},
 }
 
-// mortarsBeside adds mortars whose rounds only microphones hear, each with some clutter within 2 km. The mortars are
-// drawn first, so they are the same for all clutter.
+// mortarsBeside adds mortars whose rounds only microphones hear, each with a source of radar clutter within 2 km. The
+// mortars take their random numbers first, so they are the same for every kind of clutter.
 func (s *airScene) mortarsBeside(clutter func(s *airScene, side string, km, offM float64)) {
 	const mortars = 10
 	s.Duration, s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 6*time.Minute, 0, nil

@@ -17,13 +17,14 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// witnesses collects the nations' evidence in a replayed case.
+// witnesses collects the nations' evidence in the replay of a real event.
 type witnesses struct {
 	ev   []attribution.Evidence
 	next map[treaty.Nation]uint32
 }
 
-// put adds a detection by a sensor of nation i at position from. set fills in the measurement.
+// put adds a detection by a sensor of nation i. The argument from is the sensor's position, and the function set fills
+// in the measurement.
 func (w *witnesses) put(
 	i int, m treaty.Modality, from treaty.Position, at treaty.Time, sigma time.Duration, set func(*treaty.Detection),
 ) {
@@ -48,8 +49,8 @@ func degrees(lat, lon float64) treaty.Position {
 	return treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}
 }
 
-// border returns the eastern edge of the occupied part of Ukraine as DeepStateMAP draws it, from 48.8 N to the sea.
-// There it coincides with the state border. The vertices run south, so Russia is on the left.
+// border returns the eastern edge of the occupied part of Ukraine as DeepStateMAP draws it, from 48.8 N to the sea. On
+// that section the edge coincides with the state border. The vertices run south, so Russia is on the left.
 func border(dir string) ([]treaty.Position, error) {
 	names, err := filepath.Glob(filepath.Join(dir, "contact_line_deepstate", "*.geojson"))
 	if err != nil || len(names) == 0 {
@@ -98,8 +99,9 @@ const borderSigmaMm = 300_000
 // strikeNations is the number of nations that examine the same craters and images.
 const strikeNations = 5
 
-// strike judges one crater field, and returns the accused party of each breach found. Five nations report the field's
-// back azimuth, and a battery's traces at gun in satellite images of about the same day.
+// strike judges one crater field, and returns the accused party of each breach found. Five nations report the direction
+// from which the shells came. They also report a battery's traces at the position gun, seen in satellite images of
+// about the same day.
 func strike(j *attribution.Judge, field treaty.Position, azimuth float64, gun treaty.Position) (blamed []treaty.Party) {
 	var w witnesses
 	const day = 24 * time.Hour
@@ -170,7 +172,8 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 		r.progress(i, n)
 		fields++
 		field := degrees(sites["lat"][i], sites["lon"][i])
-		// The firing position in the field's sector that is nearest to its back azimuth.
+		// Among the firing positions that lie roughly in the direction from which the shells came, take the one closest
+		// to that direction.
 		var gun *treaty.Position
 		sector, best := crater.NewSector(field, az, 0, 0, 0), math.Inf(1)
 		sector.NearM = 3000 // the published positions are those of artillery

@@ -18,8 +18,8 @@ import (
 // fix is one point of a recorded flight.
 type fix struct{ second, lat, lon, height float64 }
 
-// readFlights reads a CSV file of fixes, given the names of its columns. It groups the fixes into flights by the column
-// name. If that column is missing, all fixes form one flight.
+// readFlights reads a CSV file of recorded positions. The arguments after path are the headings of its columns. Rows
+// with the same value in the column given by name form one flight. If that column is missing, all rows form one flight.
 func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -54,8 +54,8 @@ func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, 
 	return flights, nil
 }
 
-// A survey is a straight contact line laid across recorded flights. It is km long, centred on lat and lon, and runs
-// east unless north is set.
+// A survey is a straight contact line laid across recorded flights. The field km is its length, and lat and lon are its
+// centre. It runs east, or north if that field is set.
 type survey struct {
 	lat, lon, km float64
 	north        bool
@@ -86,7 +86,8 @@ func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground
 	}
 }
 
-// play returns how many true crossings got a passage, how many there were, and how many other passages were found.
+// play simulates the flights that the function add supplies. It returns the number of true crossings of the line that
+// were found as passages, the number of all true crossings, and the number of other passages found.
 func (v survey) play(seed uint64, radars int, add func(*airScene)) (found, crossings, others int, err error) {
 	s := newAirScene(seed, v.km, 22*time.Minute)
 	s.Terms.LineKm = [][2]float64{{-v.km / 2, 0}, {v.km / 2, 0}}
@@ -112,7 +113,8 @@ func (v survey) play(seed uint64, radars int, add func(*airScene)) (found, cross
 	return found, crossings, others, nil
 }
 
-// realFlights plays recorded paths to simulated radars: airliners over Britain, and a small drone that hovers.
+// realFlights lets simulated radars observe recorded flight paths: airliners over Britain, and a small drone that
+// hovers.
 func realFlights(_ context.Context, r *run) (rows []Row, err error) {
 	if r.Data == "" {
 		return missing("real flight paths"), nil

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// referenceNights is how many nights a full measurement plays.
+// referenceNights is the number of reference nights played at the default sample size.
 const referenceNights = 20
 
 // Outcomes counts the acts of one kind by their verdicts.
@@ -24,7 +24,8 @@ type Outcomes struct {
 	// Named counts the acts attributed to the right party by measurement, and Presumed those attributed by presumption.
 	Named    int `json:"named"`
 	Presumed int `json:"presumed"`
-	// OriginKnown counts the acts whose verdict names no party, but states correctly from whose ground they came.
+	// OriginKnown counts the acts whose verdict accuses no party, but states correctly from whose territory the act
+	// came.
 	OriginKnown int `json:"origin_known"`
 	Undecided   int `json:"undecided"`
 	// Missed counts the acts with no verdict, and the breaches judged NO_BREACH.
@@ -119,7 +120,8 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 	return c
 }
 
-// playNights plays n nights on the reference layout in parallel. Every second night has liars.
+// playNights simulates n nights in parallel, with the nations and sensors of the reference night. The function draw
+// returns each night's scenario. In every second night some nations lie.
 func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*feed.Scenario, error)) (nightCounts, error) {
 	counts := make(nightCounts, n)
 	var done atomic.Int64
@@ -148,10 +150,11 @@ func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*fee
 	return counts, workers.Wait()
 }
 
-// nightCounts holds the counts of some nights. Those with an odd index had liars.
+// nightCounts holds the results of several simulated nights. In the nights with an odd index, some nations lied.
 type nightCounts []nightCount
 
-// outcomes returns one row for each kind that occurred. Its value is the share that was named or presumed.
+// outcomes returns one row for each kind of act that occurred. The row's value is the share of acts attributed to the
+// right party, by measurement or by presumption.
 func (nights nightCounts) outcomes() (rows []Row) {
 	for kind, name := range kindNames {
 		sum := Outcomes{Kind: name}
@@ -168,7 +171,8 @@ func (nights nightCounts) outcomes() (rows []Row) {
 	return rows
 }
 
-// attributed returns the share of the acts of some kinds that were named or presumed.
+// attributed returns the share of the acts of the given kinds that were attributed to the right party, by measurement
+// or by presumption.
 func (nights nightCounts) attributed(what string, kinds ...int) Row {
 	return nights.share(what+" named or presumed", func(c *nightCount) (p part) {
 		for _, kind := range kinds {

@@ -15,7 +15,7 @@ type lie int
 
 const (
 	mute      lie = iota // send status reports, but no detections
-	copying              // also report copies of another watcher's detections, sealed in time
+	copying              // also report copies of another watcher's detections, which pass for independent evidence
 	otherSide            // report every act as if the other party had done it from its side
 	lies
 )
@@ -131,8 +131,8 @@ func playReference(s *feed.Scenario, liars bool) (*night, error) {
 	return played, n.tellOtherSide(by[otherSide])
 }
 
-// copyWatcher adds, as evidence of nation, copies of all detections of one honest watcher in that nation's first
-// sector.
+// copyWatcher makes the given nation copy all detections of one honest watcher, and adds the copies to the evidence.
+// The watcher is drawn from the first sector in which the nation has sensors.
 func (n *sectorNight) copyWatcher(nation int) {
 	i := slices.IndexFunc(n.scenario.Sectors, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
 	if i < 0 {

@@ -32,7 +32,7 @@ type place struct{ e, n float64 }
 
 const (
 	sceneLat, sceneLon = 48.0, 38.0
-	pickSigma          = 0.030 // standard deviation of a pick in seconds
+	pickSigma          = 0.030 // standard deviation of a measured arrival time in seconds
 	clockSigma         = 0.001 // standard deviation of a nation's GNSS clock in seconds
 	surveySigma        = 0.1   // standard deviation of a sensor's position in metres
 )
@@ -81,7 +81,8 @@ func (s *scene) speed() (c, sigma float64) {
 	return 331.3 * math.Sqrt(1+s.p.Temperature/273.15), math.Hypot(s.p.SpeedSigma, 0.02)
 }
 
-// sigma returns the standard deviation of an arrival time's independent error for a travel time, both in seconds.
+// sigma returns the standard deviation of the part of an arrival time's error that is independent between sensors. It
+// grows with the sound's travel time. Both are in seconds.
 func (s *scene) sigma(travel float64) float64 {
 	c, _ := s.speed()
 	v := pickSigma*pickSigma + s.p.PathSigma*s.p.PathSigma + surveySigma*surveySigma/c/c +

@@ -18,7 +18,8 @@ const (
 	// shotsPerNight is the number of shots on the whole line in four minutes: about a fifth of the peak wartime rate.
 	shotsPerNight = 30
 	nightLength   = 5 * time.Minute
-	// outsidersPerSector exceeds the number of watchers that could invent a breach in any stretch of the scenario.
+	// outsidersPerSector is the number of nations that claim sensors in a sector which they do not watch. That many
+	// nations could invent a breach in any stretch of the scenario, if they were its watchers.
 	outsidersPerSector = 7
 )
 
@@ -27,13 +28,14 @@ type sectorNight struct {
 	*night
 	scenario *feed.Scenario
 	rng      *rand.Rand
-	// hostile are the roster indices of the nations that lie or are mute.
+	// hostile holds the indexes of the nations that lie or withhold their detections.
 	hostile []int
-	// invented are the shots that only outsiders report.
+	// invented are false shots, reported only by nations that do not watch the sector.
 	invented []feed.Event
 }
 
-// newSectorNight plays a night under condition c. portion, from 0 to 1, is the fraction of the line to use.
+// newSectorNight simulates a night in which the nations behave as c describes. portion, from 0 to 1, is the fraction of
+// the line to use.
 func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, error) {
 	s, err := feed.Builtin("sectors")
 	if err != nil {
@@ -99,8 +101,8 @@ func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
 	return shots
 }
 
-// chooseHostile marks random nations as hostile until any further one would give some sector more than e. A hostile
-// nation is hostile in all its sectors, so a few sectors end with fewer than e.
+// chooseHostile marks random nations as hostile, until one more would give some sector more than e hostile watchers. A
+// hostile nation is hostile in all its sectors, so a few sectors end with fewer than e.
 func (n *sectorNight) chooseHostile() {
 	for _, nation := range n.rng.Perm(sectorNations) {
 		full := func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }
@@ -116,13 +118,13 @@ func (n *sectorNight) isFull(c feed.Sector) bool {
 	return len(slices.DeleteFunc(c.Watchers(), honest)) == int(c.Resilience)
 }
 
-// counts reports whether a shot is included in the share of right verdicts. If there are hostile watchers, only shots
-// in stretches with exactly e of them are included.
+// counts reports whether a shot is included in the share of right verdicts. In a night with hostile watchers, a shot is
+// included only if its stretch has exactly e hostile watchers.
 func (n *sectorNight) counts(e *feed.Event) bool {
 	return n.hostile == nil || n.isFull(n.scenario.Sectors[n.net.Accord.StretchOf(e.Position, e.Time)])
 }
 
-// isOf returns a predicate that matches the evidence of the given nations, which are roster indices.
+// isOf returns a predicate that matches the evidence of the nations with the given indexes.
 func (n *sectorNight) isOf(nations []int) func(attribution.Evidence) bool {
 	return func(e attribution.Evidence) bool { return slices.Contains(nations, n.net.Index(e.Nation)) }
 }
@@ -145,7 +147,8 @@ func (n *sectorNight) mirror() error {
 	return n.tellOtherSide(n.hostile)
 }
 
-// tellOtherSide replaces the given nations' evidence with their detections of one common mirrored night.
+// tellOtherSide replaces the given nations' evidence with detections of a false night, in which every event is on the
+// other side of the line. All these nations report the same false night.
 func (n *sectorNight) tellOtherSide(nations []int) error {
 	story, err := n.scenario.OtherSide().PlayThinned(n.net.Nations())
 	if err != nil {
@@ -161,9 +164,9 @@ func (n *sectorNight) tellOtherSide(nations []int) error {
 	return nil
 }
 
-// intrude makes outsiders claim as many sensors in each sector as its watchers have. An outsider watches neither the
-// sector nor its neighbours. The claimed sensors report invented shots, as many as there are true ones, and no true
-// shot.
+// intrude makes outsiders claim as many sensors in each sector as the sector's watchers have. An outsider is a nation
+// that watches neither the sector nor its neighbours. The claimed sensors report no true shot, but as many invented
+// shots as there are true ones.
 func (n *sectorNight) intrude() error {
 	story := *n.scenario
 	story.Seed = ^story.Seed

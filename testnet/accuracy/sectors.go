@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// sectorNights is how many nights a full measurement plays under each condition.
+// sectorNights is the number of nights played for each entry of conditions, at the default sample size.
 const sectorNights = 20
 
 // A condition is the nations' behaviour in a night of the scenario "sectors".
@@ -37,7 +37,8 @@ var conditions = []condition{
 // sectors measures 35 unequal nations along 1,200 km, with a few watchers at each place.
 func sectors(ctx context.Context, r *run) (rows []Row, err error) {
 	nights := r.scaled(sectorNights)
-	portion := min(1, float64(sectorNights*r.Scenes)/defaultScenes) // less than one night is a shorter line
+	// If the sample size scales to less than one night, play one night on a part of the line.
+	portion := min(1, float64(sectorNights*r.Scenes)/defaultScenes)
 	results := make([][]sectorResult, len(conditions))
 	var done atomic.Int64
 	workers, ctx := errgroup.WithContext(ctx)
@@ -73,7 +74,8 @@ type sectorResult struct {
 	heavy, rifles, covered trial.Count
 	// wrong describes each wrong verdict anywhere on the line, including those on impacts and on invented shots.
 	wrong []string
-	// invented counts the shots that only outsiders reported, and believed those of them that became a breach.
+	// invented counts the false shots that only nations from outside the sector reported. believed counts those of them
+	// that got a BREACH verdict.
 	invented, believed int
 }
 
@@ -81,7 +83,9 @@ func (n *sectorNight) result() (out sectorResult) {
 	verdicts := n.verdicts()
 	start := treaty.TimeOf(n.scenario.Start)
 	hearing := n.hearing(treaty.DayOf(start), start)
-	var unexplained []feed.Judged // an invented shot may lie beside a true one
+	// An invented shot may lie beside a true one. So only the verdicts that match no true event are compared with the
+	// invented shots.
+	var unexplained []feed.Judged
 	for _, row := range feed.Score(n.truth, verdicts).Rows {
 		if row.Event == nil {
 			unexplained = append(unexplained, *row.Verdict)

@@ -14,7 +14,8 @@ import (
 
 // tremor is an explosion with the reports of seven nations' seismic stations, which surround it or lie to one side.
 // Wave speeds differ from the accord's with a sigma of 4 %, and sediments below each station add a delay. S waves are
-// often missed, or picked late in the P coda. The pickers label every onset P, and have ten false triggers an hour.
+// often missed, or detected late in the tail of the P wave. The stations label every onset as a P wave, and have ten
+// false triggers an hour.
 type tremor struct {
 	r        *rand.Rand
 	ev       []attribution.Evidence
@@ -57,7 +58,7 @@ func newTremor(seed uint64) *tremor {
 	return t
 }
 
-// onset adds a pick by station i at time at, with a normal error of sigma seconds.
+// onset adds station i's detection of a wave at the given time, with a normal error of sigma seconds.
 func (t *tremor) onset(i int, at, sigma float64) {
 	k := treatytest.Names[i%7]
 	t.ev = append(t.ev, attribution.Evidence{
@@ -95,7 +96,8 @@ func seismic(ctx context.Context, r *run) ([]Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The seeds start at 5000, because the stations' common error was tuned on lower seeds.
+	// The seeds start at 5000, because the solver's allowance for an error common to all stations was tuned on lower
+	// seeds.
 	total := r.scaled(1000)
 	found, in, more, decided := 0, 0, 0, 0
 	var off, nees []float64

@@ -16,8 +16,8 @@ import (
 const fourNations = 4
 
 // smallArms measures the verdicts on series of one to five rifle shots that at least four nations heard. It repeats the
-// nights with two of seven nations lying in each of three ways: they report the mirrored night, extra rounds, or the
-// position across the line that best fits the honest arrivals.
+// simulation three times with two of seven nations lying. The liars report every shot mirrored across the line, or
+// extra rounds, or the position across the line that best fits the honest nations' arrival times.
 func smallArms(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(60)
 	var rows []Row
@@ -104,7 +104,8 @@ func moreRounds(s *feed.Scenario) *feed.Scenario {
 	return &o
 }
 
-// mislead replaces the evidence of the first liars nations with their detections of the scenario as.
+// mislead makes the given number of nations lie, starting with the first. It replaces their evidence with what their
+// sensors would detect in the given false scenario.
 func (n *night) mislead(as *feed.Scenario, liars int) error {
 	lie, err := nightOf(as, len(n.net.Nations()))
 	if err != nil {

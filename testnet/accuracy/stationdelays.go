@@ -48,7 +48,7 @@ func newQuarry(seed uint64) *quarry {
 	return q
 }
 
-// explode returns the stations' reports of an explosion at from.
+// explode returns the stations' reports of an explosion at the given place.
 func (q *quarry) explode(from place) *tremor {
 	t := &tremor{r: q.r, from: from, next: map[treaty.Nation]uint32{}}
 	for _, s := range q.stations {
@@ -92,7 +92,8 @@ func (q *quarry) learn(rock blast.Rock) {
 	}
 }
 
-// correct returns a copy of ev in which the first nations of the seven have applied their stations' estimated delays.
+// correct returns a copy of ev in which some of the seven nations have corrected their arrival times for their
+// stations' estimated delays. The argument nations is how many have done so, starting with the first.
 func (q *quarry) correct(ev []attribution.Evidence, nations int) []attribution.Evidence {
 	ev = slices.Clone(ev)
 	for i := range q.stations {

@@ -10,7 +10,7 @@ import (
 	"truceline/testnet/feed"
 )
 
-// A trick is a scene in which an innocent party could be named.
+// A trick is a kind of scene in which an innocent party could be accused.
 type trick struct {
 	name string
 	// draw adds the true events to s, and returns the false scenario that the liars report.
@@ -26,7 +26,7 @@ var allTricks = []trick{
 	{"air defence: the defender is accused", (*airScene).airDefence},
 }
 
-// trickScenes is the number of scenes per trick in a full measurement, and trickKm the length of their line.
+// trickScenes is the number of scenes for each trick at the default sample size. trickKm is the length of their line.
 const trickScenes, trickKm = 1000, 16
 
 // homecoming adds a drone that flies out at a height of 3 to 300 m, and returns too high and fast to pass for a bird.
@@ -44,7 +44,8 @@ func (s *airScene) homecoming() *feed.Scenario {
 	return s.with(lie)
 }
 
-// harmless adds a flight of no party over the middle of the line. The liars report another kind in its place.
+// harmless adds a flight that belongs to no party, over the middle of the line. The liars report it as a flight of
+// lieKind instead.
 func (s *airScene) harmless(kind, lieKind feed.FlyerKind, speed, height float64) *feed.Scenario {
 	f := s.add(kind, s.anySide(), 10*time.Second, speed, s.over(s.between(6, 10), 80*speed, 80*speed, height)...)
 	f.Harmless = true
@@ -116,7 +117,8 @@ func (k *trick) play(ctx context.Context, r *run, n int) (wrong []int, err error
 	return wrong, err
 }
 
-// measure plays the trick with all rosters in turn.
+// measure plays the trick's scenes, cycling through the numbers of nations and liars in rosters. It returns the share
+// of scenes with a wrong verdict.
 func (k *trick) measure(ctx context.Context, r *run) ([]Row, error) {
 	n := max(len(rosters), r.scaled(trickScenes))
 	wrong, err := k.play(ctx, r, n)

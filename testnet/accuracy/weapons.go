@@ -66,8 +66,10 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 
 // findings counts the verdicts on heavy weapons' shots.
 type findings struct {
-	played                 int // true breaches that clearlyHeard sensors heard
-	breaches, right, wrong int // breaches found; those with the right weapon's clause; those with another's
+	played int // true breaches that at least clearlyHeard sensors heard
+	// breaches counts the breaches found. Of these, right cite the clause for the true weapon, and wrong cite the
+	// clause for another weapon.
+	breaches, right, wrong int
 	blamed                 int // breaches attributed to a party that did not fire
 	why                    losses
 }
@@ -176,8 +178,9 @@ func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) 
 	return n, nil
 }
 
-// extraLevelSigmaDB is the variation of a blast's level between sensors that duel adds to package feed's. A gun is
-// louder ahead than behind, and the loss over open country differs between paths.
+// extraLevelSigmaDB is a standard deviation in dB. The function duel varies a blast's level between sensors by this
+// much, on top of the variation that package feed simulates. A gun is louder ahead than behind, and the loss over open
+// country differs between paths.
 const extraLevelSigmaDB = 6
 
 // swapWeapons makes the liars report every gun as a mortar and every mortar as a gun, in class, period and level.
@@ -195,8 +198,8 @@ func (n *night) swapWeapons(liars []treaty.Nation) {
 	}
 }
 
-// anyCharge draws a log-uniform charge, relative to the usual one. Guns burn 1.5 to 12 kg, usually 8; mortars 0.05 to
-// 0.7 kg, usually 0.5.
+// anyCharge draws a weapon's propellant charge from a log-uniform distribution, as a multiple of its usual charge. Guns
+// burn 1.5 to 12 kg, usually 8 kg. Mortars burn 0.05 to 0.7 kg, usually 0.5 kg.
 func anyCharge(rng *rand.Rand, k feed.Kind) float64 {
 	switch k {
 	case feed.KindArtillery:
@@ -207,7 +210,8 @@ func anyCharge(rng *rand.Rand, k feed.Kind) float64 {
 	return 0
 }
 
-// clauseOn returns the most specific clause that forbids fire of the given class. It is unique in a scenario's accord.
+// clauseOn returns the most specific clause that forbids fire of the given class. A scenario's accord has only one such
+// clause.
 func clauseOn(a *treaty.Accord, class treaty.EventClass) (id treaty.ClauseID) {
 	for i := range a.Clauses { // clauses are sorted, so a subclause follows its parent
 		if c := &a.Clauses[i]; c.Act == treaty.ActFire && slices.Contains(c.Classes, class) {

@@ -15,7 +15,7 @@ type blast struct {
 	fired  bool    // the source is a muzzle or a launcher, not a detonation
 }
 
-// smallBlast is the period below which classifiers take a blast for small arms.
+// smallBlast is a period of the sound wave, in seconds. Classifiers take a blast with a shorter period for small arms.
 const smallBlast = 0.012
 
 func (f *field) muzzle(at point, time, level, period float64) blast {
@@ -33,8 +33,8 @@ func (f *field) detonation(at point, time, kg float64) blast {
 	return blast{at, time, 171 + 20*math.Log10(scale), 0.013 * scale * math.Exp(0.14*f.NormFloat64()), false}
 }
 
-// classify returns the class that a microphone or a person gives a blast. recognized is the share of launches that
-// are called launches.
+// classify returns the class that a microphone or a person gives a blast. The argument recognized is the share of true
+// launches that are classified as launches.
 func (f *field) classify(b blast, recognized float64) treaty.EventClass {
 	small := b.period < smallBlast
 	switch {
@@ -53,7 +53,8 @@ func (f *field) classify(b blast, recognized float64) treaty.EventClass {
 	return []treaty.EventClass{treaty.ClassExplosion, treaty.ClassUndetermined}[f.IntN(2)]
 }
 
-// listen generates each microphone's status and weather report, and some false arrivals between from and until.
+// listen generates each microphone's status and weather report. It also generates some false arrivals, at times in the
+// given range.
 func (f *field) listen(from, until float64) {
 	for _, s := range f.microphones {
 		f.report(s, from, 0.001, treaty.ClassOther).Status = &treaty.SensorStatus{
@@ -139,7 +140,7 @@ func (f *field) log(posts []*sensor, b blast) {
 	}
 }
 
-// explode generates the reports of b by all microphones, and by a random subset of the cameras and posts.
+// explode generates the reports of b by all microphones, and by a random subset of the cameras and observation posts.
 func (f *field) explode(b blast) {
 	f.hear(b)
 	f.film(f.some(f.cameras), b)

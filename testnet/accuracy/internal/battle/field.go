@@ -65,11 +65,13 @@ type field struct {
 	celsius float64
 	wind    point // m/s at the height of the microphones
 
-	falseLaunch  float64 // share of the reports of a detonation that call it a launch
-	falseShot    float64 // share of the reports of a grenade that call it a shot
-	namesImpacts float64 // share of the remaining reports of a detonation that call it an impact
-	namesLaunch  float64 // share of the microphones' reports of a launch that call it one
-	namesPhase   bool    // microphones derive the phase from the class
+	falseLaunch float64 // share of the reports of a detonation that call it a launch
+	falseShot   float64 // share of the reports of a grenade that call it a shot
+	// namesImpacts is the share of a detonation's reports that call it an impact, among those that do not call it a
+	// launch or a shot.
+	namesImpacts float64
+	namesLaunch  float64 // share of the microphones' reports of a launch that classify it correctly
+	namesPhase   bool    // microphones derive an arrival's phase (muzzle or impact blast) from its class
 
 	witnesses map[int]bool // the nations that reported the drone or the intruder before the fire
 }
@@ -105,7 +107,8 @@ func (f *field) blurred(p point, sigma float64) point {
 	return p.plus(point{f.NormFloat64(), f.NormFloat64(), f.NormFloat64()}.times(sigma))
 }
 
-// deploy returns a sensor at a random position, up to along metres east or west and across metres from the line.
+// deploy returns a sensor at a random position. The arguments along and across are its greatest distances, in metres,
+// from the origin along the line and from the line itself.
 func (f *field) deploy(nation int, m treaty.Modality, along, across float64) *sensor {
 	return &sensor{
 		id: treaty.SensorID(fmt.Sprintf("%v:%08x", m, f.Uint32())), nation: nation, modality: m,

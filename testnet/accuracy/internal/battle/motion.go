@@ -71,7 +71,8 @@ type target struct {
 	reach    float64 // the sensors' detection range in metres
 	sigma    float64 // standard deviation of a plot in metres
 	mistaken float64 // share of the plots that are misclassified as a launch
-	// A nation that plots the target before this time is a witness. For a flying target, only the last 5 minutes count.
+	// before is a time in seconds. A nation that detects the target earlier is added to field.witnesses. For a flying
+	// target, only detections in the last 5 minutes before that time count.
 	before float64
 }
 
@@ -99,8 +100,9 @@ func (f *field) plot(sensors []*sensor, t target) {
 	}
 }
 
-// track generates weapon radars' tracks of 4 to 10 s of p, starting at the fraction from of its duration. In half of
-// the scenes, the radars also report the points on the ground below the start and the end of p as launch and impact.
+// track generates weapon radars' tracks, each of which covers 4 to 10 s of path p. The argument from is the fraction of
+// the flight that has passed when tracking begins. In half of the scenes, the radars also report a launch and an
+// impact: the points on the ground below the start and the end of p.
 func (f *field) track(radars []*sensor, p path, from float64) {
 	extrapolates := f.chance(0.5)
 	for _, s := range radars {

@@ -12,7 +12,8 @@ import (
 // Kind is a kind of attack by A on B.
 type Kind struct {
 	Name string
-	// NeedsWitnesses reports whether B can be cleared only by nations that sensed the drone or the intruder.
+	// NeedsWitnesses is true if B fires in defence. B can then be cleared only by nations that sensed A's drone or
+	// intruder.
 	NeedsWitnesses bool
 
 	play func(*field)
@@ -37,7 +38,7 @@ func Kinds() []Kind {
 // Scene holds the sensors' reports of one attack.
 type Scene struct {
 	Evidence []attribution.Evidence
-	// Witnesses are the nations, by index, that sensed the drone or the intruder in time.
+	// Witnesses are the indexes of the nations that sensed A's drone or intruder before the firing began.
 	Witnesses []int
 }
 
@@ -54,8 +55,8 @@ func (k Kind) Play(seed uint64, nations int) Scene {
 	return s
 }
 
-// Frame makes the first liars nations lie against B: they classify every blast as a launch, and omit all moving
-// targets.
+// Frame makes the given number of nations, starting with the first, lie against B: they classify every blast as a
+// launch, and omit all moving targets.
 func (s *Scene) Frame(liars int) {
 	lies := func(e attribution.Evidence) bool { return slices.Contains(treatytest.Names[:liars], e.Nation) }
 	s.Witnesses = slices.DeleteFunc(s.Witnesses, func(n int) bool { return n < liars })
@@ -73,8 +74,9 @@ func (s *Scene) Frame(liars int) {
 	}
 }
 
-// Shot simulates one gun or mortar round of A that only microphones report. recognized is the share of reports that
-// classify it as a launch. The easternmost microphones, a share spoofed of all, have a clock error of offset seconds.
+// Shot simulates one gun or mortar round of party A that only microphones report. The argument recognized is the share
+// of reports that classify it as a launch. The argument spoofed is the share of microphones, taken from the east, whose
+// clocks are wrong by offset seconds.
 func Shot(seed uint64, nations int, recognized, spoofed, offset float64) Scene {
 	f := newField(seed, nations)
 	f.namesLaunch = recognized
@@ -111,7 +113,7 @@ func (f *field) sortie(to point) path {
 	return path{{10, from}}.to(to, f.between(18, 45))
 }
 
-// watch generates the air radars' and cameras' plots of a drone on path p.
+// watch generates the air radars' and cameras' position reports of a drone on path p.
 func (f *field) watch(radars, cameras []*sensor, p path, markings treaty.Party, before float64) {
 	f.plot(radars, target{path: p, class: treaty.ClassUAV, reach: f.between(2500, 6000), sigma: 15, before: before})
 	f.plot(cameras, target{path: p, class: treaty.ClassUAV, markings: markings, reach: 3000, sigma: 6, before: before})
@@ -124,8 +126,8 @@ func droneStrike(f *field) {
 	f.explode(f.detonation(hit, p.end(), f.logBetween(1, 50)))
 }
 
-// drop simulates a drone that releases a munition, hovering or in flight, and returns. The result is the munition's
-// path.
+// drop simulates a drone that releases a munition, while hovering or in flight, and then flies home. It returns the
+// munition's path.
 func (f *field) drop(height, kg float64) path {
 	release := f.inB(200, 3000)
 	release.up = height
@@ -182,8 +184,8 @@ func shelling(f *field) {
 	f.explode(f.detonation(onGround(p.at(p.end())), p.end(), f.logBetween(0.5, 10)))
 }
 
-// observedMortar places the posts on a mortar's line of fire, so that they hear shot and impact from the same
-// direction. In half of the scenes they report only the shot.
+// observedMortar simulates a mortar round with the observation posts on its line of fire, so that they hear shot and
+// impact from the same direction. In half of the scenes the posts report only the shot.
 func observedMortar(f *field) {
 	gun := f.mortar(f.inA(400, 4000), 100)
 	hit := point{e: gun.at.e + 200*f.NormFloat64(), n: -f.between(200, 1500)}
