@@ -28,8 +28,8 @@ type Self struct {
 	Dir string
 }
 
-// base implements the tamper interfaces honestly. Each adversary embeds it, and overrides the methods that it attacks
-// with.
+// base implements node.Tamper and node.OrderTamper without changing any message. Each adversary embeds it, and
+// overrides the methods that its attack needs.
 type base struct {
 	Self
 	mu  sync.Mutex
@@ -91,7 +91,7 @@ func (b *base) every(ctx context.Context, d time.Duration, act func()) error {
 	}
 }
 
-// All combines several behaviours in one node. The output of each behaviour is the input of the next.
+// All combines several hostile behaviours in one node. The output of each behaviour is the input of the next.
 type All []node.Tamper
 
 // Author passes the body through each behaviour in turn.
@@ -164,7 +164,7 @@ func (a All) Answer(to string, asked, frame []byte) []byte {
 	return frame
 }
 
-// Postpone postpones a record if any behaviour does.
+// Postpone reports whether any behaviour, as Raft leader, wants to delay ordering the record.
 func (a All) Postpone(r *treaty.Record) bool {
 	return slices.ContainsFunc(a, func(t node.Tamper) bool {
 		p, ok := t.(node.PackTamper)

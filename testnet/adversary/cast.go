@@ -26,7 +26,8 @@ func Behaviours() []Behaviour { return slices.Clone(behaviours) }
 // Cloner is the name of the behaviour that runs two nodes for one nation. The caller must start the second node.
 const Cloner = "cloner"
 
-// Laggards names the hostile leaders that order every record in time, but still try to delay or suppress a verdict.
+// Laggards names the behaviours of a Raft leader that orders every record in time, but still tries to delay or suppress
+// a verdict.
 var Laggards = []string{"cosignature-keeper", "reorderer", "slow-leader"}
 
 var behaviours = []Behaviour{
@@ -180,8 +181,8 @@ var behaviours = []Behaviour{
 	},
 }
 
-// idle returns an honest Tamper. It serves behaviours that attack mechanisms which the protocol does not have. Their
-// names are still accepted, so that old exercises run.
+// idle returns a Tamper that changes nothing. It stands in for behaviours that attack a mechanism which the protocol
+// does not have. The names of those behaviours are still accepted, so that old exercises still run.
 func idle(s Self, _ treaty.Nation) (node.Tamper, error) {
 	b := newBase(s)
 	return &b, nil
@@ -202,7 +203,7 @@ type Role struct {
 // maxRoles is the maximum number of behaviours in a Cast.
 const maxRoles = 8
 
-// ParseCast parses behaviours joined by "+". Any nation that they name must be in the roster.
+// ParseCast parses behaviours joined by "+". Any nation that they name must be a member of the accord.
 func ParseCast(text string, net *treaty.Network) (c Cast, err error) {
 	parts := strings.Split(text, "+")
 	if len(parts) > maxRoles {

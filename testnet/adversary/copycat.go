@@ -21,7 +21,7 @@ type Copycat struct {
 // NewCopycat returns a Copycat.
 func NewCopycat(s Self) *Copycat { return &Copycat{base: newBase(s)} }
 
-// Author puts a copied digest into its own seals.
+// Author replaces the digest in this nation's seal with the digest last seen in another nation's seal.
 func (c *Copycat) Author(body treaty.Body) treaty.Body {
 	s, ok := body.(*treaty.Seal)
 	c.mu.Lock()
@@ -49,10 +49,11 @@ func (c *Copycat) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	return true
 }
 
-// Copied returns the number of seals that it has copied.
+// Copied returns the number of seals that the Copycat has copied.
 func (c *Copycat) Copied() int64 { return c.copied.Load() }
 
-// Plagiarist reports the detections that other nations reveal as those of its own sensors, as soon as it receives them.
+// Plagiarist copies the detections that other nations reveal. As soon as it receives them, it reports them as
+// detections of its own sensors.
 type Plagiarist struct {
 	base
 	stolen chan []byte
@@ -101,5 +102,5 @@ func (p *Plagiarist) Run(ctx context.Context, h node.AdversaryAPI) error {
 	}
 }
 
-// Copied returns the number of batches that it has posted as its own.
+// Copied returns the number of other nations' batches that the Plagiarist has posted as its own.
 func (p *Plagiarist) Copied() int64 { return p.copied.Load() }

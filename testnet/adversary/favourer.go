@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Favourer, as Raft leader, replicates only to the bare majority that Raft needs, and casts no votes. The nations that
-// follow it are too few for finality.
+// Favourer, as Raft leader, replicates the log only to the bare majority that Raft needs, and casts no finality votes.
+// The nations that receive the log are then too few to make it FINAL.
 type Favourer struct {
 	base
 	toggle

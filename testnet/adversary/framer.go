@@ -53,7 +53,7 @@ func (f *framer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	}
 }
 
-// pretext is the text of a framer's requests and determinations.
+// pretext is the text that a framer writes into its requests for an inquiry and into its determinations.
 const pretext = "The other side did it."
 
 func (f *framer) answers(r *treaty.Record) []treaty.Body {
@@ -71,8 +71,8 @@ func (f *framer) answers(r *treaty.Record) []treaty.Body {
 	case r.Determination.Reasons == pretext:
 		return nil
 	}
-	// The framer first accuses the other party. Then it agrees with the finding, but adds a false source and another
-	// place.
+	// Answer with two determinations. The first accuses the other party. The second agrees with the finding, but cites
+	// an invented exhibit and states another place.
 	agree := *r.Determination
 	agree.Position, agree.Reasons = treaty.Position{}, pretext
 	agree.Exhibits = append(slices.Clone(agree.Exhibits), invented.Cite(f.Nation))

@@ -71,8 +71,8 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 	}
 }
 
-// Run signs a record every 300 ms. Most are submitted through the node. Those that the node refuses, and those with an
-// odd signing time, are sent directly to the peers under the nation's next record number.
+// Run signs a record every 300 ms, and submits most of them through the node. It sends the rest directly to the peers,
+// with an odd signing time and the nation's next record number. It does the same with a record that the node refuses.
 func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signer, err := f.signer()
 	if err != nil {
@@ -96,7 +96,7 @@ func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 		}
 		self := h.Status().Network.Members[f.Net.Index(f.Nation)]
 		r, err := signer.SignRecord(self.LastSeq+uint64(self.Waiting)+1, signedAt, body)
-		// Peers would ignore the fuzzer for a minute after a record that breaks the accord's rules.
+		// Do not send a record that breaks the accord's rules: the peers would then ignore this nation for a minute.
 		if err != nil || r.CheckRules(f.Net.Accord.Policy) != nil {
 			return
 		}

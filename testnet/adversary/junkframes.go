@@ -38,14 +38,16 @@ func (b *base) randomFrame(in frameStore, c peer.Class) []byte {
 	return in[c][b.rng.IntN(len(in[c]))]
 }
 
-// Replayer resends old frames of all nations, and records that it signed with the same keys under another accord.
+// Replayer resends old frames of all nations. It also sends records that it has signed with its usual keys, but for
+// another accord.
 type Replayer struct {
 	base
 	seen    frameStore
 	foreign *treaty.Signer
 }
 
-// NewReplayer returns a Replayer. Its other accord has the same text, but was founded an hour later.
+// NewReplayer returns a Replayer. The other accord for which it signs records has the same text as the real one, but
+// was founded an hour later.
 func NewReplayer(s Self) (*Replayer, error) {
 	later := *s.Net.Accord
 	later.Founded = later.Founded.Add(time.Hour)
@@ -107,8 +109,8 @@ func (p *Poisoner) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	return true
 }
 
-// Run sends a malformed frame to all other nations every 200 ms. It draws the frame's class independently of its
-// content.
+// Run sends a malformed frame to all other nations every 200 ms. The frame's class, such as votes or records, is random
+// and need not match its content.
 func (p *Poisoner) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return p.every(ctx, 200*time.Millisecond, func() {
 		c := peer.Classes[p.intN(len(peer.Classes))]
@@ -131,7 +133,7 @@ func (p *Poisoner) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// Sent returns the number of frames of class c that it has sent.
+// Sent returns the number of frames of class c that the Poisoner has sent.
 func (p *Poisoner) Sent(c peer.Class) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -141,7 +143,7 @@ func (p *Poisoner) Sent(c peer.Class) int {
 // Flooder fills every queue and quota with remarks, seals of windows far ahead, and frames of random bytes.
 type Flooder struct {
 	base
-	// duration limits the flood: the network must lose nothing, but need not be fast meanwhile.
+	// duration limits the flood. During a flood the network must lose nothing, but it may be slow.
 	duration time.Duration
 }
 

@@ -10,12 +10,14 @@ import (
 	"truceline/treaty"
 )
 
-// oddBodies generates record bodies of every type that pass Check and that no honest node would sign. Each begins as a
-// plausible body, and up to three of its fields get a boundary value. It is not safe for concurrent use.
+// oddBodies generates record bodies of every type that pass their Check method, but that no honest node would sign. It
+// starts from a plausible body, and sets up to three fields to boundary values. oddBodies is not safe for concurrent
+// use.
 type oddBodies struct {
 	Self
 	rng *rand.Rand
-	// Ids and verdicts from the real ledger, with which the bodies pass the tally's first checks.
+	// Ids and verdicts from the real ledger. Generated bodies refer to them, so that the tally does not reject the
+	// bodies at its first checks.
 	seals, incidents, consultations, inquiries []treaty.Hash
 	verdicts                                   []*treaty.Verdict
 }
@@ -45,7 +47,8 @@ func (o *oddBodies) recent(ids []treaty.Hash) treaty.Hash {
 	return oneOf(o.rng, ids[max(0, len(ids)-8):]...)
 }
 
-// verdict returns a copy of a verdict of the ledger, or an incomplete verdict, and its id.
+// verdict returns a copy of a random verdict from the ledger, and its id. If no verdict is known yet, it returns an
+// incomplete one.
 func (o *oddBodies) verdict() (*treaty.Verdict, treaty.Hash) {
 	v := treaty.Verdict{Outcome: treaty.NoBreach}
 	if len(o.verdicts) > 0 {
@@ -131,7 +134,8 @@ func (o *oddBodies) earlierWithdrawal() *treaty.Remark {
 	return r
 }
 
-// answer returns an odd answer that this nation's government has signed, or bytes that are not an answer.
+// answer returns a consultation answer with odd contents, signed by this nation's government. If it cannot sign one, it
+// returns bytes that are not an answer.
 func (o *oddBodies) answer(now treaty.Time) []byte {
 	if o.Government == nil {
 		return []byte{0}

@@ -14,12 +14,14 @@ import (
 	"truceline/treaty"
 )
 
-// phantom claims ghosts: microphones that do not exist, a few beside each one that another nation reveals. A search
-// that believed them would treat every true microphone as part of a tiny array, which cannot locate a gun.
+// phantom reports ghosts: microphones that do not exist. It places a few ghosts beside each microphone that another
+// nation reveals. A search that believed in the ghosts would treat every true microphone as part of a tiny array, and
+// such an array cannot locate a gun.
 type phantom struct {
 	base
-	known   map[phantomKey]bool // guarded by mu
-	waiting []treaty.Detection  // statuses of true microphones that have no ghosts yet; guarded by mu
+	known map[phantomKey]bool // guarded by mu
+	// waiting holds the status reports of true microphones that have no invented neighbours yet. It is guarded by mu.
+	waiting []treaty.Detection
 }
 
 type phantomKey struct {
@@ -28,9 +30,9 @@ type phantomKey struct {
 }
 
 const (
-	// Each true microphone gets ghostsEach ghosts, on a ring of radius ghostDistanceM.
+	// Each true microphone gets ghostsEach invented neighbours (ghosts), on a ring of radius ghostDistanceM.
 	ghostsEach, ghostDistanceM = 9, 30
-	// maxTargets is the maximum number of true microphones that get ghosts.
+	// maxTargets is the maximum number of true microphones that get invented neighbours.
 	maxTargets = 60
 )
 
@@ -57,7 +59,7 @@ func (p *phantom) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
 	return true
 }
 
-// Run reports the ghosts' statuses as its own sensors would.
+// Run posts status reports for the invented microphones to the node, as real sensors would.
 func (p *phantom) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return p.every(ctx, time.Second, func() {
 		p.mu.Lock()
@@ -77,7 +79,8 @@ func (p *phantom) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// ghostsOf returns NDJSON lines with the statuses of a ring of ghosts around a true microphone.
+// ghostsOf returns NDJSON lines with the status reports of a ring of invented microphones around the true microphone
+// that sent d.
 func ghostsOf(d treaty.Detection, number int, now treaty.Time) (lines []byte) {
 	centre := d.Pose.Position
 	for k := range ghostsEach {

@@ -9,7 +9,7 @@ import (
 	"truceline/node"
 )
 
-// This file holds the attacks of a Raft follower on the terms and on its leader.
+// This file holds the attacks that a Raft follower can make: on Raft's term numbers, and on the leader.
 
 // sendInterval is the time between two frames that an adversary sends on its own initiative.
 const sendInterval = 50 * time.Millisecond
@@ -76,7 +76,7 @@ type FalseAcker struct {
 // NewFalseAcker returns a FalseAcker.
 func NewFalseAcker(s Self) *FalseAcker { return &FalseAcker{base: newBase(s)} }
 
-// Hear answers entries and snapshots itself, so that only heartbeats reach its Raft instance.
+// Hear responds to requests with entries or snapshots itself, so that only heartbeats reach the node's Raft instance.
 func (f *FalseAcker) Hear(_ string, frame []byte) []byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || f.off.Load() || m.Kind != raftnet.Snapshot && (m.Kind != raftnet.Append || m.Index == 0) {

@@ -79,7 +79,8 @@ type Forker struct {
 // NewForker returns a Forker. The error is always nil.
 func NewForker(s Self) (*Forker, error) { return &Forker{base: newBase(s)}, nil }
 
-// Ask empties the entries for one half of the nations. It builds the forked log from the requests to all nations.
+// Ask removes the records from the entries that go to one half of the nations. It passes the requests to all nations
+// through the rewriter, so that the false log is the same for that whole half.
 func (f *Forker) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || len(m.Entries) == 0 {
@@ -143,9 +144,9 @@ func (c *CommitLiar) Ask(to string, frame []byte) [][]byte {
 	return reframe(frame, m)
 }
 
-// Poison, as Raft leader, sends malformed entries of two kinds. Some are valid for Raft but hold corrupt records or
-// random bytes, and all nations receive the same. The others violate Raft itself: wrong terms, gaps, configuration
-// changes and unknown types.
+// Poison, as Raft leader, sends malformed entries of two kinds. Entries of the first kind are valid for Raft, but hold
+// corrupt records or random bytes; all nations receive the same bytes. Entries of the second kind violate Raft itself,
+// with wrong terms, gaps, configuration changes or unknown types.
 type Poison struct {
 	base
 	toggle

@@ -17,15 +17,16 @@ func (*Silent) Out(treaty.Nation, peer.Class, []byte) [][]byte { return nil }
 // Serve refuses every request.
 func (*Silent) Serve(treaty.Nation) bool { return false }
 
-// Unheeding changes no message. Its effect is that a node with any Tamper skips the signing guard: the node does not
-// ask its peers what it last signed, signs at once, and keeps running if its nation has a second node.
+// Unheeding changes no message. It exists because a node with any Tamper skips the signing guard, the check that keeps
+// a node with a stale disk from signing. Such a node does not ask its peers what it last signed, signs at once, and
+// keeps running if its nation has a second node.
 type Unheeding struct{ base }
 
 // NewUnheeding returns an Unheeding.
 func NewUnheeding(s Self) *Unheeding { return &Unheeding{newBase(s)} }
 
-// Withholder seals normally, but reveals its batches to at most one nation. The others then cannot recompute the
-// evidence that this nation may cite.
+// Withholder seals normally, but reveals its batches to at most one nation. If it then cites those detections, the
+// other nations cannot check them.
 type Withholder struct {
 	base
 	friend treaty.Nation // the only nation that receives batches; may be empty
@@ -34,7 +35,7 @@ type Withholder struct {
 // NewWithholder returns a Withholder. If friend is empty, no nation receives its batches.
 func NewWithholder(s Self, friend treaty.Nation) *Withholder { return &Withholder{newBase(s), friend} }
 
-// Out drops the batches for all nations but the friend.
+// Out drops the batches for all nations except w.friend.
 func (w *Withholder) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Evidence && to != w.friend {
 		return nil
@@ -42,5 +43,5 @@ func (w *Withholder) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Serve answers only the friend's requests.
+// Serve answers only the requests of w.friend, the one nation that may receive the batches.
 func (w *Withholder) Serve(to treaty.Nation) bool { return to == w.friend }

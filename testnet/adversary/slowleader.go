@@ -16,10 +16,10 @@ import (
 // The first bytes of node/finalize's frames for a signed statement, a cosignature and a cosigned checkpoint.
 const wireSigned, wireCosignature, wireCosigned = 1, 3, 6
 
-// leaderState caches whether the adversary is the Raft leader.
+// leader caches whether the adversary is the Raft leader.
 type leader struct {
 	leading atomic.Bool
-	readAt  time.Time // owned by Run
+	readAt  time.Time // time of the last status read; used only by the adversary's Run goroutine
 }
 
 // update reports whether the nation leads. It reads the node's status, which is costly, at most once a second.
@@ -31,8 +31,8 @@ func (o *leader) update(b *base, h node.AdversaryAPI) bool {
 	return o.leading.Load()
 }
 
-// SlowLeader proposes only its oldest checkpoint, shortly before the round ends. It adds Raft entries faster than that,
-// so the records that it certifies grow ever older.
+// SlowLeader, as Raft leader, proposes only the oldest uncertified checkpoint, and only shortly before the finality
+// round times out. It adds Raft entries faster than they are certified, so records wait ever longer to become FINAL.
 type SlowLeader struct {
 	base
 	toggle
@@ -43,14 +43,16 @@ type SlowLeader struct {
 func NewSlowLeader(s Self) *SlowLeader { return &SlowLeader{base: newBase(s)} }
 
 const (
-	// proposeAfter leaves time for the votes within the default round of 2 s.
+	// proposeAfter is how long a SlowLeader delays its proposal. It leaves time for the votes within the default
+	// finality round of 2 s.
 	proposeAfter = 1500 * time.Millisecond
-	// entryEvery is the interval between filler entries. It is below half a round, after which nations broadcast their
-	// votes.
+	// entryEvery is the interval between the filler entries that a hostile leader adds. It is less than half a finality
+	// round, because after half a round the nations would broadcast their votes to each other.
 	entryEvery = 400 * time.Millisecond
 )
 
-// Out drops the proposals of the node's own finalizer, and its votes for them.
+// Out drops the timely proposals that the node's own finality code makes as leader, and the node's prepare votes for
+// them.
 func (s *SlowLeader) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c != peer.Votes || len(msg) < 2 || msg[0] != wireSigned || s.off.Load() || !s.leader.leading.Load() {
 		return [][]byte{msg}
@@ -62,7 +64,7 @@ func (s *SlowLeader) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Run adds entries and proposes while the nation leads.
+// Run adds filler entries and sends the delayed proposals while the nation is the Raft leader.
 func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signer, err := s.signer()
 	if err != nil {
@@ -99,8 +101,9 @@ func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// CosignatureKeeper collects cosignatures and relays none. As leader it begins a new height before half a round has
-// passed, so the nations never fall back to broadcasting theirs.
+// CosignatureKeeper collects cosignatures and relays none. Nations broadcast their cosignatures themselves after half a
+// finality round. To prevent that, a CosignatureKeeper that leads starts the vote on the next checkpoint before half a
+// round has passed.
 type CosignatureKeeper struct {
 	base
 	toggle
@@ -119,7 +122,7 @@ func (k *CosignatureKeeper) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]b
 	return [][]byte{msg}
 }
 
-// Run submits filler records while the nation leads, so that new heights keep beginning.
+// Run submits filler records while the nation leads, so that there is always a new checkpoint to vote on.
 func (k *CosignatureKeeper) Run(ctx context.Context, h node.AdversaryAPI) error {
 	return k.every(ctx, 2*entryEvery, func() {
 		if k.leader.update(&k.base, h) && !k.off.Load() {
@@ -128,8 +131,9 @@ func (k *CosignatureKeeper) Run(ctx context.Context, h node.AdversaryAPI) error 
 	})
 }
 
-// Reorderer orders selected records after all others, but just before the nations would treat the delay as censorship.
-// If there is a backlog, ledger time has by then passed those records by minutes.
+// Reorderer, as Raft leader, orders selected records after all others, but just before the nations would treat the
+// delay as censorship. If there is a backlog, the other records have by then advanced ledger time minutes past the
+// selected ones.
 type Reorderer struct {
 	base
 	toggle
@@ -138,13 +142,15 @@ type Reorderer struct {
 }
 
 const (
-	// postponeFor is below the default of node.Config.Complain.
+	// postponeFor is how long records are held back. It is below the default of node.Config.Complain, after which
+	// nations complain of censorship.
 	postponeFor = 7 * time.Second
-	// releaseFor is long enough for the leader to pack a backlog.
+	// releaseFor is how long records are then let through. It is long enough for the leader to put all waiting records
+	// into Raft entries.
 	releaseFor = time.Second
 )
 
-// NewReorderer returns a Reorderer that postpones the records for which last returns true.
+// NewReorderer returns a Reorderer that postpones the records for which the given function returns true.
 func NewReorderer(s Self, last func(*treaty.Record) bool) *Reorderer {
 	return &Reorderer{base: newBase(s), postpones: last}
 }

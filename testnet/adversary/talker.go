@@ -8,10 +8,11 @@ import (
 	"truceline/treaty"
 )
 
-// TalkerRemarks is how many remarks a talker makes about one event.
+// TalkerRemarks is the number of remarks that the hostile behaviour "talker" submits about one event.
 const TalkerRemarks = 1100
 
-// talker waits until f+1 other nations have reported an event's harm, and then floods the ledger with denials.
+// talker waits until f+1 other nations have reported the harm that an event caused, such as deaths. It then floods the
+// ledger with remarks that deny the harm.
 type talker struct {
 	base
 	reports map[treaty.Hash]map[treaty.Nation]bool // guarded by mu
@@ -22,7 +23,7 @@ func newTalker(s Self) *talker {
 	return &talker{newBase(s), map[treaty.Hash]map[treaty.Nation]bool{}, make(chan treaty.Hash, 1)}
 }
 
-// In watches for reports of harm.
+// In counts the other nations' remarks that report harm, such as deaths, by event.
 func (t *talker) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	if c != peer.Records || treaty.PeekType(msg) != treaty.TypeRemark {
 		return true

@@ -15,8 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// revote returns a frame with a second vote for the same step as frame, but for a checkpoint that does not exist. It
-// returns nil unless frame holds this nation's own vote.
+// revote returns a frame with a vote that contradicts the one in the given frame. The new vote is for the same step of
+// finality, but for a checkpoint that does not exist. revote returns nil unless the given frame holds this nation's own
+// vote.
 func (b *base) revote(c peer.Class, frame []byte) []byte {
 	if c != peer.Votes || len(frame) < 2 {
 		return nil
@@ -42,8 +43,8 @@ func (b *base) revote(c peer.Class, frame []byte) []byte {
 	return append([]byte{frame[0]}, raw...)
 }
 
-// Equivocator signs two conflicting votes for every step. A third of the nations receive the true vote, a third the
-// false one, and a third both.
+// Equivocator signs two conflicting votes for every step of finality. A third of the nations receive the true vote, a
+// third the false one, and a third both.
 type Equivocator struct {
 	base
 	said atomic.Int64
@@ -79,7 +80,8 @@ type Amnesiac struct {
 	again atomic.Int64
 }
 
-// NewAmnesiac returns an Amnesiac. At each restart, give the node the same value, or a new one with the same Self.Dir.
+// NewAmnesiac returns an Amnesiac. It must remember its last vote across the node's restarts. So at each restart, give
+// the node the same Amnesiac, or a new one with the same Self.Dir.
 func NewAmnesiac(s Self) *Amnesiac {
 	a := &Amnesiac{base: newBase(s)}
 	if s.Dir != "" {
@@ -90,13 +92,13 @@ func NewAmnesiac(s Self) *Amnesiac {
 
 func (a *Amnesiac) memory() string { return filepath.Join(a.Dir, "amnesiac") }
 
-// Out remembers its last vote.
+// Out remembers the last vote that the node has sent.
 func (a *Amnesiac) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if a.revote(c, msg) != nil {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if a.Dir != "" && !bytes.Equal(a.last, msg) {
-			_ = os.WriteFile(a.memory(), msg, 0o600) // a failed write only skips one contradiction
+			_ = os.WriteFile(a.memory(), msg, 0o600) // at worst, the next start contradicts no vote
 		}
 		a.last = msg
 	}
@@ -127,13 +129,14 @@ func (a *Amnesiac) Run(ctx context.Context, h node.AdversaryAPI) error {
 func (a *Amnesiac) Again() int64 { return a.again.Load() }
 
 // Teaser withholds its commit votes, and shows its prepare votes and prepare certificates to only one nation. That
-// nation alone sees a quorum, and locks on a checkpoint that the others may be unable to prepare.
+// nation alone sees a quorum of prepare votes, and so binds itself to a checkpoint for which the other nations may
+// never see a quorum.
 type Teaser struct{ base }
 
 // NewTeaser returns a Teaser.
 func NewTeaser(s Self) *Teaser { return &Teaser{newBase(s)} }
 
-// Out drops votes and certificates, except prepares for the one chosen nation.
+// Out drops all votes and certificates, except those of the prepare step that go to the one chosen nation.
 func (t *Teaser) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c != peer.Votes || len(msg) < 2 {
 		return [][]byte{msg}
