@@ -10,8 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// Accord returns the scenario's exercise accord for the given members. It has the invented line, a withdrawal zone on
-// each side, the exercise zones, a small clause tree and the sectors' watchers. founded must not be after s.Start.
+// Accord returns the scenario's exercise accord for the given members. The accord has the invented line, a withdrawal
+// zone on each side, the exercise zones, a few clauses with subclauses, and the sectors' watchers. The time founded
+// must not be after s.Start.
 func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty.Accord, error) {
 	t := &s.Terms
 	if founded > treaty.TimeOf(s.Start) {
@@ -127,10 +128,12 @@ func (t *Terms) movementClauses(withdrawal []string, founded treaty.Time) (out [
 	return out
 }
 
-// exceptsAirDefence reports whether fire names a party only if its round is tracked or heard to land.
+// exceptsAirDefence reports whether the accord excepts air defence. If so, a party is accused of a shot only if the
+// round is tracked or heard to land.
 func (t *Terms) exceptsAirDefence() bool { return t.NoPassage || t.Pack != "" }
 
-// forbidFlights adds the clauses on passages and strikes, and excepts air defence from those on fire and on weapons.
+// forbidFlights adds the clauses against passages and strikes. It also adds an exception for air defence to the clauses
+// against fire and against heavy weapons near the line.
 func (t *Terms) forbidFlights(a *treaty.Accord) {
 	for i := range a.Clauses {
 		if c := &a.Clauses[i]; c.ID == "1" || c.ID == "2" {

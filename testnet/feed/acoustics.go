@@ -9,8 +9,8 @@ import (
 // Kind is a kind of true event, such as a mortar shot or thunder.
 type Kind string
 
-// The kinds of sound. KindImpact is a round that lands, and KindStrike a flyer that explodes. These two are derived
-// from shots and flights, and cannot be written in a scenario file.
+// The kinds of sound. KindImpact is a round that lands, and KindStrike a drone or missile that explodes. These two are
+// derived from shots and flights, and cannot be written in a scenario file.
 const (
 	KindArtillery Kind = "artillery"
 	KindMortar    Kind = "mortar"
@@ -20,7 +20,8 @@ const (
 	KindThunder   Kind = "thunder"
 	KindImpact    Kind = "impact"
 	KindStrike    Kind = "strike"
-	// KindDemolition is a charge on the ground, of 20 kg unless the event says otherwise. A mine is a small one.
+	// KindDemolition is an explosive charge on the ground, of 20 kg unless EventSpec.Charge scales it. A mine is a
+	// small demolition.
 	KindDemolition Kind = "demolition"
 	KindFirework   Kind = "firework"
 )
@@ -34,7 +35,7 @@ type source struct {
 	levelSD  float64 // standard deviation of level between rounds, in dB
 	period   float64 // dominant period in seconds
 	periodSD float64 // relative standard deviation of period
-	onset    float64 // factor on the error of a picked onset; 1 for a sharp blast
+	onset    float64 // factor on the error of the measured onset time; 1 for a sharp blast
 	// reported lists the classes that microphones give this source. For a heavy weapon the first is LAUNCH, and the
 	// others come from microphones that do not recognize the launch.
 	reported []treaty.EventClass
@@ -83,8 +84,8 @@ var kinds = map[Kind]source{
 	},
 }
 
-// charged returns s scaled to part times its usual charge; 0 leaves it unchanged. A blast's duration and pressure scale
-// with the cube root of the charge.
+// charged returns s for an explosive charge that is the given multiple of the usual one; 0 leaves s unchanged. A
+// blast's duration and pressure scale with the cube root of the charge.
 func (s source) charged(part float64) source {
 	if part > 0 {
 		by := math.Cbrt(part)

@@ -9,8 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// The lengths of stray tracks are log-normal. In 98 minutes of a counter-drone radar's recordings, 9 of 156 lasted over
-// 20 s, and the longest 62 s. These two figures fix the median, in seconds, and the sigma of the logarithm.
+// The durations of a radar's false tracks are log-normal. In 98 minutes of a counter-drone radar's recordings, 9 of 156
+// false tracks lasted over 20 s, and the longest 62 s. These two figures determine the median, in seconds, and the
+// sigma of the logarithm.
 const strayMedian, straySigma = 4, 1.05
 
 // angels reports a radar's angel echoes: short tracks of insects, single birds and weather, which no other radar sees.
@@ -21,14 +22,16 @@ func (p *player) angels(rng *rand.Rand, x *airSensor) {
 	})
 }
 
-// strays reports a fast radar's false tracks, which it never classifies as drones and no other radar sees.
+// strays generates the false tracks of a radar that reports ten times a second. The radar never classifies them as
+// drones, and no other radar sees them.
 func (p *player) strays(rng *rand.Rand, x *airSensor) {
 	p.falseTracks(rng, x, "stray", p.s.Noise.StrayTracks, func() (treaty.EventClass, time.Duration) {
 		return treaty.ClassUndetermined, seconds(strayMedian * math.Exp(straySigma*rng.NormFloat64()))
 	})
 }
 
-// falseTracks reports slow, straight false tracks at a rate of perHour. draw returns the class and duration of each.
+// falseTracks generates slow, straight false tracks at a rate of perHour. The function draw returns the class and
+// duration of each.
 func (p *player) falseTracks(
 	rng *rand.Rand, x *airSensor, name string, perHour float64, draw func() (treaty.EventClass, time.Duration),
 ) {

@@ -18,7 +18,9 @@ type airSensor struct {
 	north  float64       // azimuth bias in radians
 	output radarOutput
 	salt   uint64 // seeds the sensor's terrain masking and its other random draws
-	fast   bool   // reports each track every fastStep; loses and reacquires tracks per scan
+	// fast marks a radar that reports each track every fastStep. It still loses or reacquires a track only once per
+	// scan.
+	fast bool
 }
 
 // fastStep is the time between two reports of a track, as measured at a counter-drone radar.
@@ -45,8 +47,8 @@ const (
 const (
 	airAzimuth, airElevation, airRange = 0.5 * deg, 0.8 * deg, 10.0 // standard deviations in rad, rad and m
 	receiverAzimuth, receiverReachM    = 4 * deg, 5000
-	// Terrain masking is drawn once for each grid square of side hiddenM. A flyer at height h and distance d, in
-	// metres, is visible with probability exp(-d/(sightPerMetre·h)).
+	// Whether terrain hides a target is drawn once for each grid square of side hiddenM. A target at height h and
+	// distance d, in metres, is visible with probability exp(-d/(sightPerMetre·h)).
 	sightPerMetre, hiddenM = 500, 250
 	trajectoryEvery        = 20 * time.Second
 )
@@ -84,7 +86,7 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 	return all
 }
 
-// playAirSensor generates all reports of one air sensor: statuses, detections of flyers, and false tracks.
+// playAirSensor generates all reports of one air sensor: statuses, detections of flying objects, and false tracks.
 func (p *player) playAirSensor(x *airSensor) {
 	rng := rand.New(rand.NewPCG(x.salt, 58))
 	reach, first := airframes[FlyerSmallDrone].reachM, len(p.out)
@@ -114,7 +116,8 @@ func (p *player) playAirSensor(x *airSensor) {
 	}
 }
 
-// eachScanInSight calls see for each scan in which f is visible to x, with f's offset from the sensor.
+// eachScanInSight calls the function see for each scan in which flying object f is visible to sensor x. It passes f's
+// offset from the sensor.
 func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
 	step := x.step()
 	for at := (f.At/step+1)*step + time.Duration(x.salt%uint64(step)); at <= min(f.ends(), p.s.Duration); at += step {
@@ -130,7 +133,8 @@ func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func
 	}
 }
 
-// track generates radar x's reports of f. The radar may misclassify the whole flight, and also single plots.
+// track generates radar x's reports of flying object f. The radar may misclassify the whole flight, and also single
+// measurements.
 func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 	class, lost := f.class, false
 	if rng.Float64() < f.wrong {
@@ -213,7 +217,7 @@ func (p *player) airPlot(rng *rand.Rand, x *airSensor, at time.Duration, o vec, 
 	return d
 }
 
-// pointOf converts a plot to a track point, as the radar's own tracker does.
+// pointOf converts a radar's measurement of range and direction to a track point, as the radar's own tracker does.
 func (x *airSensor) pointOf(d *treaty.Detection) treaty.TrackPoint {
 	r := d.RangeBearing
 	slant, az, up := float64(r.RangeMm)/1000, float64(r.Azimuth.Urad)/1e6, float64(r.Elevation.Urad)/1e6

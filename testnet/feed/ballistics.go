@@ -5,8 +5,8 @@ import (
 	"math/rand/v2"
 )
 
-// projectile holds the ballistic parameters of a heavy weapon's round. The judge assumes the G7 drag curve in still
-// air; these rounds deliberately have another curve, and rockets have a motor.
+// projectile holds the ballistic parameters of a heavy weapon's round. The nodes assume the standard G7 drag curve in
+// still air. The simulated rounds deliberately have another curve, and rockets have a motor.
 type projectile struct {
 	areaPerMass float64    // m²/kg, times a form factor
 	elevation   [2]float64 // lowest and highest firing elevation in degrees
@@ -63,8 +63,8 @@ func (b projectile) fly(azimuth, elevation, speed float64, wind vec) (path []vec
 	return path
 }
 
-// lob returns a trajectory from the origin that lands at to. If the round falls short, lob raises the elevation, and
-// then lowers the drag, as a base-bleed unit would.
+// lob returns a trajectory from the origin to the given point. If the round falls short, lob raises the elevation. If
+// that is not enough, it lowers the drag, as a shell's base-bleed unit would.
 func (b projectile) lob(rng *rand.Rand, to, wind vec) []vec {
 	want, azimuth := math.Hypot(to.x, to.y), math.Atan2(to.x, to.y)
 	elevation := deg * (b.elevation[0] + rng.Float64()*(b.elevation[1]-b.elevation[0]))

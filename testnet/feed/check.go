@@ -166,7 +166,7 @@ func (s *Scenario) checkMet(p *problems) {
 	}
 }
 
-// maxRounds limits the events and rounds of a night. A war's busiest day had 60,000 shots.
+// maxRounds limits the events and rounds of a scenario. A war's busiest day had 60,000 shots.
 const maxRounds = 70_000
 
 func (s *Scenario) checkFire(p *problems) {

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// KindPassage is a flight over the line. It follows from a flyer's path, and is not written into a scenario.
+// KindPassage is a flight over the line. It is derived from a flight's path, and cannot be written in a scenario file.
 const KindPassage Kind = "passage"
 
 // FlyerKind is a kind of target that air sensors detect.
@@ -30,15 +30,17 @@ const (
 
 // FlightSpec describes a flight, which lasts from At to the end of its path. Air radars and drone receivers detect it.
 type FlightSpec struct {
-	ID      string        `yaml:"id"`
-	Kind    FlyerKind     `yaml:"kind"`
-	Side    string        `yaml:"side"` // the owning party; for birds, only the reference side of Path
+	ID   string    `yaml:"id"`
+	Kind FlyerKind `yaml:"kind"`
+	// Side is the owning party. Birds have no owner: for them it only says on which side Path's distances are positive.
+	Side    string        `yaml:"side"`
 	At      time.Duration `yaml:"at"`
 	SpeedMS float64       `yaml:"speed_ms"`
 	Path    []FlightPoint `yaml:"path"`
 	Strikes bool          `yaml:"strikes"` // the flyer explodes at its last point
 	Silent  bool          `yaml:"silent"`  // the drone emits no radio signal
-	// Harmless marks a flight of no party, such as an airliner. Side is then only the reference side of Path.
+	// Harmless marks a flight that belongs to no party, such as an airliner. Side then only says on which side Path's
+	// distances are positive.
 	Harmless bool `yaml:"harmless"`
 }
 
@@ -52,7 +54,7 @@ type FlightPoint struct {
 	After time.Duration `yaml:"after"`
 }
 
-// airframe describes how radars perceive a kind of flyer.
+// airframe describes how radars perceive a kind of flying object.
 type airframe struct {
 	class    treaty.EventClass
 	mistaken []treaty.EventClass // the wrong classes that radars may report
@@ -84,7 +86,7 @@ var airframes = map[FlyerKind]airframe{
 	FlyerCar:      {treaty.ClassVehicle, []treaty.EventClass{treaty.ClassUAV, treaty.ClassUndetermined}, 0.4, 3500, 45},
 }
 
-// flyer is a flight being simulated, with its legs and the detections of it.
+// flyer is a flight being simulated, with the straight segments of its path and the sensors' detections of it.
 type flyer struct {
 	FlightSpec
 	airframe
@@ -113,7 +115,7 @@ func (t *Terms) flyer(f FlightSpec) *flyer {
 
 func (f *flyer) ends() time.Duration { return f.legs[len(f.legs)-1].ends }
 
-// where returns the flyer's place in the plane at a time of its flight.
+// where returns the flyer's position, in the scenario's local coordinates, at a time during its flight.
 func (f *flyer) where(at time.Duration) vec {
 	i, _ := slices.BinarySearchFunc(f.legs, at, func(l leg, at time.Duration) int { return int(l.ends - at) })
 	l := f.legs[min(i, len(f.legs)-1)]
@@ -156,8 +158,8 @@ func (p *player) playFlights() {
 	}
 }
 
-// passages adds a true event each time that f crosses the line. Only a munition's passage can name a party; for other
-// flyers, the expected verdict gives only the origin.
+// passages adds a true event each time that f crosses the line. Only the passage of a missile or glide bomb is expected
+// to accuse a party. For other flying objects, the expected verdict states only the side that they came from.
 func (p *player) passages(f *flyer) {
 	t := &p.s.Terms
 	const step = 250 * time.Millisecond

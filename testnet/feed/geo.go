@@ -10,12 +10,12 @@ import (
 // vec is a point or offset in the local plane, in metres east, north and up.
 type vec struct{ x, y, z float64 }
 
-// at converts a point of the scenario's plane to a geodetic position. The plane serves only to lay things out: offset
-// measures the distances between them on the ellipsoid.
+// at converts a point in the scenario's flat, local coordinates to a geodetic position. Those coordinates serve only to
+// place sensors and events. Distances are measured on the ellipsoid, by the function offset.
 func (t *Terms) at(p vec) treaty.Position { return t.Place.at(t.HeightM, p) }
 
-// at converts a point of the plane centred on o to a geodetic position. heightM is the ground's height above the
-// ellipsoid.
+// at converts a point in flat, local coordinates centred on o to a geodetic position. heightM is the ground's height
+// above the ellipsoid.
 func (o Place) at(heightM float64, p vec) treaty.Position {
 	lat0 := o.Lat * deg
 	s := math.Sin(lat0)
@@ -41,7 +41,8 @@ func offset(a, b treaty.Position) vec {
 	return vec{e, n, u}
 }
 
-// toPlane returns the point that is alongKm from the start of the line and off metres to its left.
+// toPlane returns the local coordinates of a point, given its distance along the line in km and its distance to the
+// left of the line in metres.
 func (t *Terms) toPlane(alongKm, off float64) vec {
 	left := alongKm * 1000
 	for i := 1; i < len(t.LineKm); i++ {

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// groundSensor is a ground radar, camera or radio receiver that detects movers, with its individual errors.
+// groundSensor is a ground radar, camera or radio receiver, with its individual errors. It detects movers: people,
+// vehicles, tanks and drones.
 type groundSensor struct {
 	*sensor
 	every time.Duration // scan period
@@ -20,7 +21,8 @@ type groundSensor struct {
 	sigma float64       // standard deviation of a radio fix in metres
 }
 
-// The error model of ground sensors. A sensor's azimuth bias is constant, so averaging its plots does not remove it.
+// The error model of ground sensors. A sensor's azimuth bias is constant, so averaging its measurements does not remove
+// the bias.
 const (
 	radarAz, radarRange         = 0.30 * deg, 8.0 // standard deviations in rad and m
 	cameraAz, cameraRange       = 0.08 * deg, 3.0
@@ -86,7 +88,7 @@ func (p *player) everySensor() []*sensor {
 	return out
 }
 
-// reach returns the sensor's detection range for a kind of mover, in metres.
+// reach returns the sensor's detection range, in metres, for the kind of target that b describes.
 func (e *groundSensor) reach(b *body) float64 {
 	switch e.modality {
 	case treaty.ModalityRadar:
@@ -149,12 +151,14 @@ type seenAt struct {
 	from  vec
 }
 
-// observeMovers generates one ground sensor's detections of movers. Radars and receivers cover all targets in each
-// scan; a camera follows one at a time. Misses come in runs, as when bushes, terrain or traffic hide a target.
+// observeMovers generates one ground sensor's detections of people, vehicles and drones. Radars and receivers cover all
+// targets in each scan; a camera follows one at a time. A sensor often misses a target in several consecutive scans, as
+// when bushes, terrain or traffic hide it.
 func (p *player) observeMovers(e *groundSensor) {
 	rng := p.s.stream("look", e.id)
 	lost := make([]bool, len(p.movers))
-	drift := make([]vec, len(p.movers)) // each mover's correlated error of radio fixes, in sigmas
+	// drift holds the error of each target's radio position, in sigmas. Successive errors are correlated.
+	drift := make([]vec, len(p.movers))
 	turn := 0
 	for at := seconds(e.every.Seconds() * rng.Float64()); at < p.s.Duration; at += e.every {
 		var seen []seenAt
@@ -246,8 +250,8 @@ func (p *player) sighting(rng *rand.Rand, e *groundSensor, at time.Duration, o v
 	p.out = append(p.out, report{e.sensor, at, at + seconds(late), d})
 }
 
-// fix returns the location at offset o from the sensor's surveyed position. across and along are its standard
-// deviations in metres, relative to azimuth az.
+// fix returns the location at offset o from the sensor's surveyed position. The arguments across and along are the
+// location's standard deviations in metres, perpendicular and parallel to azimuth az.
 func (e *groundSensor) fix(o vec, across, along, az float64) *treaty.Location {
 	lat, lon := e.pose.Position.Degrees()
 	survey := float64(e.pose.SigmaMm)
@@ -262,7 +266,8 @@ func (e *groundSensor) fix(o vec, across, along, az float64) *treaty.Location {
 	}
 }
 
-// clutter generates a radar's false plots: stationary ones, as of a bush in the wind, and moving ones, as of birds.
+// clutter generates a radar's false detections. Some are stationary, like a bush in the wind, and some move, like
+// birds.
 func (p *player) clutter(e *groundSensor) {
 	if p.s.Noise.Clutter == 0 {
 		return

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// receive passes one radar's reports through the steps of a node's intake: decoding, if the scenario uses standard
-// formats, and thinning, if it is enabled for the radar's nation. It may reorder the reports.
+// receive passes one radar's reports through the steps of a node's sensor intake. It decodes them if the scenario uses
+// standard formats. It thins the tracks if thinning is enabled for the radar's nation. It may reorder the reports.
 func (p *player) receive(x *sensor, format wire.Format, reports []report) []report {
 	if p.s.Sensors.StandardFormats {
 		reports = p.decode(format, reports)
@@ -38,8 +38,8 @@ func (p *player) receive(x *sensor, format wire.Format, reports []report) []repo
 	return kept
 }
 
-// decode encodes numbered plots and weapon radars' trajectories in a standard format, and decodes them again. Other
-// reports pass unchanged.
+// decode encodes reports in a standard format, and decodes them again. It does so for radar measurements with a track
+// number, and for weapon radars' trajectories. Other reports pass unchanged.
 func (p *player) decode(format wire.Format, reports []report) []report {
 	out, start := make([]report, 0, len(reports)), p.time(0)
 	var link *wire.Link
@@ -68,7 +68,8 @@ func (p *player) decode(format wire.Format, reports []report) []report {
 	return out
 }
 
-// receiveWeaponRadars applies receive to each weapon radar. The radars use ASTERIX, SAPIENT and CoT in rotation.
+// receiveWeaponRadars passes each weapon radar's reports through the method receive. The radars use ASTERIX, SAPIENT
+// and CoT in rotation.
 func (p *player) receiveWeaponRadars() {
 	own := map[*sensor][]report{}
 	p.out = slices.DeleteFunc(p.out, func(r report) bool {

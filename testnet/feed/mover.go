@@ -19,8 +19,8 @@ const (
 	MoverDrone   MoverKind = "drone" // exists only from At until the end of its path
 )
 
-// MoverSpec describes a person, vehicle, tank or drone that follows a path. Except for a drone, it waits at its first
-// point until At, and stays at its last point afterwards.
+// MoverSpec describes a person, vehicle, tank or drone that follows a path, starting at the time At. Before that time
+// it waits at the path's first point, and at the end it stays at the last point. A drone exists only while it flies.
 type MoverSpec struct {
 	ID      string        `yaml:"id"`
 	Kind    MoverKind     `yaml:"kind"`
@@ -29,7 +29,9 @@ type MoverSpec struct {
 	SpeedMS float64       `yaml:"speed_ms"`
 	Path    []Waypoint    `yaml:"path"`
 	Strikes bool          `yaml:"strikes"` // the drone explodes at its last point
-	With    string        `yaml:"with"`    // ID of an accompanied mover, whose true events stand for both
+	// With is the ID of another mover that this one accompanies. Only that other mover gets true events, which stand
+	// for both.
+	With string `yaml:"with"`
 }
 
 // Waypoint is a point of a path. OffM is metres from the line on the mover's own side; below 0 it is beyond the line.
@@ -47,7 +49,7 @@ type CoverSpec struct {
 	OffM    [2]float64 `yaml:"off_m"`
 }
 
-// body describes how ground sensors perceive a kind of mover.
+// body describes how ground sensors perceive one kind of target, such as a person or a tank.
 type body struct {
 	class, mistakenFor treaty.EventClass // the true class, and the class reported in error
 	fastest            float64           // highest permitted speed in m/s
@@ -56,8 +58,8 @@ type body struct {
 	radarWrong, cameraWrong float64 // probabilities of misclassification
 }
 
-// bodies holds the properties of each kind of mover. A radar distinguishes a tank from a lorry hardly better than by
-// chance, and without an elevation it may take a low drone for a car.
+// bodies holds the properties of each kind of ground sensors' target. A radar distinguishes a tank from a lorry hardly
+// better than by chance. A radar that measures no elevation may take a low drone for a car.
 var bodies = map[MoverKind]body{
 	MoverVehicle: {treaty.ClassVehicle, treaty.ClassTank, 35, 5000, 3500, 0, 0.10, 0.04},
 	MoverPerson:  {treaty.ClassPerson, treaty.ClassVehicle, 4, 3200, 2500, 0, 0.08, 0.02},
@@ -71,13 +73,14 @@ const (
 	swayLenM = 170
 )
 
-// leg is a straight segment of a path, or a stop if from equals to.
+// leg is a straight segment of a path. If its two end points are equal, it is a stop.
 type leg struct {
 	from, to     vec
 	begins, ends time.Duration
 }
 
-// mover is a MoverSpec being simulated, with its legs and the detections of it.
+// mover is a person, vehicle, tank or drone being simulated, with the segments of its path and the sensors' detections
+// of it.
 type mover struct {
 	MoverSpec
 	body
@@ -110,8 +113,8 @@ func (t *Terms) mover(m MoverSpec) *mover {
 	return out
 }
 
-// where returns the mover's position in the plane at the given time. It returns false for a drone that is not in
-// flight.
+// where returns the mover's position, in the scenario's local coordinates, at the given time. It returns false for a
+// drone that is not in flight.
 func (m *mover) where(at time.Duration) (vec, bool) {
 	first, last := m.legs[0], m.legs[len(m.legs)-1]
 	if at < first.begins || at > last.ends {

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// The kinds of events that movers cause. They are derived from a mover's path and the accord, and cannot be written in
-// a scenario file.
+// The kinds of events that movers (people, vehicles, tanks and drones) cause. They are derived from a mover's path and
+// the accord, and cannot be written in a scenario file.
 const (
 	KindCrossing Kind = "crossing" // a mover is on the other side of the line
 	KindFlight   Kind = "flight"   // a drone is in the no-fly zone
@@ -18,14 +18,15 @@ const (
 )
 
 const (
-	// A sensor counts as a witness of an act if it detects the mover this soon after the act.
+	// A sensor counts as having seen an act, such as a crossing, if it detects the person or vehicle this soon
+	// afterwards.
 	noticeWithin = 30 * time.Second
 	// A camera's reading of markings counts if it is this close in time to the act.
 	readWithin   = time.Minute
 	clearMarginM = 100 // a violation of a boundary by fewer metres may be judged INCONCLUSIVE
 )
 
-// moves reports whether the event is a mover's act or a passage, rather than a sound.
+// moves reports whether the event is a movement on the ground or in the air, rather than a sound.
 func (e *Event) moves() bool {
 	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement ||
 		e.Kind == KindPassage
@@ -65,8 +66,9 @@ func (p *player) recordActs(m *mover) {
 	}
 }
 
-// penetration returns when m is first past a boundary, at or after from, and its greatest depth past it in metres. The
-// boundary runs boundM from the line on m's own side. If m never passes it, begins is -1.
+// penetration returns the first time at which m is past a boundary, and m's greatest depth past it in metres. It
+// ignores times before the argument from. The boundary runs boundM from the line on m's own side. If m never passes it,
+// begins is -1.
 func (p *player) penetration(m *mover, boundM float64, from time.Duration) (begins time.Duration, deepest float64) {
 	begins, deepest = -1, math.Inf(-1)
 	for at := from; at <= p.s.Duration; at += 500 * time.Millisecond {

@@ -29,7 +29,7 @@ type Night struct {
 	Ends treaty.Time
 }
 
-// player holds the state of a night while it is generated.
+// player holds the state of one run of a scenario, while its events and detections are generated.
 type player struct {
 	s             *Scenario
 	nations       int
@@ -51,8 +51,8 @@ type player struct {
 	err   error
 }
 
-// report is a detection d by sensor x. real is the true time of the measurement, and at is the time at which the node
-// receives it. Both count from the start of the night.
+// report is a detection d by sensor x. The field real is the true time of the measurement, and the field at is the time
+// at which the node receives it. Both count from the start of the scenario.
 type report struct {
 	x    *sensor
 	real time.Duration
@@ -60,8 +60,8 @@ type report struct {
 	d    treaty.Detection
 }
 
-// OtherSide returns a copy of s in which the other party causes every event, mover and flight, mirrored across the
-// line. Lying nations report it as a self-consistent false story.
+// OtherSide returns a copy of s in which every event, movement and flight is mirrored across the line, and caused by
+// the other party. Lying nations report the copy as a self-consistent false story.
 func (s *Scenario) OtherSide() *Scenario {
 	o := *s
 	o.Events = slices.Clone(s.Events)
@@ -85,13 +85,14 @@ func (s *Scenario) OtherSide() *Scenario {
 	return &o
 }
 
-// Play generates the night for a roster of 4 to 40 nations. The feed holds the sensors' reports without thinning.
+// Play generates the scenario's true events, and the detections of the given 4 to 40 nations. The radars' tracks are
+// not thinned.
 func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 	return s.PlayThinned(nations, nations...)
 }
 
-// PlayThinned is like Play, but thins the radars' reports as a node's intake would, for callers that pass them directly
-// to a judge. The reports of the nations in except are not thinned.
+// PlayThinned is like Play, but thins the radars' tracks as a node does before sealing. It is for callers that pass the
+// detections directly to a judge. The argument except lists nations whose reports are not thinned.
 func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Night, error) {
 	if err := s.Check(); err != nil {
 		return nil, err

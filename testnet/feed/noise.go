@@ -8,10 +8,10 @@ import (
 	"truceline/treaty"
 )
 
-// unclassified is the class list for a sound that the picker does not recognize.
+// unclassified is the class list for a sound that a microphone does not recognize.
 var unclassified = []treaty.EventClass{treaty.ClassUndetermined}
 
-// falsePick reports a weak pick that belongs to no event, with one of the classes in what.
+// falsePick generates a microphone's weak detection that belongs to no event, with one of the given classes.
 func (p *player) falsePick(rng *rand.Rand, x *sensor, at time.Duration, period float64, what []treaty.EventClass) {
 	if at < 0 || at > p.s.Duration {
 		return
@@ -23,7 +23,8 @@ func (p *player) falsePick(rng *rand.Rand, x *sensor, at time.Duration, period f
 	}, 1, what)
 }
 
-// falsePicks generates each microphone's independent false picks. A microphone with a FaultDog has two more a minute.
+// falsePicks generates each microphone's independent false detections. A microphone with a FaultDog has two more a
+// minute.
 func (p *player) falsePicks() {
 	for _, x := range p.sensors {
 		if x.observer {
@@ -53,7 +54,7 @@ func (p *player) falsePicks() {
 	}
 }
 
-// gusts generates correlated false picks: a gust of wind triggers neighbouring microphones within seconds.
+// gusts generates correlated false detections: a gust of wind triggers neighbouring microphones within seconds.
 func (p *player) gusts() {
 	rng := p.s.stream("gusts")
 	length := lineLength(p.s.Terms.LineKm) * 1000
@@ -70,7 +71,7 @@ func (p *player) gusts() {
 	}
 }
 
-// convoys generates the picks of vehicle columns that drive along one side of the line at 12 m/s.
+// convoys generates the microphones' detections of vehicle columns that drive along one side of the line at 12 m/s.
 func (p *player) convoys() {
 	rng := p.s.stream("convoys")
 	for range p.s.Noise.Convoys {

@@ -12,8 +12,8 @@ import (
 
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 
-// base returns a detection by x without a measurement, timestamped by x's clock. Its time uncertainty combines sigma,
-// in seconds, with that of the clock.
+// base returns a detection by sensor x that has no measurement yet, timestamped by x's clock. Its time uncertainty
+// combines sigma, in seconds, with the clock's uncertainty.
 func (p *player) base(x *sensor, at time.Duration, sigma float64) treaty.Detection {
 	off, unsure, src := x.clock(at)
 	d := treaty.Detection{
@@ -30,7 +30,7 @@ func (p *player) base(x *sensor, at time.Duration, sigma float64) treaty.Detecti
 	return d
 }
 
-// onsetSigmaS returns the standard deviation of a picked onset time, in seconds, at the given SNR in dB.
+// onsetSigmaS returns the standard deviation of a sound's measured onset time, in seconds, at the given SNR in dB.
 func onsetSigmaS(snr float64) float64 {
 	switch {
 	case snr > 25:
@@ -74,8 +74,8 @@ func (p *player) classOf(rng *rand.Rand, reported []treaty.EventClass) treaty.Ev
 	return reported[1+int(u/p.s.Noise.Undecided*float64(len(reported)-1))]
 }
 
-// pick reports arrival h at microphone x, with one of the classes in reported. vague scales the error of the onset
-// time.
+// pick generates microphone x's detection of the sound wave h. Its class is drawn from the list reported. The factor
+// vague multiplies the error of the onset time.
 func (p *player) pick(rng *rand.Rand, x *sensor, h waveArrival, vague float64, reported []treaty.EventClass) {
 	sigma := onsetSigmaS(h.snr) * vague
 	at := h.at + seconds(rng.NormFloat64()*sigma)
@@ -107,8 +107,8 @@ func bearing(rad, sigma float64) *treaty.Angle {
 	return &treaty.Angle{Urad: round(rad * 1e6), SigmaUrad: round(sigma * 1e6)}
 }
 
-// picks reports the arrivals of one event at x, earliest first, with occasional echoes. The picker has a dead time of
-// one second after each pick. picks returns false if waves is empty.
+// picks generates microphone x's detections of one event's sound waves, earliest first, with occasional echoes. After
+// each detection the microphone ignores further waves for one second. picks returns false if waves is empty.
 func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArrival) bool {
 	slices.SortStableFunc(waves, func(a, b waveArrival) int { return cmp.Compare(a.at, b.at) })
 	free := time.Duration(math.MinInt64)

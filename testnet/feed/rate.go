@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Rate returns a scenario for tests and benchmarks of association. Both sides fire all kinds of weapons, perHour times
-// an hour in total, along a line of km kilometres with the given number of microphones. It has ordinary sensor noise,
-// but no faults.
+// Rate returns a scenario for tests and benchmarks of association, the grouping of detections into events. Both sides
+// fire all kinds of weapons, perHour times an hour in total, along a line of km kilometres with the given number of
+// microphones. The scenario has ordinary sensor noise, but no faults.
 func Rate(seed uint64, perHour float64, length time.Duration, stations int, km float64) (*Scenario, error) {
 	s := Default()
 	s.Name, s.Seed, s.Duration = fmt.Sprintf("rate-%g", perHour), seed, length

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// usePack replaces an accord's zones, weapons and clauses with those of a rule pack.
+// usePack replaces an accord's zones, weapons and clauses with those of a rule pack: a built-in template for an accord.
 func usePack(a *treaty.Accord, name string) error {
 	text, err := packs.Text(name, false, a.Policy.Rules, a.Founded.String())
 	if err := cmp.Or(err, a.Check()); err != nil {

@@ -15,13 +15,13 @@ import (
 	"truceline/treaty"
 )
 
-// Scenario is the content of a scenario file. The files in testnet/scenarios document the fields: night.yaml the basic
-// ones, movement.yaml movers, raid.yaml flights, reference.yaml weapon radars and recorders, and peace.yaml harmless
-// blasts and clutter.
+// Scenario is the content of a scenario file. The files in testnet/scenarios document its fields. See night.yaml for
+// the basic fields, movement.yaml for people and vehicles, raid.yaml for flights, reference.yaml for weapon radars and
+// microphones without a classifier, and peace.yaml for harmless blasts and clutter.
 type Scenario struct {
 	Name string `yaml:"name"`
 	// Like names a built-in scenario that supplies defaults for the accord, sensors, sectors, noise and initial
-	// weather. Its events, faults and later weather are added only if WithItsEvents is set.
+	// weather. That scenario's events, faults and later weather are added only if WithItsEvents is set.
 	Like          string        `yaml:"like"`
 	WithItsEvents bool          `yaml:"with_its_events"`
 	Seed          uint64        `yaml:"seed"`
@@ -48,8 +48,8 @@ type Scenario struct {
 	Consultations map[treaty.Party][]treaty.ConsultationState `yaml:"consultations"`
 }
 
-// GovernmentSpec is an answer in a consultation about a party. The governments in Who, by roster index, give it one
-// after another.
+// GovernmentSpec is an answer in a consultation about a party. Who lists the governments that give this answer, one
+// after another, by their index in the sorted list of nations.
 type GovernmentSpec struct {
 	At     time.Duration `yaml:"at"`
 	Who    []int         `yaml:"who"`
@@ -100,12 +100,14 @@ type Terms struct {
 	NoPassage bool `yaml:"no_passage"`
 	// Rules is the accord's set of rules; 0 means treaty.DefaultRules.
 	Rules uint32 `yaml:"rules"`
-	// OpenFor and OpenWithinKm set the time and distance limits in the accord's Flights. They affect no finding.
+	// OpenFor and OpenWithinKm set the time and the distance from its passage within which a flying object may fly back
+	// over the line (treaty.FlightLimit). They affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`
 	OpenWithinKm float64       `yaml:"open_within_km"`
 	// ProtectedZones are sites on which a strike has the highest severity.
 	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
-	// Pack names a rule pack of truceline accord init, whose zones, weapons and clauses replace the scenario's.
+	// Pack names a rule pack, one of the templates that `truceline accord init` offers. The pack's zones, weapons and
+	// clauses replace the scenario's.
 	Pack string `yaml:"pack"`
 	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
 	treaty.GuaranteeTerms `yaml:",inline"`
@@ -130,10 +132,11 @@ type Sensors struct {
 	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
 	// FastRadars makes a third of the air radars report each track ten times a second.
 	FastRadars bool `yaml:"fast_radars"`
-	// StandardFormats sends the air radars' numbered plots and the weapon radars' rounds through ASTERIX, SAPIENT and
-	// CoT, and the node's decoders.
+	// StandardFormats encodes radar reports in ASTERIX, SAPIENT or CoT, and reads them back with the node's decoders.
+	// It applies to air radars that number their tracks, and to weapon radars.
 	StandardFormats bool `yaml:"standard_formats"`
-	// WeaponRadars is the number of weapon radars of each nation in WeaponRadarOwners, which holds roster indices.
+	// WeaponRadars is the number of weapon radars that each owner has. WeaponRadarOwners lists the owners by their
+	// index in the sorted list of nations.
 	WeaponRadars      int   `yaml:"weapon_radars"`
 	WeaponRadarOwners []int `yaml:"weapon_radar_owners"`
 	// Recorders is the share of the single microphones that have no classifier, and measure neither level nor period.
@@ -150,16 +153,17 @@ type Noise struct {
 	Late         float64 `yaml:"late"`
 	// Undecided is the share of the arrivals from a heavy weapon that a microphone does not recognize as a launch.
 	Undecided float64 `yaml:"undecided"`
-	// Misheard is the share of the blasts that 30 to 90 % of the classifiers mishear together: they take a launch for
-	// an impact, and anything else but small arms for a launch.
+	// Misheard is the share of blasts that 30 to 90 % of the microphones misclassify together. Those microphones take a
+	// launch for an impact, and any other blast for a launch. Small arms are not affected.
 	Misheard float64 `yaml:"misheard"`
 	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
 	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
-	// StrayTracks is the number of false tracks per hour of each fast radar. Some last a minute.
+	// StrayTracks is the number of false tracks per hour of each radar that Sensors.FastRadars affects. Some of these
+	// tracks last a minute.
 	StrayTracks float64 `yaml:"stray_tracks"`
 }
 
-// EventSpec describes one shot or blast, or a series of Rounds of them.
+// EventSpec describes one shot or blast, or a series of them if Rounds is above 1.
 type EventSpec struct {
 	ID      string        `yaml:"id"`
 	Kind    Kind          `yaml:"kind"`
@@ -174,16 +178,18 @@ type EventSpec struct {
 	Charge float64 `yaml:"charge"`
 	// Misheard is the share of classifiers that misclassify the event. If it is 0, Noise.Misheard applies.
 	Misheard float64 `yaml:"misheard"`
-	// ImpactAlongKm and ImpactOffM locate the impact; ImpactOffM is its distance beyond the line. If that is 0, no
-	// impact is simulated. Only harmless fire may land on its own side, at a negative distance.
+	// ImpactAlongKm and ImpactOffM locate the impact. ImpactOffM is the impact's distance beyond the line; if it is 0,
+	// no impact is simulated. Only harmless fire may land on its own side, at a negative distance.
 	ImpactAlongKm float64 `yaml:"impact_along_km"`
 	ImpactOffM    float64 `yaml:"impact_off_m"`
 	// Seen, if not 0, is the delay after which a satellite detects the heat.
 	Seen time.Duration `yaml:"seen"`
-	// AirDefence marks fire at an intruding flyer. Intruder marks fire by the other party from Side's ground.
+	// AirDefence marks fire at an intruding drone or missile. Intruder marks fire by a soldier of the other party who
+	// stands on the territory of Side.
 	AirDefence bool `yaml:"air_defence"`
 	Intruder   bool `yaml:"intruder"`
-	// Harmless marks fire of no party, such as a salute or a hunter's shot. Side is then only its location.
+	// Harmless marks fire for which no party is responsible, such as a salute or a hunter's shot. Side then only says
+	// where it happens.
 	Harmless bool `yaml:"harmless"`
 }
 
@@ -218,7 +224,7 @@ const (
 	FaultSilent  FaultKind = "silent"  // all reports are lost; a gap is reported afterwards
 	FaultBacklog FaultKind = "backlog" // reports are delayed until the fault ends, but keep their timestamps
 	FaultClock   FaultKind = "clock"   // one sensor's clock has an unreported offset of By
-	FaultDog     FaultKind = "dog"     // one microphone makes two false picks a minute, as near a barking dog
+	FaultDog     FaultKind = "dog"     // one microphone has two false detections a minute, as near a barking dog
 )
 
 // Fault is a failure of a nation's sensors that lasts from From until To.
@@ -276,7 +282,7 @@ func Parse(b []byte) (*Scenario, error) {
 	return s, nil
 }
 
-// baseOf returns the defaults that the scenario file b inherits through its like field, or an empty scenario.
+// baseOf returns the defaults that the scenario file b inherits through its field "like", or an empty scenario.
 func baseOf(b []byte) (*Scenario, error) {
 	var file struct {
 		Like string `yaml:"like"`
@@ -295,8 +301,9 @@ func baseOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
-// addEventsOfBase adds the events, faults and later weather of the scenario s.Like. If only s excepts air defence, the
-// inherited forbidden shells get an impact beyond the line, so that they remain breaches.
+// addEventsOfBase adds the events, faults and later weather of the scenario that s.Like names. If s excepts air defence
+// and that scenario does not, a shot is a breach in s only if its round lands. So inherited shots that were breaches
+// get an impact beyond the line.
 func (s *Scenario) addEventsOfBase(p *problems) {
 	m, err := Builtin(s.Like)
 	if err != nil {

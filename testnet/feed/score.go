@@ -25,7 +25,8 @@ type Judged struct {
 	Passage  bool
 	CameFrom treaty.Party
 	Basis    treaty.Basis
-	// Ground is the party that holds the place; empty if that is unsure, or the rules do not state it.
+	// Ground is the party that holds the event's place. It is empty if that is uncertain, or if verdicts under the
+	// accord's rules do not state it.
 	Ground treaty.Party
 }
 
@@ -47,16 +48,17 @@ type Result string
 
 // The results. Only ResultWrong and ResultTwice make Table.OK false.
 const (
-	ResultRight     Result = "right"     // the expected verdict
-	ResultUndecided Result = "undecided" // INCONCLUSIVE on a clear breach, or the wrong origin
-	ResultDenied    Result = "denied"    // NO_BREACH on a breach
-	ResultMissed    Result = "missed"    // no verdict on a breach that enough sensors heard
-	ResultUnseen    Result = "unseen"    // no verdict on a breach that too few sensors heard
-	ResultQuiet     Result = "quiet"     // no verdict, and none was needed
-	ResultSpurious  Result = "spurious"  // INCONCLUSIVE or NO_BREACH without a true event
-	ResultWrong     Result = "WRONG"     // a breach that did not happen, or the wrong party
-	ResultTwice     Result = "TWICE"     // a second BREACH for the same event
-	ResultOpen      Result = "not yet"   // no verdict so far, and the network has not finished
+	ResultRight Result = "right" // the expected verdict
+	// ResultUndecided is an INCONCLUSIVE on a clear breach, or a verdict that has a passage come from the wrong side.
+	ResultUndecided Result = "undecided"
+	ResultDenied    Result = "denied"   // NO_BREACH on a breach
+	ResultMissed    Result = "missed"   // no verdict on a breach that enough sensors heard
+	ResultUnseen    Result = "unseen"   // no verdict on a breach that too few sensors heard
+	ResultQuiet     Result = "quiet"    // no verdict, and none was needed
+	ResultSpurious  Result = "spurious" // INCONCLUSIVE or NO_BREACH without a true event
+	ResultWrong     Result = "WRONG"    // a breach that did not happen, or the wrong party
+	ResultTwice     Result = "TWICE"    // a second BREACH for the same event
+	ResultOpen      Result = "not yet"  // no verdict so far, and the network has not finished
 )
 
 // results lists all results in the order in which they are printed.
@@ -85,8 +87,8 @@ type Table struct {
 	Matched, ClassRight, ClassCoarse int
 }
 
-// gate returns the largest difference in time, and in metres, at which a verdict can match e. A mover's gate is wide,
-// because the verdict may locate it where it was clearly past the line, not where it crossed.
+// gate returns the largest difference in time, and in metres, at which a verdict can match e. The limits are wide for a
+// moving person or vehicle, because the verdict may locate it where it was clearly past the line, not where it crossed.
 func gate(e *Event) (time.Duration, float64) {
 	if e.Kind == KindPassage {
 		return 30 * time.Second, 2000
@@ -97,13 +99,16 @@ func gate(e *Event) (time.Duration, float64) {
 	if e.extended() {
 		return 15 * time.Second, 8000
 	}
-	if e.Heard == 0 { // a radar that reports only a round's origin dates it by its first plot
+	// No microphone heard the shot. A radar that reports only a round's origin gives it the time at which it first saw
+	// the round, which is later than the shot.
+	if e.Heard == 0 {
 		return 20 * time.Second, 2500
 	}
 	return 5 * time.Second, 2500
 }
 
-// category groups classes into drones, ground movers and sounds. A verdict matches only events of its own category.
+// category groups classes into drones, targets on the ground, and sounds. A verdict matches only events of its own
+// category.
 func category(c treaty.EventClass) string {
 	switch c {
 	case treaty.ClassUAV:
@@ -173,7 +178,8 @@ func Score(truth []Event, verdicts []Judged) *Table {
 			if d <= dm && sameCategory(&truth[i], &verdicts[j]) {
 				cost := t.Seconds()*speed + d
 				// A liar's own incident on the same event may end INCONCLUSIVE beside the honest nations' finding.
-				// Penalize it, so that the finding is matched; more so for movers, whose verdicts lie farther apart.
+				// Raise the cost of an INCONCLUSIVE verdict, so that the finding is matched instead. Raise it more for
+				// a movement, because verdicts on one movement lie farther apart.
 				switch {
 				case verdicts[j].Outcome != treaty.Inconclusive, verdicts[j].Passage:
 				case truth[i].moves():
@@ -241,7 +247,7 @@ func Score(truth []Event, verdicts []Judged) *Table {
 	return out
 }
 
-// coarser reports whether word is a more general class that includes class.
+// coarser reports whether the first class is a more general one that includes the second.
 func coarser(word, class treaty.EventClass) bool {
 	switch word {
 	case treaty.ClassUndetermined:
@@ -298,8 +304,8 @@ func compare(e *Event, v *Judged) Result {
 	case v.Outcome == treaty.NoBreach && !e.lands() && !e.allowed:
 		return ResultDenied
 	case v.Outcome == treaty.NoBreach:
-		// NO_BREACH is right for an impact, which is not fire from that place, and for fire just outside the ceasefire
-		// zone.
+		// NO_BREACH is right for an impact, because no weapon was fired at that place. It is also right for fire just
+		// outside the ceasefire zone.
 		return ResultRight
 	}
 	return ResultUndecided

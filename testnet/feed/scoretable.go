@@ -12,7 +12,8 @@ import (
 // OK reports whether the table has no false or duplicate breach.
 func (t *Table) OK() bool { return t.Count[ResultWrong] == 0 && t.Count[ResultTwice] == 0 }
 
-// Beyond returns the p-quantile (nearest rank) of the time from Event.LastArrival to FINAL, or false if none is known.
+// Beyond returns the p-quantile (nearest rank) of the time from Event.LastArrival until the event's verdict was FINAL.
+// It returns false if no such time is known.
 func (t *Table) Beyond(p float64) (time.Duration, bool) {
 	var all []time.Duration
 	for _, r := range t.Rows {
@@ -28,7 +29,8 @@ func (t *Table) Beyond(p float64) (time.Duration, bool) {
 	return all[min(max(i, 0), len(all)-1)], true
 }
 
-// ErrorM returns the p-quantile of the position error of verdicts on point sources, or false if there are none.
+// ErrorM returns the p-quantile of the verdicts' position error in metres. It leaves out movements, thunder and quarry
+// blasts, and returns false if no verdict remains.
 func (t *Table) ErrorM(p float64) (float64, bool) {
 	var all []float64
 	for _, r := range t.Rows {

@@ -14,7 +14,8 @@ type Sector struct {
 	// ToKm is the end of the sector, which begins at the end of the previous one. The last sector extends to the end of
 	// the line.
 	ToKm float64 `yaml:"to_km"`
-	// Owners are roster indices. They get the sector's sensors in turn, so one that is listed twice gets twice as many.
+	// Owners are indexes into the sorted list of nations. They get the sector's sensors in turn, so a nation that is
+	// listed twice gets twice as many.
 	Owners []int `yaml:"owners"`
 	// Resilience is e, the number of watchers that may lie.
 	Resilience uint32 `yaml:"resilience"`
@@ -31,8 +32,8 @@ func (s *Scenario) SectorAt(km float64) int {
 	return len(s.Sectors) - 1
 }
 
-// WatchedBy returns a copy of s in which the first nations entries of the roster own all sensors and watch the whole
-// line. Their sensors report the same as in a roster of these nations alone.
+// WatchedBy returns a copy of s in which only the given number of nations, starting with the first, own sensors. They
+// watch the whole line. Their sensors report the same as they would in a network of these nations alone.
 func (s *Scenario) WatchedBy(nations int) *Scenario {
 	whole := Sector{ID: "line", ToKm: lineLength(s.Terms.LineKm), Resilience: uint32(treaty.Resilience(nations))}
 	for i := range nations {
@@ -43,7 +44,7 @@ func (s *Scenario) WatchedBy(nations int) *Scenario {
 	return &o
 }
 
-// LeastNations returns the size of the smallest roster that includes every sector's owners.
+// LeastNations returns the smallest number of nations that includes every sector's owners.
 func (s *Scenario) LeastNations() int {
 	least := treaty.MinNations
 	for _, c := range s.Sectors {
@@ -62,7 +63,7 @@ func (s *Scenario) checkRoster(nations int) error {
 	return nil
 }
 
-// owners returns the roster indices of the nations that own sensors, in ascending order.
+// owners returns the indexes of the nations that own sensors, in ascending order.
 func (s *Scenario) owners(nations int) (all []int) {
 	for i := range nations {
 		owns := func(c Sector) bool { return slices.Contains(c.Owners, i) }
@@ -74,7 +75,7 @@ func (s *Scenario) owners(nations int) (all []int) {
 }
 
 // ownerAssigner returns a function that assigns sensors to nations round-robin within each sector. That function takes
-// a sensor's distance along the line in metres, and returns a roster index.
+// a sensor's distance along the line in metres, and returns the owning nation's index.
 func (s *Scenario) ownerAssigner(nations int) func(along float64) int {
 	dealt := map[int]int{} // number of sensors assigned so far, by sector
 	return func(along float64) int {
@@ -122,7 +123,7 @@ func (s *Scenario) nameWatchers(a *treaty.Accord) error {
 	a.Stretches = make([]treaty.Stretch, len(s.Sectors))
 	from := int64(0)
 	for i, c := range s.Sectors {
-		// The accord measures on the ellipsoid, and the scenario in a plane.
+		// The accord measures distances on the ellipsoid, but the scenario in a plane, so convert the sector's end.
 		to, _ := a.Along(s.Terms.at(s.Terms.toPlane(c.ToKm, 0)), a.Founded)
 		if i == len(s.Sectors)-1 {
 			to = a.LineLength(a.Founded) + treaty.CoverageKmMm // a stretch does not include its end

@@ -26,13 +26,13 @@ type sensor struct {
 	recorder bool // a microphone without a classifier
 	observer bool
 	holdover bool
-	drift    float64 // clock drift on holdover, in seconds per hour
+	drift    float64 // drift of a clock without satellite reception, in seconds per hour
 	skew     float64 // clock offset at the start of the night, in seconds
 	dog      bool
 }
 
-// stream returns a random generator seeded by s.Seed and the labels in what. Each purpose has its own stream, so that a
-// change to one part of a scenario leaves the other draws unchanged.
+// stream returns a random generator seeded by s.Seed and the given labels. Each purpose has its own generator, so that
+// a change to one part of a scenario leaves the other parts' random numbers unchanged.
 func (s *Scenario) stream(what ...any) *rand.Rand {
 	h := fnv.New64a()
 	fmt.Fprint(h, what...)
@@ -88,8 +88,8 @@ func (s *Scenario) placeMicrophones(nations int) []*sensor {
 	return all
 }
 
-// site returns a sensor that is along metres along the line, on the given side, at a random depth within depthKm. Its
-// surveyed position has a random error.
+// site returns a sensor on the given side of the line. The argument along is its distance along the line in metres. Its
+// distance from the line is random, within the range depthKm. Its surveyed position has a random error.
 func (s *Scenario) site(rng *rand.Rand, along float64, side int, depthKm [2]float64) *sensor {
 	off := 1000 * (depthKm[0] + rng.Float64()*(depthKm[1]-depthKm[0]))
 	along = min(max(along, 0), lineLength(s.Terms.LineKm)*1000)
@@ -117,7 +117,7 @@ func (s *Scenario) faulty(all []*sensor, nations int, f Fault) *sensor {
 	return own[f.Sensor%len(own)]
 }
 
-// loseSatellites puts a sensor's clock on holdover.
+// loseSatellites makes a sensor's clock run without satellite reception (holdover), so that it drifts.
 func (x *sensor) loseSatellites(rng *rand.Rand) {
 	x.holdover, x.drift, x.skew = true, rng.NormFloat64()*0.010, rng.NormFloat64()*0.004
 }

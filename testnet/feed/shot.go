@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Microphone is a sensor at a given place, such as a row of a planner's list.
+// Microphone is a sensor at a given place, such as one from the list that `truceline accord plan` evaluates.
 type Microphone struct {
 	ID       treaty.SensorID
 	Nation   treaty.Nation
@@ -22,7 +22,7 @@ type Microphone struct {
 type Radar struct {
 	ID     treaty.SensorID
 	Nation treaty.Nation
-	// At is the radar's position. Faces is a point on the centre line of its sector.
+	// At is the radar's position. Faces is a point on the centre line of its field of view.
 	At, Faces treaty.Position
 }
 
@@ -35,7 +35,7 @@ type Shot struct {
 	Landing treaty.Position
 }
 
-// PlayShot generates a short night in which the given sensors report one shot, ten seconds after the start. The
+// PlayShot simulates a short period in which the given sensors report one shot, ten seconds after the start. The
 // scenario supplies seed, start, weather, noise and the share of drifting clocks; its line and events are not used. The
 // ground is level with the shot. Appending sensors to the lists does not change the other sensors' reports.
 func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Night {

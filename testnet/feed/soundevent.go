@@ -22,8 +22,8 @@ type waveArrival struct {
 	dist   float64 // distance from the source in metres
 }
 
-// wave computes the arrival at sensor x of a sound emitted at from, up metres above the ground. rough holds the
-// turbulence terms that all paths of the event share.
+// wave computes a sound's arrival at sensor x. The arguments from and up are the source's position and its height above
+// the ground in metres. The argument rough holds the turbulence terms that the paths to all sensors share.
 func (p *player) wave(
 	rng *rand.Rand, m Met, x *sensor, src source, level float64, from treaty.Position, up float64, at time.Duration, rough [3]float64,
 ) waveArrival {
@@ -43,7 +43,8 @@ func (p *player) wave(
 		return waveArrival{level: l, snr: snr, dist: dist}
 	}
 	secs := m.travel(ground, az, up, windM)
-	// Turbulence perturbs the travel time by a term that neighbouring paths share, and by an independent one.
+	// Turbulence changes the travel time in two ways: by a term that is similar for sensors in similar directions, and
+	// by a term that is independent for each sensor.
 	secs *= 1 + rough[0]*math.Cos(az) + rough[1]*math.Sin(az) + rough[2]*math.Cos(2*az) + 0.0020*own
 	// An array measures the direction of the wavefront, which a crosswind turns away from the ray.
 	we, wn := m.wind(8)
@@ -113,7 +114,8 @@ func (p *player) event(e EventSpec) {
 	}
 }
 
-// blast describes one sound source. charge and misheard are as in EventSpec.
+// blast describes one sound source. The fields charge and misheard mean the same as EventSpec.Charge and
+// EventSpec.Misheard.
 type blast struct {
 	id, side         string
 	kind             Kind

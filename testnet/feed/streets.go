@@ -24,11 +24,12 @@ const (
 	detourSD      = 0.0096 // sigma of a path's delay in seconds; 7.8 to 13.7 ms was measured at five positions
 	streetJitter  = 0.003  // sigma of the delay between shots, in seconds
 	streetEchoes  = 0.6    // share of the paths that have an echo
-	quietStreet   = 0.01   // lowest rate of false picks, per second and microphone
+	quietStreet   = 0.01   // lowest rate of false detections, per second and microphone
 	loudStreet    = 0.3
 )
 
-// NewStreets generates an urban scene with the shooter at around, and assigns its microphones to nations in turn.
+// NewStreets generates an urban scene with the shooter at the given place, and assigns its microphones to nations in
+// turn.
 func NewStreets(seed uint64, start time.Time, around Place, nations []treaty.Nation) *Streets {
 	rng := rand.New(rand.NewPCG(seed, 31))
 	out := &Streets{Shooter: around.at(300, vec{}), Feed: map[treaty.Nation][]treaty.Detection{}}

@@ -26,7 +26,7 @@ func (e Expect) String() string {
 	return [...]string{"?", "breach", "no breach", "breach or inconclusive"}[min(e, 3)]
 }
 
-// Event is one true event of a night.
+// Event is one true event of a simulated scenario.
 type Event struct {
 	ID       string
 	Kind     Kind
@@ -38,15 +38,16 @@ type Event struct {
 	LineM    float64 // distance from the contact line
 	allowed  bool    // the event is outside the ceasefire zone
 	// Audible counts the microphones with a detection probability of at least 0.5. Heard counts the sensors that
-	// reported the event, and Nations their owners. For a mover, only detections within noticeWithin of Time count.
+	// reported the event, and Nations their owners. For a movement, only detections within noticeWithin of Time count.
 	Audible, Heard, Nations int
-	// Readers holds the roster indices of the nations whose cameras read a mover's markings correctly within readWithin
-	// of Time.
+	// Readers holds the indexes of the nations whose cameras correctly read the markings of the moving person or
+	// vehicle, within readWithin of Time.
 	Readers []int
-	// LastArrival is the time at which the sound reached the last microphone in range, or at which the last witness
-	// first detected a mover. The network's latency is measured from it.
+	// LastArrival is the time at which the sound reached the last microphone in range. For a movement, it is the time
+	// at which the last of the sensors that saw it first did so. The network's latency is measured from LastArrival.
 	LastArrival treaty.Time
-	// Flyer is the kind of flyer of a passage or strike. CameFrom is the party from whose ground a passage came.
+	// Flyer is the kind of flying object in a passage or strike. CameFrom is the party from whose territory a passage
+	// came.
 	Flyer    FlyerKind
 	CameFrom treaty.Party
 }
@@ -55,7 +56,7 @@ type Event struct {
 // microphones if the event is a sound.
 func (e *Event) Seeable() bool { return (e.Heard >= 4 || e.moves()) && e.Nations >= 3 }
 
-// lands reports whether the event is an impact or a strike, which is caused from somewhere else.
+// lands reports whether the event is an impact or a strike, that is, the landing of a weapon launched elsewhere.
 func (e *Event) lands() bool { return e.Kind == KindImpact || e.Kind == KindStrike }
 
 // extended reports whether the source is spread out in space or time, as thunder and quarry blasts are.

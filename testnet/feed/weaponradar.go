@@ -10,11 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// weaponRadar is a radar that locates guns, mortars and rocket launchers. It watches a sector across the line, and
-// tracks a round for a few seconds once it has risen above the terrain.
+// weaponRadar is a radar that locates guns, mortars and rocket launchers. Its field of view points across the line. It
+// tracks a round for a few seconds once the round has risen above the terrain.
 type weaponRadar struct {
 	*sensor
-	faces       float64 // azimuth of the sector's middle, radians
+	faces       float64 // azimuth of the middle of the field of view, in radians
 	mask        float64 // elevation of the terrain, radians
 	north, tilt float64 // errors of its alignment, radians
 }
@@ -22,9 +22,10 @@ type weaponRadar struct {
 const (
 	// WeaponRadarFromM and WeaponRadarToM bound how far behind the line a weapon radar stands.
 	WeaponRadarFromM, WeaponRadarToM = 4000, 9000
-	// weaponSector is the width of a weapon radar's sector, and weaponAngle the angular sigma of its plots, in radians.
+	// weaponSector is the width of a weapon radar's field of view, and weaponAngle the standard deviation of the angles
+	// that it measures. Both are in radians.
 	weaponSector, weaponAngle = 90 * deg, 0.003
-	// locateProbability is the probability that a weapon radar locates a round within its sector and range.
+	// locateProbability is the probability that a weapon radar locates a round within its field of view and range.
 	locateProbability = 0.85
 	// falseWeaponsPerHour is the rate of a weapon radar's false tracks.
 	falseWeaponsPerHour = 1
@@ -45,7 +46,7 @@ func (s *Scenario) weaponRadars(nations int) (all []*weaponRadar) {
 	return all
 }
 
-// newWeaponRadar returns a weapon radar at sensor x whose sector is centred on towards.
+// newWeaponRadar returns a weapon radar at sensor x, with its field of view centred on the given position.
 func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponRadar {
 	x.modality = treaty.ModalityWeaponRadar
 	way := offset(x.pos, towards)
@@ -55,7 +56,7 @@ func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponR
 	}
 }
 
-// sees reports whether a place lies in the radar's sector, above the terrain and within a distance.
+// sees reports whether a place lies in the radar's field of view, above the terrain, and within the distance reach.
 func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 	o := offset(x.pos, at)
 	level := math.Hypot(o.x, o.y)
@@ -63,9 +64,9 @@ func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 		math.Abs(math.Remainder(math.Atan2(o.x, o.y)-x.faces, 2*math.Pi)) <= weaponSector/2
 }
 
-// fire simulates a round's flight from from to to, and generates the weapon radars' reports of it. The round explodes
-// after fuse unless it lands earlier. fire returns the flight time, or 0 if the kind has no projectile or the scenario
-// has no weapon radars.
+// fire simulates a round's flight between the two given positions, and generates the weapon radars' reports of it. The
+// round explodes after the duration fuse, unless it lands earlier. fire returns the flight time, or 0 if the kind has
+// no projectile or the scenario has no weapon radars.
 func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
 	way := offset(from, to)
 	b, flies := projectiles[kind]
@@ -133,8 +134,8 @@ func (p *player) locate(rng *rand.Rand, x *weaponRadar, points []treaty.TrackPoi
 	p.out = append(p.out, report{x.sensor, first, last + seconds(1+rng.ExpFloat64()), d})
 }
 
-// watchWeapons generates the weapon radars' statuses and false tracks. These are straight and rising, like those of an
-// aircraft in a side lobe.
+// watchWeapons generates the weapon radars' statuses and false tracks. The false tracks are straight and rising, as
+// when a radar's side lobe picks up an aircraft.
 func (p *player) watchWeapons() {
 	for _, x := range p.weaponRadars {
 		rng := p.s.stream("weapon-clutter", x.id)

@@ -70,8 +70,8 @@ func (m Met) wind(z float64) (e, n float64) {
 }
 
 // travel returns the travel time of sound in seconds, over d metres towards azimuth az in radians, from source height
-// zs to receiver height zr. By Fermat's principle it takes the fastest arc. Downwind or under an inversion, that arc
-// climbs into faster air. Upwind it follows the ground, as a creeping wave does in the shadow zone.
+// zs to receiver height zr. By Fermat's principle the sound takes the fastest arc. Downwind or under a temperature
+// inversion, that arc climbs into air where sound is faster. Upwind the arc follows the ground.
 func (m Met) travel(d, az, zs, zr float64) float64 {
 	se, sn := math.Sin(az), math.Cos(az)
 	const steps = 24

@@ -16,9 +16,11 @@ import (
 type Format int
 
 const (
-	// ASTERIX carries an air radar's plots in category 015, and a weapon radar's in category 048.
+	// ASTERIX carries an air radar's plots (single measurements of a target) in category 015, and a weapon radar's in
+	// category 048.
 	ASTERIX Format = iota
-	// SAPIENT carries plots, and a round's origin and predicted impact as further reports of the same object.
+	// SAPIENT carries a radar's single measurements. It carries a round's origin and predicted impact as further
+	// reports of the same object.
 	SAPIENT
 	// CoT carries only a round's origin and predicted impact. It is not for air radars.
 	CoT
@@ -59,11 +61,11 @@ func New(format Format, radar *treaty.Detection) (l *Link, err error) {
 	return l, err
 }
 
-// plotDelay is the transmission delay of a weapon radar's plot.
+// plotDelay is the transmission delay of one measurement of a weapon radar.
 const plotDelay = 300 * time.Millisecond
 
-// Send encodes d, a numbered plot or a weapon radar's trajectory, and appends the decoded messages to out. at is the
-// time at which the radar completed d.
+// Send encodes d, decodes the resulting messages, and appends them to out. d is a radar measurement with a track
+// number, or a weapon radar's trajectory. The argument at is the time at which the radar completed d.
 func (l *Link) Send(out []Message, at treaty.Time, d *treaty.Detection) (_ []Message, err error) {
 	if d.Trajectory == nil {
 		if l.numbers[d.Track()] == 0 {
@@ -102,7 +104,7 @@ func (l *Link) receive(out []Message, at treaty.Time, b []byte) ([]Message, erro
 	return append(out, Message{at, ds[0]}), nil
 }
 
-// The errors that a weapon radar states for its plots, in microradians and millimetres.
+// The errors that a weapon radar states for its measurements of angle and range, in microradians and millimetres.
 const weaponAngleSigma, weaponRangeSigma = 3000, 15_000
 
 // plotAt converts point p of trajectory d back to the range, azimuth and elevation that the radar measured.
