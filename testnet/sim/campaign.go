@@ -21,11 +21,12 @@ import (
 	"truceline/internal/durable"
 )
 
-// Campaign is a series of runs. Each has its own process, so that a panic or a hang affects no other run.
+// Campaign is a series of simulated runs of a network. Each run has its own process, so that a panic or a hang affects
+// no other run.
 type Campaign struct {
 	// First is the seed of the first run, and Seeds the number of runs, which use consecutive seeds.
 	First, Seeds uint64
-	// Sizes are the numbers of nations to draw from.
+	// Sizes are the numbers of nations from which each run chooses one at random.
 	Sizes []int
 	// Jobs is the number of concurrent runs.
 	Jobs int
@@ -49,7 +50,8 @@ type Result struct {
 	OK      bool
 	Took    time.Duration
 	Figures Figures
-	// Story has one line for each occurrence, beginning with the time of day. Only a rehearsal sets Story and Promises.
+	// Story is the run's log for readers: one line for each occurrence, beginning with the time of day. Only a
+	// rehearsal sets Story and Promises.
 	Story    []string
 	Promises []Promise
 	// Log is the path of the file with a failed run's output.
@@ -84,8 +86,8 @@ func (c Campaign) Validate() error {
 	return nil
 }
 
-// Do executes all runs, and passes each result to each. It never calls each concurrently. If ctx ends, Do returns early
-// with the summary of the finished runs.
+// Do executes all runs, and passes each result to the callback. It never calls the callback concurrently. If ctx ends,
+// Do returns early with the summary of the finished runs.
 func (c Campaign) Do(ctx context.Context, each func(Result)) (sum Summary, err error) {
 	if err := c.Validate(); err != nil {
 		return sum, err
@@ -182,17 +184,18 @@ func (c Campaign) runOne(ctx context.Context, r *Run) (Result, error) {
 	return res, durable.WriteFile(res.Log, append([]byte(r.String()+"\n"), out.Bytes()...), 0o644)
 }
 
-// figuresMark begins the line with a run's figures.
+// figuresMark is the prefix of the output line that holds a run's Figures as JSON.
 const figuresMark = "campaign-figures: "
 
-// promisesMark begins the line with a rehearsal's promises.
+// promisesMark is the prefix of the output line that holds a rehearsal's result for each promise, as JSON.
 const promisesMark = "campaign-promises: "
 
-// storyMark begins a line of the story of a run.
+// storyMark is the prefix of each output line that belongs to Result.Story.
 const storyMark = "story: "
 
-// Alone executes the run in this process, prints any violations and a line of figures, and exits, with status 0 if all
-// checks passed. The process must do nothing else, because Alone starts the test harness that virtual time needs.
+// Alone executes the run in this process, prints any violations and the run's Figures, and exits. The exit status is 0
+// if all checks passed. The process must do nothing else, because Alone starts Go's test harness, which virtual time
+// needs.
 func (r *Run) Alone(stdout io.Writer) {
 	alone("campaign", func(t *testing.T) {
 		r.story = stdout
@@ -224,7 +227,8 @@ func alone(name string, play func(*testing.T)) {
 	}, []testing.InternalTest{{Name: name, F: play}}, nil, nil)
 }
 
-// limitedWriter keeps the first left bytes that are written to it, and discards the rest.
+// limitedWriter keeps the bytes that are written to it up to a limit, and discards the rest. The field left is the
+// number of bytes that it will still keep.
 type limitedWriter struct {
 	to   *bytes.Buffer
 	left int

@@ -18,14 +18,15 @@ import (
 	"truceline/treaty"
 )
 
-// computer is a nation's machine in a succession. It provides a folder in memory, a process that can be stopped, and
-// power that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
+// computer is a nation's simulated machine, in a run in which one accord succeeds another. It provides a folder in
+// memory, a process that can be stopped, and power that can be cut. The process is changeover.Run, which makes all
+// decisions about the nodes.
 type computer struct {
 	skipsEarlier atomic.Bool // the setting skip_earlier_ledgers
 
 	t      testing.TB
 	nation treaty.Nation
-	say    func(format string, args ...any) // adds a line to the story
+	say    func(format string, args ...any) // adds a line to the run's log for readers
 	// onError receives each error that package changeover logs. By default it fails the test.
 	onError func(line string)
 	// fromBackup passes the operator's flag --from-backup to the next start.
@@ -117,8 +118,8 @@ func (c *computer) replace() {
 	c.start()
 }
 
-// retire marks an accord as ended, which takes 31 days in reality. The process must be stopped. If the nation is not a
-// member of the successor, its folder becomes empty.
+// retire marks an accord as ended; a real node would do so only after 31 days. The process must be stopped. If the
+// nation is not a member of the successor, its folder becomes empty.
 func (c *computer) retire(w *World) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -201,7 +202,7 @@ func (c *computer) Activate(_, to treaty.Hash) error {
 	return nil
 }
 
-// processLog writes the log of package changeover to the journal of the active accord.
+// processLog writes the log of package changeover to the collected node logs of the active accord's network.
 type processLog struct{ *computer }
 
 func (l processLog) Write(line []byte) (int, error) {
@@ -212,12 +213,13 @@ func (l processLog) Write(line []byte) (int, error) {
 	return p.world.log.Write(line)
 }
 
-// part implements changeover.Part for a nation's seat in the network of one accord.
+// part implements changeover.Part. It is a nation's disk and node in the network of one accord.
 type part struct {
 	world *World
 	seat  *seat
 	ended bool
-	// handover is set if this accord was named by the governments instead of by the predecessor's ledger.
+	// handover is set if the governments named this accord as the successor, instead of the predecessor's ledger doing
+	// so.
 	handover *treaty.Link
 }
 
@@ -242,8 +244,8 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	defer hide()
 	defer context.AfterFunc(ctx, hide)()
 	err := n.Run(ctx)
-	// A node that is closed for reopening returns the context's cause. Compare the texts, because errors.Is would also
-	// accept a real error joined to the cause.
+	// A node that is closed for reopening returns the context's cause, which is not a failure. Compare the error texts,
+	// because errors.Is would also match a real error that is joined to the cause.
 	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
 	if err != nil && err.Error() != reopening && !s.lostPower() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
 		p.world.t.Errorf("%s: %v", s.nation, err)
@@ -251,7 +253,8 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	return err
 }
 
-// errTooEarly fails the run through the process's log. No run lasts long enough for an accord to end by itself.
+// errTooEarly is returned if package changeover tries to end an accord by itself, for which no run lasts long enough.
+// That package logs the error, which fails the run.
 var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
 
 func (p *part) MarkEnded() error                            { return errTooEarly }

@@ -22,7 +22,7 @@ type disk struct {
 	mu    sync.Mutex
 	count map[string]int
 	kind  string // the kind of operation at which the power fails
-	// operations of that kind that still succeed
+	// left is the number of operations of the armed kind that still succeed before the power fails.
 	left  int
 	after *vfs.MemFS // the disk's content after the cut; nil while it has power
 }
@@ -54,8 +54,9 @@ func (r recyclingFS) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCateg
 	})), nil
 }
 
-// before is called before every operation, and cuts the power if the disk is armed for it. It never returns an error,
-// because a machine without power reports none. Writes after the cut go to a file system that is discarded.
+// before is called before every operation, and cuts the power if a cut is scheduled for that operation. It never
+// returns an error, because a machine without power reports none. Writes after the cut go to a file system that is
+// discarded.
 func (d *disk) before(op errorfs.Op) error {
 	kind := kindOf(op)
 	if kind == "" {
@@ -76,8 +77,9 @@ func (d *disk) before(op errorfs.Op) error {
 }
 
 // syncDir makes the file names in a folder durable. Pebble syncs a new MANIFEST, creates the marker that names it, and
-// only then syncs the folder. It thus assumes that syncing a file also persists its name, as on ext4, XFS and APFS. The
-// in-memory disk does not, so a cut could otherwise keep the marker and lose the MANIFEST.
+// only then syncs the folder. Pebble thus assumes that syncing a file also persists its name, as on ext4, XFS and APFS.
+// The in-memory disk does not persist the name. Without syncDir, a power cut could keep the marker and lose the
+// MANIFEST.
 func (d *disk) syncDir(folder string) {
 	f, err := d.mem.OpenDir(folder)
 	if err != nil {

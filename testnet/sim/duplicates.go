@@ -13,16 +13,17 @@ import (
 // sameAct is the maximum difference between a verdict's time and the true time of its shot.
 const sameAct = 2500 * time.Millisecond
 
-// checkDuplicates fails the run if the ledger of seat i has an INCONCLUSIVE verdict that stays FINAL beside a BREACH on
-// the same shot: readers would count two events, one of them unsolved. A verdict belongs to a shot by the true time
-// and place, so the nodes' own tests of sameness take no part. The shots must be more than twice sameAct apart.
+// checkDuplicates fails the run if nation i's ledger has both a BREACH and an INCONCLUSIVE verdict on the same shot,
+// and neither is superseded. Readers would count two events, one of them unsolved. The check matches verdicts to shots
+// by the true time and place, so it does not depend on how the nodes decide that two events are the same. The shots
+// must be more than twice sameAct apart.
 //
-// The tally gives every accepted incident a verdict, so the check exempts cases that honest nodes cannot prevent:
+// The tally gives every accepted incident a verdict, so the check exempts duplicates that honest nodes cannot prevent:
 //
 //   - An incident of a hostile nation, which chooses time and citations as it likes.
-//   - A proposal that crossed the BREACH: it was signed before the BREACH was decided, but ordered after the BREACH's
-//     incident. A signed record cannot be taken back. Within one case the order does not matter, because the verdict
-//     is shown with the BREACH that stands.
+//   - An incident that was already on its way: it was signed before the BREACH was decided, but ordered after the
+//     BREACH's incident. A signed record cannot be taken back. The order does not matter if the API shows the
+//     INCONCLUSIVE verdict as belonging to the BREACH (its field Standing).
 //   - An amendment of the BREACH itself, and a withdrawal. Both dispute the BREACH on purpose.
 func (w *World) checkDuplicates(i int, shots []feed.Event) {
 	w.t.Helper()
@@ -48,14 +49,17 @@ func (w *World) checkDuplicates(i int, shots []feed.Event) {
 // sameSiteM is the maximum distance between a verdict and its shot. Stray sounds create false events kilometres away.
 const sameSiteM = 1500
 
-// crossingTime allows for the clock offset between two honest nations, and for a verdict's delay at a slow node.
+// crossingTime is how long after a BREACH was decided an honest nation may still sign a second incident on the same
+// shot. It allows for the clock offset between two honest nations, and for the verdict's delay at a slow node.
 const crossingTime = 5 * time.Second
 
 // unpreventable reports whether an INCONCLUSIVE verdict beside a BREACH is exempt from checkDuplicates.
 func (w *World) unpreventable(i int, v, breach *view.Verdict) bool {
 	proposal := w.incident(i, v.Verdict.Incident).Records[0]
 	records := w.incident(i, breach.Verdict.Incident).Records
-	var decidedAt treaty.Time // not the ledger time, which lags after an outage
+	// The time of the decision is taken from the honest nations' records. Ledger time would not do, because it lags
+	// after an outage.
+	var decidedAt treaty.Time
 	for _, r := range records {
 		if r.Index < breach.Index && !w.isHostile(r.Nation) {
 			decidedAt = max(decidedAt, r.Time)

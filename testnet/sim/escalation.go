@@ -23,12 +23,12 @@ import (
 // affirmation, and the consultation is closed. Finally nations request a consultation about the other party, which
 // lapses. The clock runs fast except around the shots.
 type Escalation struct {
-	// Say receives each line of the story. Step receives the number of scenes played so far.
+	// Say receives a line that describes each step. Step receives the number of steps played so far.
 	Say  func(line string)
 	Step func(done, total int)
 }
 
-// scene is one occurrence of the escalation, at a time since the start.
+// scene is one step of an Escalation, such as a shot or an answer, at a time since the start.
 type scene struct {
 	at   time.Duration
 	say  string
@@ -36,7 +36,7 @@ type scene struct {
 	shot bool // a gun fires, so the clock runs slowly during this scene
 }
 
-// shotLength is the sensor time after a shot's scene during which the clock runs slowly.
+// shotLength is how long the sensor clock runs slowly after a shot, measured on that clock.
 const shotLength = 5 * time.Minute
 
 // escalationRun is the state of a running Escalation.
@@ -99,7 +99,8 @@ func scenes() []scene {
 	return append(out, scene{310 * hour, "the time to answer is over", func(*escalationRun) {}, false})
 }
 
-// expectedEvents lists the expected events of each party's consultation in order, without the answers.
+// expectedEvents lists, in order, the changes that each party's consultation must go through. It leaves out the
+// governments' answers.
 var expectedEvents = map[treaty.Party][]treaty.ConsultationEvent{
 	"B": {
 		treaty.EventTrigger, treaty.EventAffirmed, treaty.EventFirst, treaty.EventWithdrawn, treaty.EventUndone,
@@ -147,7 +148,8 @@ func dayOf(base, t treaty.Time) string {
 	return fmt.Sprintf("day %2d %s", 1+int(d/(24*hour)), t.Std().Format("15:04"))
 }
 
-// clockOf returns a sensor clock that runs at 1,000 times virtual time, but only at 4 times around each shot.
+// clockOf returns a sensor clock that runs 1,000 times as fast as virtual time. Around each shot it runs only 4 times
+// as fast.
 func clockOf(t testing.TB, began time.Time, base treaty.Time) *sensorio.Clock {
 	const fast, slow = 1000, 4
 	c, err := sensorio.NewClock(began, base, slow) // start slowly, while the nodes connect
@@ -171,7 +173,7 @@ func clockOf(t testing.TB, began time.Time, base treaty.Time) *sensorio.Clock {
 	return c
 }
 
-// fire plays one shot. The nations submit remarks while it is judged, so that ledger time advances.
+// fire plays one shot. The nations submit remarks while the shot is judged, so that ledger time advances.
 func (e *escalationRun) fire(alongKm float64) {
 	e.shots++
 	start := e.now().Std()
@@ -246,8 +248,8 @@ func (e *escalationRun) consultations(party treaty.Party) []view.Consultation {
 	return list.Consultations
 }
 
-// Compared returns two lines for each consultation, with its expected and its actual events, and reports whether all of
-// them agree.
+// Compared returns two lines for each consultation: the changes that it should have gone through, and those that it did
+// go through. It reports whether they agree for all consultations.
 func Compared(list []view.Consultation) (lines []string, ok bool) {
 	ok = len(list) == len(expectedEvents)
 	for _, c := range slices.Backward(list) {
@@ -264,7 +266,8 @@ func Compared(list []view.Consultation) (lines []string, ok bool) {
 	return lines, ok
 }
 
-// ToldLine is one JSON line of PlayEscalationAlone: a line of the story, the progress, or at the end the consultations.
+// ToldLine is one JSON line of PlayEscalationAlone's output. It holds a description of one step, the progress, or at
+// the end the consultations.
 type ToldLine struct {
 	Say           string              `json:"say,omitempty"`
 	Done          int                 `json:"done,omitempty"`

@@ -26,8 +26,9 @@ import (
 // fork returns a new random generator, seeded from the World's, for use by another goroutine.
 func (w *World) fork() *rand.Rand { return rand.New(rand.NewPCG(w.rng.Uint64(), 3)) }
 
-// Settle waits until all running honest nations have the same cosigned ledger, which contains every acknowledged
-// record. No tentative entry and no honest nation's record may still be waiting.
+// Settle waits until all running honest nations have the same cosigned ledger, and that ledger contains every
+// acknowledged record. It also waits until they have no tentative entry, and no honest nation's record is waiting to be
+// ordered.
 func (w *World) Settle(limit time.Duration) {
 	w.t.Helper()
 	w.Wait("settled: every running nation has everything", limit, w.settled)
@@ -51,7 +52,7 @@ func (w *World) settled() bool {
 		}
 		for _, m := range net.Members {
 			by := slices.IndexFunc(w.seats, func(s *seat) bool { return s.nation == m.Nation })
-			if m.Waiting != 0 && w.seats[by].tamper == nil { // a liar's records may wait for ever behind a gap
+			if m.Waiting != 0 && w.seats[by].tamper == nil { // a liar may skip a record number, and wait for ever
 				return false
 			}
 		}
@@ -59,7 +60,7 @@ func (w *World) settled() bool {
 	return true
 }
 
-// allFinal reports whether all the given records are FINAL at a seat's node.
+// allFinal reports whether all the given records are FINAL at a nation's node.
 func allFinal(s *seat, ids []treaty.Hash) bool {
 	for _, id := range ids {
 		if !s.node.IsFinal(id) {
@@ -69,7 +70,7 @@ func allFinal(s *seat, ids []treaty.Hash) bool {
 	return true
 }
 
-// Verdicts returns the verdicts that the API of seat i lists, oldest first.
+// Verdicts returns the verdicts that nation i's API lists, oldest first.
 func (w *World) Verdicts(i int) []view.Verdict {
 	w.t.Helper()
 	var list view.VerdictList
@@ -87,7 +88,7 @@ func (w *World) Verdicts(i int) []view.Verdict {
 	return out
 }
 
-// standing returns the verdicts that currently stand at seat i.
+// standing returns the verdicts that currently stand in nation i's ledger.
 func (w *World) standing(i int) (js []feed.Judged) {
 	for _, v := range w.Verdicts(i) {
 		if v.SupersededBy.IsZero() && v.Standing.IsZero() { // the same rule as in testnet.Standing
@@ -97,8 +98,8 @@ func (w *World) standing(i int) (js []feed.Judged) {
 	return js
 }
 
-// get sends a GET request to the observers' API of a seat's ledger. That is its public API, unless the accord has a
-// public log.
+// get sends a GET request to the observers' API over nation i's whole ledger. Unless the accord has a public log, this
+// is the same as the nation's public API.
 func (w *World) get(i int, path string) (int, []byte) {
 	return ask(w.seats[i].node.LedgerObserver(), path)
 }
@@ -201,7 +202,8 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 	return out
 }
 
-// Close stops all nodes. Unlike End, it only reports the violations of the vote audit.
+// Close stops all nodes. Unlike End, it does not check the ledgers. It reports only the finality votes that broke a
+// rule (see voteAudit).
 func (w *World) Close() {
 	w.closed = true
 	if w.unload != nil {

@@ -6,8 +6,9 @@ import (
 	"truceline/node"
 )
 
-// fsckAll runs fsck on every node's disk after End. It must find nothing at an honest nation, whatever faults occurred.
-// Findings at a hostile nation are tolerated, because its adversary may have signed records without its node.
+// fsckAll runs fsck on every node's disk. Call it after End. Fsck must find no problem at an honest nation, whatever
+// faults occurred. Problems at a hostile nation are tolerated, because its attack code may have signed records that its
+// node never stored.
 func (w *World) fsckAll() {
 	w.t.Helper()
 	for _, s := range w.seats {

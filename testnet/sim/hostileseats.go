@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// self returns the identity and keys for an adversary at seat i.
+// self returns the identity and keys for an adversary that acts as nation i.
 func (w *World) self(i int) adversary.Self {
 	k := w.Net.Nations()[i]
 	self := adversary.Self{Net: w.Net, Nation: k, Key: w.keys[k].Treaty, Seed: w.opts.Seed + uint64(i)}
@@ -23,7 +23,8 @@ func (w *World) self(i int) adversary.Self {
 	return self
 }
 
-// newTamper returns the adversary for seat i. cast has the syntax of adversary.ParseCast.
+// newTamper returns the adversary for nation i. The argument cast lists its behaviours, in the syntax of
+// adversary.ParseCast.
 func (w *World) newTamper(i int, cast string) node.Tamper {
 	c, err := adversary.ParseCast(cast, w.Net)
 	if err != nil {
@@ -36,7 +37,7 @@ func (w *World) newTamper(i int, cast string) node.Tamper {
 	return a
 }
 
-// honest returns the indexes of the seats without an adversary.
+// honest returns the indexes of the nations that are not hostile.
 func (w *World) honest() (is []int) {
 	for i, s := range w.seats {
 		if s.tamper == nil {
@@ -48,7 +49,7 @@ func (w *World) honest() (is []int) {
 
 func (w *World) isHostile(k treaty.Nation) bool { return w.seats[w.Net.Index(k)].tamper != nil }
 
-// incident returns an incident and its records as the public API of seat i shows them.
+// incident returns an incident and its records, as nation i's API shows them.
 func (w *World) incident(i int, incident treaty.Hash) (view view.Incident) {
 	w.t.Helper()
 	code, answer := w.get(i, "/v1/incidents/"+incident.String())
@@ -67,7 +68,8 @@ func (w *World) expectHonestFinal(text string) {
 	}
 }
 
-// eraseVotes deletes the stored votes from the disk of a stopped node. The key is KeyVoted of package finalize.
+// eraseVotes deletes the stored finality votes from the disk of a stopped node. The database key below must equal
+// KeyVoted of package finalize.
 func (w *World) eraseVotes(i int) {
 	w.t.Helper()
 	key := []byte("v/state")

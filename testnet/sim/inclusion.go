@@ -13,11 +13,12 @@ import (
 //
 //	D = 1 s + f·(T + C) + F
 //
-//	T  the time for which a leader may omit a record
+//	T  the time for which a leader may omit a record before the nations complain
 //	C  a view change: a pause in which finality may certify the old leader's entries, plus network delays
-//	F  the time from ordered to FINAL under an honest leader; longer once after a fault, because rounds have grown
+//	F  the time from ordered to FINAL under an honest leader
 //
-// With the default times below, that is 13 s for each hostile leader, plus F.
+// F is longer the first time after a fault, because the timeouts of finality rounds have grown during the fault. With
+// the default times below, D is 13 s for each hostile leader, plus F.
 const (
 	complainAfter = 10 * time.Second
 	handOver      = time.Second
@@ -27,8 +28,8 @@ const (
 // viewChange returns the time from an honest nation's first request for a new leader until that leader orders records.
 func viewChange(oneWay time.Duration) time.Duration { return timing.Heartbeat + 10*oneWay }
 
-// censorshipBound returns the longest time from submitting a record until it is FINAL, if f censors lead before an
-// honest nation does.
+// censorshipBound returns the longest time from submitting a record until it is FINAL, if f leaders in a row omit the
+// record before an honest nation leads.
 func censorshipBound(f int, oneWay time.Duration) time.Duration {
 	return handOver + time.Duration(f)*(complainAfter+viewChange(oneWay)) + 25*oneWay
 }
@@ -38,14 +39,15 @@ func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
 	return time.Duration(f) * (timing.Heartbeat/2 + viewChange(oneWay))
 }
 
-// starvationBound is like censorshipBound, for f leaders that order the record but keep finality from reaching a
-// quorum. Each such leader is tolerated three times as long as a censor.
+// starvationBound is like censorshipBound, for f leaders that order the record but keep the finality vote from reaching
+// a quorum. The nations wait three times as long before they replace such a leader as before they replace one that
+// omits the record.
 func starvationBound(f int, oneWay time.Duration) time.Duration {
 	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+4)
 }
 
-// idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The round
-// timeout doubles after each, up to 16 times its base.
+// idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The timeout
+// of a finality round doubles after each such proposer, up to 16 times its initial value.
 func idleRoundsDelay(f int) (d time.Duration) {
 	for r := range f {
 		d += round << min(r, 4)
@@ -54,8 +56,9 @@ func idleRoundsDelay(f int) (d time.Duration) {
 }
 
 // includedWithin returns the longest time that an honest nation's record may take to become FINAL, counted from its
-// acknowledgement or from the healing of the last fault. It allows for f censors, and for f+1 finality rounds of
-// maximum length, which rounds reach during a standstill.
+// acknowledgement or from the healing of the last fault. It allows for f leaders that omit the record. It also allows
+// for f+1 finality rounds with the longest timeout, because the timeout grows to its maximum while the network stands
+// still.
 func (w *World) includedWithin() time.Duration {
 	f := w.Net.F
 	return censorshipBound(f, w.opts.OneWay) + time.Duration(f+1)*16*round
@@ -76,8 +79,8 @@ func (a acknowledged) waited(healed, now time.Time) time.Duration {
 }
 
 // watchInclusion measures how long acknowledged records take to become FINAL at every honest nation. Call it when the
-// last fault has healed, and call finish after the last record is submitted. finish waits for all records, and returns
-// the longest wait. It returns an error if a record takes longer than includedWithin.
+// last fault has healed. Call the returned function after the last record is submitted: it waits for all records, and
+// returns the longest wait. It returns an error if a record takes longer than includedWithin.
 func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 	const pace = 200 * time.Millisecond
 	healed, within := time.Now(), w.includedWithin()

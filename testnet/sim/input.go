@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// up returns the seat's node, or nil if the node is down or has lost power. Any goroutine may call it.
+// up returns the nation's node, or nil if the node is down or has lost power. Any goroutine may call it.
 func (s *seat) up() *node.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,7 +26,8 @@ func (s *seat) up() *node.Node {
 	return s.node
 }
 
-// acknowledge records that node n has acknowledged a record, unless n has lost power. It reports whether it did so.
+// acknowledge notes that node n has acknowledged a record, so that the record must become FINAL. It does nothing and
+// returns false if n has lost power or has been replaced.
 func (w *World) acknowledge(s *seat, n *node.Node, id treaty.Hash) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -40,8 +41,8 @@ func (w *World) acknowledge(s *seat, n *node.Node, id treaty.Hash) bool {
 	return true
 }
 
-// Submit submits a remark at seat i, and returns its id. End checks that it has become FINAL. If the node is down,
-// Submit returns the zero hash.
+// Submit submits a remark (a free-text record) at nation i, and returns its id. World.End later checks that the remark
+// has become FINAL. If the node is down, Submit returns the zero hash.
 func (w *World) Submit(i int, text string) treaty.Hash {
 	w.t.Helper()
 	s := w.seats[i]
@@ -64,8 +65,8 @@ func (w *World) Submit(i int, text string) treaty.Hash {
 	return r.ID
 }
 
-// SubmitFinal submits a remark at seat i, waits until it is FINAL there, and returns the time taken. It fails the test
-// after limit.
+// SubmitFinal submits a remark at nation i, waits until it is FINAL there, and returns the time taken. It fails the
+// test if that takes longer than limit.
 func (w *World) SubmitFinal(i int, text string, limit time.Duration) time.Duration {
 	w.t.Helper()
 	s := w.seats[i]
@@ -121,14 +122,15 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 }
 
 // Play starts the scenario one second from now. Each nation's sensors post to its node's operator listener, and retry
-// every second until the node has stored their reports. The seats in mute have no sensors.
+// every second until the node has stored their reports. The nations whose indexes are in mute have no sensors.
 func (w *World) Play(mute ...int) *feed.Night {
 	w.t.Helper()
 	return w.playAs(nil, nil, mute...)
 }
 
-// playAs is like Play, with a modified scenario. truth modifies the real events. If lie is not nil, the sensors of all
-// hostile nations report the scenario as lie modifies it, consistently and on time. Either may be nil.
+// playAs is like Play, with a modified scenario. The function truth modifies the real events. The function lie modifies
+// the scenario that the sensors of all hostile nations report, consistently and on time. Either function may be nil;
+// without lie, the hostile nations report the real events.
 func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Night {
 	w.t.Helper()
 	start := time.Now().Add(time.Second)
@@ -184,7 +186,8 @@ func (w *World) sensors(s *seat, items []feed.Timed) {
 	w.report(s.nation, items, func(lines []byte) bool { return w.post(s, lines) })
 }
 
-// report passes a nation's reports to post at their times. It retries every second until post returns true.
+// report passes a nation's sensor reports to the function post, each at its time. It retries every second until post
+// returns true.
 func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines []byte) bool) {
 	for len(items) > 0 {
 		time.Sleep(w.until(items[0].At))
@@ -211,7 +214,7 @@ func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines
 	}
 }
 
-// post sends detections in NDJSON to a seat's node, and reports whether the node has stored them durably.
+// post sends detections in NDJSON to a nation's node, and reports whether the node has stored them durably.
 func (w *World) post(s *seat, lines []byte) bool {
 	n := s.up()
 	if n == nil {
@@ -226,7 +229,7 @@ func (w *World) post(s *seat, lines []byte) bool {
 	return code == http.StatusOK && !s.powerLost && s.node == n
 }
 
-// operate sends a POST request to the operator's listener of a seat's node, as if from localhost.
+// operate sends a POST request to the operator's listener of a nation's node, as if from localhost.
 func (w *World) operate(s *seat, n *node.Node, path, media string, body []byte) (code int, answer []byte) {
 	h, err := n.Operator()
 	if err != nil {

@@ -69,7 +69,7 @@ func (w *World) openInquiry(request api.Open, nations ...int) *inquiry {
 
 func (q *inquiry) path(below string) string { return inquiriesPath + "/" + q.id.String() + below }
 
-// await returns the inquiry as a nation sees it, once it satisfies a condition.
+// await waits until nation i's copy of the inquiry satisfies a condition, and returns that copy.
 func (q *inquiry) await(i int, what string, holds func(*api.Case) bool) (k *api.Case) {
 	q.t.Helper()
 	q.Wait(string(q.seats[i].nation)+" sees "+what, inquiryPatience, func() bool {
@@ -79,7 +79,7 @@ func (q *inquiry) await(i int, what string, holds func(*api.Case) bool) (k *api.
 	return k
 }
 
-// add files an exhibit whose file contains its own name, and returns the exhibit's id.
+// add has nation i submit an exhibit, and returns the exhibit's id. The exhibit's file contains only the given name.
 func (q *inquiry) add(i int, name string) treaty.Hash {
 	q.await(i, "the request", func(*api.Case) bool { return true })
 	a := api.Add{Name: name, Kind: treaty.ExhibitWreckage, Producer: "a patrol"}
@@ -89,8 +89,8 @@ func (q *inquiry) add(i int, name string) treaty.Hash {
 	return receipt.Exhibit
 }
 
-// determine has a nation fetch the exhibits and sign d, unless the inquiry has ended. It returns once the vote is
-// FINAL.
+// determine has a nation fetch the exhibits and sign the determination d, unless the inquiry has ended. It returns once
+// the determination is FINAL.
 func (q *inquiry) determine(i int, d api.Determine) {
 	k := q.await(i, "the opening and the exhibits", func(k *api.Case) bool {
 		cited := slices.DeleteFunc(k.Exhibits, func(x api.Exhibit) bool { return !slices.Contains(d.Exhibits, x.ID) })
@@ -115,7 +115,8 @@ func (q *inquiry) decision(i int) *api.Verdict {
 	return q.await(i, "the verdict", func(k *api.Case) bool { return k.Decision != nil }).Decision
 }
 
-// unseenAct returns the request and the determination for fire that no sensor has reported.
+// unseenAct returns the request for an inquiry into fire that no sensor has reported, and a determination for that
+// inquiry.
 func (w *World) unseenAct() (api.Open, api.Determine) {
 	accord, at := w.Net.Accord, w.now()
 	area := treaty.Circle{Centre: accord.Lines[0].Vertices[0], RadiusM: 1000}
@@ -126,7 +127,8 @@ func (w *World) unseenAct() (api.Open, api.Determine) {
 }
 
 // checkInquiry has the honest nations hold an inquiry, during which one of them loses power. The hostile nations must
-// not be able to block it, change its result, supply its second source, or open an inquiry of their own.
+// not be able to block the inquiry, change its result, or open one of their own. Nor may their exhibits count as the
+// second independent source that a breach needs.
 func (w *World) checkInquiry(rng *rand.Rand) {
 	honest := w.honest()
 	request, d := w.unseenAct()

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// note adds a line to the journal, among the nodes' log lines.
+// note adds a line of the simulator's own to the nodes' collected logs.
 func (w *World) note(format string, args ...any) {
 	fmt.Fprintf(w.log, "%s ------- %s\n", time.Now().Format("04:05.000"), fmt.Sprintf(format, args...))
 }
 
-// dump logs the journal and each node's status.
+// dump prints the nodes' collected logs, and each node's status.
 func (w *World) dump() {
 	w.t.Helper()
 	w.t.Logf("the nodes' logs:\n%s", w.log.String())

@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// checkPhantoms plays the scenario to a healed network, if the cast includes a phantom: a nation that claims
-// microphones that do not exist. Every breach must get a verdict, though other hostile behaviours may leave it
-// INCONCLUSIVE.
+// checkPhantoms plays the scenario to a healed network if a hostile nation has the behaviour "phantom", that is, claims
+// microphones that do not exist. Every breach must get a verdict, though other hostile behaviours may leave that
+// verdict INCONCLUSIVE.
 func (w *World) checkPhantoms(cast map[int]string) {
 	w.t.Helper()
 	phantoms := false

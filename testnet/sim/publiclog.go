@@ -18,8 +18,8 @@ func publishFindings(a *treaty.Accord) {
 	a.Policy.Rules, a.Policy.Publish = max(a.Policy.Rules, 2), treaty.PublishFindings
 }
 
-// publishedWithin is the time that a FINAL entry may take to reach every honest nation's public listener. It covers the
-// next publication, once a minute, and a repeated cosignature for a node that was down.
+// publishedWithin is the time that a FINAL entry may take to reach every honest nation's public listener. It allows for
+// the next publication, which comes once a minute, and for cosignatures to be sent again to a node that was down.
 const publishedWithin = 3 * time.Minute
 
 // getPublic sends a GET request to a nation's public listener.

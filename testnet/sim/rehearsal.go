@@ -31,8 +31,8 @@ type (
 	Promise = promise.Outcome
 )
 
-// NewRehearsal draws a whole ceasefire with one change of accord. The run must be played alone in its process, because
-// it redirects http.DefaultTransport to the simulated listeners.
+// NewRehearsal generates a random run of a whole ceasefire with one change of accord. The run must be played alone in
+// its process, because it redirects http.DefaultTransport to the simulated listeners.
 func NewRehearsal(seed uint64, sizes []int) *Run { return newRehearsal(seed, sizes, 1) }
 
 // NewDecade is like NewRehearsal, with three changes of accord.
@@ -48,7 +48,8 @@ func newRehearsal(seed uint64, sizes []int, drafts int) *Run {
 	return r
 }
 
-// rehearsal plays a plot. It starts the nodes and the people, and causes the faults. The checker judges the result.
+// rehearsal plays one simulated ceasefire, as package plot has generated it. It starts the nodes and the simulated
+// people, and causes the faults. Its checker judges the result.
 type rehearsal struct {
 	*succession
 	tools   *access.Tools
@@ -56,12 +57,12 @@ type rehearsal struct {
 	checker *promise.Checker
 	stores  map[treaty.Nation]*node.Access // each machine's officers and audit log
 
-	// ctx ends when the people stop working.
+	// ctx ends when the simulated officers and readers are to stop.
 	ctx     context.Context
 	working sync.WaitGroup
 
 	mu         sync.Mutex
-	clockError map[treaty.Nation]time.Duration // applies from a node's next start
+	clockError map[treaty.Nation]time.Duration // each nation's clock offset; applies from its node's next start
 }
 
 func (r *Run) rehearse(t *testing.T) {
@@ -77,7 +78,8 @@ func (r *Run) rehearse(t *testing.T) {
 	h.begin()
 	h.sleepUntil(r.plot.QuietUntil)
 	h.checker.ExpectCalm(ctx)
-	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0]) // warm-up: loads maps and templates for good
+	// Read a site once before measuring memory, because the first request loads maps and templates that stay in memory.
+	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0])
 	first := h.usageSince(idle)
 	h.startPeople()
 	h.playEpisodes()
@@ -186,7 +188,8 @@ func (h *rehearsal) startPeople() {
 // open starts the network of an accord.
 func (h *rehearsal) open(a *plot.Accord) *accord {
 	o := Options{Fixture: a.Fixture, Hostile: map[int]func(*World, int) node.Tamper{}, Bandwidth: map[int]int{}}
-	// With a smaller memtable, compactions dominate the run time. With a larger one, the crashable disk's syncs do.
+	// This size makes the simulation fastest. With a smaller memtable, compactions dominate the run time. With a larger
+	// one, the simulated disk's syncs dominate it.
 	o.MemTable = 256 << 10
 	for i, k := range a.Nations {
 		if h.plot.IsHostile(k) {
@@ -195,7 +198,9 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 		o.Bandwidth[i] = h.plot.ThinLinks[k]
 	}
 	if h.plot.Prunes() {
-		o.KeepEntries = 10 // otherwise the Raft log alone could restore an empty disk
+		// Keep few Raft entries, so that a node with an empty disk needs a snapshot and cannot recover from the Raft
+		// log alone.
+		o.KeepEntries = 10
 	}
 	o.LargeNetwork = true
 	o.Config = func(_ int, cfg *node.Config) { h.configure(cfg) }
@@ -225,7 +230,7 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	}
 }
 
-// playEpisodes injects the plot's faults and performs its changes of accord, in chronological order.
+// playEpisodes injects the rehearsal's faults and performs its changes of accord, in chronological order.
 func (h *rehearsal) playEpisodes() {
 	faults := h.plot.Faults
 	faultsBefore := func(t treaty.Time) {
@@ -242,7 +247,7 @@ func (h *rehearsal) playEpisodes() {
 	faultsBefore(h.plot.End)
 }
 
-// draft has the members join a successor's network, and support it.
+// draft has the members join a successor accord's network, and sign their support for that accord.
 func (h *rehearsal) draft(a *plot.Accord) *accord {
 	h.sleepUntil(a.Drafted)
 	h.say("accord %d is drafted for %s, with rules %d, the line at %+g km, and %v",
@@ -261,7 +266,8 @@ func (h *rehearsal) draft(a *plot.Accord) *accord {
 	return next
 }
 
-// changeOver ends the replaced accord or, if the draft has failed, the draft's network. Both restart all processes.
+// changeOver completes a change of accord. It ends the replaced accord's network or, if the successor's draft has
+// failed, the draft's network. Either way, all nations' processes restart.
 func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 	h.sleepUntil(a.Judged)
 	old := h.inForce

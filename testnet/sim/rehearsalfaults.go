@@ -33,7 +33,8 @@ func (h *rehearsal) injectFault(f plot.Fault) {
 
 // cause begins a fault, and returns the function that repairs it. It returns nil if the fault cannot happen.
 //
-// Links fail only outside changes of accord, when the accord in force has the only network.
+// It cuts links only in the network of the accord in force. That is enough, because links never fail during a change of
+// accord, when a second network runs.
 func (h *rehearsal) cause(f plot.Fault) (repair func()) {
 	w, first := h.inForce.World, f.Nations[0]
 	var seats []int
@@ -71,7 +72,8 @@ func (h *rehearsal) cause(f plot.Fault) (repair func()) {
 	return w.Heal
 }
 
-// start switches the nations' computers on. If a randomly drawn one of them is honest, a reader reloads its site.
+// start switches the nations' computers on. It then picks one of these nations at random. If that nation is honest, a
+// simulated reader keeps reloading its site during the start.
 func (h *rehearsal) start(nations ...treaty.Nation) {
 	for _, k := range nations {
 		h.computers[k].start()

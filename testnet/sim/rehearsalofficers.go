@@ -75,7 +75,8 @@ func (h *rehearsal) checkBackup(ctx context.Context, site *access.Site) error {
 		return err
 	}
 	accord, in := h.plot.InForce(h.now()), func(name string) string { return filepath.Join(site.Dir, name) }
-	// The machine's disk is simulated, so the commands get a folder that describes it, with the locks of a running node.
+	// The machine's disk is simulated, so the commands cannot read it. Give them a real folder with a matching
+	// configuration, and lock the folder as a running node would.
 	err = os.Mkdir(in("data"), 0o700)
 	for name, content := range map[string]string{
 		"identity": identity.String(), "founding.cbor": string(accord.Founding()),

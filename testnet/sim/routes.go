@@ -21,7 +21,7 @@ import (
 // A decoder returns an error if a response body is malformed.
 type decoder func(answer []byte) error
 
-// asJSON decodes into the type that the program's own commands use.
+// asJSON returns an error unless a response decodes into T, the type that the program's own commands use for it.
 func asJSON[T any](answer []byte) error { return json.Unmarshal(answer, new(T)) }
 
 func asXML(answer []byte) error { return xml.Unmarshal(answer, new(struct{})) }
@@ -79,7 +79,8 @@ func (w *World) checkRoutes(i int) {
 		}
 	}
 	check := func(path string, decode decoder, code int, answer []byte) {
-		// The node has no page for an entry without effect, or for a day without records.
+		// HTTP 404 is acceptable for some routes: the node has no page for a record that had no effect, or for a day
+		// without records.
 		optional := strings.Count(path, "/") > 2 && !strings.HasPrefix(path, "/v1/verdicts/") ||
 			strings.HasPrefix(path, "/review/")
 		if code == http.StatusNotFound && optional {

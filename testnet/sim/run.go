@@ -18,29 +18,33 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Run is one run of the campaign. Its seed and the list of network sizes determine all its random choices.
+// Run is one simulated run of a network, as part of a Campaign. Its seed and the list of network sizes determine all
+// its random choices.
 type Run struct {
 	Seed    uint64
 	Nations int
 
-	cast      map[int]string        // behaviours of the hostile seats, for adversary.ParseCast
-	clock     map[int]time.Duration // offset of each wrong sensor clock, by seat
-	bandwidth map[int]int           // bits per second, for the seats with a slow link
-	witnesses []int                 // the only seats with sensors, in a run that checks suppression; otherwise nil
+	cast      map[int]string        // behaviours of the hostile nations, by index, for adversary.ParseCast
+	clock     map[int]time.Duration // offset of each wrong sensor clock, by nation's index
+	bandwidth map[int]int           // bits per second, for the nations with a slow link
+	// witnesses holds the indexes of the only nations with sensors, in a run that checks that no breach can be
+	// suppressed. It is nil in other runs.
+	witnesses []int
 	night     bool
 	lie       bool // the hostile nations' sensors attribute the shot to the other side
 	rng       *rand.Rand
 	figures   Figures
 
-	// Truceline and Verifier are the two programs. A rehearsal needs them, and this package cannot import them.
+	// Truceline and Verifier run the programs truceline and truceline-verify. A rehearsal needs them, and the caller
+	// must supply them because this package cannot import them.
 	Truceline, Verifier Program
 
 	plot     *plot.Plot // nil unless the run is a rehearsal
 	promises []Promise
-	story    io.Writer // nil means the test's output
+	story    io.Writer // receives the run's log for readers; nil means the test's output
 
-	peaceful   bool    // for tests of a succession: no nation is hostile
-	firstRules *uint32 // for tests of a succession: the first accord's rules; nil draws them
+	peaceful   bool    // for tests of successive accords: no nation is hostile
+	firstRules *uint32 // for the same tests: the first accord's rules; nil means random rules
 }
 
 // Figures counts the activity in a run, as evidence that the run was not vacuous.
@@ -51,7 +55,8 @@ type Figures struct {
 	Verdicts     int    `json:"verdicts"`
 	Withdrawn    int    `json:"withdrawn"`
 	Convicted    int    `json:"convicted"`
-	// Witnessed counts the breaches that the network was required to find, because their few witnesses were connected.
+	// Witnessed counts the breaches that only a few nations heard, and that the network was required to find because
+	// those nations were connected.
 	Witnessed int           `json:"witnessed"`
 	Virtual   time.Duration `json:"virtualNs"`
 	// Included is the longest time that a record took to become FINAL everywhere, counted from its acknowledgement or
@@ -72,9 +77,9 @@ func (f *Figures) Add(o Figures) {
 	f.Included = max(f.Included, o.Included)
 }
 
-// NewRun draws a run: its size, up to f adversaries with one or two behaviours each, and in half of the runs a slow
-// link. Two in three runs with an even seed play the scenario. A run with an odd seed instead fires a gun that only
-// three or four nations hear, and prefers a size at which those are a minority.
+// NewRun generates a random run: its size, up to f hostile nations with one or two behaviours each, and in half of the
+// runs a slow link. Two in three runs with an even seed play the scenario "breach". A run with an odd seed instead
+// fires a gun that only three or four nations hear. It prefers a network size at which those nations are a minority.
 func NewRun(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 41))
 	fewWitnesses := seed%2 == 1
@@ -105,7 +110,8 @@ func NewRun(seed uint64, sizes []int) *Run {
 	}
 	r.lie = r.night && len(r.cast) > 0 && rng.IntN(3) == 0
 	if rng.IntN(2) == 0 {
-		// 1 or 2 Mbit/s for up to seven nations, and more for more: a node's traffic grows with its peers.
+		// The slow link has 1 or 2 Mbit/s for every seven nations, because a node's traffic grows with the number of
+		// its peers.
 		r.bandwidth = map[int]int{rng.IntN(r.Nations): (1 + rng.IntN(2)) * 1_000_000 * ((r.Nations + 6) / 7)}
 	}
 	return r
@@ -114,12 +120,14 @@ func NewRun(seed uint64, sizes []int) *Run {
 // publishesFindings reports whether the run's accord has a public log.
 func (r *Run) publishesFindings() bool { return r.Seed%3 == 1 && r.firstRules == nil }
 
-// holdsInquiry reports whether the run ends with an inquiry. Its hostile nations are then also framers.
+// holdsInquiry reports whether the run ends with an inquiry. Its hostile nations then also try to subvert the inquiry
+// (adversary.Framer).
 func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 }
 
-// drawCast draws one or two behaviours, as adversary.ParseCast reads them.
+// drawCast chooses one or two hostile behaviours at random, in the syntax of adversary.ParseCast.
 func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
-	// A cloner needs a second node, so TestDiskCloners covers it instead. A framer needs an inquiry.
+	// Leave out "cloner", which needs a second node and is covered by TestDiskCloners, and "framer", which needs an
+	// inquiry.
 	behaviours := slices.DeleteFunc(adversary.Behaviours(), func(b adversary.Behaviour) bool {
 		return b.Name == adversary.Cloner || b.Name == adversary.Framer || b.Idle()
 	})
@@ -137,8 +145,8 @@ func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
 	return strings.Join(parts, "+")
 }
 
-// String describes the run in one line: its seed, its size, and the seats with an adversary, a wrong clock or a slow
-// link.
+// String describes the run in one line: its seed, its size, and the nations that are hostile or have a wrong clock or a
+// slow link.
 func (r *Run) String() string {
 	parts := []string{fmt.Sprintf("seed %d n=%d", r.Seed, r.Nations)}
 	for _, i := range slices.Sorted(maps.Keys(r.cast)) {
@@ -239,7 +247,7 @@ func (r *Run) Play(t *testing.T) {
 		}
 		w.playing.Wait()
 		time.Sleep(max(0, night.Ends.Sub(treaty.TimeOf(time.Now()))) + 30*time.Second)
-	default: // checkPhantoms plays a scenario, which would contradict one already played
+	default: // checkPhantoms plays a scenario, so call it only if none has been played yet
 		w.checkPhantoms(r.cast)
 	}
 	if night != nil {

@@ -34,7 +34,7 @@ func (r *Run) newSuccession(t *testing.T) *succession {
 	return &succession{Run: r, t: t, computers: map[treaty.Nation]*computer{}}
 }
 
-// say adds a line to the story. Any goroutine may call it.
+// say adds a line to the run's log for readers. Any goroutine may call it.
 func (d *succession) say(format string, args ...any) {
 	_, _ = fmt.Fprintf(d.story, "%s%s  %s\n", storyMark, plot.Clock(d.now()), fmt.Sprintf(format, args...))
 }
@@ -68,8 +68,9 @@ func (d *succession) connect(o Options) *accord {
 	return a
 }
 
-// awaitComputers waits until every powered computer runs the nodes of all its accords. Computers reopen their nodes on
-// their own, but only while the caller sleeps, so the caller may use the nodes until its next sleep.
+// awaitComputers waits until every powered computer runs the nodes of all its accords. A computer may close and reopen
+// its nodes at any time, but in virtual time that happens only while the caller sleeps. So the caller may use the nodes
+// until its next sleep.
 func (d *succession) awaitComputers() {
 	deadline := time.Now().Add(time.Minute)
 	for {
@@ -106,7 +107,7 @@ func (d *succession) mustStay(old, next *accord) {
 }
 
 // mustHaveChangedOver fails the test if an honest member of both accords still sends its sensors' reports to the old
-// one.
+// accord's node.
 func (d *succession) mustHaveChangedOver(old, next *accord) {
 	for _, i := range next.honest() {
 		k := next.seats[i].nation

@@ -16,8 +16,8 @@ import (
 // leastWitnesses is the smallest number of nations that can prove a shot.
 const leastWitnesses = 3
 
-// drawWitnesses chooses the few honest nations that watch the line. In half of the runs it first moves the hostile
-// nations to the seats that lead first, and gives each a behaviour that delays finality as leader.
+// drawWitnesses chooses the few honest nations that watch the line. In half of the runs it first changes which nations
+// are hostile: they become those that lead Raft first, and each gets a behaviour that delays finality as leader.
 func (r *Run) drawWitnesses(rng *rand.Rand) {
 	if hostile := len(r.cast); rng.IntN(2) == 0 {
 		clear(r.cast)
@@ -34,7 +34,8 @@ func (r *Run) drawWitnesses(rng *rand.Rand) {
 	slices.Sort(r.witnesses)
 }
 
-// watchedBy gives an accord the newest rules, and makes some seats the watchers of its whole line.
+// watchedBy gives an accord the newest rules, and makes the nations with the given indexes the watchers of its whole
+// line.
 func watchedBy(a *treaty.Accord, seats []int) {
 	var watchers []treaty.Nation
 	for _, i := range seats {
@@ -44,7 +45,8 @@ func watchedBy(a *treaty.Accord, seats []int) {
 	a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(watchers...), Microphones: 200}}
 }
 
-// playWitnessed fires the scenario's gun at each of the given times. Only the witnesses have sensors.
+// playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in witnesses
+// have sensors.
 func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Night {
 	w.t.Helper()
 	mute := slices.DeleteFunc(all(len(w.seats)), func(i int) bool { return slices.Contains(witnesses, i) })
@@ -68,8 +70,9 @@ func (w *World) cutAll() {
 	w.Cut(alone...)
 }
 
-// checkSuppression fires a gun that only the run's witnesses hear, and injects faults. In two runs of three, all links
-// fail for up to five minutes. The breach must be found if the witnesses were connected whenever finality advanced.
+// checkSuppression fires a gun that only the few nations in r.witnesses hear, and injects faults. In two runs of three,
+// all links fail for up to five minutes. The breach must be found if those nations were connected whenever finality
+// advanced.
 func (r *Run) checkSuppression(w *World) *feed.Night {
 	upTo := func(d time.Duration) time.Duration { return time.Duration(r.rng.Int64N(int64(d))) }
 	connected := w.watchWitnesses(r.witnesses)
@@ -91,7 +94,8 @@ func (r *Run) checkSuppression(w *World) *feed.Night {
 	w.Heal()
 	w.StartAll()
 	w.playing.Wait()
-	// A seal, the end of the wait for other seals, an incident and the attestations must each become FINAL.
+	// Allow for four steps, each of which must become FINAL before the next: a seal, the end of the wait for other
+	// nations' seals, an incident, and the attestations.
 	limit := time.Now().Add(4 * w.includedWithin())
 	missing := func(i int) bool { return feed.Score(night.Truth, w.standing(i)).Count[feed.ResultRight] == 0 }
 	for slices.ContainsFunc(w.honest(), missing) && connected(false) && time.Now().Before(limit) {
@@ -110,8 +114,8 @@ func (r *Run) checkSuppression(w *World) *feed.Night {
 	return night
 }
 
-// watchWitnesses starts monitoring finality and the links. The returned function reports whether every witness has been
-// connected whenever finality advanced. Its last call must set stop.
+// watchWitnesses starts monitoring finality and the links. The returned function reports whether all the given nations
+// have been connected whenever finality advanced. Pass it true in the last call, to end the monitoring.
 func (w *World) watchWitnesses(witnesses []int) (connected func(stop bool) bool) {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	violated, done := make(chan struct{}), make(chan struct{})
@@ -147,7 +151,8 @@ func (w *World) watchWitnesses(witnesses []int) (connected func(stop bool) bool)
 	}
 }
 
-// reachesQuorum reports whether a seat has power, and working links in both directions to the rest of a quorum.
+// reachesQuorum reports whether nation i has power, and working links in both directions to enough nations to form a
+// quorum with them.
 func (w *World) reachesQuorum(i int) bool {
 	reached := 0
 	for j, s := range w.seats {

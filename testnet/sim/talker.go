@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// checkTalkers has f+1 honest nations report the harm of an event, if the cast includes a talker. After the talker's
-// flood of denials the harm must still be confirmed, and the status must report the flood.
+// checkTalkers applies if a hostile nation has the behaviour "talker", which floods the ledger with denials of reported
+// deaths. It has f+1 honest nations report the deaths of an event. After the flood the deaths must still count as
+// confirmed, and the node's status must report the flood.
 func (w *World) checkTalkers(cast map[int]string) {
 	w.t.Helper()
 	var talkers []int

@@ -16,7 +16,7 @@ var simulated = []string{"github.com/cockroachdb/pebble/v2/vfs.", "github.com/ma
 
 // usage returns the goroutines and the live heap of the process, without the simulated disks and links.
 func usage() promise.Usage {
-	for range 3 { // pools survive one collection, and the profile lags by one
+	for range 3 { // a sync.Pool survives one collection, and the heap profile lags by another
 		runtime.GC()
 	}
 	var records []runtime.MemProfileRecord
@@ -49,7 +49,8 @@ func isSimulated(stack []uintptr) bool {
 	return false
 }
 
-// usageSince returns the growth in usage since the idle measurement, per member of the accord in force.
+// usageSince returns the growth in goroutines and heap since the given measurement, divided by the number of members of
+// the accord in force.
 func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
 	now, n := usage(), h.inForce.Net.N
 	return promise.Usage{

@@ -12,19 +12,21 @@ import (
 )
 
 // voteAudit checks every vote, wish and cosignature of the honest nodes against the rules R1 to R5 of
-// docs/developers/finality.md. It wraps the nations' signing keys, so its record survives every restart and every loss
-// of a disk.
+// docs/developers/finality.md. It wraps the nations' signing keys, so it remembers what they signed across every
+// restart and every loss of a disk.
 //
-// The audit cannot see which messages a node has received. Where a rule requires a quorum, the audit checks that one
-// could exist: the honest nations must already have signed their statements, and an unwatched nation is assumed to sign
-// anything.
+// The audit cannot see which messages a node has received. Where a rule requires a quorum, the audit therefore checks
+// only that a quorum could exist. It counts the honest nations that have already signed the required statement. It
+// assumes that every nation whose keys it does not wrap has signed too.
 type voteAudit struct {
 	net *treaty.Network
 
-	mu         sync.Mutex
-	honest     map[treaty.Nation]bool // false once a nation has been hostile; absent if it never ran a node
-	heights    map[uint64]*heightVotes
-	commits    map[string]int // by checkpoint text, the most honest commits in one round
+	mu      sync.Mutex
+	honest  map[treaty.Nation]bool // false once a nation has been hostile; absent if it never ran a node
+	heights map[uint64]*heightVotes
+	// commits maps a checkpoint's text to the highest number of honest commit votes that the checkpoint got in one
+	// round.
+	commits    map[string]int
 	checked    auditCounts
 	violations []string
 }
@@ -151,8 +153,9 @@ func (a *voteAudit) height(height uint64) *heightVotes {
 	return a.heights[height]
 }
 
-// checkCosignature checks rule R5 on a message signed with a cosign key, if the message is a checkpoint of the ledger.
-// It ignores the public log, which has no certificates of its own.
+// checkCosignature checks rule R5 of docs/developers/finality.md: a nation cosigns a checkpoint of the ledger only
+// after a quorum has voted to commit it. It ignores all other messages, including the checkpoints of the public log,
+// which has no certificates of its own.
 func (a *voteAudit) checkCosignature(_ treaty.Nation, message []byte) error {
 	origin, _, _ := strings.Cut(a.net.Ledger().CheckpointText(treaty.Checkpoint{}), "\n")
 	lines := strings.SplitN(string(message), "\n", 3) // the format, the time, and the checkpoint

@@ -7,8 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// heightVotes holds the distinct votes and wishes of the honest nations at one height, and checks new ones against the
-// rules R1 to R4 of docs/developers/finality.md. It shares no code with package finality.
+// heightVotes holds the honest nations' distinct votes and wishes at one height, that is, in the vote on one
+// checkpoint. It checks new ones against the rules R1 to R4 of docs/developers/finality.md. It shares no code with
+// package finality.
 type heightVotes struct {
 	votes  []signedVote
 	wishes []signedWish
@@ -24,7 +25,7 @@ type signedVote struct {
 type signedWish struct {
 	by    treaty.Nation
 	round uint64
-	lock  int64 // the round of its prepare certificate, or noLock
+	lock  int64 // the round of the prepare certificate that the wish carries, or noLock
 }
 
 const noLock = -1
@@ -51,8 +52,8 @@ func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatch
 		return errSecondVote
 	}
 	for _, w := range h.wishes {
-		// A node may crash between storing a commit and signing it. It sends the commit later, which is safe because
-		// its wishes have carried the lock.
+		// A node may crash between storing a commit vote and signing it, and then sends the vote after a wish for a
+		// later round. That is safe if the wish carried the prepare certificate on which the vote rests.
 		if w.by == k && w.round > v.round && (v.step == treaty.StepPrepare || w.lock < int64(v.round)) {
 			return errBelowWish
 		}
@@ -94,8 +95,9 @@ func (h *heightVotes) count(step treaty.Step, round uint64, c treaty.Checkpoint)
 	return n
 }
 
-// wishesAllow reports whether the needed number of honest nations have wished for the round of a prepare, with no lock
-// above the checkpoint's highest prepare certificate.
+// wishesAllow reports whether enough honest nations have sent wishes that allow a prepare vote. A wish allows the vote
+// if it is for the vote's round, and carries no prepare certificate from a later round than the last one in which the
+// vote's checkpoint could have had such a certificate.
 func (h *heightVotes) wishesAllow(prepare signedVote, needed int) bool {
 	highest := int64(noLock)
 	for r := range prepare.round {

@@ -22,11 +22,11 @@ type wire struct {
 	oneWay time.Duration
 
 	mu        sync.Mutex
-	seat      map[string]int // seat index by IP address
-	group     []int          // partition of each seat; packets pass only within a partition
-	unpowered []bool         // seats without power, which neither send nor receive
+	seat      map[string]int // nation's index by IP address
+	group     []int          // partition of each nation; packets pass only within a partition
+	unpowered []bool         // nations without power, which neither send nor receive
 	slow      []time.Duration
-	blocked   map[[2]int]bool // one-way cuts: packets from the first seat to the second are lost
+	blocked   map[[2]int]bool // one-way cuts: packets from the first nation to the second are lost
 
 	tap func(from int, p *simnet.Packet) // if not nil, called under mu for every packet
 }

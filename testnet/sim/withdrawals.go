@@ -10,8 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// withdrawAtRandom has the honest nations withdraw the first breach that becomes FINAL before the given time, at a
-// random moment between its verdict and that time. In half of the runs one of them then loses power and restarts.
+// withdrawAtRandom waits for the first breach that becomes FINAL before the given time. At a random moment between that
+// verdict and the given time, it has the honest nations withdraw the breach. In half of the runs one of these nations
+// then loses power and restarts.
 func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 	honest := w.honest()
 	for ; w.now() < before; time.Sleep(2 * time.Second) {
@@ -52,8 +53,8 @@ func (w *World) withdraw(i int, v *view.Verdict) {
 	w.acknowledge(s, n, r.ID)
 }
 
-// checkWithdrawals fails the run if a nation's ledger has a finding on an act after its withdrawal. It returns the
-// number of withdrawals.
+// checkWithdrawals fails the run if a nation's ledger has a new finding on an act whose verdict was withdrawn. It
+// returns the number of withdrawals.
 func (w *World) checkWithdrawals(i int) (withdrawals int) {
 	verdicts := w.Verdicts(i)
 	for at, v := range verdicts {

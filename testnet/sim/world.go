@@ -23,7 +23,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// all returns the seat indexes 0 to n-1.
+// all returns the nations' indexes 0 to n-1.
 func all(n int) (is []int) {
 	for i := range n {
 		is = append(is, i)
@@ -38,16 +38,17 @@ type Options struct {
 	Seed uint64
 	// OneWay is the one-way delay of a packet. The default is 20 ms.
 	OneWay time.Duration
-	// Bandwidth maps a seat to its link's capacity in bits per second, in each direction. The default is 100 Mbit/s.
+	// Bandwidth maps a nation's index to its link's capacity in bits per second, in each direction. The default is 100
+	// Mbit/s.
 	Bandwidth map[int]int
 	// Scenario names the built-in scenario that supplies the accord and the events. The default is "breach".
 	Scenario string
 	// Accord, if not nil, modifies the scenario's accord.
 	Accord func(*treaty.Accord)
-	// Offset maps a seat to the error of its sensor clock.
+	// Offset maps a nation's index to the error of its sensor clock.
 	Offset map[int]time.Duration
-	// Hostile maps each hostile seat to the constructor of its adversary. The adversary is created once, and survives
-	// the node's restarts. The final checks apply only to the other seats.
+	// Hostile maps each hostile nation's index to the constructor of its adversary. The adversary is created once, and
+	// survives the node's restarts. The final checks apply only to the other nations.
 	Hostile map[int]func(*World, int) node.Tamper
 	// Clock is the sensor clock of all nodes. The default is virtual time. If Clock is set, Offset is ignored.
 	Clock *sensorio.Clock
@@ -67,12 +68,12 @@ type Options struct {
 	LargeNetwork bool
 	// Fixture supplies the accord and all keys. If it is nil, New founds a network of Nations members.
 	Fixture *treatytest.Fixture
-	// Config, if not nil, modifies the configuration of seat i's node at each start.
+	// Config, if not nil, modifies the configuration of nation i's node at each start.
 	Config func(i int, cfg *node.Config)
 }
 
-// World is a simulated network with the means to inject faults. Only the bubble's main goroutine may call its methods,
-// unless a method states otherwise.
+// World is a simulated network with the means to inject faults. Only the main goroutine of its synctest bubble may call
+// its methods, unless a method states otherwise.
 type World struct {
 	t    testing.TB
 	opts Options
@@ -89,15 +90,17 @@ type World struct {
 	votes    *voteAudit
 	// playing counts the goroutines that post sensor reports.
 	playing sync.WaitGroup
-	// filterReports, if not nil, drops or alters the reports of seat i's sensors.
+	// filterReports, if not nil, drops or alters the reports of nation i's sensors.
 	filterReports func(i int, items []feed.Timed) []feed.Timed
 
-	// unload is set if computers run the nodes, as in a succession. Close then calls it to stop them.
+	// unload is set if simulated computers run the nodes, as they do when one accord succeeds another. Close then calls
+	// unload to stop the nodes.
 	unload func()
 
 	closed    bool
-	finalSize uint64                                      // the ledger's size, set by End
-	convicted map[treaty.Nation][]treaty.MisbehaviourKind // the ledger's convictions, set by End
+	finalSize uint64 // the ledger's size, set by End
+	// convicted holds the misbehaviour that the ledger proves of each nation. The method End sets it.
+	convicted map[treaty.Nation][]treaty.MisbehaviourKind
 
 	mu      sync.Mutex
 	acked   []treaty.Hash             // records that a node acknowledged while it had power
@@ -124,7 +127,7 @@ type seat struct {
 	nextConfig func(*node.Config) // if not nil, modifies the configuration of the next start only
 }
 
-// New returns a World whose nodes are all down. Call End or Close before the bubble ends.
+// New returns a World whose nodes are all down. Call End or Close before the synctest bubble ends.
 func New(t testing.TB, o Options) *World {
 	if o.Fixture != nil {
 		o.Nations = o.Fixture.Net.N
@@ -202,7 +205,7 @@ func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 	})
 }
 
-// archiveDir is the root of a seat's archive. It exists on an empty disk too.
+// archiveDir is the root of a node's archive. It exists on an empty disk too.
 const archiveDir = "/"
 
 // timing holds the simulator's Raft timeouts. A failed leader is detected after one to two seconds.
@@ -211,7 +214,7 @@ var timing = raftnet.Timing{
 	Commit: raftnet.DefaultTiming().Commit,
 }
 
-// powerOn restores a seat's power.
+// powerOn restores the power of a nation's machine.
 func (w *World) powerOn(s *seat) {
 	s.mu.Lock()
 	s.powerLost = false
@@ -219,7 +222,7 @@ func (w *World) powerOn(s *seat) {
 	w.wire.set(func() { w.wire.unpowered[s.i] = false })
 }
 
-// config returns the configuration for the next start of a seat's node.
+// config returns the configuration for the next start of a nation's node.
 func (w *World) config(s *seat) (node.Config, error) {
 	peers := map[treaty.Nation][]string{}
 	for _, s := range w.seats {
@@ -256,7 +259,7 @@ func (w *World) config(s *seat) (node.Config, error) {
 	return cfg, nil
 }
 
-// Start starts the nodes of the given seats, which must be down.
+// Start starts the nodes of the nations with the given indexes. These nodes must be down.
 func (w *World) Start(is ...int) {
 	w.t.Helper()
 	for _, i := range is {
@@ -292,7 +295,7 @@ func (w *World) StartAll() {
 	}
 }
 
-// Stop shuts the nodes of the given seats down cleanly.
+// Stop cleanly shuts down the nodes of the nations with the given indexes.
 func (w *World) Stop(is ...int) {
 	w.t.Helper()
 	for _, i := range is {
@@ -311,7 +314,7 @@ func (w *World) Stop(is ...int) {
 	}
 }
 
-// current returns the seat's node, even if it has lost its power, or nil if the node is down.
+// current returns the nation's node, even if it has lost its power, or nil if the node is down.
 func (s *seat) current() *node.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -324,9 +327,9 @@ func (s *seat) lostPower() bool {
 	return s.powerLost
 }
 
-// PowerCut cuts the power of seat i. No further message leaves its node, and the next Start finds a disk with all
-// synced data and a random part of the rest. If an armed cut has already happened, the disk keeps its state from that
-// moment.
+// PowerCut cuts the power of nation i. No further message leaves its node, and the next Start finds a disk with all
+// synced data and a random part of the rest. If a cut that Arm scheduled has already happened, the disk keeps its state
+// from that moment.
 func (w *World) PowerCut(i int) {
 	w.t.Helper()
 	s := w.seats[i]
@@ -336,14 +339,15 @@ func (w *World) PowerCut(i int) {
 	s.disk = w.disk(s, s.disk.after)
 }
 
-// Arm schedules a power cut at seat i, just before its k-th disk operation of a kind from now. See kindOf for the
+// Arm schedules a power cut at nation i, just before its k-th disk operation of a kind from now. See kindOf for the
 // kinds.
 func (w *World) Arm(i int, kind string, k int) { w.seats[i].disk.arm(kind, k) }
 
-// Failed reports whether the power of a nation has failed since it was armed.
+// Failed reports whether nation i has lost its power, as after a cut that Arm scheduled.
 func (w *World) Failed(i int) bool { return w.seats[i].lostPower() }
 
-// Cut partitions the network, so that packets pass only within a group. The seats in no group form one further group.
+// Cut partitions the network, so that packets pass only within a group of nations. The nations in no group form one
+// further group.
 func (w *World) Cut(groups ...[]int) {
 	w.note("cut %v", groups)
 	w.wire.set(func() {
@@ -362,16 +366,16 @@ func (w *World) Heal() {
 	w.wire.set(func() { clear(w.wire.group); clear(w.wire.slow); clear(w.wire.blocked) })
 }
 
-// CutOneWay drops the packets from one seat to another, but not those in the opposite direction.
+// CutOneWay drops the packets from one nation to another, but not those in the opposite direction.
 func (w *World) CutOneWay(from, to int) {
 	w.note("cut from %d to %d", from, to)
 	w.wire.set(func() { w.wire.blocked[[2]int{from, to}] = true })
 }
 
-// Slow adds a delay to every packet that seat i sends or receives.
+// Slow adds a delay to every packet that nation i sends or receives.
 func (w *World) Slow(i int, by time.Duration) { w.wire.set(func() { w.wire.slow[i] = by }) }
 
-// Leader returns the first seat whose node considers itself the Raft leader, or -1 if there is none.
+// Leader returns the index of the first nation whose node considers itself the Raft leader, or -1 if there is none.
 func (w *World) Leader() int {
 	for _, s := range w.seats {
 		if s.node == nil {
@@ -384,7 +388,8 @@ func (w *World) Leader() int {
 	return -1
 }
 
-// Wait advances virtual time until holds returns true. After limit it fails the test with the description what.
+// Wait advances virtual time until the function holds returns true. If that takes longer than limit, it fails the test
+// with the given description.
 func (w *World) Wait(what string, limit time.Duration, holds func() bool) {
 	w.t.Helper()
 	for end := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {

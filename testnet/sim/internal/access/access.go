@@ -1,5 +1,6 @@
-// Package access gives the people of a rehearsal the tools of real users: the two programs, and HTTP connections to the
-// nodes' listeners. The connections are in memory, so that they work in virtual time.
+// Package access gives a rehearsal's simulated people the tools of real users: the programs truceline and
+// truceline-verify, and HTTP connections to the nodes' listeners. The connections are in memory, so that they work in
+// virtual time.
 package access
 
 import (
@@ -34,8 +35,8 @@ const DutyOfficer = "duty"
 // DirOf returns the folder with an officer's own token.
 func (s *Site) DirOf(officer string) string { return filepath.Join(s.Dir, officer) }
 
-// Tools holds the two programs and the in-memory network. Commands use http.DefaultTransport, which the caller must set
-// to the network's transport.
+// Tools holds the programs truceline and truceline-verify, and the in-memory network. Commands use
+// http.DefaultTransport, which the caller must set to the network's transport.
 type Tools struct {
 	Truceline, Verifier Program
 	Net                 *Network
@@ -53,8 +54,8 @@ func (f *Failure) Error() string {
 	return fmt.Sprintf("%s: exit code %d: %s", f.Command, f.Code, f.Messages)
 }
 
-// Run runs a command of truceline with --json, and decodes its output into result unless that is nil. It also decodes
-// the output of a command that fails.
+// Run runs a command of truceline with --json, and decodes its output into result unless result is nil. It decodes the
+// output even if the command fails.
 func (t *Tools) Run(ctx context.Context, result any, args ...string) error {
 	return t.run(ctx, t.Truceline, result, args)
 }
@@ -113,7 +114,8 @@ func (t *Tools) GetPublic(ctx context.Context, k treaty.Nation, path string) ([]
 	return t.get(ctx, t.Sites[k].Public, path, "")
 }
 
-// GetLedger reads a path of the members' view of an accord's ledger, from a nation's operator listener.
+// GetLedger reads a path of the API over an accord's whole ledger, which only members may see. It uses a nation's
+// operator listener.
 func (t *Tools) GetLedger(ctx context.Context, k treaty.Nation, accord treaty.Hash, path string) ([]byte, error) {
 	return t.get(ctx, t.Sites[k].Operator, "/ledger/accords/"+accord.String()+path, t.Sites[k].Token)
 }

@@ -36,7 +36,8 @@ func (n *Network) Transport() http.RoundTripper { return n.transport }
 
 type clientKey struct{}
 
-// newClient gives all requests of a context one new source address, because a node limits the rate of each address.
+// newClient returns a context whose requests all come from one new source address. Each client needs its own address,
+// because a node limits the rate of requests from each.
 func (n *Network) newClient(ctx context.Context) context.Context {
 	k := n.clients.Add(1)
 	return context.WithValue(ctx, clientKey{}, netip.AddrFrom4([4]byte{127, byte(k >> 16), byte(k >> 8), byte(k)}))

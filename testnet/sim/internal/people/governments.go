@@ -32,7 +32,7 @@ func (p person) consultations(k treaty.Nation, a *plot.Accord) ([]consultation, 
 	return list.Consultations, err
 }
 
-// watchConsultations polls for new consultations, and has every government answer each.
+// watchConsultations polls for new consultations, and has every government answer each new one.
 func (p person) watchConsultations() {
 	known := map[treaty.Hash]bool{}
 	for p.pause(20*time.Second, 40*time.Second) {
@@ -75,7 +75,8 @@ func (p person) exportCase(from treaty.Nation, a *plot.Accord, c consultation) (
 		p.address(from, a))
 }
 
-// answer verifies a case folder and signs an answer, offline.
+// answer verifies the folder to which a consultation was exported, and signs a government's answer. Both steps are
+// offline.
 func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (file string, ok bool) {
 	defer os.RemoveAll(folder)
 	if a.Net.Index(k)%3 == 0 {
@@ -93,8 +94,8 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }
 
-// asFromALaterVersion marks a page with a format number that this version does not know. That must not prevent an
-// answer.
+// asFromALaterVersion marks an exported page with a format number that this version of the program does not know. The
+// government must still be able to answer.
 func asFromALaterVersion(file string) {
 	if page, err := os.ReadFile(file); err == nil {
 		_ = os.WriteFile(file, bytes.Replace(page, []byte(`format" content="`), []byte(`format" content="9`), 1), 0o644)

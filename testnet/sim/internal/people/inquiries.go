@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// inquiry holds an inquiry's id, and the true act and clause that an honest officer will conclude from its exhibits.
+// inquiry holds an inquiry's id, with the true act and the broken clause. An honest officer will conclude both from the
+// exhibits.
 type inquiry struct {
 	id     string
 	act    *plot.Act
@@ -31,14 +32,15 @@ type caseFile struct {
 	Overlaps       []overlap
 }
 
-// overlap is a verdict or another inquiry near the subject.
+// overlap is a verdict or another inquiry that is close in time and place to an inquiry's subject.
 type overlap struct {
 	ID      treaty.Hash
 	Verdict *treaty.Verdict
 	Inquiry *treaty.Inquiry
 }
 
-// concerns reports whether the overlap is about the given act. An honest officer is assumed to recognize that.
+// concerns reports whether the nearby verdict or inquiry x is about the given act. An honest officer is assumed to
+// recognize this correctly.
 func (x overlap) concerns(act *plot.Act) bool {
 	if act.Kind != plot.DeepStrike {
 		return false
@@ -64,7 +66,8 @@ type determination struct {
 	Lapsed  bool
 }
 
-// inquire opens an inquiry into an act. Often another officer asks a second question on the same subject.
+// inquire opens an inquiry into an act. Often another officer opens a second inquiry into the same act, with another
+// question.
 func (p person) inquire(act *plot.Act, clause treaty.ClauseID, subject ...string) {
 	if p.accord().Net.Accord.Inquiries == nil {
 		return
@@ -123,7 +126,8 @@ func (p person) addExhibit(k treaty.Nation, q inquiry) {
 	}
 }
 
-// look pauses, and then reads an inquiry. It returns false once the inquiry has ended or the person has stopped.
+// look pauses, and then reads the state of an inquiry. It returns false once the inquiry has ended or the rehearsal has
+// stopped its people.
 func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f caseFile, pending bool) {
 	for p.pause(least, most) {
 		if f = (caseFile{}); p.Tools.RunAt(p.ctx, k, &f, "inquiry", "show", q.id) == nil &&
@@ -135,7 +139,8 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 }
 
 // examine plays an honest officer in an inquiry. Some officers vote before the exhibits are filed, some return much
-// later, and some adopt a colleague's determination. All vote again if their vote lapses.
+// later, and some adopt a colleague's determination. All vote again if their vote lapses because the verdict that it
+// was about has been superseded.
 func (p person) examine(k treaty.Nation, q inquiry) {
 	hasty, done := p.chance(0.5), false
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
@@ -186,7 +191,7 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 			p.addExhibit(k, q)
 			p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
 		case doubt >= 0 && p.adopt(k, q, f, f.Determinations[doubt]):
-		case len(f.Lapsed) > 0: // the node refuses to adopt a lapsed vote, so cast a new one
+		case len(f.Lapsed) > 0: // the node refuses to copy a vote that no longer counts, so cast a new one
 			p.determine(k, q, f, "inconclusive, to join lapsed votes", "--finding", "inconclusive", "--text",
 				"Who knows?")
 		}

@@ -53,8 +53,8 @@ func (p person) react(act *plot.Act, v verdict) {
 	}
 }
 
-// reportHarm reports an act's dead under a random verdict of its event, because officers cannot know which round killed
-// them.
+// reportHarm reports the number of people that an act killed. An act such as a barrage has many verdicts, and officers
+// cannot know which round killed them. So the report names one of those verdicts at random.
 func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
 	if p.chance(0.2) || !p.pause(20*time.Second, 3*time.Minute) {
 		return
@@ -75,8 +75,8 @@ func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
 	}
 }
 
-// withdraw usually withdraws nation k's support for a verdict. Sometimes it does not, so that a withdrawal can lack its
-// quorum.
+// withdraw usually withdraws nation k's support for a verdict. Sometimes it does nothing, so that some withdrawals fall
+// short of a quorum.
 func (p person) withdraw(k treaty.Nation, v verdict) {
 	if p.chance(0.15) || !p.pause(20*time.Second, 2*time.Minute) {
 		return
@@ -88,8 +88,8 @@ func (p person) withdraw(k treaty.Nation, v verdict) {
 	}
 }
 
-// inLedgerOf returns the flags that direct a statement to the previous accord, if verdict v belongs to that accord and
-// it is still running.
+// inLedgerOf returns the command-line flags that send a statement on verdict v to the previous accord's node. It
+// returns nil unless v belongs to that accord, and that accord is still running.
 func (p person) inLedgerOf(k treaty.Nation, v verdict) []string {
 	const closing = 20 * time.Second // the rehearsal ends an accord without the usual notice of 31 days
 	if a := p.accord(); v.Time < a.From && now() < a.Judged.Add(-closing) {
@@ -98,7 +98,7 @@ func (p person) inLedgerOf(k treaty.Nation, v verdict) []string {
 	return nil
 }
 
-// obstruct plays a hostile officer's reaction to a breach. None of its commands may have an effect.
+// obstruct plays a hostile officer's reaction to a breach. The officer's commands must all remain without effect.
 func (p person) obstruct(k treaty.Nation, v verdict) {
 	if !p.pause(time.Second, 20*time.Second) {
 		return
@@ -195,7 +195,8 @@ func (p person) noticeCommand(party treaty.Party, from, until treaty.Time) []str
 	return args
 }
 
-// Support has nations support a successor, and reports whether all their nodes acknowledged it.
+// Support has the given nations sign their support for a successor accord, and reports whether all their nodes
+// acknowledged it.
 func (p *People) Support(ctx context.Context, next *plot.Accord, nations []treaty.Nation) bool {
 	officer := p.person(ctx, uint64(next.From))
 	return !slices.ContainsFunc(nations, func(k treaty.Nation) bool {

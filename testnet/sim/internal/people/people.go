@@ -1,9 +1,9 @@
 // Package people plays the officers, governments and readers of a rehearsal. They use only commands and HTTP routes.
 //
-// Each person follows a few habits with seeded delays, and knows only as much of the plot as a local witness would. No
-// person waits for a fault, or for another person's mistake. An officer of a hostile nation uses the same commands
-// against the others. A command may fail at any time, because nodes fail, so the people report each acknowledged record
-// to the checker.
+// Each person follows a few habits with seeded delays, and knows only as much of the true events as a local eyewitness
+// would. No person waits for a fault, or for another person's mistake. An officer of a hostile nation uses the same
+// commands against the others. A command may fail at any time, because nodes fail. So the people report each record
+// that a node has acknowledged to the checker (package promise).
 package people
 
 import (
@@ -23,14 +23,14 @@ import (
 	"truceline/treaty"
 )
 
-// Config holds the plot, and the tools that the people use.
+// Config holds the plot (the rehearsal's true events), and the tools that the people use.
 type Config struct {
 	Plot    *plot.Plot
 	Tools   *access.Tools
 	Checker *promise.Checker
-	// Dir is an empty folder for their files.
+	// Dir is an empty folder for the people's files.
 	Dir string
-	// Say adds a line to the story.
+	// Say adds a line to the rehearsal's log for readers.
 	Say func(format string, args ...any)
 }
 
@@ -89,7 +89,7 @@ func (p *People) Run(ctx context.Context) {
 	p.working.Wait()
 }
 
-// person is one goroutine with its own random generator.
+// person is one simulated officer, government or reader: a goroutine with its own random generator.
 type person struct {
 	*People
 	*rand.Rand
@@ -113,7 +113,7 @@ func (p person) everyNation(task func(person, treaty.Nation)) {
 	}
 }
 
-// pause waits for a random time, and reports whether the person is still at work.
+// pause waits for a random time in the given range. It returns false if the rehearsal has stopped its people.
 func (p person) pause(least, most time.Duration) bool {
 	return sleep.For(p.ctx, least+time.Duration(p.Int64N(int64(most-least))))
 }
@@ -144,7 +144,7 @@ func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
 // attempts is the maximum number of times that a person runs a failing command.
 const attempts = 4
 
-// insist is like sign, but tries again after a failure. The story notes a command that never succeeds.
+// insist is like sign, but tries again after a failure. It logs a command that never succeeds.
 func (p person) insist(k treaty.Nation, args ...string) (r receipt, ok bool) {
 	for attempt := 1; ; attempt++ {
 		r, err := p.sign(k, args...)

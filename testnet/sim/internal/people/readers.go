@@ -55,8 +55,8 @@ func (p person) verify(what string, args ...string) bool {
 // uninterrupted returns a context that is never cancelled, for offline commands, which take no virtual time.
 func (p person) uninterrupted() context.Context { return context.WithoutCancel(p.ctx) }
 
-// Conclude exports and verifies the results of every accord, and answers each open consultation once more. The faults
-// have healed, so nothing may fail.
+// Conclude exports and verifies the results of every accord, and answers each open consultation once more. Call it
+// after all faults have healed: any failure then counts as a violation.
 func (p *People) Conclude(ctx context.Context) {
 	auditor := p.person(ctx, uint64(p.Plot.End))
 	for _, a := range p.Plot.Accords {

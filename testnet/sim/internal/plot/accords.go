@@ -13,14 +13,14 @@ import (
 
 // Accord is the first accord, or the draft of a successor.
 type Accord struct {
-	// Fixture is set by Stage.
+	// Fixture holds the signed accord and its members' keys. Plot.Stage sets it.
 	*treatytest.Fixture
 	Nations []treaty.Nation
 	Rules   uint32
-	// Before is the predecessor, which this accord is to replace at From. It is nil for the first accord.
+	// Before is the predecessor, which this accord is to replace at the time From. It is nil for the first accord.
 	Before *Accord
-	// The members join this accord's network at Drafted, and it comes into force at From. By Judged, all acts around
-	// the change must have been judged.
+	// Drafted is the time at which the members join this accord's network, and From the time at which it comes into
+	// force. Judged is the time by which all acts around the change must have been judged.
 	Drafted, From, Judged treaty.Time
 	// Fails is true if the draft falls one supporter short of a quorum.
 	Fails bool
@@ -28,11 +28,11 @@ type Accord struct {
 	NorthKm float64
 }
 
-// terms holds the terms that all accords of a plot share.
+// terms holds the terms that all accords of one rehearsal share.
 type terms struct {
 	Publish treaty.Publish
 	Horizon time.Duration
-	// quarters is the number of quarter-hours with fire that open a consultation.
+	// quarters is the number of quarter-hours with a breach by fire that it takes to open a consultation.
 	quarters uint32
 }
 
@@ -40,12 +40,12 @@ const (
 	stretchKm = 25
 	// minWatchers is the smallest number of watchers that an accord allows for a stretch with e = 1.
 	minWatchers = 4
-	// shortHorizon lets nodes prune their ledgers, and start from snapshots, within one plot.
+	// shortHorizon is so short that nodes prune their ledgers, and start from snapshots, within one rehearsal.
 	shortHorizon = 5 * time.Minute
-	// noticeAhead is the minimum time between a notice taking effect and its exercise.
+	// noticeAhead is the minimum time from when a notice takes effect until the exercise that it announces.
 	noticeAhead = 10 * time.Second
-	// A successor comes into force draftFor after its draft. The acts around the change are judged within judgeFor
-	// after that.
+	// draftFor is the time from a successor's draft until the successor comes into force. judgeFor is the time after
+	// that within which the acts around the change are judged.
 	draftFor, judgeFor = 100 * time.Second, 180 * time.Second
 	// handOverEvery is the interval at which the nations hand their sensors over to a successor.
 	handOverEvery = 10 * time.Second
@@ -67,7 +67,8 @@ func (d *drawer) drawNetwork() {
 	}
 	d.drawLand()
 	d.drawHostile()
-	// Choose a reviewer only if the quorum does not depend on it, or promptness would measure its officer's pace.
+	// Let a nation's officer review its assessments only if the quorum does not depend on that nation. Otherwise the
+	// check for prompt verdicts would measure the officer's pace.
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {
 		d.Reviewer = k
 	}
@@ -76,7 +77,8 @@ func (d *drawer) drawNetwork() {
 	}
 }
 
-// drawLand draws a line of two or more stretches. Each has a few watchers, of which the first owns most sensors.
+// drawLand generates a random contact line of two or more stretches. Each stretch has a few watchers, of which the
+// first owns the most sensors.
 func (d *drawer) drawLand() {
 	land, err := feed.Builtin("mission")
 	if err != nil {
@@ -107,7 +109,8 @@ func (p *Plot) watches(k treaty.Nation, s feed.Sector) bool {
 	return slices.Contains(s.Owners, slices.Index(p.Nations, k))
 }
 
-// drawHostile draws up to f hostile nations, with at most e in each stretch. In some plots they are the first leaders.
+// drawHostile chooses up to f hostile nations at random, with at most e in each stretch. In some rehearsals they are
+// the nations that lead Raft first.
 func (d *drawer) drawHostile() {
 	d.Hostile = map[treaty.Nation]string{}
 	wanted := 1 + d.IntN(treaty.Faulty(len(d.Nations)))
@@ -137,10 +140,11 @@ func (d *drawer) drawHostile() {
 	}
 }
 
-// canLoseOne reports whether an accord keeps its quorum without the hostile nations and one more.
+// canLoseOne reports whether an accord still has a quorum without its hostile nations and one honest nation.
 func (p *Plot) canLoseOne(a *Accord) bool { return len(p.Hostile) < treaty.Faulty(len(a.Nations)) }
 
-// drawChange draws a successor: a nation may join or leave, the line may move, and guns fire around the change.
+// drawChange generates a random successor accord: a nation may join or leave, the line may move, and guns fire around
+// the change.
 func (d *drawer) drawChange() {
 	old := d.inForce
 	next := &Accord{
@@ -189,7 +193,7 @@ func (p *Plot) found(a *Accord) (err error) {
 		})
 		return err
 	}
-	// The stretches name their watchers by position in the first roster.
+	// The scenario's sectors name their watchers by index in the first accord's list of members, so use that list.
 	roster := p.Accords[0].Net.Accord.Members
 	whole, err := p.text(a, roster, treatytest.Founded)
 	if err != nil {
@@ -209,7 +213,7 @@ func (p *Plot) found(a *Accord) (err error) {
 	return a.Net.Accord.CheckFollows(a.Before.Net.Accord)
 }
 
-// text returns an accord's terms as a first accord that is founded at the given time.
+// text returns the terms of accord a, written as if it had no predecessor and were founded at the given time.
 func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*treaty.Accord, error) {
 	land := *p.land
 	land.Start, land.Terms.Rules, land.Terms.LineKm = p.End.Std(), a.Rules, slices.Clone(land.Terms.LineKm)

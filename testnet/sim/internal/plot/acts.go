@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// ActKind is a kind of act. Its value names the act in the story.
+// ActKind is a kind of act. Its value is the phrase that names the act in the rehearsal's log.
 type ActKind string
 
 // The kinds of act.
@@ -20,16 +20,16 @@ const (
 	Barrage     ActKind = "a barrage"
 	Exercise    ActKind = "an exercise" // rounds that the party has announced to the guarantors
 	DroneStrike ActKind = "a drone strike"
-	// fired at an Overflight
 	Overflight  ActKind = "a drone over the line"
-	Interceptor ActKind = "an interceptor" // against an Overflight
+	Interceptor ActKind = "an interceptor" // a missile that is fired at an Overflight
 	DeepStrike  ActKind = "a deep strike"  // beyond the reach of all sensors
 	Thunder     ActKind = "thunder"
 	Quarry      ActKind = "a quarry blast"
 	Demolition  ActKind = "a demolition that sounds like a gun"
 )
 
-// Act is one occurrence. It can have many events in Plot.Truth, such as the rounds of a barrage and their impacts.
+// Act is one occurrence in a rehearsal, such as a barrage. It can have many events in Plot.Truth, such as the barrage's
+// rounds and their impacts.
 type Act struct {
 	ID   string
 	Kind ActKind
@@ -65,7 +65,8 @@ func (p *Plot) ActOfEvent(e *feed.Event) *Act {
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
-// ActOf returns the true act nearest in time to a verdict at its place, or nil if there is none.
+// ActOf returns the true act that a verdict is about: the one with the event nearest in time, among those near the
+// verdict's place and time. It returns nil if there is none.
 func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 	const nearM, nearTime = 1000, 30 * time.Second
 	var nearest *feed.Event
@@ -126,12 +127,14 @@ func (d *drawer) drawAct(at treaty.Time) {
 	}
 }
 
-// drawRound draws a single round. If the line moves, the gun may stand on the ground that changes hands.
+// drawRound generates a single random shot. If a successor accord moves the line, the gun may stand on the ground that
+// changes hands.
 func (d *drawer) drawRound(at treaty.Time) {
 	a := d.addAct(Round, at)
 	gun := d.fire(a)
 	next := d.Accords[len(d.Accords)-1]
-	// Within seconds of the change both accords judge an act, and neither names a party on ground that changes hands.
+	// Do not put the gun on ground that changes hands within seconds of the change. Both accords judge such an act, and
+	// neither would name a party.
 	if next.Before == nil || next.NorthKm == next.Before.NorthKm || at.Sub(next.From).Abs() < 15*time.Second ||
 		d.chance(0.4) {
 		return
@@ -146,7 +149,7 @@ func (d *drawer) drawRound(at treaty.Time) {
 	}
 }
 
-// fire adds the rounds of an act to the scenario, and returns their entry.
+// fire adds the rounds of an act to the scenario, and returns the scenario's entry for them.
 func (d *drawer) fire(a *Act) *feed.EventSpec {
 	along := d.alongKm()
 	e := feed.EventSpec{

@@ -22,7 +22,7 @@ const (
 	WrongClock  FaultKind = "wrong-clock"  // the nodes restart with clocks that are wrong by Fault.By
 	Restart     FaultKind = "restart"      // the nodes restart in turn, as for an upgrade
 	Replacement FaultKind = "replacement"  // the nation gets an empty machine for the accord in force
-	LostArchive FaultKind = "lost-archive" // an archive file is lost: the node must refetch it or alarm
+	LostArchive FaultKind = "lost-archive" // an archive file is lost: the node must refetch it or raise an alarm
 )
 
 // Fault is one fault, which begins at From and is repaired at Until.
@@ -58,7 +58,7 @@ func (d *drawer) drawFault(from treaty.Time) Fault {
 		kinds = append(kinds, Replacement, Replacement, Replacement)
 	}
 	if d.Prunes() && from.Sub(max(d.Start, d.inForce.From)) > d.Horizon+2*time.Minute {
-		// weighted, as few episodes are late enough
+		// Few faults come late enough in a rehearsal to lose an archive file, so give this kind more weight.
 		kinds = append(kinds, slices.Repeat([]FaultKind{LostArchive}, 6)...)
 	}
 	f := Fault{Kind: pick(d.dice, kinds...), Nations: honest[:1], From: from}

@@ -1,9 +1,9 @@
-// Package plot draws the truth of a rehearsal from a seed: the accords, the hostile nations, the acts of both parties
-// and the faults. It is pure, and knows nothing of how the network judges.
+// Package plot generates the true course of a rehearsal from a seed: the accords, the hostile nations, the acts of both
+// parties and the faults. It is pure, and knows nothing of how the network judges.
 //
-// A plot begins and ends with a quiet period. In between, episodes follow one another. Each has a few acts, and either
-// at most one fault or a change of accord. Acts and faults are drawn independently, so that no episode is tailored to a
-// mechanism of the node.
+// A plot begins and ends with a quiet period. In between, episodes follow one another. Each episode has a few acts. It
+// may also have one fault or a change of accord. Acts and faults are chosen independently, so that no episode is
+// tailored to a mechanism of the node.
 package plot
 
 import (
@@ -18,14 +18,15 @@ import (
 	"truceline/treaty"
 )
 
-// Plot is one ceasefire. It is immutable once Stage has returned.
+// Plot is the true course of one simulated ceasefire. It is immutable once the method Stage has returned.
 type Plot struct {
 	Seed uint64
-	// Start is when the nodes start. QuietUntil ends the first quiet period, and End the last.
+	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
+	// the end of the first such period, and End the end of the last.
 	Start, QuietUntil, End treaty.Time
 	// Accords are in the order of their drafting. They include drafts that fail.
 	Accords []*Accord
-	// Nations are the members of any accord, in ascending order.
+	// Nations lists, in ascending order, every nation that is a member of at least one accord.
 	Nations []treaty.Nation
 	// Hostile maps each hostile nation to its node's behaviour, in the syntax of adversary.ParseCast.
 	Hostile map[treaty.Nation]string
@@ -38,7 +39,8 @@ type Plot struct {
 	Acts      []*Act
 	Faults    []Fault
 
-	// Truth and Reports are set by Stage. Reports are the messages of each nation's sensors.
+	// Truth and Reports are set by the method Stage. Truth holds the true events, and Reports the messages of each
+	// nation's sensors.
 	Truth   []feed.Event
 	Reports map[treaty.Nation][]feed.Timed
 
@@ -53,14 +55,15 @@ type Options struct {
 	Drafts int
 	// Rules are the sets of rules to draw from for the first accord. Successors get the last of them.
 	Rules []uint32
-	// DrawCast draws the behaviour of a hostile node.
+	// DrawCast chooses a hostile node's behaviours at random, in the syntax of adversary.ParseCast.
 	DrawCast func(*rand.Rand, []treaty.Nation) string
 	// Laggards are the behaviours of hostile leaders that delay or reorder records.
 	Laggards []string
 }
 
 const (
-	// Plots with more than manyNations nations are shorter, because the cost grows with the square of their number.
+	// Rehearsals with more than manyNations nations are shorter, because the cost grows with the square of the number
+	// of nations.
 	manyNations   = 20
 	episodeFor    = 150 * time.Second
 	firstQuiet    = time.Minute
@@ -71,20 +74,21 @@ const (
 // epoch is the time at which the clock of a synctest bubble starts.
 var epoch = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 
-// drawer draws a plot.
+// drawer holds the state of Draw while it generates a random Plot.
 type drawer struct {
 	*Plot
 	dice
 	opts      Options
 	inForce   *Accord
-	now       treaty.Time // the beginning of the next episode
+	now       treaty.Time // the beginning of the next episode: a few acts, and a fault or change of accord
 	lastRound treaty.Time // time of the last round fired; a barrage can outlast its episode
 }
 
-// Draw returns the plot of a seed.
+// Draw generates the random Plot for a seed.
 func Draw(seed uint64, o Options) *Plot {
 	d := &drawer{Plot: &Plot{Seed: seed}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
-	// Start at a random time, so that quarter-hours and hourly counts can fall anywhere in the plot.
+	// Start at a random time, so that the boundaries of quarter-hours and hours, by which the ledger counts, can fall
+	// anywhere in the rehearsal.
 	d.Start = epoch.Add(d.between(0, time.Hour).Truncate(time.Second))
 	d.QuietUntil = d.Start.Add(firstQuiet)
 	d.now = d.QuietUntil
@@ -125,7 +129,8 @@ func (d *drawer) drawEpisode() {
 // IsHostile reports whether a nation is hostile.
 func (p *Plot) IsHostile(k treaty.Nation) bool { return p.Hostile[k] != "" }
 
-// CastUnder returns a hostile nation's behaviour under an accord. If its victim has left, it chooses another.
+// CastUnder returns a hostile nation's behaviours under an accord. If a behaviour targets a nation that is not a member
+// of that accord, CastUnder substitutes an honest member.
 func (p *Plot) CastUnder(a *Accord, k treaty.Nation) string {
 	cast := p.Hostile[k]
 	for _, victim := range p.Nations {
@@ -197,13 +202,13 @@ func (p *Plot) Stage() error {
 	return nil
 }
 
-// Clock formats a time for the story.
+// Clock formats a time of day for the rehearsal's log.
 func Clock(t treaty.Time) string { return t.Std().Format(time.TimeOnly) }
 
 type dice struct{ *rand.Rand }
 
-// fork returns a separate generator for a choice that takes a varying number of draws. A new option in that choice then
-// leaves the rest of the plot unchanged.
+// fork returns a separate generator, for a choice that consumes a varying amount of random numbers. Adding an option to
+// that choice then leaves the rest of the Plot unchanged.
 func (d dice) fork() *rand.Rand { return rand.New(rand.NewPCG(d.Uint64(), 44)) }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }

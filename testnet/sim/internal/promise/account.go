@@ -19,12 +19,14 @@ import (
 type reading struct {
 	nation treaty.Nation
 	at     treaty.Time
-	// accord is the accord whose node served the site. The site claims to be complete up to the ledger time asOf.
+	// accord is the accord whose node served the site. The field asOf is the ledger time up to which the site claims to
+	// be complete.
 	accord treaty.Hash
 	asOf   treaty.Time
 	figures
 	reportedDead int
-	// shown maps the id of each verdict in an event to whether it counts as a breach there.
+	// shown has an entry for each verdict that the site lists under an event. The value is true if the verdict counts
+	// as a breach there.
 	shown map[treaty.Hash]bool
 }
 
@@ -95,7 +97,8 @@ func (l eventList) shown() map[treaty.Hash]bool {
 	return ids
 }
 
-// checkAccounts compares all honest sites with each other, and every earlier reading with the ledgers.
+// checkAccounts compares the public sites of all honest nations with each other. It also compares what the sites showed
+// earlier in the rehearsal with the ledgers.
 func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 	superseded := all.superseded()
 	var first reading
@@ -125,11 +128,12 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 	}
 }
 
-// publishedWithin is the maximum lag between the ledgers behind one site. Each is published once a minute.
+// publishedWithin is the maximum lag between the ledgers of successive accords that one site shows together. Each
+// ledger is published once a minute.
 const publishedWithin = 90 * time.Second
 
-// expectComplete checks that a reading included every standing breach from before the time up to which the site claimed
-// to be complete.
+// expectComplete checks that a site, when it was read, showed every standing breach up to the time until which it
+// claimed to be complete.
 func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.Hash]bool) {
 	own := slices.IndexFunc(all, func(l *ledger) bool { return l.accord.Net.Digest == r.accord })
 	for _, l := range all[:own+1] {
@@ -146,8 +150,8 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 	}
 }
 
-// expectTrueHarm checks that a site confirmed no more dead than there were, and reported no more than the highest
-// claims.
+// expectTrueHarm checks a site's counts of the dead. The confirmed count must not exceed the true one. The reported
+// count must not exceed the sum of the highest figures that officers reported for each act.
 func (c *Checker) expectTrueHarm(r reading) {
 	dead, claimed := 0, 0
 	for _, act := range c.plot.Acts {

@@ -43,7 +43,8 @@ func (ls ledgers) superseded() map[treaty.Hash]bool {
 	return ids
 }
 
-// Audit checks the whole ceasefire. The faults must have healed, and the people must have finished.
+// Audit checks the whole ceasefire. The faults must have healed, and the simulated officers and readers must have
+// finished.
 func (c *Checker) Audit(ctx context.Context) {
 	var all ledgers
 	for _, a := range c.plot.Accords {
@@ -136,7 +137,8 @@ func readEntries(get func(path string) ([]byte, error)) (entries [][]byte, _ err
 	return entries, err
 }
 
-// unsentFor is the period before the loss of a disk in which the node may have acknowledged records that it never sent.
+// unsentFor is a period just before a node loses its disk. Records that the node acknowledged in this period may never
+// have been sent, so they may be lost.
 const unsentFor = 5 * time.Second
 
 // checkReceipts checks that every record that an honest node acknowledged is in a ledger.
@@ -160,8 +162,8 @@ func (c *Checker) checkReceipts(ctx context.Context, all ledgers) {
 	}
 }
 
-// Proved records the result of exporting or verifying a proof, or of answering a consultation. It reports whether err
-// is nil.
+// Proved records the result of exporting or verifying a proof, or of answering a consultation. An error counts as a
+// violation of the promise Proof. Proved reports whether err is nil.
 func (c *Checker) Proved(what string, err error) bool {
 	return c.expect(Proof, err == nil, now(), "%s: %v", what, err)
 }

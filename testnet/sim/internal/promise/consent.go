@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// checkConsent checks that each verdict that replaces another has a quorum of signers who knew the replaced verdict. An
-// attestation proves that knowledge by naming the verdict that it amends. A hostile nation is assumed to know every
+// checkConsent checks each verdict that replaces another: a quorum of its signers must have known the replaced verdict.
+// An attestation proves that knowledge by naming the verdict that it amends. A hostile nation is assumed to know every
 // verdict.
 func (c *Checker) checkConsent(all ledgers) {
 	byID := map[treaty.Hash]treaty.Verdict{}
@@ -32,9 +32,12 @@ func (c *Checker) checkConsent(all ledgers) {
 	}
 }
 
-// staleVotesAllowed reports whether, under rules 3, honest nodes cannot keep stale votes out of an inquiry's verdict.
-// That is so if v names the same party as the verdict that it replaces, or if that verdict is an INCONCLUSIVE from the
-// sensors: votes remain valid when one such verdict follows another.
+// staleVotesAllowed reports whether, under rules 3, an inquiry's verdict v may rest on votes that officers cast before
+// they saw the replaced verdict. Honest nodes cannot keep such votes out in two situations:
+//
+//   - v names the same party as the replaced verdict.
+//   - The replaced verdict is an INCONCLUSIVE from the sensors. Votes remain valid when one such verdict follows
+//     another.
 func staleVotesAllowed(v *treaty.Verdict, replaced treaty.Verdict) bool {
 	undecided := replaced.Outcome == treaty.Inconclusive && replaced.Basis != treaty.BasisInquiry && !replaced.Withdrawn
 	return v.Party == replaced.Party || undecided

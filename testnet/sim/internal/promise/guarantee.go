@@ -68,9 +68,9 @@ func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 	}
 }
 
-// checkTriggerTimes checks the time at which each breach by inquiry counts towards a trigger: the time of its act or,
-// under rules 3, of its verdict. A verdict that confirms a breach must keep the earlier time. It returns the verdicts
-// that confirm a breach of an earlier accord.
+// checkTriggerTimes checks the time at which each breach found by an inquiry counts towards a trigger. That is the time
+// of the act or, under rules 3, of the verdict. A verdict that confirms an earlier breach must keep that breach's time.
+// checkTriggerTimes returns the ids of the verdicts that confirm a breach of an earlier accord.
 func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]bool) {
 	confirming = map[treaty.Hash]bool{}
 	byID := map[treaty.Hash]verdict{}
@@ -126,7 +126,8 @@ func (l *ledger) below(index uint64) []verdict {
 }
 
 // expectOpened checks that a consultation opens as soon as a party's breaches in one ledger meet a trigger, before any
-// further verdict. It ignores a breach that confirms one of an earlier accord, because that breach has already counted.
+// further verdict. It ignores a verdict that confirms a breach of an earlier accord, because that breach has already
+// counted.
 func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation, confirming map[treaty.Hash]bool) {
 	for i, v := range l.verdicts {
 		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool { return confirming[v.ID] })
@@ -145,7 +146,8 @@ func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultatio
 	}
 }
 
-// requestWithin is how long the nodes may take to request a consultation that one ledger cannot open by itself.
+// requestWithin is how long the nodes may take to request a consultation whose grounds lie partly in the previous
+// accord's ledger. The tally of one ledger cannot open such a consultation by itself.
 const requestWithin = 90 * time.Second
 
 // expectCarriedOver checks that a successor opens a consultation if one was unfinished under its predecessor, or if the
@@ -160,8 +162,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 		}
 		return
 	}
-	// Nodes count breaches across a change only while the predecessor runs, so ignore later ones. In reality the
-	// predecessor runs for longer than any trigger's period.
+	// Nodes add up the breaches under both accords only while the predecessor's node runs, so ignore later breaches.
+	// This gap exists only in a rehearsal: in reality the predecessor runs for longer than any trigger's period.
 	settled := slices.DeleteFunc(slices.Concat(previous, l.verdicts), func(v verdict) bool {
 		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
 	})
@@ -172,10 +174,12 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 	}
 }
 
-// expectGrounded checks that the breaches met each trigger that a consultation cites. Honest officers request no
-// consultation, so one without a trigger must rest on the previous accord.
+// expectGrounded checks that the breaches met each trigger that a consultation cites. The rehearsal's honest officers
+// never request a consultation. So a consultation that cites no trigger must continue one from the previous accord, or
+// rest on that accord's breaches.
 func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
-	// Ignore recent withdrawals: the nodes' requests may already have been under way.
+	// Ignore verdicts that withdrew a breach shortly before the consultation opened. The nodes' requests for the
+	// consultation may already have been under way.
 	both := slices.DeleteFunc(slices.Concat(previous, l.below(k.Index)), func(v verdict) bool {
 		return v.Outcome != treaty.Breach && v.LedgerTime > k.OpenedAt.Add(-requestWithin)
 	})
@@ -192,8 +196,9 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 		k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
 }
 
-// triggersMet returns the ids of the triggers that a party's standing breaches among verdicts meet. It ignores the
-// triggers' periods, which exceed the length of any plot. checkTriggerTimes has verified CountsAt.
+// triggersMet returns the ids of the triggers that a party's standing breaches meet, counting only the given verdicts.
+// It ignores the triggers' periods, which exceed the length of any rehearsal. It trusts Verdict.CountsAt, which
+// checkTriggerTimes has verified.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	superseded := map[treaty.Hash]bool{}
 	for _, v := range verdicts {

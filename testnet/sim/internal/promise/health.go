@@ -15,7 +15,7 @@ import (
 // lasting is the minimum duration of a fault for which an alarm is required.
 const lasting = time.Minute
 
-// alarm is a condition of truceline node status.
+// alarm is one of the conditions that `truceline node status` reports.
 type alarm struct{ Kind, Class, About, What string }
 
 func (a alarm) String() string { return a.Kind + ": " + a.What }
@@ -82,7 +82,7 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 	}
 }
 
-// Usage is the number of goroutines and the live heap of one machine, after a quiet period.
+// Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
 type Usage struct {
 	Goroutines int
 	HeapBytes  int64
@@ -92,8 +92,9 @@ func (u Usage) String() string {
 	return fmt.Sprintf("%d goroutines and %.1f MB", u.Goroutines, float64(u.HeapBytes)/1e6)
 }
 
-// The growth that the promise Bounds allows. Caches start empty, evidence stays in memory for the accord's horizon, and
-// each ended accord keeps a store open.
+// The growth in goroutines and heap that a machine may show over a rehearsal without breaking the promise Bounds. Some
+// growth is legitimate: caches start empty, evidence stays in memory for the accord's horizon, and each ended accord
+// keeps a store open.
 const (
 	goroutineMargin     = 0.1
 	goroutinesPerAccord = 20
@@ -101,7 +102,7 @@ const (
 	heapPerAccord       = 8e6
 )
 
-// ExpectBounded compares the usage after the last quiet period with that after the first.
+// ExpectBounded checks that a machine's usage at the end of the rehearsal has not grown too much since its beginning.
 func (c *Checker) ExpectBounded(first, last Usage) {
 	ended := 0
 	for a := c.plot.InForce(now()); a.Before != nil; a = a.Before {

@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// history records the facts of a rehearsal that the plot cannot know in advance. Checker.mu guards it until Audit.
+// history holds the facts of a rehearsal that are known only once it runs, such as the records that nodes acknowledged.
+// Checker.mu guards it until Audit is called.
 type history struct {
 	faults     []plot.Fault
 	receipts   []receipt
@@ -25,7 +26,7 @@ type receipt struct {
 	at     treaty.Time
 }
 
-// statement is an officer's determination or withdrawal, with the verdict that the officer saw.
+// statement notes which verdict a nation's officer had read when signing a determination or a withdrawal.
 type statement struct {
 	nation treaty.Nation
 	saw    treaty.Hash
@@ -41,7 +42,8 @@ type harmReport struct {
 type Notice struct {
 	Party       treaty.Party
 	From, Until treaty.Time
-	// Covers is the time from which the notice is in effect, as the officers saw it, or 0 if they did not.
+	// Covers is the time from which the notice is in effect, as the node showed it to the officers. It is 0 if the node
+	// did not show it.
 	Covers treaty.Time
 }
 
@@ -54,7 +56,7 @@ func record[T any](c *Checker, list *[]T, item T) {
 // Fault records a fault with the times at which it really began and ended.
 func (c *Checker) Fault(f plot.Fault) { record(c, &c.faults, f) }
 
-// Acknowledged records that a nation's node has confirmed a record to an officer.
+// Acknowledged notes that a nation's node has told an officer that it stored a record.
 func (c *Checker) Acknowledged(k treaty.Nation, id treaty.Hash) {
 	record(c, &c.receipts, receipt{k, id, now()})
 }
@@ -66,7 +68,7 @@ func (c *Checker) Receipts() int {
 	return len(c.receipts)
 }
 
-// Stating records that an officer is about to determine or withdraw, after reading the given verdict.
+// Stating notes that an officer has read the given verdict, and is about to sign a determination or a withdrawal on it.
 func (c *Checker) Stating(k treaty.Nation, saw treaty.Hash) {
 	record(c, &c.statements, statement{k, saw})
 }

@@ -12,8 +12,9 @@ import (
 // timeError is the maximum difference between a measured time and the true time.
 const timeError = 3 * time.Second
 
-// checkInnocence checks that each breach from the sensors matches a true act, unless the nodes have amended it. A
-// breach that officers withdrew is still checked, because it stood for a time and may have opened a consultation.
+// checkInnocence checks that each BREACH verdict that rests on sensors matches a true act, unless the nodes have
+// amended the verdict. A verdict that officers withdrew is still checked, because it stood for a time and may have
+// opened a consultation.
 func (c *Checker) checkInnocence(all ledgers) {
 	for _, l := range all {
 		amended := map[treaty.Hash]bool{}
@@ -33,7 +34,8 @@ func (c *Checker) checkInnocence(all ledgers) {
 	}
 }
 
-// sensorBreaches returns a ledger's breaches that rest on sensors, without those in skip.
+// sensorBreaches returns a ledger's BREACH verdicts that rest on sensors rather than on an inquiry. It leaves out the
+// verdicts whose ids are in skip.
 func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged) {
 	for _, v := range l.verdicts {
 		if v.Outcome == treaty.Breach && v.Basis != treaty.BasisInquiry && !skip[v.ID] {

@@ -1,10 +1,11 @@
 package promise
 
-// A symptom distinguishes one kind of failure from all others of the same promise.
+// A symptom names one way in which a promise can be broken, so that a known bug can be told from a new one.
 type symptom string
 
 // knownFaults lists the program's unfixed bugs, each with a seed that shows it. An entry excuses only failures with its
-// symptom. The fix removes the entry, and adds a mutant to .ci/mutants. The list must be empty in a release.
+// symptom. Whoever fixes a bug removes its entry, and adds the bug as a mutation test to .ci/mutants. The list must be
+// empty in a release.
 var knownFaults = []struct {
 	promise Name
 	symptom symptom

@@ -19,7 +19,7 @@ type figures struct {
 	Dead           int
 }
 
-// agrees reports whether f equals all in every count that f states.
+// agrees reports whether f equals the given figures in every count that f states.
 func (f figures) agrees(all figures) bool {
 	return f.Breaches == all.Breaches && f.Acts == all.Acts && (f.Dead == -1 || f.Dead == all.Dead)
 }
@@ -60,8 +60,9 @@ type eventList struct {
 	Totals totals
 }
 
-// figures counts the listed events. An event's number of acts is its highest number of breaches with one role, because
-// a round may have one breach for its launch and one for its impact.
+// figures counts the breaches, acts and dead in the listed events. One round may have two BREACH verdicts with
+// different roles: one for its launch and one for its impact. So an event's verdicts are counted by role, and the
+// highest count is its number of acts.
 func (l eventList) figures() (f figures) {
 	for _, e := range l.Events {
 		if e.Status != "withdrawn" {
@@ -83,7 +84,7 @@ func (l eventList) figures() (f figures) {
 	return f
 }
 
-// page is a public route that states figures.
+// page is a public route that shows counts of breaches, with the function that extracts those counts.
 type page struct {
 	path string
 	read func([]byte) (figures, error)

@@ -14,7 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// noteDelay is the time within which an entry that is due gets its post-quantum note.
+// noteDelay is the time that the nodes may take to sign a checkpoint with their post-quantum keys, once such a
+// signature is due.
 const noteDelay = 30 * time.Second
 
 // checkPostQuantum checks that every honest node serves post-quantum proofs for the ledger and the public log of every
@@ -36,7 +37,7 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 			}
 			for log, get := range logs {
 				err := provePostQuantum(log, get, stopped)
-				if err != nil && sleep.For(ctx, noteDelay) { // the note of a new hour may still be pending
+				if err != nil && sleep.For(ctx, noteDelay) { // a new hour's signatures may still be pending
 					err = provePostQuantum(log, get, stopped)
 				}
 				c.expect(Proof, err == nil, now(), "%s lacks a post-quantum proof in %s: %v", k, log.Origin(), err)
@@ -45,9 +46,9 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 	}
 }
 
-// provePostQuantum verifies, with torchwood alone, the proofs of a log's last hourly count and of all verdicts before
-// it. If the log's network has stopped, it also verifies the proofs of its last verdicts and of the link to its
-// successor.
+// provePostQuantum verifies post-quantum proofs with the independent library torchwood alone. It verifies the log's
+// last hourly entry that counts its verdicts, and all verdicts before that entry. If the log's network has stopped, it
+// also verifies the later verdicts, and the link to the successor.
 func provePostQuantum(log *treaty.Network, get func(path string) ([]byte, error), stopped treaty.Time) error {
 	keys, err := postquantum.NewLog(log)
 	if err != nil {

@@ -1,7 +1,8 @@
 // Package promise checks the promises of docs/governments/trust.md over one rehearsal.
 //
-// The checker knows the plot, the people's actions, and the data that users can read through commands and HTTP. It
-// counts independently: it imports neither the tally nor package events, so that it cannot share their mistakes.
+// The checker knows the true events, the simulated people's actions, and the data that users can read through commands
+// and HTTP. It counts independently: it imports neither the tally nor package events, so that it cannot share their
+// mistakes.
 package promise
 
 import (
@@ -43,7 +44,8 @@ type Outcome struct {
 	Promise Name `json:"promise"`
 	// Checks is the number of times that the promise was checked.
 	Checks int `json:"checks"`
-	// CloseCalls counts the rounds in dense fire that the checker's own search found and the network missed.
+	// CloseCalls counts the rounds that the checker's own search found and the network missed, where that is tolerated
+	// because the sounds of several blasts overlapped.
 	CloseCalls int         `json:"close_calls,omitempty"`
 	Violations []Violation `json:"violations,omitempty"`
 }
@@ -52,11 +54,11 @@ type Outcome struct {
 type Violation struct {
 	At   treaty.Time `json:"at"`
 	Text string      `json:"text"`
-	// Known is the known fault that excuses the violation, or "".
+	// Known is the symptom of the known bug (see knownFaults) that excuses the violation, or "".
 	Known string `json:"known,omitempty"`
 }
 
-// Broken reports whether the promise has a violation that no known fault excuses.
+// Broken reports whether the promise has a violation that no known bug excuses.
 func (o Outcome) Broken() bool {
 	return slices.ContainsFunc(o.Violations, func(v Violation) bool { return v.Known == "" })
 }
@@ -72,7 +74,7 @@ type Checker struct {
 	history
 }
 
-// New returns a checker for a staged plot.
+// New returns a checker for a rehearsal. Call the method Stage of p first.
 func New(p *plot.Plot, tools *access.Tools) *Checker {
 	c := &Checker{plot: p, tools: tools, secrets: secretsOf(p), outcomes: map[Name]*Outcome{}}
 	c.sizes = map[copyKey][]sizeSample{}
@@ -82,7 +84,8 @@ func New(p *plot.Plot, tools *access.Tools) *Checker {
 	return c
 }
 
-// Outcomes returns the results so far, in the order of the manual. Violations are in the order of time.
+// Outcomes returns the result so far for each promise, in the order of docs/governments/trust.md. Each promise's
+// violations are sorted by time.
 func (c *Checker) Outcomes() (all []Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -96,12 +99,13 @@ func (c *Checker) Outcomes() (all []Outcome) {
 	return all
 }
 
-// expect counts a check, and records a violation unless it holds. It returns holds.
+// expect counts one check of a promise, and records a violation if the argument holds is false. It returns that
+// argument.
 func (c *Checker) expect(name Name, holds bool, at treaty.Time, format string, args ...any) bool {
 	return c.expectOr(name, "", holds, at, format, args...)
 }
 
-// expectOr is like expect, for a check whose failure has the given symptom.
+// expectOr is like expect, but labels a failure with the given symptom, by which knownFaults can excuse it.
 func (c *Checker) expectOr(name Name, s symptom, holds bool, at treaty.Time, format string, args ...any) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// The promise Promptness allows the sum of these times, as docs/governments/trust.md states.
+// The promise Promptness limits the time from a breach to its FINAL verdict. The limit is the sum of these times, as
+// docs/governments/trust.md states.
 const (
 	// verdictWithin covers the waits for a round's landing (130 s), for the next search (20 s), for a nation that
 	// does not seal (30 s), and for the votes.
@@ -52,8 +53,8 @@ func (c *Checker) WatchFinality(ctx context.Context) {
 	}
 }
 
-// checkPromptness checks that the verdict at a ledger index became FINAL at every honest node within the limit. It
-// skips an event whose verdict a fault may have delayed.
+// checkPromptness checks that the verdict at a ledger index became FINAL at every honest node within the time that the
+// promise Promptness allows. It skips an event whose verdict a fault may have delayed.
 func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 	var slowest treaty.Nation
 	var lacking treaty.Time // the last time at which a node lacked the verdict
@@ -76,7 +77,8 @@ func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 		slowest, plot.Clock(e.Time), took, c.limit())
 }
 
-// networkFaults returns the faults that can delay the verdict on e, from sealWait before e until within after it.
+// networkFaults returns the faults that can delay the verdict on e. It considers the period that begins sealWait before
+// e, and ends the given duration after e.
 func (c *Checker) networkFaults(e *feed.Event, within time.Duration) []plot.Fault {
 	return slices.DeleteFunc(c.faultsDuring(e.Time.Add(-sealWait), e.Time.Add(within)), func(f plot.Fault) bool {
 		return f.Kind == plot.LostArchive || f.Kind == plot.SlowLink

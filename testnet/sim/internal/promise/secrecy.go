@@ -16,7 +16,8 @@ import (
 // routes.
 const Confidential = "restricted-source"
 
-// secretsOf returns the strings that reveal a sensor, a seal or an exhibit's description.
+// secretsOf returns the strings that must not appear on a public site, because they would reveal a sensor, a seal or an
+// exhibit's description.
 func secretsOf(p *plot.Plot) []string {
 	found := map[string]bool{Confidential: true, string(treaty.TypeSeal): true}
 	for _, reports := range p.Reports {
@@ -38,11 +39,12 @@ func (c *Checker) getPublic(ctx context.Context, k treaty.Nation, path string) (
 	return body, err
 }
 
-// crawledVerdicts is the number of verdicts per ledger whose routes crawl reads, in addition to all verdicts of
-// inquiries.
+// crawledVerdicts is the number of verdicts in each ledger whose pages the method crawl reads. It also reads the pages
+// of all verdicts of inquiries.
 const crawledVerdicts = 10
 
-// crawl reads the public routes of every accord from one node.
+// crawl reads the public routes of every accord from one node, and so checks that they reveal no secret. It does
+// nothing unless the accords publish findings only.
 func (c *Checker) crawl(ctx context.Context, all ledgers) {
 	if c.plot.Publish != treaty.PublishFindings {
 		return

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// bothJudge is how long before and after a change both accords judge an act, with a margin for measurement.
+	// bothJudge is the time before and after a change of accord in which both accords judge an act. It includes a
+	// margin for errors in the act's measured time.
 	bothJudge = 14 * time.Second
 	// sealWait is how long the network waits for a nation's seal, with a margin for reconnecting.
 	sealWait = 40 * time.Second
@@ -27,7 +28,8 @@ type naming struct {
 	index  uint64
 }
 
-// named returns the naming of each true event that has one, by event id.
+// named returns, by event id, the location of the first verdict that accuses the right party of each true event. Events
+// without such a verdict have no entry.
 func (c *Checker) named(all ledgers) map[string]naming {
 	named := map[string]naming{}
 	for _, l := range slices.Backward(all) {
@@ -41,7 +43,8 @@ func (c *Checker) named(all ledgers) map[string]naming {
 	return named
 }
 
-// checkBreaches checks that the network has promptly named each breach that the search finds when it runs alone.
+// checkBreaches checks that the network has promptly accused the right party of each breach that it could find. A
+// breach counts as findable if the nodes' search finds it when the checker runs that search without a network.
 func (c *Checker) checkBreaches(all ledgers) {
 	named := c.named(all)
 	due := c.due(all, named)
@@ -66,8 +69,8 @@ func (c *Checker) checkBreaches(all ledgers) {
 	}
 }
 
-// due returns the true breaches that the network must find. Around a change of accord, a breach is due only if the
-// searches under both accords find it.
+// due returns the true breaches that the network must find. A breach near a change of accord is included only if the
+// search finds it under both accords.
 func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) {
 	findable := map[string]bool{}
 	for i, l := range all {
@@ -92,9 +95,10 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 	return due
 }
 
-// In dense fire the sounds of several blasts overlap, and whether the search separates a round depends on when it runs.
-// The nodes search at other moments than the checker. So one in five of an act's rounds in dense fire may be missed,
-// unless the network has marked the round's evidence as late.
+// Fire is dense if another blast is within denseWithin and denseWithinM, so that their sounds overlap. Whether the
+// search separates such a round from the others depends on when the search runs, and the nodes search at other moments
+// than the checker. So the network may miss one in five (roundsPerSpare) of an act's rounds in dense fire. A miss is
+// not excused if the network has marked the round's evidence as late.
 const (
 	denseWithin    = 10 * time.Second
 	denseWithinM   = 15_000
@@ -108,7 +112,8 @@ func (c *Checker) inDenseFire(e *feed.Event) bool {
 	})
 }
 
-// spareRounds returns the number of each act's rounds that may be missed.
+// spareRounds returns the number of each act's rounds that the network may miss because their sounds overlap with other
+// blasts.
 func (c *Checker) spareRounds(due []*feed.Event) map[*plot.Act]int {
 	spare := map[*plot.Act]int{}
 	for _, e := range due {
@@ -136,9 +141,9 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 
 func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
 
-// leaderMayReorder reports whether a hostile leader may have had a backlog to reorder. Before rules 4 that can suppress
-// a breach, as docs/governments/trust.md states. A backlog arises from a loss of the quorum, or from another hostile
-// leader.
+// leaderMayReorder reports whether a hostile leader may have had a backlog of records to reorder at the time of e.
+// Before rules 4, such reordering can suppress a breach, as docs/governments/trust.md states. A backlog arises from a
+// loss of the quorum, or from another hostile leader.
 func (c *Checker) leaderMayReorder(e *feed.Event) bool {
 	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
 	lostQuorum := slices.ContainsFunc(c.networkFaults(e, verdictWithin), func(f plot.Fault) bool {
@@ -154,11 +159,12 @@ func (c *Checker) healsWithinHorizon(e *feed.Event) bool {
 	})
 }
 
-// search runs the nodes' search, without a network, on the evidence of a period. It returns the ids of the breaches
-// found.
+// search runs the nodes' search, without a network, on the evidence of a period. It returns the ids of the true
+// breaches that it finds.
 //
-// A breach must appear in the evidence that honest nations delivered on time. It must also appear when all other
-// evidence is added, because the nodes cannot distinguish a liar's evidence from an honest nation's.
+// A breach counts as found only if the evidence that honest nations delivered on time shows it. Unless the network has
+// already named its party, the breach must also remain when all other evidence is added, because the nodes cannot tell
+// a liar's evidence from an honest nation's.
 func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[string]naming) map[string]bool {
 	var reliable, all []attribution.Evidence
 	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
@@ -196,8 +202,9 @@ func (c *Checker) breachesIn(a *plot.Accord, evidence []attribution.Evidence) ma
 	return found
 }
 
-// lateAlone reports whether a fault may have delayed one nation's evidence while the rest of the network continued.
-// Such evidence does not count as independent. An outage of all links delays all nations alike, so it does not count.
+// lateAlone reports whether a fault may have delayed one nation's evidence while the rest of the network continued. The
+// nation could then have copied the others, so its evidence does not count as independent. An outage of all links
+// delays all nations alike, so lateAlone ignores it.
 func (c *Checker) lateAlone(a *plot.Accord, k treaty.Nation, at treaty.Time) bool {
 	faults := c.faultsDuring(at.Add(-sealWait), at.Add(sealWait),
 		plot.Partition, plot.OneWayCut, plot.PowerCut, plot.WrongClock, plot.Replacement)
