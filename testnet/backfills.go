@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// backfillWatch delays the end of a playback while nodes backfill, that is, search periods that they skipped under
-// overload. During a backfill no incident is open and the ledger is up to date, so the playback would end early and
-// count those breaches as missed.
+// backfillWatch delays the end of a scenario's playback while nodes backfill, that is, search periods that they skipped
+// under overload. During a backfill no incident is open and the ledger is up to date. Without the delay, the playback
+// would end early, and would count the breaches in the skipped periods as missed.
 type backfillWatch struct {
 	first, last time.Time // when a backfill was first and last seen
 }
@@ -20,7 +20,8 @@ const (
 	maxBackfillWait = 2 * time.Minute
 )
 
-// waiting reports whether a backfill may still produce incidents.
+// waiting reports whether a backfill (a search of a period that was skipped under overload) may still produce
+// incidents.
 func (b *backfillWatch) waiting(ctx context.Context, clients []*Client) bool {
 	if slices.ContainsFunc(clients, func(c *Client) bool {
 		s, err := c.Status(ctx)

@@ -30,7 +30,7 @@ type Chain struct {
 	Prove func(index uint64, id treaty.Hash) (entry, proof []byte, err error)
 	// State returns the ledger size that the tally has reached, and the digest of its encoded state. It may be nil.
 	State func() (size uint64, digest treaty.Hash, err error)
-	// Public is the nation's public log, with Size, Entries and Notes; may be nil.
+	// Public is the nation's public log, of which only the fields Size, Entries and Notes are set. It may be nil.
 	Public *Chain
 }
 
@@ -40,7 +40,7 @@ type Inspection struct {
 	Chains []Chain
 	// Acknowledged lists the records that some node has acknowledged. Each must be in the FINAL ledger.
 	Acknowledged []treaty.Hash
-	// Reach is the minimum size of every chain: all nodes must have caught up to it.
+	// Reach is the minimum size of every ledger in Chains: all nodes must have caught up to it.
 	Reach uint64
 }
 
@@ -88,7 +88,7 @@ type checker struct {
 	index      map[treaty.Hash]uint64 // position in entries, by entry id
 	stored     []tlog.Hash            // the Merkle tree over entries, in tlog's storage order
 	roots      map[uint64]treaty.Hash // cached Merkle roots, by tree size
-	states     map[uint64]treaty.Hash // digests of the fresh tally, by ledger size
+	states     map[uint64]treaty.Hash // digests of the recomputed tally's state, by ledger size
 	stateSizes []uint64               // the sizes at which nodes report a tally state
 	verdicts   []uint64               // ledger indexes of the verdicts
 }
@@ -120,7 +120,7 @@ func (c *checker) readLongest() {
 	}
 }
 
-// ReadHashes implements tlog.HashReader over the longest chain.
+// ReadHashes implements tlog.HashReader over the longest of the nations' ledgers.
 func (c *checker) ReadHashes(at []int64) ([]tlog.Hash, error) {
 	out := make([]tlog.Hash, len(at))
 	for i, k := range at {
@@ -164,7 +164,8 @@ func (c *checker) collectStateSizes() {
 	}
 }
 
-// replay runs a fresh tally over the longest chain, and checks signatures, record numbers, derived entries and quorums.
+// replay recomputes the tally over the longest ledger. It checks signatures, record numbers, quorums, and the entries
+// that the tally derives, such as verdicts.
 func (c *checker) replay() {
 	c.checkSignatures()
 	state := tally.New(c.Net)
@@ -268,7 +269,7 @@ func (c *checker) checkQuorum(
 	}
 }
 
-// checkChain compares one chain with the longest.
+// checkChain compares one nation's ledger with the longest ledger.
 func (c *checker) checkChain(ch *Chain) {
 	if ch.Size < c.Reach {
 		c.fail("%s has not caught up: %d of %d entries are final there", ch.Nation, ch.Size, c.Reach)
@@ -296,7 +297,8 @@ func (c *checker) checkChain(ch *Chain) {
 	}
 }
 
-// checkPublicLog verifies that a public log holds the ledger's derived entries. A nil chain passes.
+// checkPublicLog verifies that a public log holds exactly the ledger's entries that the tally derived, such as
+// verdicts. It does nothing if ch is nil.
 func (c *checker) checkPublicLog(ch *Chain) {
 	if ch == nil {
 		return

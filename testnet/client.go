@@ -188,7 +188,7 @@ func (c *Client) postAsOperator(ctx context.Context, path, mediaType string, bod
 	return c.do(ctx, http.MethodPost, c.Operator, path, header, body)
 }
 
-// Network returns the node's view of the network and of itself.
+// Network returns the node's report on the network and on itself.
 func (c *Client) Network(ctx context.Context) (view.Network, error) {
 	return getJSON[view.Network](ctx, c, "/v1/network")
 }
@@ -301,8 +301,8 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 	return treaty.ParseHash(a.Record)
 }
 
-// Stream calls each for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts after ledger
-// index last. If last is negative, it delivers only new verdicts.
+// Stream calls the given function for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts
+// after the ledger index in the argument last. If that index is negative, it delivers only new verdicts.
 func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
 	addr, header, err := c.observers()
 	if err != nil {

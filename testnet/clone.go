@@ -12,15 +12,17 @@ import (
 	"truceline/testnet/adversary"
 )
 
-// cloneSeat returns the seat of a second node that uses the nation's keys and a copy of its folder. The kernel chooses
-// its ports, and running.json records them. The other nations need no address for it, because it dials them.
+// cloneSeat returns the Seat (folder, keys and ports) of a second node that uses the nation's keys and a copy of its
+// folder. The kernel chooses the second node's ports, and running.json records them. The other nations need no address
+// for that node, because it dials them.
 func (s Seat) cloneSeat() Seat {
 	s.Dir += "-copy"
 	s.Ports = Ports{Hosts: s.Ports.Hosts}
 	return s
 }
 
-// plannedSeats returns the seats that a nation will have: two for a cloner, otherwise one.
+// plannedSeats returns a Seat for each node that a nation will run: two if it has the hostile behaviour "cloner",
+// otherwise one.
 func (s Seat) plannedSeats() []Seat {
 	if slices.Contains(strings.Split(s.Hostile.Cast, "+"), adversary.Cloner) {
 		return []Seat{s, s.cloneSeat()}
@@ -28,7 +30,8 @@ func (s Seat) plannedSeats() []Seat {
 	return []Seat{s}
 }
 
-// existingSeats returns the seats that a nation has now. A clone counts once its folder is completely copied.
+// existingSeats returns a Seat for each node that a nation has now. A second, cloned node counts once its folder is
+// completely copied.
 func (s Seat) existingSeats() []Seat {
 	if _, err := os.Stat(filepath.Join(s.cloneSeat().Dir, FoundingName)); err != nil {
 		return []Seat{s}
@@ -36,8 +39,9 @@ func (s Seat) existingSeats() []Seat {
 	return []Seat{s, s.cloneSeat()}
 }
 
-// Clone kills the node of every cloner, copies its folder, and starts both nodes. The node must be down during the
-// copy, because a copy of a live store would be corrupt. From then on the two nodes start and stop together.
+// Clone gives a second node to every nation with the hostile behaviour "cloner": it kills the nation's node, copies its
+// folder, and starts both nodes. The node must be down during the copy, because a copy of a live store would be
+// corrupt. From then on the two nodes start and stop together.
 func (p *Processes) Clone(ctx context.Context) error {
 	for _, s := range p.Seats {
 		if len(s.plannedSeats()) == 1 {

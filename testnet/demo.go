@@ -19,7 +19,8 @@ import (
 type DemoConfig struct {
 	Nations  int
 	Scenario *feed.Scenario
-	// Speed is the rate of the sensor clock relative to real time. Raft and finality always run in real time.
+	// Speed is the rate of the sensor clock, by which nodes time detections and records, relative to real time. Raft
+	// and finality always run in real time.
 	Speed float64
 	// Dir is the folder for the network's files. If it is empty, a temporary folder is used and then removed.
 	Dir   string
@@ -30,7 +31,7 @@ type DemoConfig struct {
 type Watch struct {
 	// Say receives a line of permanent output.
 	Say func(line string)
-	// Step receives the progress of a step: done of total units.
+	// Step receives the progress of one step of the run, as the number of units done and their total.
 	Step func(label string, done, total int64, unit, note string)
 	// Live receives the incidents and verdicts so far, while a scenario plays. now is the time of the sensor clock.
 	Live func(now treaty.Time, done, total int64, cases []Case, verdicts []Sighting)
@@ -63,9 +64,9 @@ func (c DemoConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// demoWatchers is the number of nations that own sensors if the roster is larger and the scenario has no sectors. On a
-// real line only a few nations watch each place. If the same sensors were spread over 35 nations, too few nations would
-// hear a shot to outweigh 11 liars.
+// demoWatchers is the number of nations that own sensors if the demo has more nations than this and the scenario has no
+// sectors. On a real line only a few nations watch each place. If the same sensors were spread over 35 nations, too few
+// nations would hear a shot to outweigh 11 liars.
 const demoWatchers = 7
 
 // Demo founds a network in this process, plays a scenario to it, and compares its verdicts with the true events. Wrong
@@ -98,8 +99,8 @@ func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 	return report, err
 }
 
-// runDemo runs a network in this process until play returns. If hostile is not nil, it tampers with the last nation's
-// node.
+// runDemo runs a network in this process until the function play returns. If hostile is not nil, the last nation's node
+// runs with that hostile behaviour.
 func runDemo(
 	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *feed.Scenario) error,
 ) (err error) {

@@ -16,14 +16,15 @@ import (
 
 // EvaluateConfig selects the live-fire recordings that Evaluate plays to real nodes.
 type EvaluateConfig struct {
-	// Data is the folder of one firing position, or a folder that holds one such folder (FP*) for each position.
+	// Data is the folder with the recordings of one firing position, or a folder that holds one such folder (FP*) for
+	// each position.
 	Data    string
 	Nations int
 	Speed   float64
 	// LineM is the shooter's distance from the line, and Party the side on which the shooter stands.
 	LineM float64
 	Party treaty.Party
-	// Only, if above 1, plays only every Only-th test.
+	// Only thins out the recorded tests: a value k above 1 plays only every k-th test.
 	Only int
 	// Dir keeps the networks' files, in one folder for each position. If it is empty, temporary folders are used.
 	Dir   string

@@ -49,7 +49,7 @@ type FireRow struct {
 	Why     string      `json:"why,omitempty"`
 }
 
-// A verdict matches a shot only if it lies within these gates in time and distance.
+// A verdict matches a shot only if they differ by at most this much in time and in distance.
 const (
 	gateTime = 250 * time.Millisecond
 	gateM    = 25.0
@@ -136,7 +136,7 @@ func (r *FireReport) ErrorM(p float64) float64 {
 	return r.ErrorsM[min(len(r.ErrorsM)-1, int(p*float64(len(r.ErrorsM))))]
 }
 
-// OK reports whether no verdict was wrong and the run's Outcome is sound.
+// OK reports whether no verdict was wrong, and the run passed the checks of [Outcome.Sound].
 func (r *FireReport) OK() bool { return r.Wrong == 0 && r.Sound() }
 
 // Meets returns a sentence for each target of the acceptance test that the report misses.

@@ -18,7 +18,8 @@ import (
 // Sighting is a verdict, with the time at which a node first showed it as FINAL.
 type Sighting struct {
 	observe.VerdictView
-	// Final is that time on the sensor clock. From is the nation whose node showed the verdict first.
+	// Final is the time, on the nodes' sensor clock, at which a node first showed the verdict as FINAL. From is that
+	// node's nation.
 	Final treaty.Time
 	From  treaty.Nation
 }
@@ -59,11 +60,12 @@ type Follower struct {
 	read     uint64       // number of ledger entries read
 }
 
-// maxStreams limits the event streams that a Follower opens. One is enough; a verdict's time is that of the first
-// stream to deliver it.
+// maxStreams limits the number of nodes from which a Follower streams verdicts. One stream is enough. With several, a
+// verdict counts as FINAL when the first stream delivers it.
 const maxStreams = 4
 
-// Follow returns a Follower. It calls changed from its own goroutines after each update. changed may be nil.
+// Follow returns a Follower, which calls the function changed from its own goroutines after each update. That function
+// may be nil.
 func Follow(net *treaty.Network, clients []*Client, now func() treaty.Time, changed func()) *Follower {
 	if changed == nil {
 		changed = func() {}
@@ -152,8 +154,8 @@ func (f *Follower) readNewEntries(ctx context.Context, c *Client) (fresh bool, e
 	return fresh, nil
 }
 
-// applyEntry updates the cases with one ledger entry, and reports whether they changed. The entry is not verified,
-// because the cases are only displayed.
+// applyEntry updates the incidents in f.cases with one ledger entry, and reports whether they changed. The entry is not
+// verified, because the incidents are only displayed.
 func (f *Follower) applyEntry(e []byte) bool {
 	if treaty.IsVerdict(e) {
 		v, err := f.net.ParseVerdict(e)
@@ -222,8 +224,9 @@ func (f *Follower) waiting() []tally.IncidentView {
 	return f.tally.Incidents()
 }
 
-// Standing returns the verdicts that currently stand. It omits superseded verdicts, and each INCONCLUSIVE that left
-// another verdict standing. If a verdict only upholds earlier ones, its Final is that of the earliest of them.
+// Standing returns the verdicts that currently stand. It omits superseded verdicts. It also omits an INCONCLUSIVE
+// verdict if another verdict on the event remains in force. If a verdict only confirms earlier ones, its field Final is
+// set to the time at which the earliest of them became FINAL.
 func Standing(all []Sighting) []Sighting {
 	byID := map[treaty.Hash]Sighting{}
 	var verdicts standing.Set

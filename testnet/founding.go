@@ -25,7 +25,7 @@ type Founding struct {
 	Scenario *feed.Scenario
 	// Founded is the time at which the accord begins. It must not be later than any event to be judged.
 	Founded treaty.Time
-	// NodeFile returns a seat's node.yaml for `truceline node run`. If it is nil, no such file is written.
+	// NodeFile returns a nation's node.yaml for `truceline node run`. If NodeFile is nil, no such file is written.
 	NodeFile func(Seat) ([]byte, error)
 	// Hosts returns the addresses of a nation's node. If it is nil, all nodes use 127.0.0.1.
 	Hosts func(treaty.Nation) (Hosts, error)
@@ -46,7 +46,7 @@ type Seat struct {
 	Keys      node.Keys
 	// Hostile describes the node's attacks on the others. It is zero for an honest nation.
 	Hostile Hostile
-	// HideSensors is the node's setting of that name. It is set under an accord with a public log.
+	// HideSensors sets node.Config.HideSensors. It is true if the accord has a public log.
 	HideSensors bool
 }
 
@@ -54,7 +54,7 @@ type Seat struct {
 type Testnet struct {
 	Dir   string
 	Net   *treaty.Network
-	Seats []Seat // in roster order
+	Seats []Seat // in the order of the accord's members
 	// Policy is the content of the policy file, against which observers verify proofs.
 	Policy []byte
 }
@@ -215,7 +215,8 @@ func (t *Testnet) sign(accord *treaty.Accord) ([]byte, error) {
 	return raw, err
 }
 
-// writeSeats completes the seats, and writes the founding document and node.yaml into each nation's folder.
+// writeSeats adds all nations' addresses to each Seat, and writes the founding document and node.yaml into each
+// nation's folder.
 func (t *Testnet) writeSeats(founding []byte, nodeFile func(Seat) ([]byte, error)) error {
 	peers, observers := map[treaty.Nation][]string{}, map[treaty.Nation]string{}
 	for _, s := range t.Seats {

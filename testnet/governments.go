@@ -25,8 +25,8 @@ type Consulted struct {
 // Right reports whether the consultation went through the expected states.
 func (c *Consulted) Right() bool { return slices.Equal(c.Should, c.Did) }
 
-// governments files the answers that the scenario prescribes. Each is signed with the government key in its nation's
-// folder, and submitted through another nation's node.
+// governments submits the consultation answers that the scenario prescribes. Each answer is signed with the government
+// key in its nation's folder, and submitted through another nation's node.
 func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treaty.Time) error {
 	for _, g := range s.Governments {
 		if err := n.Clock.SleepUntil(ctx, start.Add(g.At)); err != nil {
@@ -49,11 +49,13 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 	return nil
 }
 
-// errClosed reports that the earlier answers sufficed to close a consultation, which then takes no more. How many
-// suffice depends on the size of the network, and a scenario names enough governments for several sizes.
+// errClosed reports that earlier answers have already closed a consultation, which then accepts no further answer. This
+// is expected: the number of answers needed depends on the size of the network, and a scenario names enough governments
+// for several sizes.
 var errClosed = errors.New("the consultation is closed already")
 
-// answer signs and files one government's answer. If a node is down, it tries the next.
+// answer signs one government's answer, and submits it through another nation's node. If that node is down, it tries
+// the next node.
 func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) error {
 	seat := &n.Net.Seats[i]
 	b, err := durable.ReadKey(filepath.Join(seat.Dir, GovernmentName, treaty.RoleGovernment.String()+".key"),
@@ -108,8 +110,8 @@ func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]view.
 	return list.Consultations, err
 }
 
-// consulted returns the expected and actual states of each consultation in the scenario. It ignores events before
-// since.
+// consulted returns the expected and actual states of each consultation in the scenario. It ignores changes of state
+// before the given time.
 func (n *Session) consulted(ctx context.Context, s *feed.Scenario, since treaty.Time) (out []Consulted, err error) {
 	for _, party := range slices.Sorted(maps.Keys(s.Consultations)) {
 		list, err := n.honest()[0].Consultations(ctx, party)

@@ -73,8 +73,8 @@ func Behaviours() (out []Behaviour) {
 	return out
 }
 
-// ParseHostile parses a list of behaviours such as "censor:POL+flooder+clock:-90s". Any nation that it names must be in
-// the roster.
+// ParseHostile parses a list of behaviours such as "censor:POL+flooder+clock:-90s". Any nation that the list names must
+// be a member of the accord.
 func ParseHostile(text string, net *treaty.Network) (Hostile, error) {
 	var h Hostile
 	var cast []string

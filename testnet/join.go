@@ -9,8 +9,9 @@ import (
 // retryEvery is the interval between attempts at a request that has failed.
 const retryEvery = 500 * time.Millisecond
 
-// awaitFinality waits until every node responds and finality advances. It submits one remark at each node, and waits
-// until every node's cosigned ledger has grown by that many entries. It calls progress after each step.
+// awaitFinality waits until every node responds and finality advances. It submits one remark (a free-text record) at
+// each node, and waits until every node's cosigned ledger has grown by at least the number of remarks. It calls
+// progress after each step.
 func awaitFinality(ctx context.Context, clients []*Client, text string, progress func(done int)) error {
 	base := uint64(0)
 	for _, c := range clients {

@@ -37,8 +37,9 @@ type Pace struct {
 	RoundTimeout time.Duration
 }
 
-// PaceFor returns the timeouts for n nodes on one machine. The nodes share the cores, and their messages grow with the
-// square of n, so the heartbeat grows too: 0.5 s up to 11 nodes, 1.5 s for 16, and 5 s for 35.
+// PaceFor returns the timeouts for n nodes on one machine. The nodes share the cores, and the number of their messages
+// grows with the square of n. So the heartbeat interval grows too: it is 0.5 s for up to 11 nodes, 1.5 s for 16, and 5
+// s for 35.
 func PaceFor(n int) Pace {
 	beat := 500 * time.Millisecond * time.Duration(1+n*n/128)
 	return Pace{
@@ -64,13 +65,13 @@ type LocalConfig struct {
 	Log     *slog.Logger
 }
 
-// Local founds a network and starts its nodes in this process. The returned context ends if a node fails. stop stops
-// all nodes, and returns the errors of those that failed.
+// Local founds a network and starts its nodes in this process. The returned context ends if a node fails. The function
+// stop stops all nodes, and returns the errors of those that failed.
 func Local(ctx context.Context, c LocalConfig) (_ context.Context, _ *Session, stop func() error, err error) {
 	return foundLocal(ctx, nil, c)
 }
 
-// foundLocal is like Local. If hostile is not nil, it tampers with the last nation's node.
+// foundLocal is like Local. If hostile is not nil, the last nation's node runs with that hostile behaviour.
 func foundLocal(
 	ctx context.Context, hostile node.Tamper, c LocalConfig,
 ) (_ context.Context, _ *Session, stop func() error, err error) {
@@ -87,7 +88,8 @@ func foundLocal(
 	}}, l.close, nil
 }
 
-// localCache is the number of bytes that all nodes in this process share for block caches, and again for memtables.
+// localCache is a number of bytes that is divided among all nodes in this process. They get this much for their
+// databases' block caches, and as much again for memtables.
 const localCache = 128 << 20
 
 // startLocal starts every node. The returned context ends if a node fails. local.close stops the nodes.
@@ -104,8 +106,9 @@ func startLocal(
 			err = errors.Join(err, l.close())
 		}
 	}()
-	// Long timeouts are safe here, because no node fails without ending the process. They avoid costly changes of
-	// leader while all nodes wait for one of them to judge a barrage.
+	// Long timeouts are safe here: a node that fails ends the whole process, so no failed leader needs replacing. They
+	// avoid costly changes of leader while all nodes wait for one of them to finish the shared computation on a
+	// barrage.
 	pace := PaceFor(t.Net.N).scaled(3)
 	shared := new(node.SharedWork)
 	for i, s := range t.Seats {

@@ -22,7 +22,7 @@ type MissionReport struct {
 	Undecided []string `json:"undecided"`
 }
 
-// Ids of the events that the steps describe. All but inventedID are in the scenario.
+// Ids of the events that the demo narrates. All but inventedID are in the scenario.
 const (
 	gunID      = "gun"
 	defenceID  = "defence"
@@ -40,8 +40,11 @@ type mission struct {
 }
 
 // Mission is like Demo for MissionScenario, but the last nation lies, a forger edits a verdict, officers hold an
-// inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has confirmed it.
-// A step that does not happen is an error. The nodes keep running until done returns; page is the URL of one of them.
+// inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has confirmed
+// that step. A step that does not happen is an error.
+//
+// At the end Mission calls the function done, with the URL of one node's page. The nodes keep running until that
+// function returns.
 func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
 	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
@@ -71,7 +74,7 @@ func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r
 
 func (m *mission) liarSeat() *Seat { return &m.Net.Seats[len(m.Net.Seats)-1] }
 
-// tell records and prints the next step.
+// tell records and prints the next step of the demo's narration.
 func (m *mission) tell(format string, args ...any) {
 	m.steps = append(m.steps, fmt.Sprintf(format, args...))
 	m.watch.say("%d. %s", len(m.steps), m.steps[len(m.steps)-1])
@@ -120,8 +123,8 @@ func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *fi
 	return r, seen, nil
 }
 
-// stage simulates the sensors' reports and instructs the liar. The liar's sensors omit the hidden shot, and instead
-// report a shot by the other party a minute earlier.
+// stage simulates the sensors' reports, and tells the lying node which shot to invent and which to hide. The liar's
+// sensors omit the hidden shot, and instead report a shot by the other party a minute earlier.
 func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
 	if i < 0 {

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// findings are the FINAL incidents and verdicts of a mission, matched to its events.
+// findings holds the FINAL incidents and verdicts of the demo scenario "mission", matched to the scenario's events.
 type findings struct {
 	net       *treaty.Network
 	liar      *Seat
@@ -34,8 +34,9 @@ func (m *mission) findings(cases []Case, verdicts []Sighting) *findings {
 	return f
 }
 
-// tellFindings prints the new steps in order, and returns an error for the first step that the ledger does not confirm.
-// It checks earlier steps again, because a verdict can be amended.
+// tellFindings prints, in order, the steps of the demo's narration that the ledger has newly confirmed. It returns an
+// error for the first step that the ledger does not confirm. It checks the printed steps again, because a verdict can
+// be amended.
 func (m *mission) tellFindings(f *findings) error {
 	for i, step := range []func() (string, error){f.gun, f.airDefence, f.invention, f.concealment} {
 		line, err := step()

@@ -22,7 +22,8 @@ const (
 	strikeClause = "7"
 	// strikeDepthE7 puts the strike about 100 km north of the line, beyond all sensors.
 	strikeDepthE7 = 9_000_000
-	// stepPatience is the timeout of one step. It exceeds an inquiry's hearing plus one heartbeat, even at speed 1.
+	// stepPatience is the timeout of one step of the demo. Even at speed 1, it exceeds an inquiry's hearing plus the
+	// accord's heartbeat, which is the longest time between two seals of a nation.
 	stepPatience = 3 * time.Minute
 )
 
@@ -79,7 +80,8 @@ type exhibitFile struct {
 	content string
 }
 
-// strikeExhibits returns an invented report on wreckage, and the STAC Item of an invented satellite scene.
+// strikeExhibits returns two invented exhibits: a report on wreckage, and the metadata (a STAC Item) of a satellite
+// image.
 func strikeExhibits(attacker treaty.Party, place treaty.Position, at treaty.Time) []exhibitFile {
 	lat, lon := place.Degrees()
 	return []exhibitFile{{
@@ -92,7 +94,8 @@ func strikeExhibits(attacker treaty.Party, place treaty.Position, at treaty.Time
 	}}
 }
 
-// consult waits for the consultation that a breach opens. The liar's government then rejects, and the others affirm.
+// consult waits for the consultation that a breach opens. The liar's government then answers that the guarantee does
+// not apply, and the other governments answer that it does.
 func (m *mission) consult(ctx context.Context, breach Sighting) error {
 	party := breach.Verdict.Party
 	var k view.Consultation

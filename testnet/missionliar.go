@@ -32,7 +32,8 @@ func (l *liar) instruct(nation treaty.Nation, invented, hidden feed.Event) {
 	l.nation, l.invented, l.hidden = nation, invented, hidden
 }
 
-// Out collects the detections that the nation seals after the invented shot.
+// Out collects references to the detections that the lying nation seals after the time of the invented shot. It changes
+// no message.
 func (l *liar) Out(_ treaty.Nation, class peer.Class, msg []byte) [][]byte {
 	if class != peer.Records {
 		return [][]byte{msg}
@@ -80,7 +81,8 @@ func (l *liar) accuse(ctx context.Context, api node.AdversaryAPI, shot feed.Even
 	return err
 }
 
-// Author replaces the node's honest attestations on both shots.
+// Author replaces the node's honest attestations: it attests a breach for the invented shot, and NO_BREACH for the
+// hidden one.
 func (l *liar) Author(body treaty.Body) treaty.Body {
 	l.mu.Lock()
 	defer l.mu.Unlock()

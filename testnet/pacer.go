@@ -61,14 +61,16 @@ func searchLag(ctx context.Context, clients []*Client) (most time.Duration) {
 	return most
 }
 
-// The clock slows down if more than maxLate incidents are late, or if a search lags by more than maxSearchLag.
+// The sensor clock slows down if more than maxLate incidents are late (see countLate), or if a node's search for events
+// lags behind ledger time by more than maxSearchLag.
 const (
 	maxLate      = 8
 	maxSearchLag = 40 * time.Second
 )
 
-// The machine counts as overloaded if polling all nodes takes longer than overloadTimeout. With more input the nodes
-// would miss each other's pings and be swamped by reconnections, so the clock may then slow to minSpeed.
+// The machine counts as overloaded if polling all nodes takes longer than overloadTimeout. With more input, the nodes
+// would miss each other's pings and be swamped by reconnections. So on an overloaded machine the clock may run slower
+// than real time, down to minSpeed.
 const (
 	overloadTimeout = time.Second
 	minSpeed        = 0.1

@@ -43,7 +43,7 @@ type UpConfig struct {
 	Land []byte
 	// Speed is the rate of the sensor clock; 1 is real time.
 	Speed float64
-	// NodeFile returns a seat's node.yaml for `truceline node run`. clock is nil for real time.
+	// NodeFile returns a nation's node.yaml for `truceline node run`. Its argument clock is nil for real time.
 	NodeFile func(s Seat, accord treaty.Hash, pace Pace, clock *ClockBase) ([]byte, error)
 	// Adversaries have the form NATION=BEHAVIOUR+BEHAVIOUR; see ParseHostile. At most f are allowed, unless MoreThanF
 	// is set.
@@ -60,7 +60,7 @@ type UpConfig struct {
 }
 
 // Up founds a testnet and starts its nodes, without waiting for consensus. Call Session.Join to wait until finality
-// advances, and then Clone to start the cloners' second nodes.
+// advances. Then call Clone to start the second node of each nation with the hostile behaviour "cloner".
 func Up(c UpConfig) (*Processes, error) {
 	land, err := feed.Parse(c.Land)
 	if err != nil {
@@ -128,7 +128,7 @@ func Up(c UpConfig) (*Processes, error) {
 	return p, nil
 }
 
-// start starts a nation's node, and its clone if it has one.
+// start starts a nation's node. If the nation has a second, cloned node, it starts that too.
 func (p *Processes) start(s Seat) error {
 	for _, s := range s.existingSeats() {
 		if err := p.startIn(s); err != nil {
@@ -213,7 +213,7 @@ func lastLine(path string) error {
 // Running reports whether any node of a nation runs.
 func (p *Processes) Running(s Seat) bool { return p.Nodes(s) > 0 }
 
-// Nodes returns the number of a nation's running nodes. A cloner has two.
+// Nodes returns the number of a nation's running nodes. A nation with the hostile behaviour "cloner" has two.
 func (p *Processes) Nodes(s Seat) (running int) {
 	for _, s := range s.existingSeats() {
 		if isLocked(s.Dir) {
@@ -253,7 +253,7 @@ func (p *Processes) signal(s Seat, sig syscall.Signal) error {
 	return errors.Join(errs...)
 }
 
-// signalIn sends sig to the process that has locked a seat's folder, if there is one.
+// signalIn sends sig to the process that has locked the node's folder s.Dir, if there is one.
 func signalIn(s Seat, sig syscall.Signal) error {
 	if !isLocked(s.Dir) {
 		return nil
@@ -345,7 +345,7 @@ func (p *Processes) Restart(ctx context.Context, s Seat) error {
 }
 
 // awaitExit waits until the process last started in dir has exited. A failing node unlocks its folder before it logs
-// the reason, so its log is complete only then.
+// the reason, so its log is complete only after the exit.
 func awaitExit(ctx context.Context, dir string) {
 	b, err := durable.ReadFile(filepath.Join(dir, pidName), maxPIDDigits)
 	pid, bad := strconv.Atoi(strings.TrimSpace(string(b)))

@@ -26,7 +26,7 @@ type RecordingConfig struct {
 	Party treaty.Party
 	// Spacing is the sensor time between the starts of two tests. The default is a minute.
 	Spacing time.Duration
-	// Only, if above 1, plays only every Only-th test.
+	// Only thins out the recorded tests: a value k above 1 plays only every k-th test.
 	Only int
 }
 
@@ -68,8 +68,8 @@ type Shot struct {
 	Position treaty.Position
 }
 
-// Recording replays real sensors' raw pulses to the nations' nodes, each at its own time, and compares the verdicts
-// with the surveyed shots. The nodes must associate the pulses themselves.
+// Recording replays the sound pulses that real sensors recorded to the nations' nodes, each at its own time. It
+// compares the verdicts with the shots' surveyed positions. The nodes are not told which pulses belong to which shot.
 func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport, error) {
 	if err := c.Validate(n.Net.Net); err != nil {
 		return nil, err
@@ -129,8 +129,9 @@ func (n *Session) placement(c RecordingConfig, shooter livefire.Point) livefire.
 	return livefire.Placement{Anchor: anchor, Origin: shooter}
 }
 
-// trueShots returns the time and position of each shot. The position is surveyed. The time is the median of the firing
-// times implied by the pulses that the data set's labels assign to the shot.
+// trueShots returns the time and position of each shot. The position is the surveyed one. The data set labels the
+// pulses that belong to each shot. Each such pulse gives an estimate of the firing time, and the shot's time is their
+// median.
 func trueShots(rec *livefire.Recording, plan livefire.Plan) []Shot {
 	var out []Shot
 	for i, t := range rec.Tests {

@@ -18,8 +18,9 @@ type Report struct {
 
 	// Table matches the true events with the verdicts.
 	Table *feed.Table `json:"table"`
-	// Final is the latency from an event to its FINAL verdict. Beyond is the part of it after the sound reached the
-	// farthest sensor in range. Both are in sensor time, so an accelerated clock inflates the network's share.
+	// Final is the latency from an event to its FINAL verdict. Beyond is the part of that latency after the sound
+	// reached the farthest sensor in range. Both are measured on the sensor clock, so the network's own delays look
+	// longer if that clock is accelerated.
 	Final  Spread `json:"event_to_final"`
 	Beyond Spread `json:"beyond_the_sound"`
 	// Consultations compares the expected and actual consultations, if the scenario expects any.
@@ -68,7 +69,8 @@ func (o *Outcome) TooSlow() bool {
 }
 
 // TooFast reports whether the sensor clock ran too fast for the machine, so that evidence was late or nearly late. The
-// threshold is half of the limit, because the ledger lags more during the playback than at its end.
+// threshold is only half of treaty.MaxBehind, because the lag is measured at the end of the playback, and is greater
+// during it.
 func (o *Outcome) TooFast() bool { return o.Behind > treaty.MaxBehind/2 }
 
 // Spread summarizes a distribution of durations by its median and 99th percentile.
@@ -98,7 +100,8 @@ func (r *Report) measure() {
 	r.Final, r.Beyond = spreadOf(final), spreadOf(beyond)
 }
 
-// OK reports whether no verdict was wrong, the Outcome is sound, and all consultations went as expected.
+// OK reports whether no verdict was wrong, the run passed the checks of [Outcome.Sound], and all consultations went as
+// expected.
 func (r *Report) OK() bool {
 	return r.Table.OK() && r.Sound() && !slices.ContainsFunc(r.Consultations, func(c Consulted) bool {
 		return !c.Right()

@@ -28,7 +28,7 @@ type Session struct {
 	Usage func() (Usage, error)
 
 	ownClock   bool          // no other process uses Clock, so it may be slowed down
-	expecting  bool          // Watch.Live expects another verdict, so play waits for it
+	expecting  bool          // the callback Watch.Live expects another verdict, so the playback waits
 	speed      float64       // the clock's mean speed during the last playback
 	unfinished string        // why the last playback did not finish
 	behind     time.Duration // lag of ledger time behind the sensor clock at the end
@@ -111,7 +111,8 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	return r, nil
 }
 
-// judgeNight plays simulated detections that begin at start. It returns the verdicts, and a report without its Outcome.
+// judgeNight plays a scenario's simulated detections to the nodes, beginning at the time start. It returns the
+// verdicts, and a Report whose Outcome is not filled in yet.
 func (n *Session) judgeNight(
 	ctx context.Context, s *feed.Scenario, night *feed.Night, start treaty.Time,
 ) (*Report, []Sighting, error) {
@@ -160,8 +161,8 @@ func score(events []feed.Event, verdicts []Sighting) *feed.Table {
 	return feed.Score(events, judged)
 }
 
-// falseOrigins simulates s with every event moved to the other side, for the nations with Hostile.FalseOrigin. It
-// returns nil if there are none.
+// falseOrigins simulates s with every event moved to the other side. The nations with Hostile.FalseOrigin report this
+// false version. falseOrigins returns nil if there is no such nation.
 func (n *Session) falseOrigins(s *feed.Scenario) (*feed.Night, error) {
 	for _, h := range n.Hostile {
 		if h.FalseOrigin {
@@ -201,7 +202,8 @@ func (n *Session) checkAccordFits(s *feed.Scenario) error {
 				"found a testnet for it with truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
 		}
 	}
-	// Scenario.Accord omits Answers if the members lack government keys, so check the scenario too.
+	// Scenario.Accord leaves out the terms for consultations (Answers) if the members lack government keys. So also
+	// check whether the scenario lets governments answer.
 	needed := want.Answers != nil || len(s.Governments) > 0
 	if needed && (has.Answers == nil || want.Answers == nil || *has.Answers != *want.Answers) {
 		return fmt.Errorf("scenario %s needs consultations that this testnet's accord does not have: "+
@@ -215,7 +217,7 @@ func (n *Session) checkAccordFits(s *feed.Scenario) error {
 const settleTime = 50 * time.Second
 
 // play posts the detections between start and end, and reports progress to Watch. It waits until the network has judged
-// everything, and returns the verdicts on events from start on.
+// everything, and returns the verdicts on events at or after the time start.
 func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) ([]Sighting, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -248,8 +250,8 @@ func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) 
 	return slices.DeleteFunc(all, func(s Sighting) bool { return s.Verdict.Time < start }), err
 }
 
-// wait returns when all detections are posted and no incident is open. After the incidents' deadline it also returns if
-// the network makes no progress, and sets n.unfinished.
+// wait returns when all detections are posted and no incident is open. Once the incidents' deadline has passed, it also
+// returns if the network makes no progress. In that case it sets n.unfinished.
 func (n *Session) wait(
 	ctx context.Context, f *Follower, until treaty.Time, played chan error, live func(now treaty.Time),
 ) error {

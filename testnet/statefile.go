@@ -32,8 +32,8 @@ type seatState struct {
 	Hostile string `yaml:"hostile,omitempty"`
 }
 
-// ClockBase defines an accelerated sensor clock that several processes share. At the real time At, the clock shows
-// Base.
+// ClockBase defines an accelerated sensor clock that several processes share. When the real time equals the field At,
+// the clock shows the field Base.
 type ClockBase struct {
 	At    time.Time `yaml:"at"`
 	Base  time.Time `yaml:"base"`

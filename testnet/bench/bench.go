@@ -65,7 +65,8 @@ func (p Point) String() string {
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
 func us(d time.Duration) float64 { return float64(d) / 1e3 }
 
-// Run measures every point, and passes it to each as soon as it is measured.
+// Run measures every combination of cfg.Nations and cfg.InFlight, and passes each result to the callback as soon as it
+// is measured.
 func Run(ctx context.Context, cfg Config, each func(Point)) error {
 	for _, n := range cfg.Nations {
 		if cfg.Starting != nil {
@@ -199,8 +200,8 @@ func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 	})
 }
 
-// start starts all nodes, and returns a function that waits for them to end. If a node fails, even with node.ErrAgain,
-// start calls stop, because figures from a network with a missing signer would be invalid.
+// start starts all nodes, and returns a function that waits for them to end. If a node fails, or only asks to be
+// reopened (node.ErrAgain), start calls stop: figures from a network with a missing signer would be invalid.
 func start(
 	ctx context.Context, cfg Config, made *testnet.Testnet, stop context.CancelCauseFunc,
 ) (nodes []*node.Node, wait func(), err error) {
@@ -212,7 +213,8 @@ func start(
 	}
 	pace := testnet.PaceFor(len(made.Seats))
 	for _, s := range made.Seats {
-		// Nodes that share a Network verify each signature only once between them, which would flatter the figures.
+		// Give each node its own treaty.Network. Nodes that share one would verify each signature only once between
+		// them, which would flatter the figures.
 		net, err := treaty.NewNetwork(made.Net.Accord)
 		if err != nil {
 			return nodes, wait, err

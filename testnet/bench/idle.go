@@ -35,7 +35,7 @@ func (i Idle) String() string {
 
 func mb(n uint64) float64 { return float64(n) / 1e6 }
 
-// WatchIdle measures idle node processes for the duration over, and calls progress every second with the elapsed time.
+// WatchIdle measures idle node processes for the given duration, and calls progress every second with the elapsed time.
 // It reads /proc, so it needs Linux.
 func WatchIdle(ctx context.Context, pids []int, over time.Duration, progress func(time.Duration)) (Idle, error) {
 	if len(pids) == 0 {

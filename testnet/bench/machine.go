@@ -17,7 +17,7 @@ type Machine struct {
 	Go    string `json:"go"`
 	OS    string `json:"os"`
 	CPU   string `json:"cpu,omitempty"`
-	// load averages before the run; results are unreliable if they exceed Cores
+	// Load holds the system's load averages before the run. Results are unreliable if they exceed Cores.
 	Load    string        `json:"load,omitempty"`
 	Sync    time.Duration `json:"sync_p50_ns"`
 	SyncP99 time.Duration `json:"sync_p99_ns"`

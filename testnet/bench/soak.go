@@ -84,11 +84,12 @@ type Soak struct {
 // Good reports whether no detection was lost or duplicated, and memory use stayed flat.
 func (s *Soak) Good() bool { return s.Lost == 0 && s.Twice == 0 && !s.Grows }
 
-// RunSoak passes a busy line's detections through every nation's raw log, intake and sealer, with real disk syncs, and
-// calls each after every virtual hour. It reads the sealed batches back and accounts for every detection.
+// RunSoak passes a busy line's detections through every nation's raw log, intake and sealer, with real disk syncs. It
+// reads the sealed batches back and accounts for every detection. It passes the totals of every virtual hour to the
+// callback.
 //
-// Every nation restarts once, with detections that are acknowledged but not sealed. The restart is in the first third
-// of the run, so that its memory use does not count as growth.
+// Every nation restarts once, at a moment when it has detections that are acknowledged but not sealed. The restart is
+// in the first third of the run, so that the memory it needs does not count as growth.
 func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak, err error) {
 	if err := cfg.Validate(); err != nil {
 		return out, err

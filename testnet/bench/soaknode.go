@@ -170,7 +170,8 @@ func (l *soakNode) hour(ctx context.Context, h int, restart bool) (err error) {
 // stall.
 const intakeTimeout = 5 * time.Minute
 
-// take sends raws to the intake, and waits until the intake has delivered fresh detections.
+// take sends the raw messages to the intake, and waits until the intake has delivered as many detections as the
+// argument fresh says.
 func (l *soakNode) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds []treaty.Detection, err error) {
 	late := time.NewTimer(intakeTimeout)
 	defer late.Stop()
@@ -196,7 +197,8 @@ func (l *soakNode) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds
 }
 
 // messages returns the sensors' messages for window w of hour h, and the number of distinct detections among them.
-// Arrivals come in the first fifth of the hour, and statuses at its middle. Every hundredth message is sent twice.
+// Sounds are reported in the first fifth of the hour, and sensor statuses at its middle. Every hundredth message is
+// sent twice.
 func (l *soakNode) messages(h, w, windows int, begin treaty.Time) (raws []sensorio.Raw, fresh int, err error) {
 	of := func(n, i, parts int) int { return n*(i+1)/parts - n*i/parts }
 	statuses, heard := 0, 0

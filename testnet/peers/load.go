@@ -33,7 +33,8 @@ type system interface {
 	nodes() int
 }
 
-// measure keeps c entries in flight in a closed loop, as truceline bench does, and measures after a warm-up.
+// measure keeps c entries in flight, as `truceline bench` does: each of c workers submits its next entry when the last
+// one is final. It measures after a warm-up.
 func measure(ctx context.Context, s system, c int, length time.Duration) (Point, error) {
 	ctx, cancel := context.WithTimeout(ctx, 4*length+time.Minute)
 	defer cancel()
@@ -108,7 +109,7 @@ func (p Point) String() string {
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
 func us(d time.Duration) float64 { return float64(d) / 1e3 }
 
-// median returns the median of each figure over the rounds of one measurement.
+// median returns the median of each figure over the repetitions of one measurement.
 func median(ps []Point) Point {
 	m := ps[0]
 	m.PerSecond = middle(ps, func(p Point) float64 { return p.PerSecond })

@@ -98,8 +98,8 @@ func run(ctx context.Context) error {
 	return errors.Join(report(o, got), err)
 }
 
-// measureAll runs the rounds, and measures the systems in turn within each round. If a system fails, its earlier
-// measurements are kept.
+// measureAll repeats the measurements o.rounds times, and measures the systems in turn within each repetition. If a
+// system fails, its earlier measurements are kept.
 func measureAll(ctx context.Context, o options, dir string) (map[key][]Point, error) {
 	got := map[key][]Point{}
 	var errs []error

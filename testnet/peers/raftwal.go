@@ -14,8 +14,8 @@ import (
 )
 
 // raftWAL is hashicorp/raft with raft-wal and raft's own TCP transport. It orders entries and tolerates crashes, but
-// verifies no signature, and one lying member breaks it. It is therefore a baseline for the cost of finality, not a
-// rival.
+// verifies no signature, and one lying node breaks it. It is therefore not an alternative to Truceline, but a baseline
+// that shows what finality costs.
 type raftWAL struct {
 	all    []*raft.Raft
 	trans  []*raft.NetworkTransport

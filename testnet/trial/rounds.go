@@ -10,7 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// joinRounds joins the weapon radars' plots into trajectories, as each nation's intake does. It does not change ev.
+// joinRounds joins the weapon radars' single measurements into trajectories, as each nation's node does before sealing.
+// It does not change ev.
 func joinRounds(ev []attribution.Evidence) []attribution.Evidence {
 	isPlot := func(e attribution.Evidence) bool {
 		d := e.Detection

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// Weapon is a kind of fire, with the distances from the line at which a trial places it.
+// Weapon is a kind of fire, with the range of distances from the line at which simulations place it.
 type Weapon struct {
 	Name       string
 	Kind       feed.Kind
@@ -26,7 +26,7 @@ type Weapon struct {
 	FromM, ToM float64
 }
 
-// The weapons. Guns are those within earshot of the line; real ones stand as far back as FarGuns.
+// The weapons. Guns stand within earshot of the line. FarGuns stand as far back as real guns do.
 var (
 	Guns    = Weapon{"guns", feed.KindArtillery, treaty.ClassArtillery, 1000, 7000}
 	FarGuns = Weapon{"far guns", feed.KindArtillery, treaty.ClassArtillery, 3000, 25_000}
@@ -51,7 +51,7 @@ func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
 	s.Met = []feed.Met{air}
 }
 
-// Evidence converts a night's detections to a judge's input, in the order of the roster.
+// Evidence converts a simulated scenario's detections to a judge's input, in the order of the accord's members.
 func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence) {
 	for _, nation := range net.Nations() {
 		seal := treaty.HashOf([]byte(nation))
@@ -127,7 +127,8 @@ type Count struct {
 	Wrong int `json:"wrong"`
 }
 
-// Take counts one row of a score. A row that is not about a breach counts only if its verdict is wrong.
+// Take counts one row of a table that compares verdicts with true events. A row that is not about a true breach counts
+// only if its verdict is wrong.
 func (c *Count) Take(r feed.Row) {
 	if r.Result == feed.ResultWrong || r.Result == feed.ResultTwice {
 		c.Wrong++
