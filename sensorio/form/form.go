@@ -1,11 +1,12 @@
-// Package form is the page with which an observer reports from a phone, for a source of transport form and format
-// observer, and for invited observers. It is plain HTML in six languages. Its script adds the buttons "here" and "now",
-// and keeps a report on the phone until it can be sent.
+// Package form serves the web page with which an observer reports from a phone. The page serves invited observers, who
+// have a personal link, and every source in node.yaml with `transport: form` and `format: observer`. It is plain HTML
+// in six languages. Its script adds the buttons "here" and "now", and keeps a report on the phone until it can be sent.
 //
 // A report is synced to disk before the page confirms it, and a report that is sent twice counts once. A report needs a
 // token, and must come from a page of the same listener.
 //
-// It does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy (docs/integrators/README.md).
+// The package does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy
+// (docs/integrators/README.md).
 package form
 
 import (
@@ -22,7 +23,8 @@ import (
 	"truceline/treaty"
 )
 
-// maxBody bounds a report: a text of 1,500 characters of four bytes, escaped, and short fields.
+// maxBody bounds a posted report without its photo. It allows for a text of 1,500 URL-escaped characters of four bytes
+// each, and for the other, short fields.
 const maxBody = 32 << 10
 
 // fields are the form fields that are copied to the report columns of the same name.
@@ -31,7 +33,7 @@ var fields = []string{
 	"weapon", "text", "what", "fire", "source", "certainty", "position_sigma_m",
 }
 
-// handler serves the report form of every source of observers' reports.
+// handler serves the report form for each source that accepts observers' reports.
 type handler struct {
 	in   *sensorio.Intake
 	line func() []treaty.Position
@@ -41,8 +43,8 @@ type handler struct {
 // source.
 func Handler(in *sensorio.Intake) http.Handler { return HandlerAt(in, nil) }
 
-// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. line
-// returns the vertices of that line.
+// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. The
+// argument line returns the vertices of the contact line.
 func HandlerAt(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	return newHandler(in, line)
 }
@@ -93,7 +95,8 @@ func secure(head http.Header) {
 	head.Set("Cache-Control", "no-store")
 }
 
-// metres matches a distance without a unit, which the page asks for in metres.
+// metres matches a distance that was typed without a unit. Such a distance is in metres, because the page asks for
+// metres.
 var metres = regexp.MustCompile(`^\d{2,}(?: ?[-–] ?\d+)?$`)
 
 // nonce matches the random id that the page gives each report, so that a resent report is recognised as a duplicate.
@@ -204,8 +207,8 @@ func placeText(p treaty.Position) string {
 	return fmt.Sprintf("%.5f, %.5f", lat, lon)
 }
 
-// configuredName returns the spelling in list of the observer's name that was typed, ignoring case. It returns "" if
-// the name is not listed.
+// configuredName finds the typed name of an observer in the given list, ignoring case, and returns the name as the list
+// spells it. It returns "" if the name is not listed.
 func configuredName(list []treaty.SensorID, typed string) string {
 	const kind = "observer:"
 	typed = strings.TrimPrefix(strings.Join(strings.Fields(typed), " "), kind)

@@ -29,8 +29,8 @@ const (
 	phonePositionMm = 100_000
 )
 
-// InvitedSource returns the configuration of the source InvitedID. who returns the name of the observer who holds a
-// token, or "" if the token is unknown.
+// InvitedSource returns the configuration of the source for invited observers' reports. The function who returns the
+// name of the observer who holds a token, or "" if the token is unknown.
 func InvitedSource(mode treaty.Mode, who func(token string) string) sensorio.SourceConfig {
 	return sensorio.SourceConfig{
 		ID: InvitedID, Sensors: []treaty.SensorID{invitedNames + "*"}, Trust: treaty.TrustNetwork,

@@ -30,16 +30,18 @@ type page struct {
 	*words.Words
 	answer
 	Nonce, Token string
-	Invited      string // the observer's name on a personal link; otherwise the form asks for a name and a token
-	Exercise     bool
-	Cell         map[string]string
+	// Invited is the observer's name if the page was opened through a personal link. If it is empty, the form asks for
+	// a name and a token.
+	Invited  string
+	Exercise bool
+	Cell     map[string]string
 }
 
 // answer is the node's answer to a report. The page's script gets it as JSON.
 type answer struct {
 	Kept     string   `json:"kept,omitempty"`
 	Problems []string `json:"problems,omitempty"`
-	Far      string   `json:"far,omitempty"` // a position far from the line, to be confirmed
+	Far      string   `json:"far,omitempty"` // a position far from the contact line, which the observer must confirm
 }
 
 func newPage(r *http.Request, source *sensorio.PushInput, invited string) *page {
@@ -56,7 +58,8 @@ func languageOf(r *http.Request) *words.Words {
 
 func fromScript(r *http.Request) bool { return r.Header.Get("Accept") == "application/json" }
 
-// get serves the empty form or one of its scripts. They share the form's path, so a proxy needs no further route.
+// get serves the empty form or one of its scripts. The scripts use the same URL path as the form, so a proxy needs only
+// one route.
 func (p *page) get(w http.ResponseWriter, r *http.Request) {
 	if name := r.URL.Query().Get("script"); name == "page" || name == "worker" {
 		http.ServeFileFS(w, r, files, name+".js")
@@ -88,7 +91,8 @@ func (p *page) Languages() []words.Language { return words.Languages() }
 // ReportsAs returns the sentence that shows invited observers the name under which they report.
 func (p *page) ReportsAs() string { return p.Text("form.as", words.Args{"name": p.Invited}) }
 
-// CarriedOver reports whether the position is that of the previous report, so that the observer must confirm it.
+// CarriedOver reports whether the form is prefilled with the position of the previous report. The observer must then
+// confirm that position.
 func (p *page) CarriedOver() bool { return p.Kept != "" && p.Cell["lat"] != "" }
 
 // question is a group of radio buttons.
@@ -102,7 +106,8 @@ type option struct {
 	Checked      bool
 }
 
-// Question returns the radio buttons for a column. Questions whose answer can accuse a party have no default.
+// Question returns the radio buttons for one column of a report. No answer is preselected if the answer could accuse a
+// party.
 func (p *page) Question(column string) question {
 	q := question{Name: column, Legend: p.Text("form." + column)}
 	chosen := cmp.Or(p.Cell[column], map[string]string{"source": "own", "means": "patrol"}[column])

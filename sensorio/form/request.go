@@ -61,7 +61,9 @@ func readPhoto(w http.ResponseWriter, p *multipart.Part) ([]byte, error) {
 	if p == nil {
 		return nil, nil
 	}
-	until := time.Now().Add(photoTimeout) // errors are ignored: a server without deadlines needs no extension
+	// Extend the connection's deadlines for the upload. Errors are ignored, because a server that does not support
+	// deadlines needs no extension.
+	until := time.Now().Add(photoTimeout)
 	c := http.NewResponseController(w)
 	_, _ = c.SetReadDeadline(until), c.SetWriteDeadline(until.Add(time.Minute))
 	b, err := io.ReadAll(p) // the request's body is bounded

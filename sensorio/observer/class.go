@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// classes maps phrases to event classes, in order of precedence: if a description has several, the earliest entry wins.
-// Inflected forms match too, such as "shots" for "shot". Class 0 marks a phrase that contains an event's word but names
-// no event, such as "launch site".
+// classes maps phrases to event classes, in order of precedence: if a description has several phrases, the earliest
+// entry wins. Inflected forms match too, such as "shots" for "shot". Class 0 marks a phrase that names no event
+// although one of its words does, such as "launch site".
 var classes = []struct {
 	words string
 	class treaty.EventClass
@@ -57,7 +57,7 @@ var classes = []struct {
 	{"flare stack", 0},
 }
 
-// phrases holds the words of each entry of classes, at the same index.
+// phrases holds each phrase of the table classes split into its words, at the same index.
 var phrases = func() (out [][]string) {
 	for _, c := range classes {
 		out = append(out, strings.Fields(c.words))
@@ -65,18 +65,20 @@ var phrases = func() (out [][]string) {
 	return out
 }()
 
-// mention is an event or a thing that a description names.
+// A mention is one occurrence, in an observer's description, of a phrase that names an event or a thing, such as
+// "explosion" or "tank".
 type mention struct {
-	rank          int      // its index in classes
+	rank          int      // the phrase's index in the table classes
 	word          string   // the first word of the phrase
-	before, after []string // the neighbouring words, up to the nearest linking word
+	before, after []string // the neighbouring words, up to the nearest linking word such as "from"
 	denied        bool
 }
 
-// maxNeighbours bounds the words on each side that belong to a mention.
+// maxNeighbours bounds how many words before and after a phrase such as "explosion" are kept as its context.
 const maxNeighbours = 8
 
-// mentionsIn returns the mentions of a text that belief.Normal has prepared.
+// mentionsIn finds the phrases in a text that name an event or a thing, such as "explosion" or "tank". The text must
+// have been normalized with belief.Normal.
 func mentionsIn(text string) (out []mention) {
 	for _, clause := range clauses(text) {
 		words := wordsOf(clause)
@@ -99,15 +101,15 @@ func mentionsIn(text string) (out []mention) {
 	return out
 }
 
-// clauses splits a text at its punctuation.
+// clauses splits a text into grammatical clauses, at punctuation and at the word "but".
 func clauses(text string) []string {
 	return strings.FieldsFunc(strings.ReplaceAll(text, " but ", ","), func(c rune) bool {
 		return strings.ContainsRune(",;:.()/!\n", c)
 	})
 }
 
-// phraseAt returns the index and length of the longest entry of classes with which words begins, or -1 and 1 if none
-// matches.
+// phraseAt finds the longest phrase of the table classes that matches the start of the given words. It returns the
+// phrase's index in that table and its number of words, or -1 and 1 if no phrase matches.
 func phraseAt(words []string) (rank, n int) {
 	rank, n = -1, 1
 	for k, p := range phrases {
@@ -131,8 +133,9 @@ func wordsOf(s string) []string {
 	return strings.FieldsFunc(s, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '\'' })
 }
 
-// denied returns the index of the first negated word in a clause: 0 if it has "not", otherwise the index of a word such
-// as "no" or "without", and len(words) if it has neither.
+// denied returns the index from which the words of a grammatical clause are negated. The word "not" negates the whole
+// clause, so the result is 0. A word such as "no" or "without" negates from its own index onwards. If nothing is
+// negated, the result is len(words).
 func denied(words []string) int {
 	for _, w := range words {
 		if w == "not" || w == "cannot" || strings.HasSuffix(w, "n't") {
@@ -147,8 +150,8 @@ func denied(words []string) int {
 
 var errSecondHand = errors.New("the report is second-hand or taken back: send only what the observer heard or saw")
 
-// classOf returns the class that a description names. doubted reports whether the description or the remarks beside it
-// hedge; the class is then a neutral one.
+// classOf returns the event class that an observer's description names. The result doubted reports whether the
+// description or the remarks express doubt. In that case the class is EXPLOSION or UNDETERMINED, which accuse nobody.
 func classOf(description, remarks string) (class treaty.EventClass, doubted bool, err error) {
 	if belief.StanceOf(description) >= belief.Hearsay || belief.StanceOf(remarks) == belief.Retracted {
 		return 0, false, errSecondHand
@@ -172,8 +175,9 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	return class, doubted, nil
 }
 
-// strongest returns the class of highest precedence among the mentions whose context does not alter their meaning.
-// neutral is the class to use instead if the report is doubted.
+// strongest chooses a report's class from the events and things that its description names. It ignores those whose
+// meaning the context may change, as in "water tank", and returns the class of highest precedence among the others. The
+// result neutral is EXPLOSION or UNDETERMINED, and is the class to use instead if the report expresses doubt.
 func strongest(named []mention, text string) (class, neutral treaty.EventClass) {
 	class, neutral = treaty.ClassUndetermined, treaty.ClassUndetermined
 	best, words := len(classes), wordsOf(text)

@@ -24,7 +24,8 @@ const MediaType = "application/x-observer-report"
 
 // Decoder decodes observers' reports. Its fields supply the settings that a report does not state.
 type Decoder struct {
-	// Mode is the mode of the detections. A row's column mode overrides it only if Mode is REAL.
+	// Mode is the mode of the detections, such as REAL or EXERCISE. If it is REAL, a row can override it in the column
+	// "mode".
 	Mode  treaty.Mode
 	Trust treaty.Trust
 	// Offset is the UTC offset of times that state none. If Offset and Zone are empty, such times are refused.
@@ -37,7 +38,7 @@ type Decoder struct {
 	Watch time.Duration
 	// PositionMm is the standard deviation of an observer's position, for rows that state none.
 	PositionMm int64
-	// Places are positions by the observer's name, for tables without lat and lon.
+	// Places maps each observer's name to a position, for tables without the columns "lat" and "lon".
 	Places map[string]treaty.Position
 	// CodePage is the encoding of text that is not UTF-8, such as windows-1251. If it is empty, such text is refused.
 	CodePage string
@@ -83,7 +84,8 @@ func (c Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// means and observations map the terms in the tables of the OSCE Special Monitoring Mission to canonical values.
+// The maps means and observations translate the terms that the OSCE Special Monitoring Mission uses in its tables to
+// canonical values.
 var (
 	means = map[string]string{
 		"patrol": "PATROL", "camera": "CAMERA", "uav": "UAV", "drone": "UAV", "static": "STATIC", "post": "STATIC",
@@ -200,8 +202,8 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	return d, d.Check()
 }
 
-// addOriginals keeps the observer's wording of the values that were converted to numbers. Plain numbers and UTC times
-// need no original, because the detection holds them unchanged.
+// addOriginals attaches to d the observer's own wording of the values that were converted to numbers, such as
+// "south-east". It omits plain numbers and UTC times, because the detection holds them unchanged.
 func addOriginals(d *treaty.Detection, r row, date string, at span) {
 	off := at.offset
 	if off == "UTC" || off == "Z" {
@@ -217,13 +219,13 @@ func addOriginals(d *treaty.Detection, r row, date string, at span) {
 		d.AddOriginal(treaty.Original{Field: "human.distance_min_m", Value: r["distance"]})
 	}
 	if _, err := plainNumber(r["count"]); err != nil {
-		// AddOriginal ignores an empty value
+		// If the cell is empty, AddOriginal adds nothing.
 		d.AddOriginal(treaty.Original{Field: "human.count_min", Value: r["count"]})
 	}
 }
 
-// defaultOffset returns the UTC offset for a time that states none: the row's column offset, or else the configured
-// offset on that date. It returns "" if neither is known.
+// defaultOffset returns the UTC offset for a time that was written without one. It uses the row's cell in the column
+// "offset", or else the configured offset on the given date. It returns "" if neither is known.
 func (c Decoder) defaultOffset(column, date string) string {
 	if column != "" || c.Zone == "" {
 		return cmp.Or(column, c.Offset)

@@ -1,8 +1,8 @@
 // Package observer reads the reports of patrols, observation posts and camera crews from CSV, XLSX and GeoJSON.
-// docs/integrators/observers.md says how words become numbers, and lists the structured
-// columns (structured.go).
+// docs/integrators/observers.md says how words such as "south-east" are converted to numbers. It also lists the
+// structured columns, which take one of a fixed list of values (structured.go).
 //
-// Columns are found by name, in every sheet that has them. A description is read by whole words, and "no" and "not"
-// negate them. Nothing is guessed: an unknown column or word is an error that says what to write, and does not affect
-// other rows. Package textio handles the encodings.
+// Columns are found by name, in every sheet that has them. A free-text description is searched for whole words that
+// name an event, and the words "no" and "not" negate such a word. Nothing is guessed: an unknown column or word is an
+// error that says what to write, and does not affect other rows. Package textio handles the encodings.
 package observer

@@ -12,11 +12,11 @@ import (
 )
 
 var (
-	// military is a reference of the Military Grid Reference System: zone, band, square, and as many digits of easting
-	// as of northing.
+	// military matches a reference of the Military Grid Reference System (MGRS): zone, band, square, and equally many
+	// digits of easting and of northing.
 	military = regexp.MustCompile(`^(?:MGRS:? *)?(\d{1,2}) *([C-HJ-NP-X]) *([A-HJ-NP-Z])([A-HJ-NP-V]) *(\d+)(?: +(\d+))?$`)
-	// mercator is a place of the Universal Transverse Mercator grid: zone, band or hemisphere, easting and northing in
-	// metres.
+	// mercator matches a position in the Universal Transverse Mercator (UTM) grid: zone, band or hemisphere, and
+	// easting and northing in metres.
 	mercator = regexp.MustCompile(`^(?:UTM:? *)?(\d{1,2}) *([C-HJ-NP-X])[ ,]+(\d{6})(?:[.,]\d+)? *(?:M? *E)?[ ,]+(\d{1,7}|\d{7}[.,]\d+) *(?:M? *N)?$`)
 )
 
@@ -31,7 +31,8 @@ const (
 	finestDigit = 5
 )
 
-// gridSpot parses an MGRS or UTM reference. is reports whether s has the form of one, even if it is invalid.
+// gridSpot parses an MGRS or UTM grid reference. The boolean result reports whether s looks like such a reference, even
+// if it is invalid.
 func gridSpot(s string) (p spot, is bool, err error) {
 	if m := military.FindStringSubmatch(s); m != nil {
 		p, err = parseMGRS(m)
@@ -44,7 +45,8 @@ func gridSpot(s string) (p spot, is bool, err error) {
 	return p, false, nil
 }
 
-// inBand reports whether a latitude is in a band, with a margin of over degrees. The last band, X, extends to 84 N.
+// inBand reports whether a latitude lies in the given MGRS latitude band. The last argument is a margin in degrees. The
+// northernmost band, X, extends to 84 N.
 func inBand(lat float64, band string, over float64) bool {
 	south := float64(strings.Index(bands, band)*8 - 80)
 	north := south + 8
@@ -71,7 +73,7 @@ func parseMGRS(m []string) (p spot, err error) {
 	column := strings.Index(eastward, m[3]) - (zone-1)%3*8
 	row := strings.Index(northward, m[4])
 	if zone%2 == 0 {
-		row = (row + 15) % 20 // even zones begin with F
+		row = (row + 15) % 20 // in even zones, the row letters begin with F instead of A
 	}
 	switch {
 	case zone < 1 || zone > 60 || column < 0 || column > 7:
@@ -92,8 +94,8 @@ func parseMGRS(m []string) (p spot, err error) {
 	return p, fmt.Errorf("%q: square %s%s does not lie in %s%s", m[0], m[3], m[4], m[1], m[2])
 }
 
-// parseUTM converts a match of mercator to a position. Its letter may name a latitude band, or the hemisphere N or S.
-// The reference is refused if both readings are valid.
+// parseUTM converts a UTM reference, as matched by the pattern mercator, to a position. The letter after the zone may
+// name either a latitude band or the hemisphere N or S. The reference is refused if both readings are valid.
 func parseUTM(m []string) (p spot, err error) {
 	zone, _ := strconv.Atoi(m[1])
 	x, _ := strconv.ParseFloat(m[3], 64)

@@ -28,7 +28,7 @@ type photographed struct {
 // photographedBegins is the prefix that distinguishes a report with a photo from a table or GeoJSON.
 var photographedBegins = []byte(`{"report":`)
 
-// WithPhoto returns a message that combines a report from Message with a photo.
+// WithPhoto returns one message that holds both a photo and a report, as encoded by [Message].
 func WithPhoto(report, photo []byte) []byte {
 	b, _ := json.Marshal(photographed{string(report), photo}) // cannot fail for a string and bytes
 	return b
@@ -147,8 +147,8 @@ func exifSegment(b []byte) []byte {
 	return nil
 }
 
-// bytesPerPixel returns how much memory decoding a JPEG takes: a byte for each sample and, if it is progressive, four
-// more for the sample's coefficient. Without a readable frame header it assumes the worst.
+// bytesPerPixel returns the memory per pixel that decoding the JPEG b takes. Each colour sample takes one byte, and in
+// a progressive JPEG four more for its coefficient. Without a readable frame header, it assumes the worst case.
 func bytesPerPixel(b []byte) float64 {
 	const baseline, progressive, firstComponent = 0xc0, 0xc2, 10
 	for s := range segments(b) {

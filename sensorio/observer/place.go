@@ -12,11 +12,11 @@ import (
 	"truceline/treaty"
 )
 
-// A spot is a position with the precision in which it was written. For a grid square or a whole arc minute, Position is
-// the centre.
+// A spot is a position together with the precision in which it was written. If the text names only a grid square or a
+// whole arc minute, Position is the centre of that area.
 type spot struct {
 	treaty.Position
-	widthMm      float64 // width of the grid square or last digit; 0 if negligible
+	widthMm      float64 // the step of the notation on the ground, such as a grid square; 0 if negligible
 	phoneSigmaMm int64   // the accuracy that a phone reported; 0 if none
 }
 
@@ -84,7 +84,7 @@ func spotAt(lat, lon string) (p spot, err error) {
 	return p, errors.Join(errLat, errLon, p.Check())
 }
 
-// minuteMm is an arc minute on the ground.
+// minuteMm is the length of one arc minute of latitude on the ground, in millimetres.
 const minuteMm = 1_852_000
 
 // degreesE7 parses one coordinate into units of 1e-7 degree, without floating point. letters is "NS" or "EW".
@@ -131,8 +131,9 @@ func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 	return v, widthMm, nil
 }
 
-// sigmaMm returns the standard deviation of p: the phone's accuracy if there is one, and otherwise the observer's own
-// sigma combined with the width of the notation.
+// sigmaMm returns the standard deviation of the position p. It is the accuracy that a phone reported, if there is one.
+// Otherwise it combines the argument own, the observer's uncertainty about the position, with the rounding error of the
+// notation, such as the size of a grid square.
 func (p spot) sigmaMm(own int64) int64 {
 	if p.phoneSigmaMm > 0 {
 		return p.phoneSigmaMm

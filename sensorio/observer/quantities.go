@@ -22,7 +22,7 @@ var compassPoints = [16]string{
 const (
 	uradPerDegree = 1e6 * math.Pi / 180
 	pointWidthDeg = 22.5
-	sigmaDegrees  = 5 // of a bearing that an observer reads from a compass
+	sigmaDegrees  = 5 // uncertainty of a bearing that an observer reads from a compass
 )
 
 // uniformSigma returns the standard deviation of a uniform distribution of the given width.
@@ -134,13 +134,14 @@ type rough struct {
 	rest    string
 }
 
-// about lists the words that mark a number as approximate, and least those that mark it as a lower bound.
+// The list about holds the words that mark a number as approximate. The list least holds the words that mark it as a
+// lower bound.
 var (
 	about = []string{"approximately ", "approx. ", "approx ", "about ", "around ", "circa ", "ca. ", "c. ", "~"}
 	least = []string{"at least ", "no less than ", "not less than ", "more than ", "over ", ">=", "≥", ">"}
 )
 
-// quantity reads "5-6km", "about 500 m", "at least 15", "1.4–1.6 km".
+// quantity parses a number or a range as people write it, such as "5-6km", "about 500 m" or "at least 15".
 func quantity(s string) (r rough, err error) {
 	s = strings.ToLower(strings.TrimSpace(s))
 	cut := func(words []string) bool {
@@ -204,7 +205,8 @@ func distance(s string) (lo, hi int64, err error) {
 	if err != nil || unit == 0 || r.atLeast || r.hi == 0 {
 		return 0, 0, fmt.Errorf("%q is not a distance: write it as 500 m, about 500 m, 5-6 km", s)
 	}
-	if unit == 1e3 && thousands.MatchString(s) { // in km it must be a decimal: 1,500 km is out of range
+	// "1,500 m" may mean 1.5 m or 1500 m. "1,500 km" is not ambiguous, because 1500 km would be out of range.
+	if unit == 1e3 && thousands.MatchString(s) {
 		return 0, 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500 m or 1.5 km", s)
 	}
 	spread := 0.25
@@ -221,7 +223,7 @@ func distance(s string) (lo, hi int64, err error) {
 	return lo, hi, nil
 }
 
-// maxCount bounds the count of events in one report. The busiest days of 2017 had some thousands.
+// maxCount bounds the count of events in one report. On the busiest days of 2017, observers counted some thousands.
 const maxCount = 100_000
 
 // numerals are the English words for the numbers 1 to 20.

@@ -19,7 +19,8 @@ type SheetRow struct {
 	Err error
 }
 
-// ReadSheets returns the rows of an XLSX workbook with any columns, within the size limits for reports.
+// ReadSheets returns the non-empty rows of an XLSX workbook, whatever its columns are. It applies the same size limits
+// as for workbooks of observers' reports.
 func ReadSheets(b []byte) (rows []SheetRow, err error) {
 	strikes, err := checkLimits(b)
 	if err != nil {

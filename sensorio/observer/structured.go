@@ -12,8 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// choices are the values of the structured columns, in the order in which a form offers them. The message
-// report.COLUMN.VALUE is a value's label in each language: a list of terms, each of which is accepted.
+// choices lists the allowed values of each structured (multiple-choice) column of a report, in the order in which the
+// web form offers them. Each language translates a value under the key report.COLUMN.VALUE. That translation is a
+// comma-separated list of terms, and a report may use any of them.
 var choices = map[string][]string{
 	"what": {
 		"explosion", "artillery", "mortar", "rockets", "tank", "missile", "machine_gun", "small_arms", "drone", "vehicle",
@@ -29,7 +30,7 @@ var choices = map[string][]string{
 // Choices returns the values of a column that has a fixed list of them.
 func Choices(column string) []string { return slices.Clone(choices[column]) }
 
-// terms maps, for each column, the accepted terms of all languages to their value.
+// terms maps, for each multiple-choice column, every accepted term of every language to the value that it stands for.
 var terms = sync.OnceValue(func() map[string]map[string]string {
 	all := map[string]map[string]string{}
 	for column, values := range choices {
@@ -58,7 +59,8 @@ func termOf(s string) string {
 	return strings.Join(wordsOf(apostrophes.Replace(strings.ToLower(s))), " ")
 }
 
-// choice returns the value that a cell names, or "" for an empty cell.
+// choice returns the allowed value of a multiple-choice column that the cell's text stands for, or "" for an empty
+// cell.
 func choice(column, cell string) (string, error) {
 	term := termOf(cell)
 	for _, t := range []string{term, strings.TrimSuffix(term, "s")} {
@@ -81,11 +83,11 @@ var subjects = map[string]treaty.EventClass{
 	"unknown": treaty.ClassUndetermined,
 }
 
-// statement holds the values of a report's structured columns.
+// statement holds the values of a report's multiple-choice columns.
 type statement struct{ what, fire, source, certainty string }
 
-// statementOf reads the structured columns. If the column "what" is empty, a description that is only a weapon's name
-// takes its place.
+// statementOf reads the multiple-choice columns of a report. If the column "what" is empty and the description is only
+// a weapon's name, that weapon is used as the value of "what".
 func statementOf(r row, bad func(column string, err error)) (s statement) {
 	into := map[string]*string{"what": &s.what, "fire": &s.fire, "source": &s.source, "certainty": &s.certainty}
 	for _, column := range slices.Sorted(maps.Keys(into)) {
@@ -122,8 +124,8 @@ func isModifier(w string) bool {
 	return modifiers[w] || len(w) == 1 || strings.ContainsAny(w, "0123456789")
 }
 
-// class returns the event class of the statement. notFiring reports whether it is a weapon that was seen but did not
-// fire.
+// class returns the event class that the report's multiple-choice columns state. The result notFiring is true for a
+// heavy weapon that was seen but did not fire.
 func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 	class = subjects[s.what]
 	heavy, small := class.IsHeavyWeapon(), isFire(class)
@@ -153,8 +155,8 @@ func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 // Caps on the confidence of a report that its author rates as probable, and of one that is hearsay.
 const probable, hearsay treaty.PPM = 600_000, 200_000
 
-// classify sets d's class from the statement, and reports whether the remarks express doubt. Remarks can only weaken a
-// report, never strengthen it.
+// classify sets d's class from the report's multiple-choice columns, and reports whether the free-text remarks express
+// doubt. Remarks can only weaken a report, never strengthen it.
 func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, err error) {
 	if belief.StanceOf(remarks) >= belief.Hearsay && s.source != "told" {
 		return false, errSecondHand
@@ -171,10 +173,11 @@ func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, 
 	return doubted, nil
 }
 
-// qualify lowers d's class and confidence according to the columns "source" and "certainty".
+// qualify weakens d if the column "source" marks the report as hearsay, or the column "certainty" marks it as
+// uncertain. It lowers the confidence, and may replace the class with one that accuses nobody.
 func (s statement) qualify(d *treaty.Detection) {
 	switch {
-	case s.source == "told": // hearsay is recorded, but must not locate anything
+	case s.source == "told": // hearsay is recorded, but must not help to locate an event
 		d.Class, d.Confidence = treaty.ClassUndetermined, min(d.Confidence, hearsay)
 		d.Human.Azimuth, d.Human.DistanceMinMm, d.Human.DistanceMaxMm = nil, 0, 0
 	case s.certainty == "probable" || s.certainty == "unsure":
@@ -188,7 +191,8 @@ func (s statement) qualify(d *treaty.Detection) {
 	d.NotFiring = d.NotFiring && d.Class.IsHeavyWeapon()
 }
 
-// namesFire reports whether d asserts that a weapon was fired from the position that it points to.
+// namesFire reports whether d asserts that a weapon was fired at the reported place, rather than that something landed
+// or merely stood there.
 func namesFire(d *treaty.Detection) bool {
 	return isFire(d.Class) || d.Class.IsHeavyWeapon() && !d.NotFiring
 }

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// maxLine bounds a row of CSV, with a text of treaty.MaxText in it.
+// maxLine bounds a row of CSV, in bytes. It leaves room for a free text of treaty.MaxText bytes.
 const maxLine = 16 << 10
 
 var zipMagic = []byte("PK\x03\x04")
@@ -123,7 +123,7 @@ func header(cells []string) (columns []string, err error) {
 	return columns, errors.Join(errs...)
 }
 
-// known returns the number of recognised columns in a header row, and the error of header.
+// known returns the number of recognised columns in a header row, and an error if the row is not a valid header.
 func known(cells []string) (n int, err error) {
 	columns, err := header(cells)
 	for _, c := range columns {
@@ -134,7 +134,8 @@ func known(cells []string) (n int, err error) {
 	return n, err
 }
 
-// rowCounter decides whether a first column "No." numbers the rows: it does while its values rise by one, from 1.
+// rowCounter decides whether a first column headed "No." holds row numbers rather than counts of events. A value is
+// taken for a row number if it is one more than the previous value, starting at 1.
 type rowCounter struct{ last int }
 
 func (c *rowCounter) isNumber(cell string) bool {
@@ -147,8 +148,9 @@ func (c *rowCounter) isNumber(cell string) bool {
 	return is
 }
 
-// numberRows removes the ambiguous first column "No." from the entries. A value that is not the row's number is an
-// error, except 1, which is also the default count.
+// numberRows removes a first column headed "No." from the entries. Such a column could hold either row numbers or
+// counts of events, so a value that is not the row's number makes the row an error. The value 1 is always accepted,
+// because a report without a count also means one event.
 func numberRows(all []entry) []entry {
 	var c rowCounter
 	for i := range all {
@@ -166,7 +168,7 @@ func numberRows(all []entry) []entry {
 	return all
 }
 
-// cutter cuts a table of text into rows under its header.
+// cutter splits a text table into messages, each of which is the header and one row.
 type cutter struct {
 	table   *textio.Table
 	rows    rowCounter
@@ -174,7 +176,8 @@ type cutter struct {
 	err     error // set if the file has an unsupported format
 }
 
-// Cut cuts a table into rows under its header; a workbook and GeoJSON are one message each.
+// Cut returns a Cutter that splits a text table into messages, each of which is the header and one row. A workbook or a
+// GeoJSON file is not split, and becomes one message.
 func Cut(r io.Reader) sensorio.Cutter {
 	br := bufio.NewReader(r)
 	_, _ = br.Peek(64) // a read error recurs at the next read
@@ -188,8 +191,8 @@ func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{table: textio.NewTable(br, textio.Table{Limit: maxLine, Header: known})}
 }
 
-// Next returns the next row with its header. If the first column "No." numbers the rows, Next renames it to "row",
-// because the decoder could not tell that from a single row.
+// Next returns the next row with its header. If a first column headed "No." holds row numbers, Next renames it to
+// "row". The decoder sees only one row at a time, and so could not tell a row number from a count of events.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	if c.err != nil {
 		return sensorio.Piece{}, c.err
@@ -238,7 +241,8 @@ func Sniff(head []byte) bool {
 	if isJSON(head) {
 		return bytes.Contains(head, []byte(`"FeatureCollection"`))
 	}
-	// Searching for a header is slow, so reject binary data first: a capture may hold thousands of datagrams.
+	// Reject binary data first, because searching for a header is slow, and Sniff may be called for each of the
+	// thousands of datagrams in a packet capture.
 	if first, _, _ := bytes.Cut(head, []byte{'\n'}); bytes.ContainsFunc(first, isBinary) {
 		return false
 	}
@@ -256,7 +260,8 @@ func Sniff(head []byte) bool {
 // isBinary reports whether r is a control character that does not occur in text tables.
 func isBinary(r rune) bool { return r < '\t' || r > '\r' && r < ' ' }
 
-// Unused names the sheets of a workbook that have no header of reports. An unknown column is an error of Decode.
+// Unused names the sheets of a workbook that were skipped because they lack the columns of a report. It does not name
+// unknown columns, because Decode rejects those.
 func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 	if bytes.HasPrefix(r.Bytes, zipMagic) {
 		_, _ = c.workbook(r.Bytes, func(sheet string) { names = append(names, fmt.Sprintf("sheet %q", sheet)) })

@@ -133,8 +133,8 @@ type span struct {
 	local        string // the original text without the offset
 }
 
-// hoursOf parses a time of day or an interval. off is the UTC offset that applies if the text states none, or "" if
-// unknown.
+// hoursOf parses a time of day or an interval. The argument off is the UTC offset that applies if the text has none, or
+// "" if that offset is unknown.
 func hoursOf(hours, off string, iso bool) (s span, err error) {
 	hours = dashes.Replace(hours)
 	for _, end := range []string{"Z", "UTC"} {
@@ -190,7 +190,9 @@ func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 	}
 	here, err := localtime.Offset(off)
 	switch {
-	case off == "" || err != nil || here > 0: // an interval without any offset is refused later
+	// Read the text as an interval if the observer is east of Greenwich, or if no UTC offset is known. In the second
+	// case, eventTime later refuses the time for lack of an offset.
+	case off == "" || err != nil || here > 0:
 		return false, nil
 	case here == 0 && !over, here < 0 && (west-here).Abs() > 2*time.Hour:
 		return false, nil
@@ -198,8 +200,8 @@ func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 	return false, errors.New("may be an interval, or one time with its offset from UTC: write 22:00 to 03:00, or put -03:00 into a column offset")
 }
 
-// zoneOf returns the zone of a row's time, from the offset stated with the time, the row's column offset, or else the
-// configuration. It is an error if the first two differ.
+// zoneOf returns the time zone of a row's time. It uses the UTC offset written with the time, or the row's cell in the
+// column "offset", or else the configuration. It returns an error if the row has both offsets and they differ.
 func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 	if stated == "" || column == "" {
 		if stated+column == "" {
@@ -219,9 +221,11 @@ func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 		fmt.Errorf("the time has the offset %s, and the column offset %s: take the wrong one out", stated, column)
 }
 
-// eventTime converts a date and a span to a time with its uncertainty, and also returns the UTC offset used. watch is
-// the sigma of the observer's watch. An event precedes its report, so the span is cut off at the time received, even if
-// it starts up to watch later.
+// eventTime converts a date and a time of day or interval s to a time with its uncertainty. It also returns the UTC
+// offset used. The argument watch is the standard deviation of the observer's watch.
+//
+// An event must precede its report, so any part of s after the report's arrival is cut off. If s starts after the
+// arrival by less than the watch's error, the event is dated at the arrival.
 func eventTime(
 	date string, s span, zone localtime.Zone, watch time.Duration, received treaty.Time,
 ) (q treaty.TimeQuantity, ahead time.Duration, err error) {

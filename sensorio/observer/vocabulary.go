@@ -10,11 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// A class that names the firing end of a shot accuses the party that holds that ground. It is therefore assigned only
-// if every word of the description is on the lists below. For other classes only the neighbouring words must be listed,
-// so that "water tank" is not a vehicle.
+// A class that says that a weapon was fired at a place, such as LAUNCH, accuses the party that holds that ground. A
+// report therefore gets such a class only if every word of its description is on the lists below. For other classes,
+// only the words next to the event's name must be listed, so that "water tank" is not taken for a vehicle.
 
-// list returns the set of words that white space separates.
+// list splits a string at white space, and returns the set of its words.
 func list(words string) map[string]bool {
 	out := map[string]bool{}
 	for _, w := range strings.Fields(words) {
@@ -24,7 +24,8 @@ func list(words string) map[string]bool {
 }
 
 var (
-	// neutralWords count, describe or locate an event. None of them may express doubt, the future or another cause.
+	// neutralWords are words that count, describe or locate an event without changing what kind of event it is. Do not
+	// add words that express doubt, the future or another cause.
 	neutralWords = list(`a an the some several many few more another other this these those its their first second
 		third fourth fifth next last single double triple multiple numerous about approximately approx around circa ca
 		least very extremely loud louder heavy big large small huge massive strong powerful weak faint distant close
@@ -39,7 +40,8 @@ var (
 		exchange total minimum maximum rumble echo concentration battery direction area side line position post
 		checkpoint village town city outskirts road bridge river hill ridge forest wood tree treeline field farm mill
 		church school station tower trench our us horizon sky air house building`)
-	// links are the linking words that end the phrase around an event's name.
+	// links are words such as "from" and "near" that separate an event's name and its adjectives from the rest of a
+	// sentence.
 	links = list(`from to in into on onto at near towards toward over under above below behind beyond between inside
 		outside across along through with and then after during as by against heard hear hearing saw see seen spotted
 		observed noticed noted recorded detected found filmed assessed located coming came went crossing crossed moved
@@ -51,26 +53,28 @@ var (
 		sam manpads ied mlrs grad uragan smerch katyusha salvo volley mm cal calibre caliber sniper ballistic cruise torpedo
 		launcher bmp ifv antiaircraft antitank origin type`)
 	negations = list(`no none nor neither never nobody nothing without`)
-	// peaceful words indicate that an explosion had a peaceful cause, or happened long ago.
+	// peaceful lists the words that suggest that an explosion had a peaceful cause, or happened long ago.
 	peaceful = list(`controlled deminer demining demined sapper eod disposal demolition quarry blasting firework thunder
 		thunderstorm lightning training exercise drill rehearsal celebration celebratory wedding festival film salute
 		old ago yesterday earlier previously rusty rusted former weeks months years`)
-	// harmless words describe vehicles that are wrecks or dummies.
+	// harmless lists the words that describe a vehicle as a wreck or a dummy.
 	harmless = list(`wreck wreckage wrecked destroyed abandoned derelict scrap hull monument memorial museum toy decoy`)
 
 	compass = regexp.MustCompile(`^(?:(?:north|south|east|west)+(?:ern|wards?)?|[nsew]{2,3})$`)
 	// placeName matches capitalised words after a preposition of place.
 	placeName = regexp.MustCompile(`\b(near|at|in|of|from|towards?|behind|beyond|over)(?: \p{Lu}[\p{Ll}'-]+)+`)
-	// unplain matches patterns that change the meaning of known words: symbols, odds, "was shot", "shots of the"
-	// (photos), future events, and other posts' observations.
+	// unplain matches wording that may not be a plain report of fire, even though each word is acceptable on its own:
+	// symbols, odds such as "50-50", "was shot", "shots of the" (meaning photos), future events, and the observations
+	// of other posts.
 	unplain = regexp.MustCompile(`[^\pL\pN\s,;:.()!°–-]|^0 |\b(?:50.50|(?:was|were|been|is|are) shot|shots? of the|` +
 		`to (?:launch|fire)|next launch|in \w+ minutes?|(?:an)?other post)\b`)
 )
 
-// unsafeLinks are linking words that may introduce an alternative, a future event, an impact or another witness.
+// unsafeLinks are linking words that may change the meaning of a report of fire, because they can introduce an
+// alternative, a future event, an impact or another person's account.
 const unsafeLinks = `or before while when for going hit hits hitting landed exploded not they he she`
 
-// in reports whether a list has a word, or its singular.
+// in reports whether the set of words contains w, or w without its plural "s".
 func in(words map[string]bool, w string) bool { return words[w] || words[strings.TrimSuffix(w, "s")] }
 
 // has reports whether any of the words is on a list.
@@ -78,14 +82,14 @@ func has(words []string, list map[string]bool) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return in(list, w) })
 }
 
-// isKnown reports whether w is known not to change the meaning of an event's name.
+// isKnown reports whether the word w can stand beside an event's name, such as "launch", without changing its meaning.
 func isKnown(w string) bool {
 	return in(neutralWords, w) || in(arms, w) || links[w] && !slices.Contains(strings.Fields(unsafeLinks), w) ||
 		len(w) == 1 || strings.ContainsAny(w, "0123456789") || compass.MatchString(w) || // model names, such as T-72
 		strings.HasSuffix(w, "ian") && w != "civilian" // nationalities, such as Georgian
 }
 
-// allKnown reports whether all words are known, or name a class.
+// allKnown reports whether each of the words either names an event class, or cannot change the meaning of such a name.
 func allKnown(words []string) bool {
 	for len(words) > 0 {
 		rank, n := phraseAt(words)
@@ -103,17 +107,19 @@ func isPlain(description string) bool {
 	return allKnown(wordsOf(text)) && !unplain.MatchString(text) && !strings.Contains(text, "undetermined")
 }
 
-// isLatin reports whether remarks use only ASCII letters. Doubt is recognised only in English text.
+// isLatin reports whether remarks use only ASCII letters. Remarks in other scripts may express doubt unnoticed, because
+// only English words of doubt are recognised.
 func isLatin(remarks string) bool {
 	return !strings.ContainsFunc(remarks, func(c rune) bool { return unicode.IsLetter(c) && c > unicode.MaxASCII })
 }
 
-// isFire reports whether a class names the firing end.
+// isFire reports whether a class describes the firing of a weapon, as opposed to an impact or an object.
 func isFire(c treaty.EventClass) bool {
 	return c == treaty.ClassLaunch || c == treaty.ClassShot || c == treaty.ClassBurst || c == treaty.ClassMuzzleFlash
 }
 
-// endsIn reports whether the mentions affirm the firing end of a shot, and whether they affirm its impact.
+// endsIn reports which ends of a shot a description names: the firing, the impact, or both. Negated phrases, such as
+// "no launch", do not count.
 func endsIn(mentions []mention) (fire, impact bool) {
 	for _, m := range mentions {
 		fire = fire || !m.denied && isFire(classes[m.rank].class)
@@ -122,8 +128,8 @@ func endsIn(mentions []mention) (fire, impact bool) {
 	return fire, impact
 }
 
-// affirmed returns text without the clauses that only deny another event or cause, so that "impact, no launch heard"
-// does not count as doubt.
+// affirmed removes from text the grammatical clauses that only rule out another event or cause. In "impact, no launch
+// heard", the word "no" must not count as doubt about the impact.
 func affirmed(text string) string {
 	return strings.Join(slices.DeleteFunc(clauses(text), func(clause string) bool {
 		words := wordsOf(clause)
@@ -134,8 +140,9 @@ func affirmed(text string) string {
 	}), ",")
 }
 
-// altered reports whether the context may change the meaning of a mention. inPeace and wrecked report whether the
-// description has a word from the lists peaceful and harmless.
+// altered reports whether the context may change the meaning of the phrase m, as "water" does for "tank". The argument
+// inPeace says that the description suggests a peaceful cause or an old event. The argument wrecked says that it
+// suggests a wreck or a dummy.
 func (m *mention) altered(inPeace, wrecked bool) bool {
 	switch class := classes[m.rank].class; {
 	case class == treaty.ClassUAV || class == treaty.ClassPerson || class == treaty.ClassUndetermined:

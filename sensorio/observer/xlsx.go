@@ -13,7 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// workbook reads the reports of all sheets that have the columns, and calls skip for other sheets with content.
+// workbook reads the reports in an XLSX file, from every sheet that has the columns of a report. It calls the function
+// skip for each other sheet that is not empty.
 func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err error) {
 	strikes, err := checkLimits(b)
 	if err != nil {
@@ -90,7 +91,8 @@ func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err e
 	return out, nil
 }
 
-// rowsIn returns a sheet's raw rows. GetRows would silently omit those after an error.
+// rowsIn returns a sheet's rows with their unformatted values. It avoids excelize's GetRows, which silently omits the
+// rows after an error.
 func rowsIn(f *excelize.File, name string) (table [][]string, err error) {
 	rows, err := f.Rows(name)
 	if err != nil {
@@ -118,7 +120,8 @@ func headerIn(table [][]string) (at int, columns []string, err error) {
 	return 0, nil, nil
 }
 
-// maxBad bounds a sheet's unreadable cells, because looking up a formula is slow in a large sheet.
+// maxBad is the number of unreadable cells after which the rest of a sheet is skipped. Diagnosing such a cell can
+// require looking up its formula, which is slow in a large sheet.
 const maxBad = 200
 
 // sheet is a worksheet that contains reports.

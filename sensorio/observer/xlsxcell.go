@@ -11,8 +11,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// text returns a cell's value as it was typed, regardless of its display format. A stored 8.0122999999999998 was typed
-// as 8.0123, and a displayed date may have either its day or its month first.
+// text returns a cell's value as it was typed. Neither the stored nor the displayed value will do: 8.0123 may be stored
+// as 8.0122999999999998, and a displayed date may have either its day or its month first.
 func (s sheet) text(cell, column string) (string, error) {
 	raw, err := s.f.GetCellValue(s.name, cell, excelize.Options{RawCellValue: true})
 	if err != nil {
@@ -25,7 +25,8 @@ func (s sheet) text(cell, column string) (string, error) {
 	raw = strings.TrimSpace(raw)
 	if raw == "" {
 		formula, err := s.f.GetCellFormula(s.name, cell)
-		if err == nil && formula != "" && kind != excelize.CellTypeFormula { // a text result may be empty
+		// A formula without a stored result is an error, unless its result is a text, which may be empty.
+		if err == nil && formula != "" && kind != excelize.CellTypeFormula {
 			err = fmt.Errorf("%s: the formula %.40q has no result in it: "+
 				"open the workbook in a spreadsheet program and save it", column, formula)
 		}
@@ -34,7 +35,7 @@ func (s sheet) text(cell, column string) (string, error) {
 	v, notNumber := strconv.ParseFloat(raw, 64)
 	if kind == excelize.CellTypeDate {
 		if v, notNumber = s.serial(raw); notNumber != nil {
-			return raw, nil // a time with a UTC offset is parsed as text
+			return raw, nil // such as a time with a UTC offset, which the caller parses from its text
 		}
 	}
 	switch {
@@ -60,19 +61,21 @@ func (s sheet) text(cell, column string) (string, error) {
 	case column == "time" && dated && v >= 1 && v == float64(int64(v)):
 		return "", fmt.Errorf("%s: %v was typed where a time is shown: type it as 10:25", column, v)
 	case form == "", column == "time" && v >= 1 && !dated, column != "time" && (v < 61 || v > 200_000):
-		// Not a serial date. For example, 1025 is military notation for 10:25.
+		// The number is not a spreadsheet's encoding of a date or time, so keep it as typed. For example, 1025 in the
+		// column "time" is military notation for 10:25.
 		return strconv.FormatFloat(v, 'f', -1, 64), nil
 	case column == "time" && v >= 1 && v < 61 && !strings.ContainsAny(shown, "dy"): // such as 24:30, without a date
 		minutes := int(math.Round(v * 24 * 60))
 		return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60), nil
 	case column == "time" && v >= 1, column == "date" && strings.Contains(shown, "h"):
-		form = dayForm + " 15:04:05" // later checked against the row's other cells
+		form = dayForm + " 15:04:05" // keep both date and time; they are later checked against the row's other cells
 	}
 	t, err := excelize.ExcelDateToTime(v, s.date1904)
 	if err != nil {
 		return "", err
 	}
-	// A time on the full minute was probably typed without seconds, so they are unknown.
+	// Drop the seconds if they are zero. Such a time was probably typed without seconds, and so is accurate only to the
+	// minute.
 	return strings.TrimSuffix(t.Round(1e9).Format(form), ":00"), nil
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Rows selects the treatment of a workbook's hidden or struck-out rows. It must be configured, because their author may
-// have retracted them, or merely filtered them from view.
+// Rows says whether a workbook's hidden or struck-out rows are read or skipped. The operator must choose, because such
+// rows are ambiguous: their author may have retracted them, or merely filtered them out of sight.
 type Rows string
 
 // The valid values of Rows. With the empty value, hidden and struck-out rows are refused.

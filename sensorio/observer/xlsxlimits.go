@@ -15,19 +15,20 @@ import (
 	"truceline/treaty"
 )
 
-// The limits of a workbook. excelize trusts the sizes that a zip file declares, and allocates every cell up to the last
-// of each row, so checkLimits inspects a workbook first.
+// The size limits of a workbook, which checkLimits enforces before the library excelize opens it. excelize could
+// otherwise exhaust the memory: it trusts the sizes that a zip file declares, and allocates even the empty cells before
+// the last cell of each row.
 const (
 	maxUnpacked = 16 << 20 // all parts together: 4,096 rows of 2 KiB, and pictures
 	maxElements = 400_000
 	maxParts    = 256
 	maxRow      = 16_384
 	maxMerged   = 1000
-	maxCells    = 200_000 // of a sheet, up to the last of each row
+	maxCells    = 200_000 // per sheet, counting the empty cells before the last cell of each row
 )
 
-// checkLimits rejects a workbook that would need more memory than its reports justify. strikes reports whether it may
-// contain struck-out text.
+// checkLimits rejects a workbook that would need far more memory than a list of reports should. The result strikes
+// reports whether the workbook may contain struck-out text.
 func checkLimits(b []byte) (strikes bool, err error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -72,11 +73,11 @@ func checkLimits(b []byte) (strikes bool, err error) {
 // reference matches a cell's name or a row's number.
 var reference = regexp.MustCompile(`^([A-Za-z]{0,3})(\d{0,7})$`)
 
-// checkSheetXML rejects a sheet with very distant cells, truncated XML, and a formula without a stored result, which
-// excelize would read as empty text.
+// checkSheetXML rejects a sheet if its XML is truncated, if it has cells very far from the top left, or if a formula
+// has no stored result. The library excelize would read such a formula as empty text.
 func checkSheetXML(part []byte) error {
 	d := xml.NewDecoder(bytes.NewReader(part))
-	// Cell names are ASCII in every supported encoding.
+	// Do not convert character sets. Only cell names are needed, and they are ASCII in every supported encoding.
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	cells, last, merged := 0, 0, 0
 	cell, formula := "", false
@@ -98,7 +99,7 @@ func checkSheetXML(part []byte) error {
 		}
 		if ok && e.Name.Local == "mergeCell" {
 			merged++
-			if merged > maxMerged { // excelize scans all of them for each cell
+			if merged > maxMerged { // excelize scans all merged ranges for each cell that it reads
 				return fmt.Errorf("%w: over %d merged cells: unmerge them", treaty.ErrTooLarge, maxMerged)
 			}
 		}

@@ -42,7 +42,7 @@ func (r *Row) Decimal(column string, places int) int64 {
 	return v
 }
 
-// Time parses a column with a layout of package time. A layout without an offset means UTC.
+// Time parses a column as a time, with a layout as in time.Parse. A layout without an offset means UTC.
 func (r *Row) Time(column, layout string) treaty.Time {
 	t, err := time.Parse(layout, r.Text(column))
 	if err != nil || t.Year() < 1970 || t.Year() > 2200 { // far years would overflow treaty.Time

@@ -1,8 +1,9 @@
-// Package table turns a CSV table into a sensor format. A Kind names the columns and converts a row; package firms is
-// an example, and sensorio/sources/tables.go registers it.
+// Package table helps to define a sensor format that is a CSV table. A Kind names the columns, and converts a row to a
+// detection. Package firms is an example, and sensorio/sources/tables.go registers it.
 //
-// The header may follow titles, and have unknown columns in any order. The separator is detected. A bad row is an error
-// that names the column, and does not affect other rows. Numbers are read without floating point.
+// Title lines may precede the header. The columns may come in any order, and unknown columns are ignored. The separator
+// is detected. A bad row is an error that names the column, and does not affect other rows. Numbers are read without
+// floating point.
 package table
 
 import (
@@ -30,7 +31,8 @@ type Kind struct {
 	Optional []string
 	// Check, if not nil, validates the header further. has reports whether a column is present.
 	Check func(has func(column string) bool) error
-	// Row converts a row to a detection, and reports errors with Row.Bad. The Decoder sets the mode, trust and digest.
+	// Row converts a row to a detection, and reports errors with Row.Bad. It need not set the detection's Mode, Trust
+	// and Raw, because the Decoder sets them.
 	Row func(*Row) treaty.Detection
 }
 
@@ -67,7 +69,7 @@ func (k *Kind) settings() textio.Table {
 	}}
 }
 
-// columns returns the index of each known column in the header head.
+// columns returns the index of each known column in the given header row.
 func (k *Kind) columns(head []string) (at map[string]int, err error) {
 	at = map[string]int{}
 	var errs []error
@@ -134,7 +136,7 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// Unused names the columns that the kind does not know.
+// Unused names the columns of the message that are neither required nor optional in d.Kind.
 func (d Decoder) Unused(r sensorio.Raw) (names []string) {
 	row, _ := textio.NewTable(bytes.NewReader(r.Bytes), d.Kind.settings()).Next() // Decode reports the error
 	known, _ := d.Kind.columns(row.Header)

@@ -19,9 +19,9 @@ var utf8BOM = []byte("\xef\xbb\xbf")
 type reader struct {
 	in    io.Reader
 	begun bool
-	cr    bool // the last byte was a CR, which needs an LF unless the next byte is one
+	cr    bool // the last byte was a CR, so an LF must be inserted unless the next byte is an LF
 	rest  []byte
-	err   error // returned once rest is consumed
+	err   error // the read error to return once the bytes in the field rest are consumed
 }
 
 // NewReader returns a reader that converts r to UTF-8 without a byte-order mark, and adds a line feed after every lone

@@ -16,7 +16,8 @@ import (
 type Table struct {
 	// Limit bounds a row, in bytes.
 	Limit int
-	// Header returns the number of cells that are known column names, and an error unless they form a valid header.
+	// Header checks whether a row's cells are the table's header. It returns how many of the cells are known column
+	// names, and an error if the row is not a valid header.
 	Header func(cells []string) (known int, err error)
 	// CodePage is the encoding of rows that are not UTF-8, as in Decode.
 	CodePage string
@@ -47,7 +48,8 @@ type Row struct {
 	Err error
 }
 
-// line is one line of input with its terminator, truncated just beyond Table.Limit.
+// line is one line of input with its terminator. A line that exceeds Table.Limit is truncated, but stays over the limit
+// so that it is still rejected.
 type line struct {
 	text   []byte
 	number int
@@ -146,9 +148,11 @@ func (t *Table) findHeader() error {
 		first[:min(len(first), 80)], err)
 }
 
-// record parses the row that begins with the line first, and reads more lines while a quoted cell continues. If the
-// cell never ends, or runs into a line that looks like a row of its own, its quotation mark is a stray one. Then only
-// the first line is reported as malformed, and the others are put back.
+// record parses the row that begins with the given line, and reads more lines while a quoted cell continues.
+//
+// The cell's opening quotation mark counts as a typing error if the cell never ends, or if it runs into a line that
+// looks like a row of its own. In that case only the first line is reported as malformed, and the other lines are put
+// back to be read again.
 func (t *Table) record(first line) (text []byte, cells []string, more []line, err error) {
 	if len(bytes.TrimRight(first.text, "\r\n")) > t.Limit {
 		return first.text, nil, nil, fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
@@ -184,8 +188,9 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 		"a quotation mark begins a text that does not end before the next %q: take the mark away, or write it twice within a quoted text", t.comma)
 }
 
-// beginsLike reports whether cells have digits in the columns where the start of a row has them. That distinguishes the
-// next row, with its date and position, from prose with many commas.
+// beginsLike reports whether cells look like a new row rather than the continuation of a quoted text. The argument
+// start holds the first cells of the current row. A new row has digits in the same columns, such as those of its date
+// and position, whereas prose with many commas does not.
 func beginsLike(cells, start []string) (like bool) {
 	const digits = "0123456789"
 	for i, cell := range cells[:min(len(cells), len(start))] {

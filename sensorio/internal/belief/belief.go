@@ -1,7 +1,8 @@
-// Package belief carries a source's doubt into a detection, in the same way for every format.
+// Package belief translates a sender's uncertainty into a detection's confidence and class, in the same way for every
+// format.
 //
-// A detection's confidence is how sure its source is of the detection together with its class. A class that the source
-// holds less likely than not is replaced by UNDETERMINED, which accuses nobody.
+// A detection's confidence says how sure the sender is that the event happened and has the stated class. If the sender
+// gives a class a probability below one half, the class is replaced by UNDETERMINED, which accuses nobody.
 package belief
 
 import (
@@ -12,17 +13,18 @@ import (
 )
 
 const (
-	// Even is the probability below which a class is not kept.
+	// Even is the probability one half. A detection's class that is less likely than this is replaced by UNDETERMINED.
 	Even treaty.PPM = treaty.Certain / 2
-	// Doubtful is the highest confidence of a report whose source doubts it without giving a number.
+	// Doubtful is the highest confidence of a report whose sender expresses doubt in words, without giving a number.
 	Doubtful treaty.PPM = 400_000
-	// Unstated is the confidence of a sensor for which neither the report nor the configuration gives one.
+	// Unstated is the default confidence of a detection, for when neither the report nor the configuration gives one.
 	Unstated treaty.PPM = 800_000
 )
 
-// UnstatedOf returns the default confidence for a modality. That is Unstated, except for a weapon radar, which reports
-// a round only once its track fits a ballistic flight. With Unstated, one nation's radar could not establish a heavy
-// weapon, and a distant gun would need one more nation.
+// UnstatedOf returns the default confidence for a kind of sensor. It is the constant [Unstated], except for a weapon
+// radar, which gets more because it reports a shell only once the shell's track fits a ballistic flight. With the lower
+// value, one nation's radar could not establish that a heavy weapon fired, and a finding on a distant gun would need
+// evidence from one more nation.
 func UnstatedOf(m treaty.Modality) treaty.PPM {
 	if m == treaty.ModalityWeaponRadar {
 		return 900_000
@@ -30,13 +32,13 @@ func UnstatedOf(m treaty.Modality) treaty.PPM {
 	return Unstated
 }
 
-// Candidate is one class that a source considers, with its probability from 0 to 1.
+// Candidate is one possible class of a detection, with the probability from 0 to 1 that its sender gives that class.
 type Candidate struct {
 	Class treaty.EventClass
 	P     float64
 }
 
-// Sum merges candidates that exclude each other into one for each class.
+// Sum merges the candidates of the same class by adding their probabilities. The candidates must be mutually exclusive.
 func Sum(candidates []Candidate) (sums []Candidate) {
 	for _, c := range candidates {
 		if i := slices.IndexFunc(sums, func(s Candidate) bool { return s.Class == c.Class }); i >= 0 {
@@ -48,7 +50,8 @@ func Sum(candidates []Candidate) (sums []Candidate) {
 	return sums
 }
 
-// maxTotal is the most that the rounded probabilities of exclusive classes add up to.
+// maxTotal is the largest sum of probabilities at which classes count as mutually exclusive. It exceeds 1 to allow for
+// rounding.
 const maxTotal = 1.02
 
 // Classify gives d the likeliest class among the candidates, and multiplies its confidence by that probability. If no
@@ -62,7 +65,8 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	for _, c := range candidates {
 		total += c.P
 	}
-	if total <= maxTotal { // exclusive probabilities: merge the source's classes that map to the same class
+	// The probabilities are mutually exclusive, so add those of the sender's classes that map to the same class here.
+	if total <= maxTotal {
 		candidates = Sum(candidates)
 	}
 	best := candidates[0]
@@ -77,7 +81,9 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 			rival = max(rival, c.P)
 		}
 	}
-	p := best.P / max(1, best.P+rival) // some classifiers score each class on its own
+	// Some classifiers score each class independently, so the two best scores may add up to more than 1. Normalize them
+	// in that case.
+	p := best.P / max(1, best.P+rival)
 	if p < Even.Float() || rival == best.P || best.Class == treaty.ClassUndetermined {
 		d.Class = treaty.ClassUndetermined
 		return
@@ -85,13 +91,15 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	d.Class, d.Confidence = best.Class, treaty.PPM(math.Round(float64(d.Confidence)*p))
 }
 
-// Doubt caps the confidence of a detection whose source expresses doubt in words, and removes its class.
+// Doubt marks a detection whose sender expresses doubt in words. It caps the confidence at Doubtful, and removes the
+// class as DropUnlikely does.
 func Doubt(d *treaty.Detection) {
 	d.Confidence = min(d.Confidence, Doubtful)
 	DropUnlikely(d)
 }
 
-// DropUnlikely removes the class of a detection whose confidence is below Even. EXPLOSION is neutral already.
+// DropUnlikely sets the class of a detection to UNDETERMINED if its confidence is below one half. It keeps the class
+// EXPLOSION, which does not say who fired and so accuses nobody.
 func DropUnlikely(d *treaty.Detection) {
 	if d.Confidence < Even && d.Class != treaty.ClassExplosion {
 		d.Class = treaty.ClassUndetermined

@@ -11,12 +11,13 @@ type Stance int
 // The stances, from the strongest to the weakest.
 const (
 	Plain     Stance = iota
-	Doubted          // hedged, denied in part, predicted, or a test
-	Hearsay          // somebody else perceived it
-	Retracted        // the author takes it back
+	Doubted          // the author hedges, partly denies or only predicts the event, or calls it a test
+	Hearsay          // the author repeats what somebody else saw or heard
+	Retracted        // the author withdraws the report
 )
 
-// phrases compiles alternatives, separated by white space, that match whole words. An underscore is a space.
+// phrases compiles a list of patterns, separated by white space, into one regular expression that matches any of them
+// as whole words. An underscore in a pattern stands for a space.
 func phrases(list string) *regexp.Regexp {
 	alternatives := strings.Join(strings.Fields(list), "|")
 	return regexp.MustCompile(`\b(?:` + strings.ReplaceAll(alternatives, "_", `[\s_-]+`) + `)\b`)
@@ -46,8 +47,8 @@ func Normal(text string) string {
 	return aside.ReplaceAllString(strings.ToLower(strings.ReplaceAll(text, "’", "'")), " ")
 }
 
-// StanceOf returns the weakest stance that a text takes. It knows a list of English words, so Plain is not proof that
-// the author is sure.
+// StanceOf returns how firmly the author of a text vouches for it. If the text signals several stances, the weakest
+// wins. StanceOf only looks for known English words, so the result Plain does not prove that the author is sure.
 func StanceOf(text string) Stance {
 	if text == "" {
 		return Plain
