@@ -238,7 +238,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// endReason returns an error that explains why the output ended: the program exited, or its output cannot be cut.
+// endReason returns an error that explains why no more messages come: the program exited, or its output cannot be split
+// into messages.
 func (s *Source) endReason(ctx context.Context) error {
 	r := s.run
 	if r.readErr != nil {
@@ -277,7 +278,8 @@ func (r *run) acknowledge(n int, err error) error {
 	return nil
 }
 
-// Close asks the program to end by closing its stdin, and kills it with its group when it does not.
+// Close asks the program to exit by closing its stdin. If the program is still running after Config.Grace, Close kills
+// its process group.
 func (s *Source) Close() error {
 	r := s.run
 	if r == nil {

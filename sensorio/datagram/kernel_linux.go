@@ -36,8 +36,8 @@ func dropped(c *net.UDPConn) (n uint32, err error) {
 	return n, err
 }
 
-// receiveBuffer requests a receive buffer of size bytes, and returns the size granted. Linux reports twice that size
-// (socket(7)).
+// receiveBuffer requests a receive buffer of size bytes, and returns the size granted. It halves the value that Linux
+// reports, because Linux reports twice the granted size (socket(7)).
 func receiveBuffer(c *net.UDPConn, size int) (got int, err error) {
 	if err := c.SetReadBuffer(size); err != nil {
 		return 0, err

@@ -16,8 +16,8 @@ import (
 	"truceline/sensorio"
 )
 
-// Bounds of the queue between the receiver and Read. UDP needs this queue because its senders cannot be throttled, and
-// the kernel's buffer is small by default.
+// Bounds of the queue between the goroutine that receives datagrams and Read. UDP needs this queue because its senders
+// cannot be throttled, and the kernel's buffer is small by default.
 const (
 	maxQueued      = 4096
 	maxQueuedBytes = 16 << 20
@@ -30,7 +30,8 @@ const lossCheckInterval = time.Second
 //
 //	socket → receive, a goroutine of its own, never waits → queue → Read
 //
-// The receiver ends with its socket, which Close closes. The queue outlives it.
+// The receiving goroutine ends when Close closes the socket. Queued datagrams remain, and can be read after the next
+// Connect.
 type Source struct {
 	cfg         Config
 	queue       chan datagram
@@ -217,13 +218,16 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// lossMargin is added to the duration of a loss, because the intake timestamps its end slightly later.
+// lossMargin is added to the duration of a reported loss. The intake timestamps the end of the loss slightly after Read
+// has measured it, which would otherwise shift its start too late.
 const lossMargin = 100 * time.Millisecond
 
 // takeLosses returns the datagrams lost since its previous call, and resets the counters.
 func (s *Source) takeLosses() sensorio.Loss {
 	var kernel uint64
-	if n, err := dropped(s.conn); err == nil { // prepare has already logged an unsupported system
+	// The error means that this system does not count dropped datagrams, and the method prepare has already logged
+	// that.
+	if n, err := dropped(s.conn); err == nil {
 		kernel = uint64(n - s.kernelDrops) // correct even if the 32-bit counter has wrapped
 		s.kernelDrops = n
 	}

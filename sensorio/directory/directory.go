@@ -3,8 +3,8 @@
 //
 // Acknowledged messages are recorded in a journal on disk, so a restart or a rewritten file yields only new messages.
 // After a power cut, up to maxUnsynced messages are read again, and the intake drops them as duplicates. The journal
-// holds the newest maxKnown messages; a longer file that was interrupted is read again from its start. The folder is
-// changed only if processed files are to be moved.
+// holds only the newest maxKnown messages. If reading is interrupted in a file with more messages than that, the file
+// is read again from its start. The source changes the folder only if it is configured to move processed files.
 package directory
 
 import (
@@ -52,8 +52,8 @@ type Config struct {
 // MaxFiles bounds the number of files in the folder. Beyond it, the source fails until files are removed.
 const MaxFiles = 20_000
 
-// A Source polls a folder, and never ends. One goroutine calls Read, and another the acknowledgements; mu guards the
-// state that they share.
+// A Source polls a folder, and never ends. One goroutine calls Read, and another calls the Ack functions that Read
+// returns. mu guards the state that they share.
 type Source struct {
 	cfg        Config
 	previous   map[string]fileState // the listing of the previous poll
@@ -67,7 +67,7 @@ type Source struct {
 	mu      sync.Mutex
 	journal *journal
 	open    map[string]*reading // files with messages that are not acknowledged, or not read to the end
-	failed  error               // a journal write or a message failed; cleared by Connect
+	failed  error               // why a message or the journal could not be stored; cleared by Connect
 }
 
 // fileState is a file's size and modification time, by which changes are detected.
@@ -152,7 +152,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// admit counts a message of r as in flight. It returns false instead if the journal already has the message.
+// admit reports whether a message of the file r is new, that is, not yet in the journal. It counts a new message as
+// waiting for its acknowledgement.
 func (s *Source) admit(r *reading, key key) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -171,15 +172,16 @@ func (s *Source) health() error {
 	return s.failed
 }
 
-// acknowledge records a stored message in the journal, and also its file if this was the file's last message.
+// acknowledge records a stored message in the journal. After the last message of a file, it also records the file as
+// processed.
 func (s *Source) acknowledge(r *reading, key key, err error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open[r.name] != r {
-		return nil // r predates the last Connect, so the file will be read again
+		return nil // this file was opened before the last Connect, and will be read again
 	}
 	switch {
-	case errors.Is(err, rawlog.ErrTooLarge): // it can never be stored, so do not read it again
+	case errors.Is(err, rawlog.ErrTooLarge): // the message can never be stored, so record it as processed
 		s.cfg.Log.Error("a message is larger than any may be, and is left out", slog.String("file", r.name))
 	case err != nil:
 		r.incomplete, s.failed = true, fmt.Errorf("a message of %s was not kept: %w", r.name, err)
@@ -236,8 +238,8 @@ func (s *Source) settle(r *reading, err error) error {
 	return err
 }
 
-// next opens the next file, and polls the folder until there is one. It leaves s.cur nil if that file cannot be read
-// now.
+// next opens the next file to read, and first polls the folder until there is such a file. It leaves s.cur nil if the
+// file cannot be read now.
 func (s *Source) next(ctx context.Context) error {
 	for len(s.todo) == 0 {
 		if s.polled {

@@ -44,13 +44,14 @@ func keyOf(message []byte) (k key) {
 }
 
 const (
-	// maxKnown bounds the messages in the journal. It covers some months of satellite hot spots, in 10 MiB of file and
-	// 25 MiB of memory.
+	// maxKnown bounds the messages that the journal remembers. This is enough for some months of satellite fire
+	// detections, and takes 10 MiB on disk and 25 MiB of memory.
 	maxKnown = 1 << 18
-	// maxUnsynced bounds the messages that the source may read again after a power cut. It equals the size of one
-	// append to the raw log.
+	// maxUnsynced bounds the messages that the source may read again after a power cut. It equals the most messages
+	// that the intake appends to the raw log at once.
 	maxUnsynced = 256
-	// maxJournalBytes bounds the file at twice the size of maxKnown messages and MaxFiles names of 255 escaped bytes.
+	// maxJournalBytes bounds the journal's file at twice the size of a full journal. A full journal has lines for
+	// maxKnown messages, and for MaxFiles file names of 255 bytes that all need escaping.
 	maxJournalBytes = 2 * (maxKnown*35 + MaxFiles*1100)
 )
 
@@ -118,7 +119,7 @@ func (m *journal) isDone(name string, l fileState) bool {
 	return ok && d == l
 }
 
-// add records a message. The record is durable only after the next sync.
+// add records a message as processed. The entry is durable only after the next sync.
 func (m *journal) add(k key) error {
 	m.remember(k)
 	m.buf = append(hex.AppendEncode(append(m.buf, "m "...), k[:]), '\n')
@@ -139,7 +140,8 @@ func fileLine(name string, l fileState) string {
 	return fmt.Sprintf("f %d %d %s\n", l.size, l.mod, strconv.QuoteToASCII(name))
 }
 
-// forget drops the files that are not in the listing there. Their lines remain on disk until the next rewrite.
+// forget removes from the journal every file that is missing from the given listing of the folder. The lines of those
+// files remain on disk until the next rewrite.
 func (m *journal) forget(there map[string]fileState) {
 	for name := range m.files {
 		if _, ok := there[name]; !ok {

@@ -1,5 +1,6 @@
-// Package firms reads NASA FIRMS hot spots from CSV: MODIS and VIIRS, from the area API, the 24 h and 7 d files and the
-// country archives. docs/integrators/formats.md has the interpretation.
+// Package firms reads the fires (hot spots) that NASA's FIRMS service detects with the satellite instruments MODIS and
+// VIIRS. It accepts the CSV of the area API, of the 24-hour and 7-day files, and of the country archives.
+// docs/integrators/formats.md says how a row becomes a detection.
 //
 // It finds columns by name, and accepts the known spellings of times (0112, 112, 01:12) and confidences (l, low, 30). A
 // bad row is an error that names the column, and does not affect other rows.
@@ -15,8 +16,8 @@ import (
 	"truceline/treaty"
 )
 
-// Table describes the columns of a FIRMS table. FIRMS answers a wrong API key with status 200 and a text, which is
-// rejected because it lacks this header.
+// Table describes the columns of a FIRMS table. The required columns also guard against a wrong API key: FIRMS then
+// answers with status 200 and an error text, which is rejected because it lacks these columns.
 var Table = &table.Kind{
 	Name: "firms", About: "NASA FIRMS hot spots: CSV tables of VIIRS and MODIS", Version: 1,
 	Columns: []string{
@@ -36,7 +37,7 @@ var Table = &table.Kind{
 // MediaType marks FIRMS tables: a header line and rows.
 const MediaType = "text/csv; profile=firms"
 
-// Decoder decodes FIRMS tables. Its fields supply the mode and trust, which a table does not state.
+// Decoder decodes FIRMS tables. Its fields supply the detections' Mode and Trust, which a table does not state.
 type Decoder struct {
 	// Mode of the detections: REAL for a fresh download, REPLAY for a recording.
 	Mode treaty.Mode

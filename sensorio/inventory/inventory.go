@@ -57,7 +57,7 @@ type Clock struct {
 // Calibration is the date and result of a sensor's last calibration.
 type Calibration struct {
 	Date time.Time `yaml:"date" json:"date"`
-	// Sensitivity is in Unit, such as "V/Pa" or "count/(m/s)".
+	// Sensitivity is the sensor's output per unit of input. The field Unit names its unit, such as "V/Pa".
 	Sensitivity float64 `yaml:"sensitivity" json:"sensitivity"`
 	Unit        string  `yaml:"unit" json:"unit"`
 }

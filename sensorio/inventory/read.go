@@ -52,9 +52,9 @@ type entry struct {
 	Elements    []Element       `yaml:"elements"`
 	Clock       *Clock          `yaml:"clock"`
 	Calibration *Calibration    `yaml:"calibration"`
-	Hears       string          `yaml:"hears"` // the range at which it detects a howitzer, such as 9km
-	// Channel names a channel of the StationXML document, such as "FDSN:UA_AAA__H_H_Z". It replaces the position and
-	// period.
+	Hears       string          `yaml:"hears"` // the range at which the sensor detects a howitzer, such as 9km
+	// Channel names a channel of the StationXML document, such as "FDSN:UA_AAA__H_H_Z". The sensor's position and
+	// period of validity then come from that document, and must be omitted here.
 	Channel string `yaml:"channel"`
 }
 
@@ -80,7 +80,8 @@ func Load(path string) (*Inventory, error) {
 	return inv, nil
 }
 
-// Parse reads an inventory strictly. open reads a StationXML document that it names. The error lists every problem.
+// Parse reads an inventory, and rejects unknown fields. If the inventory names a StationXML document, Parse calls the
+// function open to read it. The error lists every problem.
 func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*Inventory, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxFile)

@@ -18,10 +18,11 @@ const MediaType = "application/json; profile=livefire"
 // envelope is the JSON form of one message. Exactly one of Pulse and Weather is set.
 type envelope struct {
 	Placement Placement `json:"placement"`
-	ShiftNs   int64     `json:"shift_ns"` // added to the recorded times to get the replay's
+	ShiftNs   int64     `json:"shift_ns"` // added to a recorded time to get its time in the replay
 	// Pulse is a pulse, exactly as recorded.
 	Pulse json.RawMessage `json:"pulse,omitempty"`
-	// Weather is the recorded weather report. Serial, At and Where assign it to one sensor and time.
+	// Weather is the recorded weather report. The fields Serial, At and Where give the sensor, time and position for
+	// which it is replayed.
 	Weather json.RawMessage `json:"weather,omitempty"`
 	Serial  string          `json:"serial,omitempty"`
 	At      time.Time       `json:"at,omitzero"`
@@ -71,7 +72,7 @@ const (
 	timeSigma     = time.Millisecond
 	windSigmaUrad = 523_599 // 30 degrees
 	maxLocalM     = 100_000 // the largest plausible extent of a test site
-	minSigmaMm    = 10      // the resolution of a position in units of 1e-7 degree
+	minSigmaMm    = 10      // one step of a coordinate, 1e-7 degree, is about 10 mm
 )
 
 // at converts a recorded time to the time of the replay, and checks its range.

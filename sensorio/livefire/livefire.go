@@ -1,17 +1,19 @@
 // Package livefire replays the recordings of a live-fire test: the pulses of real acoustic sensors, the shooter's
 // surveyed position, and the weather.
 //
-// A test's folder holds test_NNN.allpulses.json, .survey.json, .weather.json and .nlos-tuples.json. The last has the
-// publisher's labels, which serve only for scoring. Load reads one such folder, or a folder of them.
+// A test's folder holds test_NNN.allpulses.json, .survey.json, .weather.json and .nlos-tuples.json. In the last file,
+// the data set's publisher says which pulses belong to which shot. That file serves only to score results. Load reads
+// one such folder, or a folder of them.
 //
-//   - Every pulse has mode REPLAY, class SHOT and an unknown phase. Its confidence rises from 0.05 at 3 dB to 0.9 at 20
-//     dB, because most weak pulses are clutter.
+//   - Every pulse has mode REPLAY, class SHOT and an unknown phase. Its confidence rises from 0.05 at a signal-to-noise
+//     ratio of 3 dB to 0.9 at 20 dB, because most weak pulses are clutter.
 //   - The time's sigma is 1 ms, for rounding and the sensor's clock.
-//   - Heights keep their differences, since the local origin's height is arbitrary.
-//   - The weather becomes one status for each sensor. The wind speed has no unit in the files, and is taken as m/s. It
-//     was measured at a distant airport, so its direction has a sigma of 30 degrees.
+//   - Only the differences between heights are preserved, because the height of the site's origin is arbitrary.
+//   - The weather becomes one status report for each sensor. The wind speed has no unit in the files, and is taken as
+//     m/s. The wind was measured at a distant airport, so its direction has a sigma of 30 degrees.
 //
-// Local distances are preserved to 11 mm, and the same sensors always go to the same nations.
+// When the site is placed on the map, distances are preserved to 11 mm. Every replay assigns the same sensors to the
+// same nations.
 package livefire
 
 import (
@@ -69,7 +71,7 @@ type Survey struct {
 	Shooter  Point  `json:"survey_location"`
 }
 
-// A Shot lists the pulses that the publisher labelled as belonging to one shot.
+// A Shot lists the pulses that the data set's publisher labelled as belonging to one shot.
 type Shot struct {
 	Index  int      `json:"shot_index"`
 	Pulses []string `json:"pulse_uuids"`
@@ -165,7 +167,8 @@ func loadTest(dir, name string) (*Test, error) {
 		return nil, err
 	}
 	t.Weather.raw = compact(raw)
-	// The labels serve only for scoring, so a recording without them can still be replayed.
+	// This file says which pulses belong to which shot. It serves only to score results, so a recording without it can
+	// still be replayed.
 	if _, err := load(dir, name+".nlos-tuples.json", &t.Shots); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}

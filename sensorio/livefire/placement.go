@@ -27,7 +27,7 @@ func (p Placement) Position(q Point) treaty.Position {
 	return offset(p.Anchor, east, north, up)
 }
 
-// offset moves a position by metres in its own east-north-up frame.
+// offset returns the position that lies the given number of metres east, north and up from the position a.
 func offset(a treaty.Position, east, north, up float64) treaty.Position {
 	lat, lon := a.Degrees()
 	sf, cf := math.Sincos(lat * math.Pi / 180)
@@ -53,8 +53,9 @@ func offset(a treaty.Position, east, north, up float64) treaty.Position {
 	}
 }
 
-// Beside returns the point offM metres to the left of the middle of the line's segment i, at the height haeMm. A
-// negative offM is to the right. The left of an accord's line is the side of Parties[0].
+// Beside returns a point beside the given line: offM metres to the left of the middle of segment i, at haeMm
+// millimetres above the ellipsoid. A negative offM is to the right. The left of an accord's line is the side of
+// Parties[0].
 func Beside(line []treaty.Position, i int, offM float64, haeMm int64) treaty.Position {
 	a, b := line[i], line[i+1]
 	mid := treaty.Position{LatE7: (a.LatE7 + b.LatE7) / 2, LonE7: (a.LonE7 + b.LonE7) / 2, HAEmm: haeMm}

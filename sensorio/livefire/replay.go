@@ -19,7 +19,8 @@ type Plan struct {
 	Placement Placement
 	// Start is when the first test begins: its first pulse comes one second later.
 	Start treaty.Time
-	// Spacing is the interval between the starts of tests. If it is 0, the recorded intervals of some minutes are kept.
+	// Spacing is the interval between the starts of tests. If it is 0, the tests are as far apart as they were
+	// recorded, which is some minutes.
 	Spacing time.Duration
 	// Nations is the number of nations among which the sensors are divided.
 	Nations int
@@ -28,7 +29,7 @@ type Plan struct {
 // lead is how long the weather report precedes a test's first pulse.
 const lead = time.Second
 
-// message is one message of a replay, with when it is due.
+// message is one message of a replay, with the time at which it is due.
 type message struct {
 	at  treaty.Time
 	raw []byte
@@ -153,7 +154,7 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 func (s *Source) Close() error { return nil }
 
 // CutFolder loads the recording in a folder, and returns a Cutter over the messages of all its sensors in order of
-// time. The replay starts at the recording's own date, with the shooter at the position at.
+// time. The replay starts at the recording's own date, with the shooter at the given position.
 func CutFolder(folder string, at treaty.Position) (sensorio.Cutter, error) {
 	rec, err := Load(folder)
 	if err != nil {

@@ -14,16 +14,18 @@ import (
 var ErrRetained = errors.New("retained: the broker stored this message, and its age is unknown: " +
 	"publish detections without retain")
 
-// A Binding lists the sensors that may report on the topics that match Filter. It binds sensors to a user if the
-// broker's access list gives each user separate topics.
+// A Binding lists the sensors that may report on the topics that match Filter. If the broker's access list gives each
+// user separate topics, only one user can then report for these sensors.
 type Binding struct {
 	Filter  string
 	Sensors []treaty.SensorID
 }
 
-// Presence describes a topic of birth and last-will messages. A payload equal to Up or Down becomes a status for each
-// of the Sensors. MQTT has no timestamp, so the status gets the arrival time. SigmaNs must cover the 1.5 keep-alive
-// periods for which a broker waits for a silent client.
+// Presence describes a topic on which a client is announced as online (MQTT birth message) or offline (last will). A
+// payload equal to the field Up or Down becomes a status report for each sensor in Sensors.
+//
+// MQTT has no timestamp, so the report gets the arrival time, with the uncertainty SigmaNs. SigmaNs must cover 1.5
+// keep-alive periods, because a broker waits that long before it declares a silent client offline.
 type Presence struct {
 	Filter   string
 	Up, Down string
@@ -32,7 +34,7 @@ type Presence struct {
 	SigmaNs  int64
 }
 
-// A Station is a configured sensor that gets a status from presence messages.
+// A Station is a configured sensor that is reported as online or offline according to the messages on a Presence topic.
 type Station struct {
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
@@ -102,7 +104,7 @@ func (d *Decoder) Name() string {
 	return "mqtt/1+" + d.cfg.Payload.Name()
 }
 
-// Decode decodes a message. A presence topic takes precedence over any binding that also matches.
+// Decode decodes a message. If its topic matches both a Presence and a Binding, it is decoded as a Presence message.
 func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	o, err := ParseOrigin(r.Peer)
 	if err != nil {
@@ -142,7 +144,8 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ok, errors.Join(errs...)
 }
 
-// SpeaksFor reports whether Decode accepts a sensor's detections in a message of the given origin (Raw.Peer).
+// SpeaksFor reports whether Decode would accept the sensor's detections in a message whose Raw.Peer is the given peer.
+// That string encodes the message's topic (see Origin).
 func (d *Decoder) SpeaksFor(peer string, sensor treaty.SensorID) bool {
 	o, err := ParseOrigin(peer)
 	return err == nil && !o.TopicCut && !o.Retained && slices.ContainsFunc(d.cfg.Bindings, func(b Binding) bool {
@@ -163,7 +166,8 @@ func (p Presence) decode(o Origin, r sensorio.Raw) (out []treaty.Detection, err 
 			p.Up, p.Down)
 	}
 	if o.Retained && system == "OK" {
-		// A retained birth message may be stale. A retained last will stays true until the next birth replaces it.
+		// The broker may have retained an "online" message long ago, so reject it. A retained "offline" message is
+		// accepted, because it stays true until the next "online" message replaces it.
 		return nil, ErrRetained
 	}
 	for _, s := range p.Sensors {

@@ -1,10 +1,12 @@
-// Package mqtt receives sensors' messages over MQTT 5. docs/integrators/README.md has the settings that a broker
-// needs.
+// Package mqtt receives sensors' messages over MQTT 5. docs/integrators/README.md has the settings that a broker needs.
 //
 // It uses QoS 1 and a persistent session, and sends PUBACK only after the message is synced. Config.MaxInflight and
-// Config.MaxMessage bound its memory. A sensor's birth and last-will messages become statuses.
+// Config.MaxMessage bound its memory. The messages that announce a sensor as online or offline (birth and last will)
+// become status reports.
 //
-// A subscriber cannot know who published a message, so the broker must bind users to topics, and the configuration
-// binds topics to sensors. A broker that crashes can lose its last acknowledged messages. A sensor should therefore
-// resend its latest detections after reconnecting; the intake drops duplicates.
+// A subscriber cannot know who published a message. The broker must therefore restrict each user to its own topics, and
+// the node's configuration lists the sensors that may report on each topic.
+//
+// A broker that crashes can lose its last acknowledged messages. A sensor should therefore resend its latest detections
+// after reconnecting; the intake drops duplicates.
 package mqtt

@@ -8,13 +8,17 @@ import (
 	"truceline/treaty"
 )
 
-// guard wraps the connection to the broker. It fails a read when the broker announces a packet over the agreed size
-// (MQTT 5, section 2.1.4), before the paho library allocates it, and it signals when the connection is closed. The
-// embedded mutex is for paho, which locks the connection around concurrent writes.
+// guard wraps the connection to the broker, and protects the MQTT client library paho in two ways.
 //
-// guard also holds back everything after the broker's CONNACK until ready is closed. paho starts to read just before it
-// resets its list of pending acknowledgements, so a message that is redelivered at once could otherwise never be
-// acknowledged.
+// First, it fails a read when the broker announces a packet over the agreed size (MQTT 5, section 2.1.4), before paho
+// allocates memory for that packet.
+//
+// Second, it holds back all data after the broker's CONNACK until the channel ready is closed. paho starts to read just
+// before it resets its list of pending acknowledgements. A message that the broker redelivers at once could be erased
+// from that list, and would then never be acknowledged.
+//
+// guard also signals when the connection is closed. The embedded mutex is for paho, which locks the connection around
+// concurrent writes.
 type guard struct {
 	net.Conn
 	sync.Mutex

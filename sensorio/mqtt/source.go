@@ -130,8 +130,8 @@ func (s *Source) connectPacket() *paho.Connect {
 	}
 }
 
-// subscribe subscribes to all topics, even in a resumed session, because the configuration may have new ones. The
-// broker sends retained messages only for a new subscription.
+// subscribe subscribes to all topics, even in a resumed session, because the configuration may have new topics.
+// Subscribing again does not repeat retained messages: the broker sends those only for a new subscription.
 func (s *Source) subscribe(ctx context.Context, c *conn) error {
 	var sub paho.Subscribe
 	for _, f := range s.cfg.subscriptions() {
@@ -152,8 +152,8 @@ func (s *Source) subscribe(ctx context.Context, c *conn) error {
 	return nil
 }
 
-// receive passes a message to Read. It runs on the paho library's goroutine, and while it blocks, at most MaxInflight
-// further messages accumulate.
+// receive passes a message to Read. It runs on the goroutine of the MQTT library paho. Blocking that goroutine is safe,
+// because the broker sends at most MaxInflight unacknowledged messages.
 func (s *Source) receive(c *conn, p *paho.Publish) {
 	if p.QoS == 0 {
 		select {
@@ -165,7 +165,7 @@ func (s *Source) receive(c *conn, p *paho.Publish) {
 	}
 	select {
 	case c.in <- p:
-	case <-c.guard.closed: // the broker will redeliver it
+	case <-c.guard.closed: // the broker will redeliver the message
 	}
 }
 
@@ -219,7 +219,7 @@ func (s *Source) raw(p *paho.Publish) sensorio.Raw {
 	return sensorio.Raw{Peer: o.String(), MediaType: media, Bytes: p.Payload}
 }
 
-// Close disconnects from the broker, which keeps the session.
+// Close disconnects from the broker. The broker keeps the session.
 func (s *Source) Close() error {
 	if s.conn == nil {
 		return nil

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// Encode returns d as one line without a newline, from which Decode recovers d. It fails if d is invalid or has no text
-// form: a time outside the years 1971 to 2200, a temperature without HaveTemp, or a gap with 2^32 or more lost
-// messages.
+// Encode returns d as one line without a newline, from which Decode recovers d. It fails if d is invalid, or has a
+// value that a line cannot express: a time outside the years 1971 to 2200, a temperature although HaveTemp is false, or
+// a count of 2^32 or more lost messages.
 func Encode(d *treaty.Detection) ([]byte, error) {
 	if err := d.Check(); err != nil {
 		return nil, err
@@ -166,8 +166,8 @@ func (w *writer) location(name string, l *treaty.Location) {
 	w.close()
 }
 
-// measurement writes the measurement that d has. Detection.Check does not bound levels in decibels, so num checks their
-// size.
+// measurement writes d's measurement, such as its arrival or bearing. A valid detection can still fail here:
+// Detection.Check does not bound levels in decibels, but the method num rejects numbers of more than 18 digits.
 func (w *writer) measurement(d *treaty.Detection) {
 	switch kind := d.Kind(); kind {
 	case "location":

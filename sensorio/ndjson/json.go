@@ -13,8 +13,8 @@ import (
 // converts numbers to floats. None of that is acceptable for evidence. This parser keeps numbers as digits. It rejects
 // null: an unknown value must be omitted.
 
-// MaxLine bounds one line: a detection has at most treaty.MaxDetection bytes in CBOR; names, digits and escapes make it
-// up to four times as long, and a trajectory of 64 points takes 12 KiB.
+// MaxLine bounds one line, in bytes. A detection has at most treaty.MaxDetection bytes in CBOR. Its JSON is up to four
+// times as long, because of field names, digits and escapes. A trajectory of 64 points takes 12 KiB.
 const MaxLine = 64 << 10
 
 const (
@@ -73,7 +73,7 @@ func (p *parser) space() {
 	}
 }
 
-// typicalNodes is the initial capacity for a line's nodes. Few lines have more values.
+// typicalNodes is the initial capacity of the slice of a line's parsed JSON values. Few lines have more values.
 const typicalNodes = 28
 
 // parse parses one line. nodes[0] is the line's object, and the other nodes are its descendants.
@@ -81,7 +81,7 @@ func parse(line []byte) (nodes []node, texts []byte, err error) {
 	if len(line) > MaxLine {
 		return nil, nil, fmt.Errorf("%w: a line of %d bytes, at most %d", treaty.ErrTooLarge, len(line), MaxLine)
 	}
-	// a byte-order mark, or UTF-16
+	// Convert the line to plain UTF-8 if it may begin with a byte-order mark, or may be UTF-16.
 	if n := len(line); n > 1 && (line[0] >= utf8.RuneSelf || line[0] == 0 || line[1] == 0) {
 		line = textio.Head(line)
 	}
@@ -206,7 +206,7 @@ func (p *parser) array(depth int) error {
 	}
 }
 
-// more consumes a comma or the closing bracket end, and reports whether it was the bracket.
+// more consumes either a comma or the given closing bracket, and reports whether it consumed the bracket.
 func (p *parser) more(end byte) (done bool, err error) {
 	p.space()
 	if p.at < len(p.b) && (p.b[p.at] == ',' || p.b[p.at] == end) {

@@ -16,12 +16,12 @@ func Decimal(s string, places int) (v int64, ok bool) {
 	return v, ok
 }
 
-// A microradian is 180/(1e6*pi) degrees. Both ways are integer multiplications with a ratio of 15 digits, so that every
-// machine gets the same integer.
+// A microradian (urad) is 180/(1e6*pi) degrees. Conversions in both directions use integer arithmetic with the factors
+// below, so that every machine gets the same result.
 const (
-	uradPerDeg  = 17_453_292_519_943  // 1e-9 urad per degree
-	degPerUrad  = 572_957_795_130_823 // 1e-19 degree per urad
-	degDecimals = 7                   // enough to tell microradians apart
+	uradPerDeg  = 17_453_292_519_943  // microradians per degree, times 1e9
+	degPerUrad  = 572_957_795_130_823 // degrees per microradian, times 1e19
+	degDecimals = 7                   // decimal places of a degree that distinguish all microradians
 )
 
 // urad converts units of 1e-9 degree to microradians, and reports whether the result fits.

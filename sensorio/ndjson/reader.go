@@ -43,8 +43,8 @@ func (o object) find(name string) []node {
 
 func (o object) has(name string) bool { return o.find(name) != nil }
 
-// get is like find, but marks the field as used. It records an error and returns nil if the field is not of kind k, or
-// is absent although need is set.
+// get returns the named field as the method find does, and marks the field as used. It records an error and returns nil
+// if the field is not of kind k, or if the field is absent and the argument need is true.
 func (o object) get(name string, k kind, need bool) []node {
 	n := o.find(name)
 	if n == nil {
@@ -66,7 +66,7 @@ const (
 	optional = false
 )
 
-// str returns a copy of a string field, so that a detection does not retain its line.
+// str returns a string field. It copies the bytes, so that the detection does not keep the whole input line in memory.
 func (o object) str(name string, need bool) string {
 	if n := o.get(name, isString, need); n != nil {
 		return string(o.text(n[0].text))
@@ -155,7 +155,7 @@ func (o object) degrees(name string) (v int64) {
 	return v
 }
 
-// angle reads name_deg and name_sigma_deg.
+// angle reads an angle and its standard deviation from the two fields NAME_deg and NAME_sigma_deg.
 func (o object) angle(name string) treaty.Angle {
 	return treaty.Angle{Urad: o.degrees(name + "_deg"), SigmaUrad: o.degrees(name + "_sigma_deg")}
 }

@@ -1,5 +1,6 @@
-// Package signed reads detections that sensors sign themselves: COSE_Sign1 (RFC 9052) over a canonical line or
-// canonical CBOR. docs/integrators/formats.md says when a signature counts.
+// Package signed reads detections that sensors sign themselves. A message is a COSE_Sign1 structure (RFC 9052) whose
+// payload is one detection, as a JSON line (package ndjson) or in canonical CBOR. docs/integrators/formats.md says when
+// a signature counts.
 //
 // Keys come only from the nation's configuration. The raw log keeps the signed bytes, so the signature can be verified
 // again later.
@@ -24,14 +25,15 @@ import (
 // MediaType is that of COSE_Sign1 (RFC 9052, section 11.3.1).
 const MediaType = `application/cose; cose-type="cose-sign1"`
 
-// MaxMessage bounds a message in bytes: a line, and 4 KiB for the signature and its headers.
+// MaxMessage bounds a message in bytes: the longest detection in JSON, plus 4 KiB for the signature and its headers.
 const MaxMessage = ndjson.MaxLine + 4096
 
 // A Decoder decodes messages that each hold one COSE_Sign1 structure.
 type Decoder struct {
 	// Keys holds the sensors' public keys: Ed25519, or ECDSA on P-256, P-384 or P-521.
 	Keys map[treaty.SensorID]crypto.PublicKey
-	// Trust is the trust of the channel. It caps the trust of detections from sensors without a key.
+	// Trust says how well the transport authenticates senders. A detection from a sensor without a key gets at most
+	// this trust level.
 	Trust treaty.Trust
 }
 
@@ -52,7 +54,8 @@ func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	if err != nil {
 		return nil, err
 	}
-	// a higher value means lower trust
+	// Until the signature is verified, cap the detection's trust. max picks the lowest trust, because a higher value
+	// means lower trust.
 	d.Trust, d.Raw = max(d.Trust, c.Trust, treaty.TrustChannel), treaty.HashOf(r.Bytes)
 	if key := c.Keys[d.Sensor]; key != nil {
 		if err := verify(&m, key); err != nil {

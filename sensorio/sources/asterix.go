@@ -25,13 +25,13 @@ func asterixFormat() Format {
 	}
 }
 
-// asterixOptions supply the facts about the sensors that ASTERIX messages lack.
+// asterixOptions supply the information that ASTERIX messages omit about their sensors.
 type asterixOptions struct {
 	Sensors []asterixSensor `yaml:"sensors"`
 	// Ignore lists the categories, such as 063, and the senders, such as 25/12, to skip.
 	Ignore []string `yaml:"ignore"`
-	// Silence is the time without messages after which a sensor counts as down: a few turns of a radar. 0 disables the
-	// check, which suits sensors that send only when they detect something.
+	// Silence is the time without messages after which a sensor counts as down. For a radar, choose a few turns of its
+	// antenna. 0 disables the check, which suits sensors that send only when they detect something.
 	Silence time.Duration `yaml:"silence"`
 	// Received is the arrival time to assume for a recording without timestamps, since ASTERIX times have no date. The
 	// default is the current time.
@@ -40,14 +40,14 @@ type asterixOptions struct {
 
 // asterixSensor is the YAML form of asterix.Sensor.
 type asterixSensor struct {
-	Source    string `yaml:"source"` // SAC/SIC
+	Source    string `yaml:"source"` // the sensor's ASTERIX address, written SAC/SIC, such as 25/201
 	Unit      *uint8 `yaml:"unit"`   // the direction finder's number in data item I205/170
 	timedSite `yaml:",inline"`
-	// North is the direction of the sensor's north, in degrees clockwise from true north. RangeBiasM is the amount by
-	// which it overstates ranges.
+	// North is the direction that the sensor takes for north, in degrees clockwise from true north. RangeBiasM is the
+	// amount by which the sensor overstates ranges, in metres.
 	North      float64 `yaml:"north"`
 	RangeBiasM float64 `yaml:"range_bias_m"`
-	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM are the defaults for errors that a report omits.
+	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
 	AngleSigma  float64 `yaml:"angle_sigma"`
 	RangeSigmaM float64 `yaml:"range_sigma_m"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
@@ -58,7 +58,7 @@ type asterixSensor struct {
 	// to classes.
 	Class   treaty.EventClass           `yaml:"class"`
 	Classes map[int64]treaty.EventClass `yaml:"classes"`
-	// Aircraft also reports cooperative targets, which identify themselves by transponder.
+	// Aircraft, if set, keeps the targets that identify themselves by transponder. By default they are not reported.
 	Aircraft bool `yaml:"aircraft"`
 }
 
@@ -78,7 +78,8 @@ func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Se
 	}, err
 }
 
-// asterixSource reads SAC/SIC, such as 25/201.
+// asterixSource parses a sensor's ASTERIX address, written as area code and identification code (SAC/SIC), such as
+// 25/201.
 func asterixSource(text string) (asterix.Source, error) {
 	sac, sic, _ := strings.Cut(text, "/")
 	a, err1 := strconv.ParseUint(sac, 10, 8)
@@ -153,8 +154,8 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 	return r, err
 }
 
-// asterixSpeakers converts a check of whether a peer may report for a sensor id into the same check for a SAC/SIC
-// address.
+// asterixSpeakers returns a function that reports whether a sender may report for the radar with a given ASTERIX
+// address (SAC/SIC). That function looks up the sensor ids with that address, and asks speaksFor about each.
 func asterixSpeakers(sensors []asterix.Sensor, speaksFor func(string, treaty.SensorID) bool) asterix.Speakers {
 	if speaksFor == nil {
 		return nil

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// cotOptions supply the facts about the senders that Cursor on Target messages lack.
+// cotOptions supply the information that Cursor on Target messages omit about their senders.
 type cotOptions struct {
 	Stations []cotStation `yaml:"stations"`
 }
@@ -27,7 +27,7 @@ type cotStation struct {
 	Peer      string `yaml:"peer"`
 	timedSite `yaml:",inline"`
 	CE        cot.Statistic `yaml:"ce"`
-	// PlaceSigmaM is the default error of positions that state none.
+	// PlaceSigmaM is the standard deviation to assume for a reported position that states no accuracy.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 	Confidence  float64 `yaml:"confidence"`
 }

@@ -17,19 +17,23 @@ import (
 // datedDecoder decodes each message with the sensor positions that the inventory gives for the message's own time. A
 // recording from last month is thus placed where its microphone stood then, even if it has moved since.
 type datedDecoder struct {
-	sensorio.Decoder // the decoder for the time now
+	sensorio.Decoder // the decoder with the positions that are valid at the time in the field now
 	now              treaty.Time
 	inv              *inventory.Inventory
 	placed           []treaty.SensorID
-	changes          []treaty.Time // sorted times at which an inventory entry of a placed sensor begins or ends
-	make             func(at treaty.Time) (sensorio.Decoder, error)
+	// changes are the sorted times at which an inventory entry begins or ends, for the sensors that take their
+	// positions from the inventory.
+	changes []treaty.Time
+	make    func(at treaty.Time) (sensorio.Decoder, error)
 
-	mu       sync.Mutex
-	byPeriod map[treaty.Time]sensorio.Decoder // cached decoders, by the start of their period between two changes
+	mu sync.Mutex
+	// byPeriod caches a decoder for each period in which no sensor's position changes. The key is the period's start.
+	byPeriod map[treaty.Time]sensorio.Decoder
 }
 
-// asOf wraps d in a datedDecoder if one of the source's sensors has inventory entries that are limited in time. given
-// is the source as configured, before positions were filled in from the inventory.
+// asOf returns a decoder that uses the sensor positions that were valid at each message's own time. It returns d itself
+// unless one of the source's sensors has inventory entries that are limited in time. The first argument is the source
+// as configured, before positions were filled in from the inventory.
 func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, env Env) sensorio.Decoder {
 	m := &datedDecoder{Decoder: d, now: env.At, inv: env.Inventory, byPeriod: map[treaty.Time]sensorio.Decoder{}}
 	if env.Inventory == nil || given.Format.options == nil || len(f.Placed) == 0 {
@@ -63,7 +67,8 @@ func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, en
 	return m
 }
 
-// withoutPlace returns the sensors configured under n that have no lat or lon, and so take them from the inventory.
+// withoutPlace returns the sensors in the YAML tree n that have neither "lat" nor "lon". These sensors take their
+// positions from the inventory.
 func withoutPlace(n *yaml.Node) (out []treaty.SensorID) {
 	var sensor *yaml.Node
 	stands := false
@@ -84,7 +89,8 @@ func withoutPlace(n *yaml.Node) (out []treaty.SensorID) {
 	return out
 }
 
-// periodStart returns the latest change at or before t, or -1 if there is none.
+// periodStart returns the latest time, at or before t, at which an inventory entry of one of the sensors began or
+// ended. It returns -1 if there is none.
 func (m *datedDecoder) periodStart(t treaty.Time) treaty.Time {
 	i, found := slices.BinarySearch(m.changes, t)
 	switch {
@@ -122,7 +128,8 @@ func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 		return !ok
 	})
 	for i := range ds {
-		// A sound message embeds the position that was configured when it was cut, so replace that position.
+		// A message of recorded sound contains the microphone's position as it was configured when the file was read.
+		// Replace it with the position at the time of the recording.
 		if s, ok := m.inv.At(ds[i].Sensor, ds[i].Time.Value); ok && r.MediaType == wav.MediaType && slices.Contains(m.placed, s.ID) {
 			ds[i].Pose = s.Pose
 		}
@@ -136,7 +143,8 @@ func (m *datedDecoder) PassedOver(r sensorio.Raw) string { return sensorio.Passe
 // Unused returns the parts of a message that the wrapped decoder does not use.
 func (m *datedDecoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(m.Decoder, r) }
 
-// decoderFor returns the decoder for the period that starts at from and contains at, and builds it on first use.
+// decoderFor returns the decoder for one period in which no sensor's position changes, and builds it on first use. The
+// arguments are the start of the period and any time within it.
 func (m *datedDecoder) decoderFor(from, at treaty.Time) (sensorio.Decoder, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -8,13 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// gmtiOptions supply the facts about the platforms that STANAG 4607 messages lack.
+// gmtiOptions supply the information that STANAG 4607 messages omit about the aircraft that carry the radars.
 type gmtiOptions struct {
-	TimeSigma  time.Duration     `yaml:"time_sigma"` // of the platform's clock
+	TimeSigma  time.Duration     `yaml:"time_sigma"` // uncertainty of the aircraft's clock
 	TimeSource treaty.TimeSource `yaml:"time_source"`
 	Confidence float64           `yaml:"confidence"` // probability that a reported moving target is real
-	// PoseSigmaM, SlantSigmaM and CrossSigma (degrees) are the defaults for errors that neither a dwell nor a job
-	// definition states.
+	// PoseSigmaM, SlantSigmaM and CrossSigma (degrees) are the standard deviations of the radar's position, and of a
+	// target's range and direction. They apply if neither the message's dwell segment nor its job definition segment
+	// states them.
 	PoseSigmaM  float64 `yaml:"pose_sigma_m"`
 	SlantSigmaM float64 `yaml:"slant_sigma_m"`
 	CrossSigma  float64 `yaml:"cross_sigma"`

@@ -21,8 +21,9 @@ var (
 	placedTimed = append(placed[:5:5], "time_source", "time_sigma")
 )
 
-// Placed returns a copy of specs in which the omitted fields of each sensor are filled in from the inventory at the
-// time at. If inv is nil, it fills in placeholders, so that Check can validate the rest before the inventory is loaded.
+// Placed returns a copy of specs in which each sensor's omitted fields, such as its position, are filled in from the
+// inventory's entry for the given time. If inv is nil, it fills in placeholders, so that Check can validate the other
+// fields before the inventory is loaded.
 func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time) ([]Spec, error) {
 	specs = slices.Clone(specs)
 	var errs []error
@@ -42,7 +43,7 @@ func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time
 			if p.part.options == nil || len(p.fields) == 0 {
 				continue
 			}
-			options, _ := plain(p.part.options) // cannot fail: UnmarshalYAML has rejected anchors
+			options, _ := plain(p.part.options) // cannot fail: UnmarshalYAML has rejected YAML anchors
 			p.part.options = options
 			for _, name := range place(options, p.fields, inv, at) {
 				errs = append(errs, fmt.Errorf("sources: item %d (%q): sensor %q has no place: give lat, lon and pose_sigma_m, or list it in the inventory",
@@ -53,8 +54,8 @@ func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time
 	return specs, errors.Join(errs...)
 }
 
-// place fills in the missing fields of each sensor's mapping under n. It returns the sensors that have no position,
-// either there or in the inventory.
+// place finds each sensor in the YAML tree n, and fills in its missing fields from the inventory. It returns the
+// sensors that have a position neither in the YAML nor in the inventory.
 func place(n *yaml.Node, fields []string, inv *inventory.Inventory, at treaty.Time) (nowhere []string) {
 	for _, c := range n.Content {
 		nowhere = append(nowhere, place(c, fields, inv, at)...)
@@ -71,7 +72,8 @@ func place(n *yaml.Node, fields []string, inv *inventory.Inventory, at treaty.Ti
 	}
 	s, ok := inv.At(treaty.SensorID(has["sensor"].Value), at)
 	if all := inv.Of(treaty.SensorID(has["sensor"].Value)); !ok && len(all) > 0 {
-		// Use the sensor's last entry, so that old recordings can be read. datedDecoder rejects other times.
+		// The sensor has no entry for the given time. Use its last entry, so that the source can still be built and can
+		// read old recordings. datedDecoder rejects any detection for whose time there is no entry.
 		s, ok = &all[len(all)-1], true
 	}
 	stands := has["lat"] != nil || has["lon"] != nil
@@ -124,7 +126,7 @@ func valueOf(s *inventory.Sensor, field string) string {
 	return s.Clock.Sigma.String()
 }
 
-// listedStations returns a station for each sensor of the inventory that matches one of the names, up to MaxStations.
+// listedStations returns the sensors of the inventory that match one of the given names, up to sensorio.MaxStations.
 func listedStations(
 	names []treaty.SensorID, inv *inventory.Inventory, at treaty.Time, mode treaty.Mode,
 ) (out []sensorio.Station) {

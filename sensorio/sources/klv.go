@@ -8,14 +8,15 @@ import (
 	"truceline/treaty"
 )
 
-// klvOptions supply the facts about a camera that MISB ST 0601 metadata lacks.
+// klvOptions supply the information that MISB ST 0601 video metadata omits about its camera.
 type klvOptions struct {
 	Sensor     treaty.SensorID   `yaml:"sensor"`
-	TimeSigma  time.Duration     `yaml:"time_sigma"` // of the platform's clock
+	TimeSigma  time.Duration     `yaml:"time_sigma"` // uncertainty of the aircraft's clock
 	TimeSource treaty.TimeSource `yaml:"time_source"`
 	Confidence float64           `yaml:"confidence"` // probability that the crew's tracker or laser is on a real target
 	PoseSigmaM float64           `yaml:"pose_sigma_m"`
-	// TargetSigmaM is the default error of a target that has no CE90 (90 % circular error).
+	// TargetSigmaM is the standard deviation to assume for a target's position if the metadata gives no CE90 (90 %
+	// circular error).
 	TargetSigmaM float64 `yaml:"target_sigma_m"`
 	GeoidM       float64 `yaml:"geoid_m"` // height of the geoid above the ellipsoid in the area of flight
 }

@@ -30,7 +30,7 @@ type mqttOptions struct {
 	PasswordFile string `yaml:"password_file"`
 	// Topics maps each subscribed topic to the sensors that may report on it.
 	Topics map[string][]treaty.SensorID `yaml:"topics"`
-	// Presence lists the topics of birth and last-will messages.
+	// Presence lists the topics on which clients are announced as online or offline (MQTT birth and last will).
 	Presence []mqttPresence `yaml:"presence"`
 	// Share is the group of a shared subscription.
 	Share         string        `yaml:"share"`
@@ -38,16 +38,19 @@ type mqttOptions struct {
 	KeepAlive     time.Duration `yaml:"keep_alive"`
 }
 
-// mqttPresence configures a topic on which a client announces that it is online, and its last will that it is offline.
+// mqttPresence configures a topic that says whether a client is online. The client publishes there when it connects,
+// and the broker publishes the client's last will there when it is gone.
 type mqttPresence struct {
 	Topic string `yaml:"topic"`
-	// Up and Down are the exact payloads. The defaults are "online" and "offline".
+	// Up and Down are the exact payloads that mean online and offline. The defaults are "online" and "offline".
 	Up   string `yaml:"up"`
 	Down string `yaml:"down"`
-	// Sigma is the uncertainty of the arrival time as the time of the change. The default is 90 s, for which a broker
-	// waits for a silent client with a keep-alive of one minute.
+	// Sigma is the uncertainty of the time at which the client went online or offline, which is taken to be the
+	// message's arrival time. The default is 90 s, because a broker waits that long for a silent client whose
+	// keep-alive is one minute.
 	Sigma time.Duration `yaml:"sigma"`
-	// Mode is the mode of the statuses, which the one-word payload cannot state.
+	// Mode says whether the resulting status reports are REAL or, for example, part of an EXERCISE. The one-word
+	// payload cannot state that.
 	Mode    treaty.Mode `yaml:"mode"`
 	Sensors []site      `yaml:"sensors"`
 }
@@ -76,7 +79,8 @@ func (o *mqttOptions) config() mqtt.Config {
 	}
 }
 
-// decoderConfig returns the configuration of an MQTT decoder that wraps payload with the topics' bindings.
+// decoderConfig returns the configuration of an MQTT decoder. That decoder passes each message to the given payload
+// decoder, and checks that the message's topic may report for the sensors that it names.
 func (o *mqttOptions) decoderConfig(payload sensorio.Decoder) mqtt.DecoderConfig {
 	cfg := mqtt.DecoderConfig{Payload: payload}
 	for _, t := range slices.Sorted(maps.Keys(o.Topics)) {
@@ -107,7 +111,8 @@ func (o *mqttOptions) Validate() error {
 	}
 	errs = append(errs, cfg.Validate())
 	for _, p := range o.Presence {
-		if strings.ContainsAny(p.Topic, "+#") { // with a wildcard, one client's last will would mark all as offline
+		// With a wildcard, any one client that goes offline would mark all of the listed sensors as offline.
+		if strings.ContainsAny(p.Topic, "+#") {
 			errs = append(errs, fmt.Errorf("presence: topic %q: name the topic of one client, without + and #",
 				p.Topic))
 		}

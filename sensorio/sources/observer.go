@@ -15,8 +15,8 @@ import (
 
 // observerOptions supply the settings that an observer's report does not state.
 type observerOptions struct {
-	// Offset is the UTC offset of times that state none, such as Z or "+02:00". Without Offset or Zone they are
-	// refused.
+	// Offset is the UTC offset, such as Z or "+02:00", for times that are written without one. If neither Offset nor
+	// Zone is set, such times are refused.
 	Offset string `yaml:"offset"`
 	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string `yaml:"zone"`
@@ -28,7 +28,8 @@ type observerOptions struct {
 	Watch time.Duration `yaml:"watch"`
 	// PositionSigmaM is the standard deviation of an observer's position, for rows that state none.
 	PositionSigmaM int64 `yaml:"position_sigma_m"`
-	// Places are positions ("latitude,longitude") by the observer's name, for tables without lat and lon.
+	// Places maps each observer's name to a position ("latitude,longitude"), for tables without the columns "lat" and
+	// "lon".
 	Places map[string]string `yaml:"places"`
 	// Encoding is the code page of texts that are not UTF-8, such as windows-1251.
 	Encoding string `yaml:"encoding"`

@@ -21,8 +21,8 @@ type programOptions struct {
 	Env map[string]string `yaml:"env"`
 	// Grace is how long the program may take to exit. The default is 5 s.
 	Grace time.Duration `yaml:"grace"`
-	// Spool declares that the sensors' messages are buffered while the program is not running, so that a short downtime
-	// is not a gap.
+	// Spool declares that the sensors' messages are buffered while the program is not running. A short downtime is then
+	// not reported as lost input.
 	Spool bool `yaml:"spool"`
 }
 

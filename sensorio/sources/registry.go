@@ -26,23 +26,25 @@ type Format struct {
 	Name string
 	// About is a one-sentence description.
 	About string
-	// Sample is an example value of the key format in node.yaml.
+	// Sample is an example value for the key "format" in node.yaml.
 	Sample string
 	// Extensions are the format's file name extensions, in lower case and with the dot.
 	Extensions []string
 	// Sniff reports whether a file or message that begins with head, of up to SniffBytes, has this format. It is nil if
 	// the format cannot be recognised by its content.
 	Sniff func(head []byte) bool
-	// Files means that files and streams can be cut into messages with OpenFormat.Cut. Folder means that a recording is
-	// a folder, which OpenFormat.Folder reads.
+	// Files means that files and streams of this format can be split into messages with OpenFormat.Cut. Folder means
+	// that a recording of this format is a whole folder, which OpenFormat.Folder reads.
 	Files, Folder bool
-	// NeedsMode means that the messages do not state whether they are real, so the configuration must give the mode.
+	// NeedsMode means that the messages do not state whether they are real or, for example, from an exercise. The
+	// source's configuration must then set the key "mode".
 	NeedsMode bool
-	// Signs means that the decoder verifies sensors' signatures, and sets each detection's trust itself. No other
-	// format's detections count as signed by their sensor.
+	// Signs means that the decoder verifies sensors' signatures, and sets each detection's trust level itself. Only
+	// such a format can mark a detection as signed by its sensor.
 	Signs bool
-	// Placed lists the fields of a sensor's configuration that the inventory can supply. It is empty but not nil if
-	// positions are configured in another way, and nil if each message states its sensor's position.
+	// Placed lists the YAML fields of a sensor, such as "lat" and "lon", that the inventory can fill in. An empty,
+	// non-nil list means that the format configures positions in another way. nil means that each message states its
+	// sensor's position.
 	Placed []string
 	// Options returns the default options. It is nil if the format has none.
 	Options func() Options
@@ -59,22 +61,24 @@ type Params struct {
 	Dir string
 	// Mode is the mode of the detections, for formats that do not state one.
 	Mode treaty.Mode
-	// Trust is the highest trust that the transport allows. It is TrustManual unless configured.
+	// Trust is the highest trust level (how well a sensor is authenticated) that the transport allows. The default is
+	// TrustManual.
 	Trust treaty.Trust
 	// Look means that a file is only being inspected, not sent to a node. Sensors and positions may then be omitted.
 	Look bool
-	// Undated, with Look, returns a stand-in for the start of sound that has neither a time nor channels; nil: such
-	// sound is refused.
+	// Undated lets a sound file be inspected although its start time is unknown and no microphones are configured. It
+	// is used only if Look is set, and returns the start time to assume. If Undated is nil, such a file is refused.
 	Undated func(cause error) treaty.Time
-	// File means that the input is a file, whose end must not be reported as the silence of a sensor.
+	// File means that the input is a file. The end of a file must not be reported as a sensor falling silent.
 	File bool
 	// Reach, if not nil, returns the range in metres at which a sensor detects a howitzer, or 0 if unknown.
 	Reach func(treaty.SensorID) int64
 	// Log, if not nil, receives warnings about unusable parts of the files that the options name.
 	Log *slog.Logger
 
-	// speaksFor reports whether a peer may report for a sensor. Formats that keep state between messages need it before
-	// the intake checks identities. It is nil for a file that is only inspected.
+	// speaksFor reports whether a sender may report for a sensor. Formats that keep state between messages need this
+	// check, because they update their state before the intake checks the sender. It is nil for a file that is only
+	// inspected.
 	speaksFor func(peer string, sensor treaty.SensorID) bool
 }
 
@@ -96,13 +100,15 @@ type OpenFormat struct {
 	// Wrap, if not nil, wraps the transport to make each message self-contained, for formats whose messages depend on
 	// earlier ones.
 	Wrap func(sensorio.Source) (sensorio.Source, error)
-	// Stations are the sensors that the format's options list. Losses and outages of the transport become their gaps.
+	// Stations are the sensors that the format's options list. If the transport loses messages or its connection, the
+	// node reports the input of these sensors as lost.
 	Stations []sensorio.Station
 	// Folder returns a Cutter for a recording that is a folder.
 	Folder func(path string) (sensorio.Cutter, error)
 
-	airborne bool // all sensors are on aircraft, so their positions are not anchored
-	// surveyed are the configured positions of sensors that also state their own.
+	airborne bool // all sensors are on aircraft, so their positions are not checked for jumps
+	// surveyed holds the configured positions of sensors whose messages also state a position. The stated positions are
+	// checked against these.
 	surveyed map[treaty.SensorID]treaty.Pose
 }
 
@@ -115,18 +121,20 @@ type Reading = OpenFormat
 type Transport struct {
 	// Name, About and Sample are as in Format.
 	Name, About, Sample string
-	// Streams means that the transport delivers a byte stream, and so carries only formats that have Files set.
+	// Streams means that the transport delivers a byte stream. It can then carry only formats that can split a stream
+	// into messages (Format.Files).
 	Streams bool
 	// Formats, if not nil, lists the only formats that the transport can carry.
 	Formats []string
-	// Trust is the highest trust that the transport can give. If it is 0, the source's Identity decides.
+	// Trust is the highest trust level (how well a sensor is authenticated) that the transport can give. If it is 0,
+	// the key "identity.trust" in node.yaml decides.
 	Trust treaty.Trust
-	// ID, if not empty, is the id that the source must have. Such a transport is built into the node, and its entry
-	// only configures who may use it.
+	// ID, if not empty, is the id that a source with this transport must have. The node always runs such a source, and
+	// its entry in node.yaml only configures who may send to it.
 	ID string
 	// Once means that at most one source may use the transport.
 	Once bool
-	// Placed is as in Format.
+	// Placed lists the YAML fields of a sensor that the inventory can fill in, as Format.Placed does.
 	Placed []string
 	// Options returns the default options. It is nil if the transport has none.
 	Options func() Options
@@ -134,18 +142,21 @@ type Transport struct {
 	New func(Options, OpenFormat, Env) (Input, error)
 }
 
-// Input is the transport's part of a source.
+// Input is the result of Transport.New: the transport's contribution to a source's configuration.
 type Input struct {
-	// Source is nil where messages are pushed.
+	// Source reads the messages. It is nil if senders push their messages over HTTP instead.
 	Source sensorio.Source
 	// Decoder, if not nil, replaces the format's decoder, for example to enforce which topic may report for which
 	// sensor.
 	Decoder sensorio.Decoder
-	// Stations are the sensors that get a gap on a loss or an outage. If it is nil, the format's stations are used.
+	// Stations are the sensors whose input the node reports as lost after lost messages or an outage. If it is nil,
+	// OpenFormat.Stations is used.
 	Stations []sensorio.Station
-	// Lossy means that the transport can lose messages while connected, and so must have stations for the gaps.
+	// Lossy means that the transport can lose messages even while connected. The source must then list the sensors
+	// (stations) for which such losses are reported.
 	Lossy bool
-	// Live is nil if senders wait for the transport. Build sets its Memory.
+	// Live is set if messages are lost while the transport is disconnected, and nil if senders wait for the transport.
+	// Registry.Build fills in Live.Memory.
 	Live *sensorio.Live
 	// Sensors are the sensors that the transport's options admit, in addition to those of the source's Identity.
 	Sensors []treaty.SensorID
@@ -166,7 +177,7 @@ type Env struct {
 	// State is the folder for the sources' persistent state. It exists while the node runs.
 	State string
 	Stdin io.ReadCloser
-	// Inventory is the nation's list of sensors, or nil. The entries that are valid at the time At are used.
+	// Inventory is the nation's list of sensors, or nil. The field At is the time for which its entries are looked up.
 	Inventory *inventory.Inventory
 	At        treaty.Time
 	Log       *slog.Logger
@@ -202,7 +213,7 @@ func (r *Registry) Transport(name string) (*Transport, error) {
 	return nil, fmt.Errorf("transport %q is unknown: use one of %s", name, strings.Join(names, ", "))
 }
 
-// Open sets up a format for reading files, with options as in WithOptions.
+// Open sets up the named format for reading files. The argument options is a YAML mapping, and may be empty.
 func (r *Registry) Open(name, options string, p Params) (OpenFormat, error) {
 	f, err := r.Format(name)
 	if err != nil {
@@ -262,7 +273,8 @@ func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error
 	return byName, nil
 }
 
-// SampleOfFormat returns an example entry of sources in node.yaml for f, with the simplest transport that carries it.
+// SampleOfFormat returns an example source for node.yaml that uses the format f, with the simplest transport that can
+// carry it.
 func (r *Registry) SampleOfFormat(f *Format) string {
 	for i := range r.Transports {
 		t := &r.Transports[i]
@@ -278,7 +290,8 @@ func (r *Registry) SampleOfFormat(f *Format) string {
 	return "# for truceline sensor inspect and replay\n" + "format: " + f.Sample
 }
 
-// SampleOfTransport returns an example entry of sources in node.yaml for t, with the first format that it carries.
+// SampleOfTransport returns an example source for node.yaml that uses the transport t, with the first format that it
+// can carry.
 func (r *Registry) SampleOfTransport(t *Transport) string {
 	for i := range r.Formats {
 		if f := &r.Formats[i]; carries(t, f) {

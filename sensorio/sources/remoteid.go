@@ -8,11 +8,11 @@ import (
 	"truceline/treaty"
 )
 
-// remoteIDOptions supply the facts about the receivers that their messages lack.
+// remoteIDOptions supply the information that the messages of drone Remote ID receivers omit about those receivers.
 type remoteIDOptions struct {
 	Receivers []remoteIDReceiver `yaml:"receivers"`
-	// PlaceSigmaM is the sigma of positions of unknown accuracy: always the drone operator's, and sometimes the
-	// drone's.
+	// PlaceSigmaM is the standard deviation to assume for a position of unknown accuracy. The accuracy of the drone
+	// operator's position is never known, and that of the drone's position is sometimes missing.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 }
 

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// sapientOptions supply the facts about the edge nodes that SAPIENT messages lack.
+// sapientOptions supply the information that SAPIENT messages omit about their sensors, which SAPIENT calls edge nodes.
 type sapientOptions struct {
 	Nodes []sapientNode `yaml:"nodes"`
 }
@@ -32,9 +32,9 @@ type sapientNode struct {
 	Declination *float64 `yaml:"declination"`
 	Heading     *float64 `yaml:"heading"`
 	GeoidM      *float64 `yaml:"geoid_m"`
-	// SigmaPerError is the factor that converts the errors in a node's reports to standard deviations.
+	// SigmaPerError is the factor that converts the errors in this sensor's reports to standard deviations.
 	SigmaPerError float64 `yaml:"sigma_per_error"`
-	// AngleSigma, RangeSigmaM and PlaceSigmaM are the defaults for errors that a report omits.
+	// AngleSigma, RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
 	AngleSigma  float64 `yaml:"angle_sigma"` // degrees
 	RangeSigmaM float64 `yaml:"range_sigma_m"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
@@ -99,17 +99,17 @@ func newSapient(o Options, p Params) (OpenFormat, error) {
 
 // sapientLink holds the options that the SAPIENT server and client share.
 type sapientLink struct {
-	// NodeID is this node's own SAPIENT id.
+	// NodeID is the SAPIENT id under which this Truceline node appears.
 	NodeID string `yaml:"node_id"`
-	// Interval is the expected interval between a node's status reports, until the node announces its own. A client
-	// also sends its status at this interval.
+	// Interval is the expected interval between a SAPIENT sensor's status reports, until the sensor announces its own
+	// interval. As a SAPIENT client, the Truceline node also sends its own status at this interval.
 	Interval time.Duration `yaml:"interval"`
 	// CA, Cert and Key are PEM files: the trusted CA, and this node's certificate and key.
 	CA   string `yaml:"ca"`
 	Cert string `yaml:"cert"`
 	Key  string `yaml:"key"`
-	// Peers maps a node's id to the only peer that may report for it: "tls:" and the SHA-256 of a certificate, or
-	// "tcp:" and an IP address.
+	// Peers maps the SAPIENT node id of a sensor to the only sender that may report for it. A sender is written as
+	// "tls:" and the SHA-256 of its certificate, or as "tcp:" and its IP address.
 	Peers map[string]string `yaml:"peers"`
 }
 
@@ -130,8 +130,8 @@ func (o *sapientLink) validate() (errs []error) {
 	return errs
 }
 
-// nodes maps each of the format's nodes to its bound peer, or to "". If all is set, every node must be bound, as a TLS
-// server requires.
+// nodes maps the id of each SAPIENT sensor that the format lists to the only sender that may report for it, or to "" if
+// any sender may. If the argument all is true, every sensor must have such a sender, as a TLS server requires.
 func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 	d, ok := formatOf(r.Decoder).(sapient.Decoder)
 	if !ok {
@@ -161,8 +161,8 @@ func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 type sapientServerOptions struct {
 	sapientLink `yaml:",inline"`
 	Listen      string `yaml:"listen"`
-	// Plaintext allows edge nodes without TLS, which the standard does not include. Anyone on the network can then
-	// forge detections.
+	// Plaintext allows SAPIENT sensors to connect without TLS, because the SAPIENT standard does not include TLS.
+	// Anyone on the network can then forge detections.
 	Plaintext  bool `yaml:"plaintext"`
 	MaxClients int  `yaml:"max_clients"`
 }

@@ -15,9 +15,10 @@ import (
 
 // sensorThingsOptions map each SensorThings Datastream to a sensor, and name the quantities in its results.
 type sensorThingsOptions struct {
-	// Datastreams is keyed by address, such as Datastreams(7) or MultiDatastreams(3).
+	// Datastreams configures each stream. The key is the stream's path in the SensorThings API, such as Datastreams(7)
+	// or MultiDatastreams(3).
 	Datastreams map[string]sensorThingsStream `yaml:"datastreams"`
-	// Features are places ("latitude,longitude") by the id of a FeatureOfInterest.
+	// Features maps the id of each SensorThings FeatureOfInterest to its position ("latitude,longitude").
 	Features map[string]string `yaml:"features"`
 	// Unnamed is the Datastream assumed for Observations that name none, such as those in a saved response.
 	Unnamed string `yaml:"unnamed"`
@@ -27,14 +28,15 @@ type sensorThingsOptions struct {
 type sensorThingsStream struct {
 	Results   []sensorthings.Quantity `yaml:"results"`
 	timedSite `yaml:",inline"`
-	// Class and Confidence apply to the stream's detections, and default to UNDETERMINED and 0.5. Weather needs
-	// neither.
+	// Class and Confidence apply to the stream's detections, and default to UNDETERMINED and 0.5. A stream of weather
+	// data needs neither.
 	Class      treaty.EventClass `yaml:"class"`
 	Confidence *float64          `yaml:"confidence"`
 	// AngleSigma (degrees) and PlaceSigmaM are the standard deviations of directions and positions.
 	AngleSigma  float64 `yaml:"angle_sigma"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	// Units are the service's own names for the units of Results, if it does not use those of UCUM or QUDT.
+	// Units are the SensorThings server's own names for the units of the quantities in Results. They are needed only if
+	// the server does not use the standard names of UCUM or QUDT.
 	Units []string `yaml:"units"`
 }
 

@@ -20,7 +20,7 @@ type signedOptions struct {
 	Keys map[treaty.SensorID]string `yaml:"keys"`
 }
 
-// maxPublicKey bounds a public key's file: one on P-521 has 268 bytes.
+// maxPublicKey bounds the size of a public key's file. The largest supported key, on the curve P-521, takes 268 bytes.
 const maxPublicKey = 4096
 
 // Validate reports all problems that can be found without reading the key files.

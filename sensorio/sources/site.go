@@ -24,7 +24,7 @@ func (l *location) pose() treaty.Pose {
 	}
 }
 
-// site is a configured sensor with its position, for formats whose messages do not state it.
+// site is a configured sensor with its position, for formats whose messages do not state the sensor's position.
 type site struct {
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	Modality treaty.Modality `yaml:"modality"`
@@ -35,7 +35,8 @@ func (s *site) station(mode treaty.Mode) sensorio.Station {
 	return sensorio.Station{Sensor: s.Sensor, Modality: s.Modality, Mode: mode, Pose: s.pose()}
 }
 
-// timedSite is a site with the accuracy of its clock, for formats whose messages do not state it.
+// timedSite is a configured sensor with its position and the accuracy of its clock, for formats whose messages state
+// neither.
 type timedSite struct {
 	site       `yaml:",inline"`
 	TimeSigma  time.Duration     `yaml:"time_sigma"`

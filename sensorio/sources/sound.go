@@ -20,18 +20,19 @@ import (
 
 // soundOptions supply the time, clock and microphones of a sound recording or stream.
 type soundOptions struct {
-	// Start is the time of the first sample. Without a fraction it counts as known only to the second. "arrival" dates
-	// live sound as it arrives. If Start is empty, the time comes from the file's name or comments, or else from the
-	// field timestamp in a .json file of the same name.
+	// Start is the time of the first sample. A time without fractional seconds counts as known only to the second. For
+	// live sound, the value "arrival" timestamps the samples as they arrive. If Start is empty, the time comes from the
+	// file's name or comments, or else from the field "timestamp" in a .json file of the same name.
 	Start string `yaml:"start"`
-	// Offset is the UTC offset of times in file names that state none, such as Z or "+02:00".
+	// Offset is the UTC offset, such as Z or "+02:00", for a time in a file name that has no offset of its own.
 	Offset string `yaml:"offset"`
 	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string `yaml:"zone"`
 	// Clock is the recorder's time source and its accuracy.
 	Clock soundClock `yaml:"clock"`
-	// Before and After are the lengths of sound around a pulse that are kept as evidence, by default 0.1 s and 0.4 s.
-	// For live sound After is at most 1 s, because it delays the detection.
+	// Before and After are the lengths of sound before and after a pulse that are kept as evidence, by default 0.1 s
+	// and 0.4 s. For live sound, the second is at most 1 s, because the detection must wait until that sound has
+	// arrived.
 	Before time.Duration `yaml:"before"`
 	After  time.Duration `yaml:"after"`
 	// Channels are the microphones, in the order of the channels.
@@ -176,7 +177,8 @@ func (u unreadable) Next() (sensorio.Piece, error) { return sensorio.Piece{}, u.
 // maxSidecar bounds the .json file of metadata beside a recording.
 const maxSidecar = 64 << 10
 
-// start returns the time of the first sample in r, from the sources that soundOptions.Start lists.
+// start returns the time of the first sample in r. It uses the option Start, or else the file's name or comments, or
+// else a .json file of the same name.
 func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	if o.Start != "" {
 		return parseStart(o.Start)
@@ -216,7 +218,7 @@ func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	return at, nil
 }
 
-// parseStart parses the time of the first sample. A time without a fraction gets a sigma of half a second.
+// parseStart parses the time of the first sample. A time without fractional seconds gets a sigma of half a second.
 func parseStart(text string) (at wav.Start, err error) {
 	t, err := time.Parse(time.RFC3339Nano, text)
 	if !strings.Contains(text, ".") {

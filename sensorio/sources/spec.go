@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// Spec is one entry of sources in node.yaml.
+// Spec is the configuration of one source of sensor messages: one entry of the list "sources" in node.yaml.
 type Spec struct {
 	// The source's name in metrics and logs. Never change it: stored messages find their decoder by it.
 	ID string `yaml:"id"`
@@ -36,7 +36,7 @@ type Spec struct {
 	Anywhere bool `yaml:"anywhere,omitempty"`
 }
 
-// Identity binds a source, and each of its peers, to sensors.
+// Identity lists the sensors for which a source, and each of its senders, may report.
 type Identity struct {
 	// The highest trust that this channel can give.
 	Trust treaty.Trust `yaml:"trust,omitempty"`
@@ -48,7 +48,7 @@ type Identity struct {
 	Peers map[string][]treaty.SensorID `yaml:"peers,omitempty"`
 }
 
-// reserves reports whether a sensor is bound to another peer than the given one.
+// reserves reports whether the sensor is reserved for a sender other than the given peer.
 func (i *Identity) reserves(sensor treaty.SensorID, peer string) bool {
 	covers := func(listed treaty.SensorID) bool { return sensorio.Covers(listed, sensor) }
 	for other, sensors := range i.Peers {
@@ -59,7 +59,7 @@ func (i *Identity) reserves(sensor treaty.SensorID, peer string) bool {
 	return false
 }
 
-// byAddress returns an error unless the identity binds sensors only to peers, and every peer is an IP address.
+// byAddress returns an error unless all sensors are listed under the key "peers", and every peer is an IP address.
 func (i *Identity) byAddress() error {
 	var errs []error
 	if len(i.Peers) == 0 || len(i.Sensors) > 0 || i.SensorsFile != "" {
@@ -73,7 +73,7 @@ func (i *Identity) byAddress() error {
 	return errors.Join(errs...)
 }
 
-// bound holds a source's format and transport with their decoded options, fo and to.
+// bound holds a source's format and transport. fo and to are the decoded options of the format and of the transport.
 type bound struct {
 	format    *Format
 	transport *Transport
@@ -189,7 +189,8 @@ func (r *Registry) Build(specs []Spec, env Env) (out []sensorio.SourceConfig, er
 		}
 		out = append(out, c)
 	}
-	if err := sensorio.CheckClaims(out); err != nil { // check again, now with the sensors from each sensors_file
+	// Check again that no two sources list the same sensor, now that each source's sensors_file has been read.
+	if err := sensorio.CheckClaims(out); err != nil {
 		errs = append(errs, fmt.Errorf("sources: %w", err))
 	}
 	return out, errors.Join(errs...)
@@ -225,8 +226,8 @@ func sensorsIn(path string) (out []treaty.SensorID, err error) {
 	return out, nil
 }
 
-// build builds the intake's configuration for s. given is the same source before its positions were filled in from the
-// inventory.
+// build builds the intake's configuration for s. The argument given is the same source as s, but before its positions
+// were filled in from the inventory.
 func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err error) {
 	b, err := r.bind(s)
 	if err != nil {
@@ -298,7 +299,7 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 	}
 	c.Unanchored = reading.airborne || b.format.Placed != nil && c.Surveyed == nil
 	if b.format.Signs {
-		c.Trust = 0 // a sensor's signature is valid over any transport
+		c.Trust = 0 // do not cap the trust: a sensor's signature is valid over any transport
 	}
 	if in.Decoder != nil {
 		c.Decoder = in.Decoder

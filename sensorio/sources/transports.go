@@ -74,7 +74,7 @@ func newStdin(_ Options, r OpenFormat, env Env) (Input, error) {
 	})}, nil
 }
 
-// httpOptions list the senders of a push source.
+// httpOptions list the senders that may post messages to a source over HTTP.
 type httpOptions struct {
 	// Tokens maps each sender's name to the file that holds its secret token. identity.peers uses the same names.
 	Tokens map[string]string `yaml:"tokens"`

@@ -12,7 +12,8 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// TypedOptions is a format or a transport in a configuration: a name, or a mapping of type and options.
+// TypedOptions names a format or a transport in a configuration, with its options. In YAML it is either a plain name,
+// or a mapping with the key "type" and the options.
 type TypedOptions struct {
 	Type    string
 	options *yaml.Node // a YAML mapping, or nil if there are no options
@@ -118,11 +119,12 @@ func (p TypedOptions) MarshalYAML() (any, error) {
 	return out, nil
 }
 
-// lineWords matches the YAML library's line numbers, which would be wrong for a source's options.
+// lineWords matches the line numbers in the YAML library's errors, so that they can be removed. A source's options are
+// decoded separately, so these numbers would not match the lines of node.yaml.
 var lineWords = regexp.MustCompile(`line \d+: `)
 
-// read decodes the options strictly over the defaults that make returns, and validates them. what is "format" or
-// "transport", for error messages.
+// read decodes and validates the options, and rejects unknown keys. The function make supplies the default values. The
+// first argument is "format" or "transport", for error messages.
 func (p TypedOptions) read(what string, make func() Options) (Options, error) {
 	if make == nil {
 		if p.options != nil {

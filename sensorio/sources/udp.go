@@ -14,7 +14,8 @@ import (
 
 // udpOptions configure a port or multicast group to which sensors send datagrams.
 type udpOptions struct {
-	// Listen is an address with its port: 0.0.0.0:8600, [::]:8600 for both families, or a multicast group's.
+	// Listen is the address and port to listen on, such as 0.0.0.0:8600, or [::]:8600 for both IPv4 and IPv6. The
+	// address may also be that of a multicast group.
 	Listen string `yaml:"listen"`
 	// Interface restricts reception to one network interface.
 	Interface string `yaml:"interface"`
@@ -22,8 +23,9 @@ type udpOptions struct {
 	Peers []string `yaml:"peers"`
 	// MaxSize bounds a datagram, in bytes.
 	MaxSize int `yaml:"max_size"`
-	// Stations are the sensors that report here, or one name for all of them. A loss becomes a gap of each. It may be
-	// omitted if the format's options list the sensors.
+	// Stations lists the sensors that send to this port, or one name that stands for all of them. When datagrams are
+	// lost, the node reports lost input for each listed sensor. Stations may be omitted if the format's options list
+	// the sensors.
 	Stations []site `yaml:"stations"`
 }
 

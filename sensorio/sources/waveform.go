@@ -22,7 +22,8 @@ import (
 	"truceline/treaty"
 )
 
-// newWaveform sets up the waveform format. It picks onsets from the transport's records before they reach the raw log.
+// newWaveform sets up the waveform format. The format finds the onsets of waves in the miniSEED data as it arrives, so
+// the raw log stores messages about onsets rather than the whole stream.
 func newWaveform(o Options, p Params) (OpenFormat, error) {
 	cfg, err := o.(*waveform.Options).Config(p.Dir, p.Mode, p.Trust, treaty.TimeOf(time.Now()))
 	if err != nil {
@@ -108,10 +109,11 @@ func newMSEED(o Options, _ OpenFormat, env Env) (Input, error) {
 
 // seedlinkOptions configure one connection to a SeedLink server.
 type seedlinkOptions struct {
-	// Address is host:port, 18000 by convention, 18500 with TLS.
+	// Address is the server's host:port. The usual port is 18000, or 18500 with TLS.
 	Address string `yaml:"address"`
 	TLS     bool   `yaml:"tls"`
-	// Stations are written NETWORK_CODE; with channels as LOCATION_CHANNEL after a colon, such as "UA_AAA:00_HHZ,_BD?".
+	// Stations lists the seismic stations to request, each written NETWORK_CODE. To request only some channels, add a
+	// colon and a list of LOCATION_CHANNEL patterns, such as "UA_AAA:00_HHZ,_BD?".
 	Stations []string      `yaml:"stations"`
 	Version  int           `yaml:"version"`
 	Timeout  time.Duration `yaml:"timeout"`
@@ -163,6 +165,7 @@ func newSeedLink(o Options, _ OpenFormat, env Env) (Input, error) {
 		cfg.Dial = func(ctx context.Context) (net.Conn, error) { return d.DialContext(ctx, "tcp", so.Address) }
 	}
 	s, err := seedlink.New(cfg)
-	// A SeedLink server buffers records during an outage. Any that it dropped show up as gaps in the waveforms.
+	// Reconnecting loses nothing, because a SeedLink server buffers its data during an outage. If the server did drop
+	// data, the missing samples are noticed in the waveforms.
 	return Input{Source: s, Live: &sensorio.Live{Resumed: func() bool { return true }}}, err
 }
