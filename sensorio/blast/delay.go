@@ -34,15 +34,16 @@ type Onset struct {
 // placeSigmaM is the uncertainty of a blast's position. A quarry's face is about 100 m wide.
 const placeSigmaM = 50
 
-// tolerance returns how far an onset may lie from its expected time, given the wave's travel time. Soft ground adds
-// some tenths of a second, and the true wave speed is within 10 % of the accord's.
+// tolerance returns how far a wave's onset may lie from its expected time, given the wave's travel time. It allows some
+// tenths of a second for soft ground, and 10 % for the difference between the true wave speed and the speed that the
+// accord assumes.
 func tolerance(travel time.Duration) time.Duration { return 600*time.Millisecond + travel/10 }
 
 // travelTime returns the time that a wave of the given speed, in m/s, needs from the blast to the station.
 func (b Blast) travelTime(speed float64) time.Duration { return time.Duration(b.FarM / speed * 1e9) }
 
-// Delays returns a station's P and S delays for the blast b, from onsets sorted by time. If only the S wave cannot be
-// identified, it returns the P delay together with the error.
+// Delays returns how much later than predicted the P and S waves of the blast b reached a station. The station's onsets
+// must be sorted by time. If only the S wave cannot be identified, Delays returns the P delay together with the error.
 func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
 	p, at, err := b.findWave("P", r.P, 0, onsets)
 	if err != nil {
@@ -66,12 +67,12 @@ func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
 // wrongInputHint explains a delay that is too large for any kind of ground.
 const wrongInputHint = "the station's clock, the blast's time or a place is wrong"
 
-// maxDelaySigma is the largest uncertainty at which a measured delay is useful. The ground itself adds no more delay
-// than that.
+// maxDelaySigma is the largest uncertainty at which a measured delay is useful. The ground delays a wave by no more
+// than this, so a less certain measurement would correct nothing.
 const maxDelaySigma = time.Second / 2
 
-// findWave returns the delay and time of the onset, later than after, that matches a wave of the given speed. It fails
-// unless exactly one onset matches.
+// findWave finds the onset at which the blast's wave of the given speed arrived, and returns its delay and its time. It
+// considers only onsets later than the argument after, and fails unless exactly one of them matches.
 func (b Blast) findWave(
 	name string, speed float64, after treaty.Time, all []Onset,
 ) (waveform.Delay, treaty.Time, error) {

@@ -1,5 +1,7 @@
-// Package blast measures a seismic station's delays from blasts of known place and time.
+// Package blast calibrates a seismic station. From blasts of known place and time, it measures the station's delays:
+// how much later the waves arrive than the accord's wave speeds predict.
 //
-// It uses the node's own picker, so the delay includes the picker's. It rejects an onset that could belong to another
-// wave. The delay and its sigma are valid only near the blast.
+// It finds the waves' onsets with the same algorithm as a node (package picker), so a delay includes any lag of that
+// algorithm. It rejects an onset that could belong to another wave. A delay and its sigma are valid only for explosions
+// near the blast.
 package blast

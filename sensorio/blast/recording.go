@@ -23,7 +23,7 @@ type Station struct {
 	Onsets   []Onset            // sorted by time
 	recorded bool               // some recording contains this channel
 	spans    []span             // gapless periods recorded at the station's present position
-	epochs   []waveform.Channel // configurations in which the station had its present position
+	epochs   []waveform.Channel // the channel's settings for each period in which the station stood where it is now
 }
 
 type span struct{ from, to treaty.Time }
@@ -69,8 +69,8 @@ type Recordings struct {
 	cfg    waveform.Config
 }
 
-// New returns empty Recordings for the seismic channels of cfg at their present positions. It ignores any delays that
-// cfg already has.
+// New returns empty Recordings for the seismic channels of cfg at their present positions. It ignores any corrections
+// of arrival times (delays) that cfg already has.
 func New(cfg waveform.Config) *Recordings {
 	r := &Recordings{Stations: map[miniseed.SourceID]*Station{}, Others: map[string]bool{}}
 	r.cfg.Channels, r.cfg.Moved = map[miniseed.SourceID]waveform.Channel{}, map[miniseed.SourceID][]waveform.Channel{}
@@ -86,7 +86,8 @@ func New(cfg waveform.Config) *Recordings {
 			return
 		}
 		ch.Delays, ch.Sensor.HearsM = waveform.Delays{}, 0
-		ch.Sensor.ID = treaty.SensorID(id.String()) // keeps the components of one sensor distinct
+		// Name the sensor after its channel, so that the onsets of a seismometer's components are kept apart.
+		ch.Sensor.ID = treaty.SensorID(id.String())
 		if len(st.epochs) == 0 {
 			r.cfg.Channels[id] = ch
 		} else {
@@ -161,10 +162,12 @@ func sacToMiniSEED(b []byte) (io.Reader, error) {
 	return bytes.NewReader(out), nil
 }
 
-// minOnsetSpacing is the interval within which two onsets are duplicates. A picker's dead time is one second.
+// minOnsetSpacing is the interval within which two onsets count as duplicates. Distinct onsets are further apart,
+// because the picker waits one second before it triggers again.
 const minOnsetSpacing = time.Second / 2
 
-// pickOnsets adds the onsets in f to their stations, and removes the duplicates that repeated records cause.
+// pickOnsets finds the onsets in f, and adds them to their stations. It removes the duplicate onsets that arise when
+// files repeat the same miniSEED records.
 func (r *Recordings) pickOnsets(ctx context.Context, f *file) error {
 	cfg := r.cfg
 	cfg.Records = f
@@ -191,7 +194,7 @@ func (r *Recordings) pickOnsets(ctx context.Context, f *file) error {
 		}
 		ds, err := waveform.Decoder{}.Decode(raw)
 		if err != nil || ds[0].Arrival == nil {
-			continue // not an onset: a gap, or a record of an unknown channel
+			continue // not an onset, but a report of missing samples or of an unknown channel
 		}
 		id, err := miniseed.ParseSourceID(string(ds[0].Sensor))
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// Element is one sensor of an array, in metres from any common point.
+// Element is the position of one sensor of an array, in metres from any common point.
 type Element struct{ East, North float64 }
 
 // A Delay is the arrival time of a wave at an element, in seconds after a common reference, with its standard
@@ -18,8 +18,8 @@ type Direction struct {
 	// BackAzimuth is the direction towards the source, in radians clockwise from north, from 0 to 2 pi. Sigma is its
 	// standard deviation.
 	BackAzimuth, Sigma float64
-	// TraceVelocity is the apparent speed along the ground in m/s, and VelocitySigma its standard deviation. It is 340
-	// for sound from the horizon, and several km/s for a P wave from below.
+	// TraceVelocity is the wave's apparent speed along the ground in m/s: 340 for sound from the horizon, and several
+	// thousand for a seismic P wave from below. VelocitySigma is its standard deviation.
 	TraceVelocity, VelocitySigma float64
 	// Misfit is the reduced chi-square of the fit, or 0 for three elements. If it exceeds 1, the sigmas are multiplied
 	// by its square root.
@@ -55,7 +55,8 @@ func PlaneWave(at []Element, delays []Delay) (Direction, error) {
 		w, e, n, t = w+k, e+k*at[i].East, n+k*at[i].North, t+k*d.Seconds
 	}
 	e, n, t = e/w, n/w, t/w
-	var ee, en, nn, et, nt float64 // sums about the weighted centroid, which eliminates t0
+	// These sums are taken about the weighted centroid, which eliminates the unknown origin time t0 from the fit.
+	var ee, en, nn, et, nt float64
 	for i, d := range delays {
 		k, x, y, z := 1/(d.Sigma*d.Sigma), at[i].East-e, at[i].North-n, d.Seconds-t
 		ee, en, nn, et, nt = ee+k*x*x, en+k*x*y, nn+k*y*y, et+k*x*z, nt+k*y*z

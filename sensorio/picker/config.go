@@ -14,14 +14,16 @@ type Config struct {
 	// Low and High are the corner frequencies of the band-pass filter, in Hz. Low must be positive. High is at most
 	// 0.45 times Rate, or 0 for no upper corner.
 	Low, High float64
-	// Short and Long are the time constants of the short-term and long-term averages of energy (STA and LTA). Nothing
-	// is picked during the first Long of a channel.
+	// Short and Long are the time constants of the short-term and long-term averages of energy (STA and LTA). After a
+	// channel starts, no onset is picked until the duration Long has passed.
 	Short, Long time.Duration
-	// On is the STA/LTA ratio that fires the trigger. The trigger is rearmed when the ratio falls below Off.
+	// On is the ratio of the short-term to the long-term average of energy at which the picker triggers. It can trigger
+	// again only after the ratio has fallen below the value Off.
 	On, Off float64
-	// Before and After bound the search for the onset around a trigger. A pick is emitted After its trigger.
+	// Before and After give the period around a trigger in which the exact onset is searched for. A pick is emitted at
+	// the end of that period.
 	Before, After time.Duration
-	// Dead is the minimum time between two triggers. It must be at least After.
+	// Dead is the minimum time between two triggers. It must not be shorter than the field After.
 	Dead time.Duration
 }
 
@@ -54,7 +56,8 @@ func Acoustic(rate float64) Config {
 
 const (
 	maxRate = 200_000
-	// maxWindow bounds Before plus After in samples, and with it the memory of a channel: 256 KiB.
+	// maxWindow bounds the number of samples that are searched around a trigger (Config.Before plus Config.After). That
+	// limits the memory of a channel to 256 KiB.
 	maxWindow = 1 << 15
 	minSide   = 8 // minimum number of samples on each side of an onset
 )

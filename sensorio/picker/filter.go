@@ -2,7 +2,7 @@ package picker
 
 import "math"
 
-// biquad is one second order section, in the transposed direct form II.
+// biquad is a second-order section of an IIR filter, in transposed direct form II.
 type biquad struct {
 	b0, b1, b2, a1, a2 float64
 	s1, s2             float64

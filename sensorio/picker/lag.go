@@ -20,16 +20,15 @@ const (
 	maxNoiseLag = 256
 )
 
-// CrossCorrelate returns the lag of b behind a, searching up to most samples in each direction. The waveforms must
-// cover the same band and time window, and have no DC offset.
+// CrossCorrelate returns the lag of the waveform b behind the waveform a. The argument most bounds the lag in samples,
+// in each direction. The waveforms must cover the same frequency band and period, and have no DC offset. The lag is
+// refined by parabolic interpolation, and its sigma is at least a hundredth of a sample.
 //
-// For waveforms s+n1 and s+n2, the error of the least-squares lag is sum(n s')/sum(s' s'), where n is the difference of
-// the noises. n is the residual after aligning the waveforms. With N its autocorrelation per sample, and A the
-// autocorrelation of the signal's derivative,
+// The sigma is derived as follows. Let s be the common signal, s' its derivative, and n the difference between the two
+// waveforms' noises. n is estimated as the residual after aligning the waveforms. The error of the least-squares lag is
+// sum(n s')/sum(s' s'). If N is the autocorrelation of n per sample, and A is the autocorrelation of s', then
 //
 //	variance = sum_k N(k) A(k) / A(0)^2
-//
-// The lag is refined by parabolic interpolation. Its sigma is at least a hundredth of a sample.
 func CrossCorrelate(a, b []float64, most int) (Lag, error) {
 	n := len(a)
 	if n != len(b) || n < 4*minSide || n > maxWindow || most < 1 || most > n/2 {
@@ -94,7 +93,9 @@ func lagVariance(a, b []float64, l Lag) float64 {
 			at++
 		}
 	}
-	// Half of the residual's power is noise in a, so half of its derivative's power is subtracted from slope's.
+	// The formula needs the derivative of the pure signal, but slope also contains the noise of the waveform a. That
+	// noise has half the power of the residual. So differentiate the residual too, and subtract half of its
+	// autocorrelation from that of slope.
 	noise := make([]float64, len(rest))
 	for i := 1; i < len(rest)-1; i++ {
 		noise[i] = (rest[i+1] - rest[i-1]) / 2
@@ -107,9 +108,9 @@ func lagVariance(a, b []float64, l Lag) float64 {
 	for k := 1; k < min(len(rest), maxNoiseLag); k++ {
 		sum += 2 * autocorrelation(rest, k) * (autocorrelation(slope, k) - autocorrelation(noise, k)/2)
 	}
-	// The full sum is a positive quadratic form, but the truncated sum may be negative, so it is floored at 1 % of its
-	// first term. The alignment has absorbed part of the noise, and the factor 1.21 adds the missing 10 % to sigma
-	// (TestCrossCorrelate).
+	// The sum over all lags cannot be negative, but this truncated sum can, so it is floored at 1 % of its first term.
+	// Aligning the waveforms has absorbed part of the noise, which makes sigma 10 % too small. The factor 1.21, or 1.1
+	// squared, corrects that (TestCrossCorrelate).
 	return 1.21 * max(sum, n0*s0/100) / float64(len(rest)) / (s0 * s0)
 }
 
@@ -121,8 +122,9 @@ func autocorrelation(x []float64, k int) (sum float64) {
 	return sum
 }
 
-// Delays returns the relative arrival time at each element of an array: the mean of its lags behind all elements. rate
-// is in samples per second, and most bounds each lag in samples.
+// Delays returns the relative arrival time of a wave at each sensor of an array, given one waveform per sensor. A
+// sensor's time is the mean of its lags behind all the sensors. The argument rate is in samples per second, and the
+// argument most bounds each lag in samples.
 func Delays(waves [][]float64, rate float64, most int) ([]Delay, error) {
 	n := len(waves)
 	if n < 3 || n > maxElements || !(rate > 0) {
@@ -136,7 +138,8 @@ func Delays(waves [][]float64, rate float64, most int) ([]Delay, error) {
 				return nil, fmt.Errorf("elements %d and %d: %w", i, j, err)
 			}
 			sum[i], sum[j] = sum[i]-l.Samples, sum[j]+l.Samples
-			// A pair's variance is the sum of its elements': half for each, and then the mean over the pairs.
+			// The variance of a lag is the sum of the variances of its two sensors. Assign half to each sensor, and
+			// average over the n-1 pairs to which a sensor belongs.
 			v := l.Sigma * l.Sigma / 2 / float64(n-1)
 			variance[i], variance[j] = variance[i]+v, variance[j]+v
 		}

@@ -2,9 +2,9 @@ package picker
 
 import "math"
 
-// onset is the point in a window of samples at which noise turns into signal.
+// onset is the point in a series of samples at which noise turns into signal.
 type onset struct {
-	index  float64 // samples from the window's beginning
+	index  float64 // position of the onset, in samples from the start of the series
 	sigma  float64 // standard deviation of index, in samples
 	noise  float64 // root mean square before the onset
 	signal float64 // root mean square after the onset
@@ -73,8 +73,8 @@ func (o *onset) emergent(peak, height, period float64) {
 }
 
 // periodAround estimates the period of the oscillation at sample i, as twice the distance between the zero crossings
-// around i. If the window ends before the next crossing, it uses four times the distance to the previous one. It
-// returns 0 if there is no previous crossing.
+// before and after i. If x ends before the next crossing, it uses four times the distance from the previous crossing to
+// i. It returns 0 if there is no previous crossing.
 func periodAround(x []float64, i int) float64 {
 	l, r := i, i
 	for l >= 0 && x[l]*x[i] > 0 {

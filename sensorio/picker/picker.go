@@ -17,10 +17,10 @@ type Pick struct {
 	// oscillation around it, or 0 if unknown.
 	Peak   float64
 	Period time.Duration
-	// Ratio is the largest STA/LTA ratio after the trigger.
+	// Ratio is the largest ratio of the short-term to the long-term average of energy after the trigger.
 	Ratio float64
-	// Cell identifies the onset: it is Time rounded down to a multiple of half the dead time. Two picks of a channel in
-	// one cell are the same onset, even if the picker was started at different samples.
+	// Cell identifies the onset: it is Time rounded down to a multiple of half of Config.Dead. Two picks of a channel
+	// with the same Cell are the same onset, even if they come from pickers that were started at different samples.
 	Cell treaty.Time
 }
 
@@ -32,13 +32,14 @@ type Joint struct {
 	Repeated int
 	// Bad is the number of samples that were NaN or too large. The picker restarts after them.
 	Bad int
-	// Flat is the number of samples in runs of identical values, not counting the first Config.Before of each run. They
-	// indicate a dead sensor, or a recorder that fills a gap. Zeros in a channel far from zero count at once. The
-	// picker restarts after them.
+	// Flat counts the samples that indicate a dead sensor, or a recorder that fills in missing data. These are runs of
+	// identical values, from the point where a run has lasted for Config.Before. Zeros count from the first sample if
+	// the signal was far from zero before them. The picker restarts after such samples.
 	Flat int
 }
 
-// A Picker finds the onsets in one channel. It stores only one window of samples. It is not safe for concurrent use.
+// A Picker finds the onsets in one channel. It stores only the few samples that it searches around a trigger. It is not
+// safe for concurrent use.
 type Picker struct {
 	cfg                            Config
 	high, low                      biquad
@@ -56,9 +57,9 @@ type Picker struct {
 	previous int64 // sample number of the trigger before the last
 	pending  bool  // the last trigger's onset is still to be located
 	last     float64
-	still    int     // samples in a row that equal last
+	still    int     // number of consecutive samples whose value equals the field last
 	jitter   float64 // mean difference between neighbouring samples
-	filled   bool    // the current samples are zeros that fill a gap
+	filled   bool    // the current samples are zeros that a recorder inserted for missing data
 	ratio    float64
 
 	window, curve []float64
@@ -79,9 +80,9 @@ func New(cfg Config) (*Picker, error) {
 	return p, nil
 }
 
-// Push processes a block of samples whose first is at the time at, and calls emit for each onset. Blocks must come in
-// order of time. A block that starts more than half a sample late follows a gap, and one that starts early repeats
-// samples.
+// Push processes the block of samples x, whose first sample has the given time, and calls emit for each onset. Blocks
+// must come in order of time. If a block starts more than half a sample later than expected, samples are missing, and
+// the picker restarts. If it starts too early, the repeated samples are skipped.
 func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	if p.begun {
 		late := float64(at-p.time(float64(p.n))) / 1e9 * p.cfg.Rate
@@ -105,7 +106,8 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 			p.begun = false
 			continue
 		}
-		// A signal does not jump from its level to exactly zero, but a converter that fills a gap does.
+		// Skip zeros that a recorder inserted for missing data. They are recognised by the jump: a real signal does not
+		// drop from its level to exactly zero.
 		if p.filled = v == 0 && (p.filled || p.begun && p.n > fillAfter && math.Abs(p.last) > fillJump*p.jitter); p.filled {
 			j.Flat++
 			p.begun = false
@@ -130,11 +132,11 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	return j
 }
 
-// A zero starts a filled gap if it follows at least fillAfter samples, and the step to it exceeds fillJump times the
-// mean step between samples.
+// These limits recognise zeros that a recorder inserted for missing data. A zero counts as inserted if at least
+// fillAfter samples precede it, and the jump to it exceeds fillJump times the mean step between samples.
 const fillAfter, fillJump = 16, 20
 
-// begin restarts the picker, with v as its first sample at the time at.
+// begin restarts the picker at the given time, with v as its first sample.
 func (p *Picker) begin(at treaty.Time, v float64) {
 	p.high = highPass(p.cfg.Low, p.cfg.Rate)
 	v = p.high.settle(v)
@@ -169,8 +171,8 @@ func (p *Picker) step(v float64, emit func(Pick)) {
 		return
 	}
 	p.sta += (e - p.sta) * p.stepShort
-	// Freeze the long-term average while the short-term one is high, so that a shot does not mask the next. Release it
-	// after one long window, so that lasting noise becomes the new background.
+	// Freeze the long-term average while the short-term average is high, so that one shot does not mask the next.
+	// Unfreeze it when Config.Long has passed since the trigger, so that lasting noise becomes the new background.
 	quiet := p.sta <= p.cfg.Off*p.lta
 	if quiet || p.n-p.trigger > int64(p.warm) {
 		p.lta += (e - p.lta) * p.stepLong
@@ -192,7 +194,8 @@ func (p *Picker) step(v float64, emit func(Pick)) {
 	}
 }
 
-// pick locates and emits the onset of the last trigger. At this point the ring holds exactly that trigger's window.
+// pick locates and emits the onset of the last trigger. When it is called, the ring buffer holds exactly the samples to
+// search, from Config.Before ahead of the trigger to Config.After past it.
 func (p *Picker) pick(emit func(Pick)) {
 	w := p.window[:copy(p.window, p.ring[p.ind:])]
 	w = append(w, p.ring[:p.ind]...)
@@ -204,7 +207,8 @@ func (p *Picker) pick(emit func(Pick)) {
 		}
 	}
 	var o onset
-	// Exclude the previous trigger's signal too, as long as enough samples of noise remain.
+	// Start the search after the previous trigger's signal, provided that enough samples of noise remain before this
+	// trigger.
 	from := int(max(0, min(int64(p.before-4*minSide), int64(p.before+p.after)-(p.trigger-p.previous))))
 	o, p.curve = locate(w[from:min(len(w), peak+minSide+1)], p.samplesPerIndependent(), p.curve)
 	o.index += float64(from)
@@ -223,9 +227,10 @@ func (p *Picker) duration(samples float64) time.Duration {
 	return time.Duration(math.Round(samples / p.cfg.Rate * 1e9))
 }
 
-// samplesPerIndependent returns the number of filtered samples that count as one independent sample: the square root of
-// the oversampling factor. The factor itself would be right for pure noise, but a sharp rise carries more information.
-// The square root gives a valid sigma in both cases (TestSigma).
+// samplesPerIndependent returns how many filtered samples count as one statistically independent sample. For pure
+// noise, that would be the oversampling factor: half the sample rate divided by the filter's bandwidth. A sharp rise
+// carries more information than noise, so the result is the square root of that factor. The square root gives a valid
+// sigma for both sharp and gradual onsets (TestSigma).
 func (p *Picker) samplesPerIndependent() float64 {
 	high := p.cfg.High
 	if high == 0 {

@@ -16,8 +16,8 @@ type Sensor struct {
 	Mode     treaty.Mode
 	Trust    treaty.Trust
 	Pose     treaty.Pose
-	// TimeSource is the sensor's clock. ClockSigma is the clock's standard deviation, which is combined with the
-	// onset's.
+	// TimeSource is the kind of clock that the sensor uses. ClockSigma is the standard deviation of that clock's error,
+	// and is combined with the uncertainty of each onset.
 	TimeSource treaty.TimeSource
 	ClockSigma time.Duration
 	// Phase and Class are assigned to every pick. Use PhaseUnknown and ClassUndetermined if they are not known.
@@ -29,14 +29,17 @@ type Sensor struct {
 	HearsM int64
 }
 
-// statusEvery is the interval between the statuses of a sensor with a known range. Coverage needs one in every
-// quarter-hour.
+// statusEvery is the interval between the status reports of a sensor whose range is known. A sensor counts towards
+// coverage only in the quarter-hours in which it has reported its status.
 const statusEvery = 10 * time.Minute
 
-// Works returns an OK status for a sensor that delivered samples at the time at. Time is divided into periods of
-// statusEvery: last is the number of the previous status's period, or 0, and next that of this one. due is false if the
-// period already has a status, or if HearsM is unknown. The period determines the native id, so a status repeated after
-// a reconnection is a duplicate.
+// Works returns a status report that says that the sensor was working at the given time. Call it when samples arrive.
+// At most one report is due in each period of length statusEvery.
+//
+// The argument last is the number of the period of the previous report, or 0. The result next is the value to pass as
+// last in the next call. The result due is false if this period already has a report, or if HearsM is unknown. The
+// report's NativeID depends only on the period, so a report that is repeated after a reconnection is dropped as a
+// duplicate.
 func (s Sensor) Works(at, last treaty.Time) (d treaty.Detection, next treaty.Time, due bool) {
 	next = at / treaty.Time(statusEvery)
 	if s.HearsM == 0 || next == last {
@@ -72,9 +75,10 @@ const (
 )
 
 // Detection converts a pick into a detection by this sensor. raw is the digest of the message that holds the samples.
-// The native id is the pick's Cell, so an onset that is picked twice yields duplicates. Confidence rises with the
-// signal-to-noise ratio from 0.05 at 3 dB to 0.9 at 20 dB, as in package livefire, because weak triggers are mostly
-// wind and traffic.
+//
+// The detection's NativeID is derived from Pick.Cell, so if an onset is picked twice, the intake drops the second as a
+// duplicate. Confidence rises with the signal-to-noise ratio from 0.05 at 3 dB to 0.9 at 20 dB, as in package livefire,
+// because weak triggers are mostly wind and traffic.
 func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 	snr := millibel(k.SNR)
 	d := treaty.Detection{
@@ -87,7 +91,8 @@ func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 		Confidence: treaty.PPM(min(max(50_000+(snr-300)*500, 50_000), 900_000)),
 		Arrival:    &treaty.Arrival{Phase: s.Phase, SNRmB: snr, PeriodUs: k.Period.Microseconds()},
 	}
-	// Omit the period: after the high-pass filter of Acoustic, it cannot distinguish a howitzer from a rifle.
+	// Omit the wave's period for audible sound. The settings of [Acoustic] filter out the low frequencies, so the
+	// remaining period cannot distinguish a howitzer from a rifle.
 	if s.Modality == treaty.ModalityAcoustic && s.Phase != treaty.PhaseInfrasound {
 		d.Arrival.PeriodUs = 0
 	}

@@ -1,6 +1,6 @@
 // Package recording renders a sensor's message for people: sound with its plots, a seismic trace, or a photo. It
-// returns only the media types named here, so a page can show them safely. treaty.Network.OpenExhibit verifies that the
-// message was sealed.
+// returns only the media types that it defines as constants, so a page can show the results safely. It does not verify
+// that the message was sealed; treaty.Network.OpenExhibit does that.
 package recording
 
 import (
@@ -20,7 +20,7 @@ import (
 	"truceline/treaty"
 )
 
-// The media types of parts.
+// The media types that a Part can have.
 const (
 	WAV  = "audio/wav"
 	SVG  = "image/svg+xml"
@@ -99,7 +99,8 @@ func seismogram(message []byte) []Part {
 			return nil
 		}
 		rate = r.Rate
-		if mark < 0 && onset >= r.Start && onset < r.Next() { // for an array, mark the first element's trace
+		// A message from a sensor array holds one trace per sensor. Mark the onset only in the first trace.
+		if mark < 0 && onset >= r.Start && onset < r.Next() {
 			mark = float64(len(all)) + onset.Sub(r.Start).Seconds()*rate
 		}
 		all = s.AppendFloats(all)
@@ -116,8 +117,8 @@ const (
 	axis          = 22 // height of the time axis below the trace
 )
 
-// draw returns an SVG plot of the samples' envelope around their mean, with a time axis. It draws a vertical line at
-// the sample number mark, unless mark is negative. The colours suit both paper and dark screens.
+// draw returns an SVG plot of the samples' envelope around their mean, with a time axis. Unless the argument mark is
+// negative, it draws a vertical line at the sample with that index. The colours suit both paper and dark screens.
 func draw(samples []float64, rate, mark float64) []byte {
 	mean, most := 0.0, 0.0
 	for _, v := range samples {
