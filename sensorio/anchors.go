@@ -19,19 +19,22 @@ import (
 // first position that it reported. The anchor does not follow the sensor, or a slow drift would go undetected.
 
 const (
-	// A position matches its anchor within jitterSigmas times their combined sigma, and always within minJumpM, because
-	// receivers understate their error near buildings.
+	// A reported position matches the sensor's reference position (its anchor) if their distance is at most
+	// jitterSigmas times their combined sigma. A distance of up to minJumpM always matches, because satellite receivers
+	// understate their error near buildings.
 	jitterSigmas, minJumpM = 4, 50
-	// A sensor of a kind that vehicles and aircraft carry counts as fixed once it has stood still for settleAfter. It
-	// counts as mobile if it moves travelMoves times before that, or leaves its anchor and climbs at least takeOffMm.
+	// These limits decide whether a sensor that could be on a vehicle or aircraft, such as a camera, is fixed or
+	// mobile. It is fixed once it has stood still for settleAfter. It is mobile if it moves travelMoves times before
+	// that, or if it leaves its fixed position and climbs at least takeOffMm.
 	settleAfter, travelMoves, takeOffMm = time.Minute, 3, 50_000
-	// maxAnchors bounds the number of anchors. Beyond it, those of the sensors that were silent longest are evicted.
+	// maxAnchors bounds the number of stored reference positions (anchors). Beyond that number, the sensors that have
+	// been silent longest lose their anchors.
 	maxAnchors = 20_000
 	// reportMovedFor is how long Stats lists a sensor after its position was refused.
 	reportMovedFor = 10 * time.Minute
 )
 
-// errJump rejects a position that is too far from a fixed sensor's anchor.
+// errJump rejects a position that is too far from where a fixed sensor is known to stand.
 var errJump = errors.New("place: the position of a fixed sensor has jumped")
 
 // placeError is the error for a refused position. It records the sensor, so that Stats can list it.
@@ -42,12 +45,12 @@ type placeError struct {
 
 func (e placeError) Unwrap() error { return e.error }
 
-// An anchor is the reference position of one sensor. Each mode has its own, so that an exercise cannot set the position
-// of a real sensor.
+// An anchor is the reference position against which a sensor's reported positions are checked. A sensor has a separate
+// anchor for each mode, such as REAL and EXERCISE, so that an exercise cannot set the position of a real sensor.
 type anchor struct {
 	Pose treaty.Pose `json:"pose"`
-	// Since is the time, by the sensor's own clock, at which it reached Pose. Changed is the arrival time of the
-	// message that last changed the anchor, and Heard that of the sensor's latest message.
+	// Since is the time at which the sensor reached Pose, by the sensor's own clock. Changed is the arrival time of the
+	// message that last changed the anchor. Heard is the arrival time of the sensor's latest message.
 	Since   treaty.Time `json:"since"`
 	Changed treaty.Time `json:"changed"`
 	Heard   treaty.Time `json:"heard"`
@@ -55,7 +58,7 @@ type anchor struct {
 	Moves   int         `json:"moves,omitempty"`
 }
 
-// anchors holds the anchors of a node's sensors. mu guards all fields.
+// anchors holds the reference positions of a node's sensors. mu guards all fields.
 type anchors struct {
 	mu      sync.Mutex
 	byName  map[string]anchor
@@ -63,8 +66,9 @@ type anchors struct {
 	refused map[treaty.SensorID]treaty.Time // when each sensor's position was last refused
 }
 
-// admit is like decodeAndCheck, but also drops detections whose sensor has jumped from its anchor. It updates the
-// anchors only if learn is set. Only the consumer sets it, so that the anchors depend only on the order of the raw log.
+// admit is like decodeAndCheck, but also drops a detection if its sensor has jumped away from its reference position
+// (anchor). It updates the anchors only if learn is set. Only the goroutine that decodes the raw log sets learn, so
+// that the anchors depend only on the order of that log.
 func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection, error) {
 	ds, err := decodeAndCheck(c, in.cfg.MaxClockError, r)
 	errs := []error{err}
@@ -87,14 +91,14 @@ func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection,
 	return ds, errors.Join(errs...)
 }
 
-// check returns an error if d states a position away from its sensor's anchor.
+// check returns an error if d states a position that is too far from its sensor's reference position (anchor).
 func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, learn bool) error {
 	if !c.needsAnchor(d) {
 		return nil
 	}
 	name := d.Mode.String() + " " + string(d.Sensor)
 	old, known := a.byName[name]
-	if len(c.Inventory.Of(d.Sensor)) > 0 { // an inventory entry replaces the anchor
+	if len(c.Inventory.Of(d.Sensor)) > 0 { // the inventory gives this sensor's position, so it needs no anchor
 		if learn && known {
 			delete(a.byName, name)
 			a.unsaved = true
@@ -108,7 +112,9 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 		next = anchor{Pose: surveyed, Heard: old.Heard, Fixed: true}
 	case !known || isSurveyed && d.Pose == surveyed && old.Fixed && !positionsAgree(old.Pose, surveyed):
 		next = anchor{Pose: d.Pose, Since: d.Time.Value, Changed: recv, Fixed: !canBeMobile(d.Modality)}
-	case canBeMobile(d.Modality) && recv < old.Changed: // reread after a restart; it was accepted before
+	// The message is older than the anchor's last change, so it is being reread after a restart. It was accepted the
+	// first time.
+	case canBeMobile(d.Modality) && recv < old.Changed:
 		return nil
 	}
 	if !next.follow(d, recv) {
@@ -126,12 +132,13 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 	return nil
 }
 
-// follow updates the anchor with a detection, and reports whether the detection's position is accepted.
+// follow updates the sensor's reference position with the position that d reports, and reports whether d's position is
+// accepted.
 func (a *anchor) follow(d *treaty.Detection, recv treaty.Time) bool {
 	switch {
 	case a.Moves >= travelMoves:
 	case positionsAgree(a.Pose, d.Pose):
-		if d.Pose.SigmaMm <= a.Pose.SigmaMm/2 { // a receiver's first fix is coarse
+		if d.Pose.SigmaMm <= a.Pose.SigmaMm/2 { // prefer a much more precise position: a receiver's first fix is coarse
 			a.Pose = d.Pose
 		}
 		if !a.Fixed && d.Time.Value.Sub(a.Since) >= settleAfter {
@@ -159,14 +166,16 @@ func canBeMobile(m treaty.Modality) bool {
 		m == treaty.ModalityPassiveRF
 }
 
-// needsAnchor reports whether d's position may come from a fixed sensor's satellite receiver, and so may be spoofed.
-// Simulations and recordings are exempt: they have no receiver, and reuse a sensor's name at different positions.
+// needsAnchor reports whether d's position must be checked for jumps, because it may come from a fixed sensor's
+// satellite receiver, which can be spoofed. Simulations and recordings are exempt: they have no receiver, and reuse a
+// sensor's name at different positions.
 func (c *SourceConfig) needsAnchor(d *treaty.Detection) bool {
 	return !c.Unanchored && !c.Replay && d.Mode != treaty.ModeSimulated && d.Mode != treaty.ModeReplay &&
 		d.Gap == nil && d.Human == nil && d.Modality != treaty.ModalityHuman && d.Modality != treaty.ModalitySatellite
 }
 
-// forgetSilent evicts the tenth of the anchors that were heard least recently, once there are more than maxAnchors.
+// forgetSilent bounds the number of reference positions (anchors). Once there are more than maxAnchors, it evicts a
+// tenth of them, starting with the sensors that have been silent longest.
 func (a *anchors) forgetSilent() {
 	if len(a.byName) <= maxAnchors {
 		return

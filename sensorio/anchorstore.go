@@ -16,7 +16,7 @@ type PositionStore interface {
 	Save(b []byte) error
 }
 
-// loadAnchors reads the anchors of earlier runs.
+// loadAnchors reads the sensors' reference positions that earlier runs saved.
 func (in *Intake) loadAnchors() error {
 	in.anchors.byName, in.anchors.refused = map[string]anchor{}, map[treaty.SensorID]treaty.Time{}
 	if in.cfg.Positions == nil {
@@ -33,8 +33,8 @@ func (in *Intake) loadAnchors() error {
 	return nil
 }
 
-// saveAnchors syncs the anchors if they have changed. A full disk must not stop the intake: they stay unsaved, and the
-// next batch tries again.
+// saveAnchors saves the sensors' reference positions if they have changed. It only logs a failure, because a full disk
+// must not stop the intake. The next call then tries again.
 func (in *Intake) saveAnchors() {
 	a := &in.anchors
 	a.mu.Lock()

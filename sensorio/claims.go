@@ -10,12 +10,12 @@ import (
 	"truceline/treaty"
 )
 
-// A sensor's name in a payload is only a claim. The configuration binds the name to a channel: each source lists the
-// sensors for which it, or each of its peers, may report. No sensor may be listed twice. Without this binding, the
+// Any sender can write any sensor's name into a message. The configuration therefore lists, for each source or for each
+// of its senders (peers), the sensors for which it may report. No sensor may be listed twice. Without these lists, the
 // holder of any credential could impersonate every sensor of the nation unnoticed. A listed name that ends in "*"
 // matches every name with that prefix.
 
-// A Binding lists the sensors for which one peer of a source may report.
+// A Binding lists the sensors for which one sender (peer) of a source may report.
 type Binding struct {
 	// Peer is the sender's identity as the transport reports it in Raw.Peer: the name of a certificate, a broker's user
 	// or a key. An empty Peer matches any peer of the source.
@@ -62,8 +62,8 @@ func overlap(a, b treaty.SensorID) bool {
 	return a == b || manyX && strings.HasPrefix(y, x) || manyY && strings.HasPrefix(x, y)
 }
 
-// claims indexes the claims of one or more sources. Lookup must be fast: lists have thousands of names, and every
-// detection is checked.
+// claims is an index of which source or sender may report for which sensor. Lookup must be fast, because the lists have
+// thousands of names, and every detection is checked.
 type claims struct {
 	exact    map[treaty.SensorID]claim
 	prefixes []claim // claims whose name ends in "*"
@@ -82,7 +82,7 @@ func (cs *claims) add(c claim) {
 	}
 }
 
-// find returns the claim that covers a sensor.
+// find looks up which source or sender may report for the sensor s.
 func (cs *claims) find(s treaty.SensorID) (claim, bool) {
 	if c, ok := cs.exact[s]; ok {
 		return c, true
@@ -128,8 +128,8 @@ func CheckClaims(sources []SourceConfig) error {
 	return errors.Join(errs...)
 }
 
-// bindClaims gives each source an index of all sources' claims, so that a source without a list of sensors accepts only
-// sensors that no other source claims.
+// bindClaims gives each source an index of the sensors that all sources list. A source that lists no sensors needs the
+// index to refuse the sensors of other sources.
 func bindClaims(sources []SourceConfig) {
 	all := new(claims)
 	for i := range sources {

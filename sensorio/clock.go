@@ -18,8 +18,8 @@ type Clock struct {
 	realBase time.Time
 	base     treaty.Time
 	speed    float64               // multiple of real time; 0 for the system clock
-	next     *Clock                // takes over at next.realBase; nil if no change is scheduled
-	changed  atomic.Pointer[Clock] // replaces this clock after SetSpeed; nil before
+	next     *Clock                // the clock after the next scheduled change of speed, or nil
+	changed  atomic.Pointer[Clock] // the clock that SetSpeed installed in place of this one, or nil
 }
 
 // MaxSpeed bounds how much faster than real time a Clock may run: a window of 2 s must not shrink below the time that
@@ -45,8 +45,8 @@ func NewClock(realBase time.Time, base treaty.Time, speed float64) (*Clock, erro
 	return &Clock{realBase: realBase, base: base, speed: speed}, nil
 }
 
-// Then returns a clock that runs like c until the real time at, and at the given speed afterwards. at must be later
-// than every change of speed that c already has.
+// Then returns a clock that runs like c up to the given real time, and at the given speed afterwards. That time must be
+// later than every change of speed that c already has.
 func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 	last := &Clock{realBase: c.realBase, base: c.base, speed: c.speed}
 	if c.next != nil {
@@ -62,9 +62,11 @@ func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 	return last, err
 }
 
-// SetSpeed changes the speed of c from now on, and cancels any change scheduled with Then. If the clock slows down,
-// SleepUntil still does not return early. If it speeds up, SleepUntil may return late: by the rest of its current sleep
-// on the first change, and by at most maxSleep on later ones.
+// SetSpeed changes the speed of c from now on, and cancels any change scheduled with [Clock.Then].
+//
+// A running SleepUntil never returns early because the clock slows down, but it may return late if the clock speeds up.
+// On the first call of SetSpeed, a sleeper still sleeps for the real time that it had computed. On later calls, it is
+// late by at most maxSleep.
 func (c *Clock) SetSpeed(speed float64) error {
 	now := time.Now()
 	next, err := NewClock(now, c.At(now), speed)
@@ -82,7 +84,7 @@ func (c *Clock) current() *Clock {
 	return c
 }
 
-// Speed returns how many times faster than real time the clock runs. It ignores changes scheduled with Then.
+// Speed returns how many times faster than real time the clock runs. It ignores changes scheduled with [Clock.Then].
 func (c *Clock) Speed() float64 {
 	c = c.current()
 	if c.speed == 0 {

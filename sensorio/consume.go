@@ -26,7 +26,7 @@ func (in *Intake) consume(ctx context.Context) error {
 	thin := newThinner(in)
 	var batch []treaty.Detection
 	var newest treaty.Time
-	var began time.Time // when the batch got its first detection
+	var began time.Time // when the first detection was added to batch
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
@@ -64,7 +64,8 @@ func (in *Intake) consume(ctx context.Context) error {
 		delete(deadLettered, e.Position)
 		ds, out := in.processMessage(e, old, hasLetter, done)
 		if out.letter != nil {
-			// Store the dead letter before the checkpoint can advance past its message.
+			// Store the dead letter first. Once the raw log's checkpoint has passed this message, a restart would not
+			// create the dead letter again.
 			if err := in.cfg.RawLog.Dead(*out.letter); err != nil {
 				return err
 			}
@@ -87,18 +88,20 @@ func (in *Intake) consume(ctx context.Context) error {
 	}
 }
 
-// maxHandover is the number of detections at which a batch is handed to the sealer. It is large enough to amortize the
-// handover, and small enough not to stall the sealer's goroutine.
+// maxHandover is the number of decoded detections that are collected and then passed to the sealer in one call. It is
+// large enough to amortize the cost of the call, and small enough not to stall the sealer's goroutine.
 const maxHandover = 256
 
-// maxHandoverDelay bounds the real time for which a partial batch waits while further messages keep arriving.
+// maxHandoverDelay bounds the real time for which decoded detections wait to be passed to the sealer while further
+// messages keep arriving.
 const maxHandoverDelay = 100 * time.Millisecond
 
-// saveEvery is the number of bytes of messages without detections after which the checkpoint is advanced past them.
+// saveEvery is the number of bytes of the raw log after which its checkpoint (the position at which a restart resumes)
+// is saved even though nothing was sealed. This matters when many messages yield no detections.
 const saveEvery = 4 << 20
 
-// throttle blocks while too many detections are unsealed. It also advances the checkpoint past long runs of messages
-// without detections.
+// throttle blocks while too many detections are unsealed. After a long run of messages without detections, it also
+// saves the raw log's checkpoint, so that a restart need not read them again.
 func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 	for {
 		in.mu.Lock()
@@ -124,18 +127,23 @@ func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 
 // outcome is the result of processing one message.
 type outcome struct {
-	waiting, alreadySealed []treaty.Hash // ids of its detections: still to be sealed, and sealed before a crash
+	// waiting holds the ids of the message's detections that still have to be sealed. alreadySealed holds the ids of
+	// those that were sealed before a crash.
+	waiting, alreadySealed []treaty.Hash
 	letter                 *rawlog.Letter
 }
 
-// processMessage decodes and checks one message, and returns the detections to seal. If old is set, the message
-// precedes the checkpoint, and is reread only to rebuild the duplicate filter. If hasLetter is set, it already has a
-// dead letter, and kept lists the detections that were decoded from it then.
+// processMessage decodes and checks one message, and returns the detections to seal.
+//
+// old means that the message was completely processed before a restart, and is reread only to rebuild the duplicate
+// filter. hasLetter means that an earlier run stored the message as a dead letter. The argument kept then lists the
+// detections that the earlier run could decode, and only those are used.
 func (in *Intake) processMessage(
 	e rawlog.Entry, old, hasLetter bool, kept []treaty.Hash,
 ) (ds []treaty.Detection, done outcome) {
 	c := in.configFor(e.Raw)
-	good, err := in.admit(c, e.Raw, !old || hasLetter) // sealed messages must not move anchors
+	// A message that was sealed before a restart must not change the sensors' reference positions again.
+	good, err := in.admit(c, e.Raw, !old || hasLetter)
 	if err == nil && len(good) == 0 && !old {
 		in.countPassedOver(c, e.Raw)
 	}
@@ -144,7 +152,7 @@ func (in *Intake) processMessage(
 	}
 	if hasLetter {
 		good = slices.DeleteFunc(good, func(d treaty.Detection) bool {
-			// older dead letters list ids
+			// Dead letters from older versions list detections by idOf instead of doneKey.
 			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d))
 		})
 	}
@@ -224,15 +232,16 @@ func (in *Intake) recordLate(c *SourceConfig, recv treaty.Time, by time.Duration
 	}
 }
 
-// doneKey returns the key under which a dead letter lists a detection that was decoded from it. The key omits trust and
-// mode, because they come from the configuration, which may be corrected before the letter is redriven.
+// doneKey returns the key by which a dead letter remembers a detection that was successfully decoded from its message.
+// The key omits the fields Trust and Mode. They come from the configuration, which the operator may correct before the
+// message is decoded again.
 func doneKey(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Trust, c.Mode = 0, 0
 	return keyOf(&c)
 }
 
-// advance records that the consumer has processed the message e.
+// advance records that the message e of the raw log has been processed.
 func (in *Intake) advance(e rawlog.Entry, old bool, done outcome) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -244,20 +253,23 @@ func (in *Intake) advance(e rawlog.Entry, old bool, done outcome) {
 			}
 		}
 	}
-	in.dedupe.forget(e.Raw.Recv) // so that an expired detection does not pin the raw log while no new ones arrive
+	// Expire old entries even if this message had no detections. The raw log cannot delete a message while the
+	// duplicate filter still refers to it.
+	in.dedupe.forget(e.Raw.Recv)
 	if !old {
 		in.track.track(e.Position, e.End, done.waiting, done.alreadySealed)
 	}
 	if in.consumed >= in.caughtUp {
 		in.track.recovering = false
-		// recovery is over: every detection sealed before the crash was reread, or precedes the checkpoint
+		// Recovery is over, so the set of detections sealed before the crash is no longer needed. Each of them has been
+		// reread, or lies before the position at which reading resumed.
 		clear(in.track.done)
 	}
 	in.metrics.pending.Set(float64(in.track.pending()))
 	in.signal()
 }
 
-// skipTo records that the consumer has reached p, including any damaged bytes that the reader skipped.
+// skipTo records that the raw log has been read up to p, including any damaged bytes that the reader skipped.
 func (in *Intake) skipTo(p rawlog.Position) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

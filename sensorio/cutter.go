@@ -20,11 +20,12 @@ type Piece struct {
 	Bytes []byte
 	// Read is the number of bytes of the file that have been consumed so far.
 	Read int64
-	// Time is the capture time of the message, or 0 if the recording has none. The commands inspect and replay use it
-	// as the arrival time, from which formats that carry only a time of day take the date.
+	// Time is the capture time of the message, or 0 if the recording has none. The commands `sensor inspect` and
+	// `sensor replay` use it as the arrival time. Formats that state only a time of day take their date from the
+	// arrival time.
 	Time treaty.Time
-	// MediaType, if not empty, overrides the format's media type. It marks a message that carries context from earlier
-	// messages.
+	// MediaType, if not empty, overrides the format's media type. A Cutter sets it when it has added context from
+	// earlier messages to this message.
 	MediaType string
 }
 

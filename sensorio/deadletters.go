@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// A DeadLetter summarizes, for operators, a message that could not be decoded or that the policy rejected.
+// A DeadLetter summarizes, for operators, a message that could not be decoded or that failed the intake's checks.
 type DeadLetter struct {
 	Source string      `json:"source"`
 	Peer   string      `json:"peer,omitempty"` // the sender, or the path of the file
@@ -23,7 +23,7 @@ type DeadLetter struct {
 
 // DeadLetters lists the newest dead letters, oldest first.
 type DeadLetters struct {
-	Total   int          `json:"total"` // including those beyond MaxListed
+	Total   int          `json:"total"` // number of all dead letters, including those not listed
 	Letters []DeadLetter `json:"letters"`
 	// LetIn is a suggested entry for node.yaml that would admit the unidentified senders of these letters.
 	LetIn string `json:"let_in,omitempty"`
@@ -44,7 +44,7 @@ func appendBounded[T any](list []T, v T) []T {
 	return append(list, v)
 }
 
-// ReadLetters lists the dead letters that no redrive has resolved.
+// ReadLetters lists the dead letters in l, except those that [Intake.Redrive] has since decoded successfully.
 func ReadLetters(ctx context.Context, l *rawlog.Log) (DeadLetters, error) {
 	out := DeadLetters{Letters: []DeadLetter{}}
 	var unidentifiedRaws []Raw
@@ -63,7 +63,7 @@ func ReadLetters(ctx context.Context, l *rawlog.Log) (DeadLetters, error) {
 	return out, nil
 }
 
-// Letters lists the dead letters that no redrive has resolved.
+// Letters lists the dead letters, except those that [Intake.Redrive] has since decoded successfully.
 func (in *Intake) Letters(ctx context.Context) (DeadLetters, error) {
 	return ReadLetters(ctx, in.cfg.RawLog)
 }
@@ -76,7 +76,7 @@ func letterOf(r *Raw, reason string) DeadLetter {
 }
 
 func excerpt(r *Raw) string {
-	if r.MediaType == MediaUnread { // the message only repeats the reason
+	if r.MediaType == MediaUnread { // this message's text is the same as the dead letter's Reason
 		return ""
 	}
 	text := string(r.Bytes[:min(len(r.Bytes), 16<<10)])
@@ -94,19 +94,19 @@ func excerpt(r *Raw) string {
 type Redriven struct {
 	Letters int `json:"letters"` // dead letters examined
 	Again   int `json:"again"`   // dead letters that now decode, and were put back into the raw log
-	// Each has the results for the newest MaxListed dead letters, oldest first.
+	// Each lists the individual results for the newest MaxListed dead letters, oldest first.
 	Each []Redone `json:"each,omitempty"`
 }
 
-// Redone is the result of redriving one dead letter. Its Reason is the current error, or empty if it now decodes.
+// Redone is the result of decoding one dead letter again. Its Reason is the current error, or empty if it now decodes.
 type Redone struct {
 	DeadLetter
 	Again bool `json:"again"`
 }
 
-// Redrive decodes every dead letter with the current configuration, and appends those that now pass to the raw log. The
-// consumer then processes them as usual, but skips the detections that it had already taken from them. Redrive may be
-// called while Run is running. Otherwise the next Run processes them.
+// Redrive decodes every dead letter again with the current configuration, and appends the messages that now pass to the
+// raw log. Run processes these messages as usual, but skips any detections that it accepted from them the first time.
+// Redrive may be called while Run is running; otherwise the next Run processes the messages.
 func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 	in.redrive.Lock()
 	defer in.redrive.Unlock()

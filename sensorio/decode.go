@@ -13,12 +13,14 @@ var ErrNowhere = errors.New("latitude 0, longitude 0 is not a place: the sender 
 
 // An Explainer is a Decoder that can explain why a message yielded no detection.
 type Explainer interface {
-	// PassedOver returns the reason why Decode returned neither a detection nor an error for a message, such as another
-	// party's report on a shared server. It returns "" for routine protocol messages, which are not worth reporting.
+	// PassedOver returns the reason why Decode returned neither a detection nor an error for a message. For example,
+	// the message may be another organisation's report on a shared server. PassedOver returns "" for routine protocol
+	// messages, which are not worth reporting.
 	PassedOver(Raw) string
 }
 
-// Read decodes one message as the intake does, but without applying the source's policy.
+// Read decodes one message as the intake does, but skips the checks that depend on the source's configuration, such as
+// whether the sender may report for the sensor.
 func Read(d Decoder, r Raw) ([]treaty.Detection, error) {
 	ds, err := tryDecode(d.Decode, r)
 	errs, ok := []error{err}, ds[:0]

@@ -12,12 +12,13 @@ import (
 // take 5 MiB, and decoding them again at startup takes about a second.
 const maxRecent = 1 << 16
 
-// restartGap is the time difference beyond which two sound arrivals or statuses with the same id count as distinct,
-// because the sensor has restarted its numbering. No sensor restarts faster, or corrects a timestamp by more.
+// restartGap lets the duplicate filter allow for a sensor that restarts and reuses its ids. Two sound arrivals or
+// status reports with the same id are distinct if their times differ by more than restartGap. No sensor restarts in
+// less time, and none corrects a timestamp by more.
 const restartGap = 10 * time.Second
 
-// dedupe is the duplicate filter: it recognises a detection that arrives again within a window of time. Its state
-// depends only on the raw log, so a restart rebuilds it by rereading the log from the filter's oldest entry.
+// dedupe is the duplicate filter: it recognises a detection that arrives again within a set time. Its state depends
+// only on the raw log, so a restart rebuilds it by rereading the log from the filter's oldest entry.
 type dedupe struct {
 	window time.Duration
 	seen   map[treaty.Hash][]treaty.Time // measurement times for each key, in order of arrival
@@ -46,16 +47,19 @@ func keyOf(d *treaty.Detection) treaty.Hash {
 	return idOf(&c)
 }
 
-// idOf returns a detection's ID computed without its Originals. A report then has the same id in two spellings ("SE",
-// "south-east"), and after an upgrade to a decoder that keeps more originals. The class is mapped to the nearest one of
-// the older protocol rules, because those rules seal it that way.
+// idOf returns an id for d that ignores two differences that do not make it another detection:
+//
+//   - It omits Originals, the values as the sender wrote them. A report thus keeps its id if it is spelled differently
+//     ("SE", "south-east"), or if a newer decoder keeps more of these values.
+//   - It replaces a class that rules 0 and 1 lack with the nearest class that they have, because a node under those
+//     rules seals the detection with that class.
 func idOf(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Originals, c.Class = nil, d.Class.BeforeFlights()
 	return c.ID()
 }
 
-// forget evicts entries that arrived more than one window before recv, and the oldest entries beyond maxRecent.
+// forget evicts the entries that arrived more than u.window before recv, and the oldest entries beyond maxRecent.
 func (u *dedupe) forget(recv treaty.Time) {
 	for u.head < len(u.order) && (recv.Sub(u.order[u.head].recv) > u.window || len(u.order)-u.head >= maxRecent) {
 		key := u.order[u.head].key

@@ -27,20 +27,22 @@ const (
 // PushID is the reserved id of the source that receives POST /v1/detections on a node's operator listener.
 const PushID = "http"
 
-// PushSource returns the configuration of a source for Handler to serve. That source verifies no signatures, so its
-// trust is at most TrustChannel.
+// PushSource returns the configuration of a source whose detections are posted over HTTP to [Intake.Handler]. Such a
+// source verifies no sensor signatures, so its detections get at most the trust level TrustChannel.
 func PushSource(id string) SourceConfig {
 	return SourceConfig{ID: id, Decoder: NDJSON{}, Trust: treaty.TrustChannel}
 }
 
 // Answer is the JSON response to a POST of detection lines.
 type Answer struct {
-	// Lines is the number of lines that were stored durably. Accepted counts those that decode and pass the policy,
-	// including duplicates, which are dropped later. DeadLetters counts the rest, which must be corrected and resent.
+	// Lines is the number of lines that were stored durably. Accepted counts the lines that decode and pass the
+	// intake's checks, including duplicates, which are dropped later. DeadLetters counts the other lines, which must be
+	// corrected and resent.
 	Lines       int `json:"lines"`
 	Accepted    int `json:"accepted"`
 	DeadLetters int `json:"dead_letters"`
-	// Late counts the accepted lines with a measurement so old that it has reduced weight, or none.
+	// Late counts the accepted lines that arrived so long after their measurement that they have reduced weight as
+	// evidence, or none.
 	Late     int        `json:"late,omitempty"`
 	Problems []LineFate `json:"problems,omitempty"` // describes the first 100 dead letters
 	// LetIn is a suggested entry for node.yaml that would admit the sender, if the sender is unidentified.
@@ -54,10 +56,10 @@ type LineFate struct {
 	Reason string `json:"reason"`
 }
 
-// Handler returns a handler that accepts canonical NDJSON lines by POST for the source id, which must be configured
-// without a Source. It answers 200 only when every line is synced to the raw log, 503 with Retry-After when the queue
-// is full, and 413 when the body exceeds MaxBody or MaxBodyLines. Serve it only on the operator's listener, never on
-// the public one.
+// Handler returns a handler that accepts detections as NDJSON lines by POST for the source with the given id. That
+// source's SourceConfig.Source must be nil. The handler answers 200 only when every line is synced to the raw log, 503
+// with Retry-After when the queue is full, and 413 when the body exceeds MaxBody or MaxBodyLines. Serve it only on the
+// operator's listener, never on the public one.
 func (in *Intake) Handler(id string) (http.Handler, error) {
 	for _, p := range in.inputs {
 		if _, lines := p.cfg.Decoder.(NDJSON); p.cfg.ID == id && p.cfg.Source == nil && lines {
@@ -181,7 +183,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 	answer(w, http.StatusOK, a)
 }
 
-// splitLines returns the non-empty lines of body, up to a count of most, with their 1-based line numbers.
+// splitLines returns the non-empty lines of body with their 1-based line numbers. The argument most limits their count.
 func splitLines(body []byte, most int) (lines [][]byte, numbers []int) {
 	n := 0
 	for line := range bytes.Lines(body) {

@@ -21,23 +21,25 @@ type IntakeConfig struct {
 	RawLog  *rawlog.Log
 	Clock   *Clock
 	Sources []SourceConfig
-	// Hand passes accepted detections to the sealer, in the order of the raw log. Only the plots of a fast track and a
-	// weapon radar's reports may be delayed by some seconds. Hand blocks while the sealer is not ready, and an error
-	// from it stops the intake.
+	// Hand passes accepted detections to the sealer, in the order of the raw log. The exceptions are the radar plots of
+	// a fast-moving object and the reports of a weapon radar, which may be held back for some seconds. Hand blocks
+	// while the sealer is not ready. If it returns an error, the intake stops.
 	Hand func(context.Context, []treaty.Detection) error
 	// MaxClockError is how far a detection's timestamp may lie after its arrival time. The default is 5 s.
 	MaxClockError time.Duration
 	// Dedupe is how long after its arrival a detection's duplicates are dropped. The default is 10 minutes.
 	Dedupe time.Duration
-	// MaxPending bounds the detections that are handed over but not yet sealed. The default is four full windows.
+	// MaxPending bounds the detections that were passed to the sealer but are not yet sealed. The default is the
+	// capacity of four batches.
 	MaxPending int
-	// MaxBacklog bounds the undecoded bytes in the raw log. All sources wait when it is exceeded, and a single source
-	// waits when it exceeds an eighth of it. The default is 64 MiB.
+	// MaxBacklog bounds the undecoded bytes in the raw log. Above this limit, all sources wait. A single source also
+	// waits if its own undecoded bytes exceed an eighth of the limit. The default is 64 MiB.
 	MaxBacklog int64
-	// Conceal, if not nil, transforms each detection before it is sealed. It must be deterministic. Hand and Sealed see
-	// its results.
+	// Conceal, if not nil, transforms each detection before it is sealed. It must be deterministic. The function Hand
+	// and the method [Intake.Sealed] both receive the transformed detections.
 	Conceal func(treaty.Detection) treaty.Detection
-	// Accord, if not nil, supplies the lines near which thinning keeps more of a track's plots.
+	// Accord, if not nil, supplies the accord's lines. Near those lines, the intake drops fewer plots when it thins out
+	// a radar track.
 	Accord *treaty.Accord
 	// Extrapolate, if not nil, adds the missing origin and impact to a trajectory that was built from a weapon radar's
 	// plots. It must be deterministic.
@@ -113,11 +115,13 @@ type Intake struct {
 	consumed      rawlog.Position
 	caughtUp      rawlog.Position // end of the raw log at startup; messages before it may have been decoded already
 	initialRecent rawlog.Position // Checkpoint.Recent at startup
-	releasedTo    rawlog.Position // the duplicate filter no longer pins the raw log before this position
-	progress      chan struct{}   // closed and replaced when something was sealed or consumed
-	saved         rawlog.Position
-	saving        sync.Mutex // serializes writes of the checkpoint
-	redrive       sync.Mutex // serializes Redrive, which would otherwise append a dead letter twice
+	// releasedTo is the position before which the raw log may delete messages, even if a restart would need them to
+	// rebuild the duplicate filter.
+	releasedTo rawlog.Position
+	progress   chan struct{} // closed and replaced when something was sealed or consumed
+	saved      rawlog.Position
+	saving     sync.Mutex // serializes writes of the checkpoint
+	redrive    sync.Mutex // serializes Redrive, which would otherwise append a dead letter twice
 
 	duplicates, deadLetters, accepted, thinned uint64
 }
@@ -128,7 +132,7 @@ type input struct {
 	queue *queue
 
 	undecodedBytes int64       // appended since startup and not yet decoded; guarded by Intake.mu
-	quota          unusedQuota // only the consumer uses it
+	quota          unusedQuota // used only by the goroutine that decodes the raw log
 
 	mu        sync.Mutex
 	connected bool
@@ -182,9 +186,9 @@ func NewIntake(cfg IntakeConfig) (*Intake, error) {
 	return in, nil
 }
 
-// Run receives and decodes messages until ctx is done, and then saves the checkpoint. It returns early with an error if
-// the raw log or Hand fails. Detections that were acknowledged but not sealed are handed over again by the next Run on
-// the same raw log.
+// Run receives and decodes messages until ctx is done, and then saves the raw log's checkpoint. It returns early with
+// an error if the raw log or IntakeConfig.Hand fails. If detections were acknowledged but not sealed, the next Run on
+// the same raw log passes them to the sealer again.
 func (in *Intake) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -232,9 +236,11 @@ func acknowledge(ctx context.Context, it queued, err error) {
 	}
 }
 
-// Sealed records that the detections are in a batch that is stored together with its seal. It syncs the checkpoint
-// before it returns, so after a crash only the latest batch may be missing from the checkpoint. The caller must
-// therefore call Sealed with the node's latest batch before Run.
+// Sealed tells the intake that the detections ds are in a batch that is stored together with its seal, so that they are
+// not sealed again after a restart. It syncs this fact to the raw log's checkpoint before it returns.
+//
+// A crash can occur between storing a batch and this call. At startup, the caller must therefore call Sealed with the
+// node's latest batch before it calls Run.
 func (in *Intake) Sealed(ds []treaty.Detection) error {
 	ids := make([]treaty.Hash, len(ds))
 	for i := range ds {
@@ -253,7 +259,8 @@ func (in *Intake) signal() {
 	in.progress = make(chan struct{})
 }
 
-// saveCheckpoint writes the checkpoint if its sealed position has changed, or if always is set.
+// saveCheckpoint saves the raw log's checkpoint, which tells a restart which messages are already sealed. Unless the
+// argument always is true, it does so only if Checkpoint.Sealed has changed.
 func (in *Intake) saveCheckpoint(always bool) error {
 	in.saving.Lock()
 	defer in.saving.Unlock()
@@ -280,13 +287,15 @@ func (in *Intake) saveCheckpoint(always bool) error {
 	return nil
 }
 
-// releaseSealed lets the raw log delete sealed messages that it retains only to rebuild the duplicate filter after a
-// restart. The running process keeps its filter in memory, and sources must not stall for that space.
+// releaseSealed frees space in the raw log. It lets the log delete the sealed messages that are retained only to
+// rebuild the duplicate filter after a restart. The running process has the filter in memory, so retaining those
+// messages is not worth stalling the sources.
 func (in *Intake) releaseSealed() error {
 	c := in.cfg.RawLog.Checkpoint()
 	in.mu.Lock()
 	sealed := in.track.checkpoint(in.dedupe).Sealed
-	if in.consumed < in.caughtUp || c.Recent >= sealed { // still rereading, or nothing to release
+	// Stop if the duplicate filter is still being rebuilt from the old messages, or if there is nothing to release.
+	if in.consumed < in.caughtUp || c.Recent >= sealed {
 		in.mu.Unlock()
 		return nil
 	}

@@ -6,8 +6,9 @@ import (
 	"truceline/treaty"
 )
 
-// lateBy returns the delay from d's measurement to its arrival if that delay is too long for d to have full weight, and
-// 0 otherwise. Observers' reports, satellite data, recordings, statuses and gaps are never late.
+// lateBy returns the delay from d's measurement to its arrival, if the delay is so long that d has reduced weight as
+// evidence. Otherwise it returns 0. Observers' reports, satellite data, replayed recordings, status reports and reports
+// of lost input (gaps) never count as late.
 func lateBy(d *treaty.Detection, recv treaty.Time) time.Duration {
 	by := recv.Sub(d.Time.Value)
 	live := d.Mode != treaty.ModeReplay && d.Human == nil && d.Thermal == nil && d.Status == nil && d.Gap == nil

@@ -9,16 +9,19 @@ import (
 	"truceline/treaty"
 )
 
-// A Loss reports that messages never arrived. A source returns one when it knows of lost messages, and the intake
-// creates one for a time without a connection (see Live). A Loss passes through the raw log like any other message, and
-// decodes to one gap for each of the source's stations. Sources whose senders resend unacknowledged messages have no
+// A Loss reports that messages never arrived. A source returns a Loss when it knows of lost messages, and the intake
+// creates one for a time without a connection (see Live). Sources whose senders resend unacknowledged messages have no
 // losses.
+//
+// A Loss passes through the raw log like any other message. It decodes to one gap for each sensor in
+// SourceConfig.Stations. A gap is a detection that states that the sensor's input was lost for a time.
 type Loss struct {
-	// Count is the number of lost messages of all stations together, or 0 if it is unknown.
+	// Count is the number of lost messages of all the source's sensors together, or 0 if it is unknown.
 	Count uint64
 	// Within is the duration of the loss, which ends at Raw.Recv.
 	Within time.Duration
-	// Cause is a short description of at most treaty.MaxName bytes. It is signed as part of the gap.
+	// Cause is a short description of at most treaty.MaxName bytes. It is copied into the detections that report the
+	// loss, and so is sealed and signed.
 	Cause string
 }
 
@@ -45,7 +48,8 @@ func ParseLoss(b []byte) (l Loss, err error) {
 	return l, nil
 }
 
-// A Station is a configured sensor for which a gap is sealed when its source loses messages or its connection.
+// A Station is a configured sensor of a source. When the source loses messages or its connection, the node seals a gap
+// for each station: a detection that states that the sensor's input was lost for that time.
 type Station struct {
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
@@ -53,14 +57,16 @@ type Station struct {
 	Pose     treaty.Pose
 }
 
-// MaxStations bounds the stations of one source. A loss yields a gap for each station, up to once a second, and a
-// window of two seconds holds only treaty.MaxDetections.
+// MaxStations bounds the sensors in SourceConfig.Stations. Each loss of messages yields one detection for each of these
+// sensors, up to once a second, and a window of two seconds holds only treaty.MaxDetections.
 const MaxStations = 256
 
-// errNoStation makes a Loss a dead letter while its source has no station to which the gap could be attributed.
+// errNoStation means that messages were lost, but that the source lists no sensors (stations) for which the loss could
+// be reported. The Loss becomes a dead letter.
 var errNoStation = errors.New("loss: messages were lost, and the source has no stations whose gap it could be: name them and redrive")
 
-// gap returns the detection that records l for this station. Its time sigma is the tolerance between nodes' clocks.
+// gap returns the detection that reports the loss l for this sensor. The uncertainty of its time is one second, the
+// tolerance between nodes' clocks.
 func (s Station) gap(l Loss, r *Raw) treaty.Detection {
 	begin := r.Recv.Add(-l.Within)
 	return treaty.Detection{
@@ -81,7 +87,8 @@ func (s Station) Validate() error {
 	return nil
 }
 
-// gaps decodes a Loss into one gap for every station, because the senders of the lost messages are unknown.
+// gaps decodes a Loss into detections that report lost input (gaps). Every sensor in c.Stations gets one, because it is
+// not known which of them sent the lost messages.
 func (c *SourceConfig) gaps(r Raw) (out []treaty.Detection, err error) {
 	l, err := ParseLoss(r.Bytes)
 	if err != nil {
@@ -96,8 +103,8 @@ func (c *SourceConfig) gaps(r Raw) (out []treaty.Detection, err error) {
 	return out, nil
 }
 
-// peerFor returns a peer of this source that may report for sensor s, so that the source's own gaps pass the identity
-// check.
+// peerFor returns a sender (peer) of this source that may report for the sensor s. Reports of lost messages have no
+// sender of their own, and use this one to pass the identity check.
 func (c *SourceConfig) peerFor(s treaty.SensorID) string {
 	if c.all != nil {
 		if m, ok := c.all.find(s); ok && m.source == c.ID {
@@ -107,7 +114,8 @@ func (c *SourceConfig) peerFor(s treaty.SensorID) string {
 	return ""
 }
 
-// recordLoss logs and counts a Loss on arrival, so that rereading the raw log after a restart does not report it again.
+// recordLoss logs a Loss and adds it to the statistics. It is called when the Loss arrives rather than when it is
+// decoded, because a restart may decode the same Loss again.
 func (in *Intake) recordLoss(p *input, r *Raw) {
 	l, err := ParseLoss(r.Bytes)
 	if err != nil {

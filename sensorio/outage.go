@@ -10,36 +10,40 @@ import (
 	"truceline/treaty"
 )
 
-// Live describes a transport whose senders do not wait for it. While it is disconnected, its stations' messages are
-// lost, and that silence must not be mistaken for an absence of fire. The intake therefore records a Loss that starts
-// at the last message: periodically during the outage, and once more when the connection is back.
+// Live describes a transport whose senders do not wait for it, so that their messages are lost while it is
+// disconnected. That silence must not be mistaken for an absence of fire. The intake therefore records a Loss that
+// starts at the last message received. It does so periodically during the outage, and once more when the connection is
+// back.
 type Live struct {
 	// Resumed reports, after Connect, whether everything sent since the previous connection will still be delivered. If
-	// so, an outage is recorded only if it delayed the messages too long for them to be judged. If Resumed is nil, the
-	// transport never resumes.
+	// so, an outage is recorded only if it delayed the messages too long for them to be judged. If Resumed is nil,
+	// messages sent during an outage are always lost.
 	Resumed func() bool
-	// Memory is the path of a file whose modification time is a watermark on the sensor clock: up to that time, every
-	// message is stored or covered by a gap. A restart uses it to find how long the node was down. If Memory is empty,
-	// the time between two runs is not recorded as a gap.
+	// Memory is the path of a file from which a restarted node learns how long it was down. The file's modification
+	// time is set to a watermark: the time, on the sensor clock, up to which every message is either stored or reported
+	// as lost. If Memory is empty, the time between two runs is not reported as a loss.
 	Memory string
 }
 
 const (
 	causeOutage = "nobody listened"
 	// outageTick is the interval between checks for an outage. An outage is reported at once, and then after 20 s, 40 s
-	// and every minute, even if the connection flaps. The backoff is needed because gaps count against a nation's quota
-	// of judged detections, which is measured over 20 s.
+	// and every minute, even if the connection flaps. The reports are spaced out because they are detections too: they
+	// use up the limited number of a nation's detections that are judged in each 20 s.
 	outageTick          = 2 * time.Second
 	firstOutageInterval = 20 * time.Second
-	// maxOutageInterval also bounds the length of the most recent gap, because judges select gaps by their start, and
-	// look back little more than two minutes. The earlier part of a longer outage becomes one more gap, of any length.
+	// maxOutageInterval is the longest interval between two reports of an outage. It also bounds the period that the
+	// newest report covers. Judging selects these reports by their start time and looks back little more than two
+	// minutes, so it would miss a report that starts long ago. The earlier part of a longer outage gets a separate
+	// report, of any length.
 	maxOutageInterval = time.Minute
 	// maxUndetectedOutage is how long a dead connection can go unnoticed: Go's TCP keep-alive probes after 15 s, and
 	// then nine more times.
 	maxUndetectedOutage = 150 * time.Second
 )
 
-// outage tracks the time for which a live source has been disconnected. All times are on the sensor clock.
+// outage tracks the time for which a source has been disconnected, and so has missed messages. All times are on the
+// sensor clock.
 type outage struct {
 	lastMessage treaty.Time // arrival of the last message, or the time of startup
 	from        treaty.Time // start of the unreported part of the outage; 0 if there is none
@@ -48,8 +52,8 @@ type outage struct {
 	wait        time.Duration
 }
 
-// begin resets l at startup. known is the previous run's watermark, up to which all messages were stored or covered by
-// a gap, or 0 if there is none.
+// begin resets l at startup. The argument known is the time up to which the previous run either stored all messages or
+// reported them as lost. It is 0 if there is no such time.
 func (l *outage) begin(now, known treaty.Time, resumes bool) {
 	*l = outage{lastMessage: now}
 	if known > 0 {
@@ -110,7 +114,8 @@ func (l *outage) due(now treaty.Time) (out []Raw) {
 	return out
 }
 
-// reportOutages periodically queues the outages of a live source as Loss messages, and updates its watermark.
+// reportOutages periodically queues the outages of a source as Loss messages. It also saves the time up to which all
+// messages are stored or reported as lost, so that a restart can tell how long the node was down.
 func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 	t := time.NewTicker(outageTick)
 	defer t.Stop()
@@ -124,12 +129,13 @@ func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 		p.mu.Lock()
 		unreported, raws := p.outage.from, p.outage.due(now)
 		p.mu.Unlock()
-		// The watermark lags by one tick, because the source may still hold the newest messages.
+		// Save a time that is one tick earlier than the queue reports, because the source may have received newer
+		// messages that it has not yet queued.
 		if safe := p.queue.storedUntil(now); safe > 0 {
 			p.cfg.Live.storeWatermark(min(safe.Add(-outageTick), cmp.Or(unreported, now)))
 		}
 		if len(p.cfg.Stations) == 0 {
-			continue // without stations, each report would only become a dead letter
+			continue // the source lists no sensors to report the loss for, so a Loss would become a dead letter
 		}
 		for _, r := range raws {
 			in.recordLoss(p, &r)
@@ -140,7 +146,8 @@ func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 	}
 }
 
-// recordConnection records that a live source has connected or disconnected.
+// recordConnection notes that a source has connected or disconnected, so that its outages can be reported. It does
+// nothing if SourceConfig.Live is nil.
 func (in *Intake) recordConnection(p *input, up bool) {
 	v := p.cfg.Live
 	if v == nil {
@@ -157,7 +164,8 @@ func (in *Intake) recordConnection(p *input, up bool) {
 	}
 }
 
-// initOutage starts the outage tracking of a live source from the previous run's watermark.
+// initOutage starts to track a source's outages. The first outage is the node's own downtime, which begins at the time
+// that the previous run saved.
 func (in *Intake) initOutage(p *input) {
 	v := p.cfg.Live
 	p.mu.Lock()
@@ -169,7 +177,8 @@ func (in *Intake) initOutage(p *input) {
 	}
 }
 
-// loadWatermark returns the time up to which the previous run stored all messages or reported gaps, or 0 if unknown.
+// loadWatermark returns the time up to which the previous run either stored all messages or reported them as lost. It
+// returns 0 if that time is unknown.
 func (v *Live) loadWatermark() treaty.Time {
 	info, err := os.Stat(v.Memory)
 	if err != nil {
@@ -178,8 +187,9 @@ func (v *Live) loadWatermark() treaty.Time {
 	return treaty.TimeOf(info.ModTime())
 }
 
-// storeWatermark saves t for the next run. It ignores errors and does not sync: an older watermark only makes the next
-// gap longer than the real outage.
+// storeWatermark saves t, the time up to which all messages are stored or reported as lost, for the next run. It
+// ignores errors and does not sync: if the next run finds an older time, it merely reports a longer outage than the
+// real one.
 func (v *Live) storeWatermark(t treaty.Time) {
 	if v.Memory == "" {
 		return

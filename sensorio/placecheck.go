@@ -11,7 +11,8 @@ import (
 )
 
 // People who write down a position swap latitude and longitude, forget a minus sign or drop a digit. To catch such
-// errors, observers' reports are checked against the contact line, as instruments are checked against the inventory.
+// errors, the intake checks that an observer's position is near the contact line. The positions of instruments are
+// checked against the nation's sensor inventory instead.
 
 // ErrFar rejects an observer's report whose position is implausibly far from the contact line.
 var ErrFar = errors.New("far: the place is odd")
@@ -22,8 +23,8 @@ const maxFromLineM = 100_000
 // placeConfirmed is the media type suffix that exempts a report from the check of its position.
 const placeConfirmed = "; place=confirmed"
 
-// ConfirmedPlace returns mediaType with a mark that the report's position needs no further check, because its author
-// has confirmed it or because it is near the contact line.
+// ConfirmedPlace returns mediaType with a suffix that tells the intake not to check the report's position. Use it if
+// the observer has confirmed the position, or if the position is known to be near the contact line.
 func ConfirmedPlace(mediaType string) string { return mediaType + placeConfirmed }
 
 // LineOf returns a function that gives the vertices of the accord's contact line at a given time. For times before the
@@ -86,7 +87,8 @@ func OddPlace(line []treaty.Position, p treaty.Position) string {
 	return odd
 }
 
-// withDigitInserted returns the coordinates that result from inserting one digit into the whole degrees of e7.
+// withDigitInserted returns every coordinate that results from inserting one digit into the whole degrees of the
+// coordinate e7. All coordinates are in units of 1e-7 degree.
 func withDigitInserted(e7 int64) (out []int64) {
 	const degree = 10_000_000
 	sign, whole, rest := int64(1), e7/degree, e7%degree

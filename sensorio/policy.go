@@ -11,15 +11,15 @@ import (
 	"truceline/treaty"
 )
 
-// Errors with which the policy rejects a detection. Their first word appears in the reasons of dead letters.
+// Errors with which the intake's checks reject a detection. Their first word appears in the reasons of dead letters.
 var (
 	// ErrIdentity means that the sensor is not listed for this source.
 	ErrIdentity = errors.New("identity: the sensor is not in this source's list")
-	// ErrClaimed means that the sensor belongs to another source, or to another peer of this source.
+	// ErrClaimed means that the sensor belongs to another source, or to another sender of this source.
 	ErrClaimed = errors.New("identity: the sensor is claimed by another")
 	// ErrFuture means that the detection's time is later than its arrival by more than the allowed clock error.
 	ErrFuture = errors.New("future: the detection's time is later than its arrival")
-	// ErrReplayReal means that a replay transport delivered a detection of mode REAL.
+	// ErrReplayReal means that a source that replays recordings delivered a detection marked as REAL.
 	ErrReplayReal = errors.New("exercise: a replay transport may not deliver REAL detections")
 	// ErrSignature means that the message was not signed with the sensor's key, or was changed after signing.
 	ErrSignature = errors.New("signature: it is not by the sensor's key: check who sends for the sensor, and whether its key was changed")
@@ -31,8 +31,9 @@ var (
 		"and redrive with a version that corrects it")
 )
 
-// decodeAndCheck decodes a message and applies every stateless rule of the policy. It is a pure function of the message
-// and the source's configuration, so the HTTP handler and the consumer get the same result, even across a crash.
+// decodeAndCheck decodes a message and applies all checks that do not depend on earlier messages. It is a pure function
+// of the message and the source's configuration. The HTTP handler's answer therefore agrees with the later decoding
+// from the raw log, even across a crash.
 func decodeAndCheck(c *SourceConfig, maxClockError time.Duration, r Raw) (ok []treaty.Detection, err error) {
 	decode := func(r Raw) ([]treaty.Detection, error) { return Read(c.Decoder, r) }
 	switch r.MediaType {
@@ -72,7 +73,8 @@ func checkPolicy(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty
 	if err := c.speaksFor(peer, d.Sensor); err != nil {
 		return err
 	}
-	// The position of a gap, like a surveyed position, comes from the configuration and needs no check.
+	// Check only positions that a sensor reported itself. The position in a report of lost messages comes from the
+	// configuration, and so does a position in c.Surveyed.
 	if r.MediaType != MediaLoss && d.Pose != c.Surveyed[d.Sensor] {
 		if err := c.Inventory.Check(d.Sensor, d.Time.Value, d.Pose); err != nil {
 			return placeError{d.Sensor, err}
@@ -121,7 +123,8 @@ func reasonOf(err error) string {
 	return "malformed"
 }
 
-// isPolicy reports whether a label from reasonOf denotes a rejection by the policy rather than a decoding error.
+// isPolicy reports whether a label from reasonOf means that a detection was decoded but failed one of the intake's
+// checks, rather than that decoding failed.
 func isPolicy(reason string) bool {
 	return slices.Contains([]string{
 		"unidentified", "identity", "claimed", "future", "exercise", "signature", "place",

@@ -13,13 +13,13 @@ import (
 // ErrBusy means that the queue is full or the node is stopping. The message was not stored, and must be resent.
 var ErrBusy = errors.New("the queue is full, or the node is stopping; nothing was kept, send it again")
 
-// A PushInput is a source to which a form, or another listener of the node, pushes single messages.
+// A PushInput lets another part of the node, such as the observers' web form, submit single messages to a source.
 type PushInput struct {
 	in *Intake
 	p  *input
 }
 
-// PushInput returns the push source with the given id, which must be configured without a Source.
+// PushInput returns the PushInput of the source with the given id. That source's SourceConfig.Source must be nil.
 func (in *Intake) PushInput(id string) (*PushInput, error) {
 	for _, p := range in.inputs {
 		if p.cfg.ID == id && p.cfg.Source == nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // queue holds the messages that a source has read but that are not yet in the raw log. It is bounded in messages and in
-// bytes, but an empty queue accepts any offer. It is safe for concurrent use.
+// bytes, except that an empty queue accepts messages of any number and size. It is safe for concurrent use.
 type queue struct {
 	messages, bytes int // capacity
 
@@ -136,8 +136,8 @@ func (q *queue) refused(items []queued) {
 	q.unstored -= len(items)
 }
 
-// storedUntil returns the arrival time, at most t, up to which all offered messages are in the raw log, or 0 if
-// unknown.
+// storedUntil returns an arrival time up to which every queued message has been written to the raw log. The result is
+// at most t, and is 0 if no such time is known.
 func (q *queue) storedUntil(t treaty.Time) treaty.Time {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -29,8 +29,8 @@ func jitter(d time.Duration) time.Duration {
 	return d - time.Duration(binary.BigEndian.Uint64(b[:])%uint64(d/2+1))
 }
 
-// read connects one source and reads from it, reconnecting with backoff, until the source ends or ctx is done. No input
-// from a sensor makes it return.
+// read connects one source and reads from it, reconnecting with backoff, until the source ends or ctx is done. Bad
+// input from a sensor never makes it return.
 func (in *Intake) read(ctx context.Context, p *input) {
 	log := in.cfg.Log.With(slog.String("source", p.cfg.ID))
 	defer func() {
@@ -147,7 +147,9 @@ func (in *Intake) store(ctx context.Context, p *input) error {
 		p.undecodedBytes += int64(size)
 		in.mu.Unlock()
 		err = in.cfg.RawLog.Append(raws...)
-		if errors.Is(err, rawlog.ErrLow) && p.cfg.Source == nil { // a push client can be told to retry
+		// If the disk is low and the messages were pushed over HTTP, do not wait for space: the client can be told to
+		// retry.
+		if errors.Is(err, rawlog.ErrLow) && p.cfg.Source == nil {
 			if err = in.releaseSealed(); err == nil {
 				err = in.cfg.RawLog.Append(raws...)
 			}
@@ -161,7 +163,8 @@ func (in *Intake) store(ctx context.Context, p *input) error {
 			in.mu.Lock()
 			moved := in.progress
 			in.mu.Unlock()
-			if errors.Is(err, rawlog.ErrBacklog) || in.cfg.RawLog.Spare() { // a checkpoint needs space too
+			// releaseSealed writes the raw log's checkpoint file, so call it only if the disk has room for that file.
+			if errors.Is(err, rawlog.ErrBacklog) || in.cfg.RawLog.Spare() {
 				if err = in.releaseSealed(); err != nil {
 					break
 				}
@@ -218,8 +221,8 @@ func (in *Intake) refuse(ctx context.Context, p *input, items []queued, size int
 	}
 }
 
-// reportDiskOutage stores the Loss messages that are due while the disk is too full to accept a source's messages, so
-// that the silence of its stations is not mistaken for an absence of fire.
+// reportDiskOutage stores the Loss messages that are due while the disk is too full to accept a source's messages.
+// Without them, the silence of the source's sensors could be mistaken for an absence of fire.
 func (in *Intake) reportDiskOutage(p *input, diskOutage *outage, now treaty.Time) error {
 	if len(p.cfg.Stations) == 0 || !in.cfg.RawLog.Spare() {
 		return nil
@@ -237,8 +240,8 @@ func isRetryable(err error) bool {
 	return errors.Is(err, rawlog.ErrBacklog) || errors.Is(err, rawlog.ErrLow)
 }
 
-// backlogShares limits each source to this fraction of MaxBacklog. A flood from one source then delays the other
-// sources' messages by some ten seconds rather than by minutes.
+// backlogShares limits the undecoded bytes of each source to MaxBacklog/backlogShares. A flood from one source then
+// delays the other sources' messages by about ten seconds rather than by minutes.
 const backlogShares = 8
 
 // waitForBacklog blocks while the raw log holds too many undecoded bytes, in total or from this source. The raw log is
@@ -280,7 +283,8 @@ func (p *input) recordMessage(t treaty.Time) { p.mu.Lock(); p.outage.lastMessage
 func (p *input) recordError(err error)       { p.mu.Lock(); p.lastErr = err.Error(); p.mu.Unlock() }
 func (p *input) end()                        { p.mu.Lock(); p.ended = true; p.mu.Unlock() }
 
-// countStored updates the statistics with stored messages. The source's own notices do not count as signs of life.
+// countStored updates the statistics with stored messages. Notices that the source creates itself, such as a Loss, do
+// not advance the time at which a sensor was last heard.
 func (p *input) countStored(raws []Raw) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

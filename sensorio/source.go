@@ -55,53 +55,57 @@ type Decoder interface {
 	Decode(Raw) ([]treaty.Detection, error)
 }
 
-// SourceConfig is one input of the intake.
+// SourceConfig configures one source of sensor messages: its transport, its decoder, and who may send.
 type SourceConfig struct {
-	// ID names the source in metrics, logs and the raw log. Do not change it: stored messages find their decoder by it.
+	// ID names the source in metrics, logs and the raw log. Do not change it: stored messages are matched to their
+	// decoder by this ID.
 	ID string
 	// Source is the transport. It is nil if messages are pushed through Intake.Handler or a PushInput.
 	Source  Source
 	Decoder Decoder
 	// Replay marks a transport that plays recordings. Detections of mode REAL from it are rejected.
 	Replay bool
-	// Sensors lists the sensors for which any peer may report, and Bindings those reserved for one peer. A name that
-	// ends in "*" matches by prefix. If both are empty, any sensor that no other source claims may report.
+	// Sensors lists the sensors for which any sender of this source may report. Bindings lists the sensors that are
+	// reserved for one sender. A name that ends in "*" matches by prefix. If both lists are empty, the source accepts
+	// any sensor that no other source lists.
 	Sensors  []treaty.SensorID
 	Bindings []Binding
-	// Authenticate returns the peer that sent a request to a push source, or an error if its credential is refused. If
-	// it is nil, all requests are accepted.
+	// Authenticate identifies the sender of an HTTP request that pushes messages to this source. It returns an error if
+	// the request's credential is refused. If Authenticate is nil, all requests are accepted.
 	Authenticate func(*http.Request) (peer string, err error)
-	// Operators treats every peer except an UnidentifiedPeer as the node's operator, who may report for any sensor that
-	// no other source claims.
+	// Operators, if set, treats every sender as the node's operator, except a sender without a credential (see
+	// UnidentifiedPeer). The operator may report for any sensor that no other source lists.
 	Operators bool
 	// Anybody means that the transport checks no credential, certificate or address. FreeNames means that messages name
 	// their own sensors, and the format's options do not restrict the names. If both are set, only the sensors in
 	// Sensors and Bindings may report.
 	Anybody, FreeNames bool
-	// Trust is the highest trust that this transport can give. A detection that claims more is lowered to it. If Trust
-	// is 0, the claim is kept.
+	// Trust is the highest trust level (how well a sensor is authenticated) that this transport can give. A detection
+	// that states a higher level is lowered to this one. If Trust is 0, each detection keeps the level that it states.
 	Trust treaty.Trust
 	// QueueMessages and QueueBytes bound the messages that are read but not yet stored. The defaults are 1,000 and 8
 	// MiB.
 	QueueMessages int
 	QueueBytes    int
-	// Stations are the sensors for which a gap is sealed when the source reports a Loss or is disconnected.
+	// Stations are the sensors whose input the node reports as lost when the source returns a Loss or is disconnected.
 	Stations []Station
-	// Inventory is the reference for the positions that sensors report. A fixed sensor that it does not list is checked
-	// against its entry in Surveyed, or else against the first position that it reported.
+	// Inventory is the nation's list of sensors, against which their reported positions are checked. A fixed sensor
+	// that is not in the inventory is checked against its position in Surveyed, or else against the first position that
+	// it reported.
 	Inventory *inventory.Inventory
 	Surveyed  map[treaty.SensorID]treaty.Pose
-	// Unanchored disables the position check for sensors that are not in the inventory, because they all move or take
-	// their positions from the configuration.
+	// Unanchored disables the position check for sensors that are not in the inventory. Set it if all of the source's
+	// sensors move, or if they take their positions from the configuration.
 	Unanchored bool
 	// Line returns the vertices of the contact line at a time. Observers' reports must be near it, unless Line is nil
 	// or Anywhere is set.
 	Line     func(treaty.Time) []treaty.Position
 	Anywhere bool
-	// Live enables gaps for outages. It is nil if senders wait or resend, as with files, folders and push sources.
+	// Live, if not nil, makes the intake report the times without a connection as lost input. It is nil if senders wait
+	// or resend, as with files, folders and HTTP.
 	Live *Live
 
-	all *claims // the claims of all sources; set by NewIntake
+	all *claims // which source may report for which sensor; set by NewIntake
 }
 
 const (

@@ -23,7 +23,7 @@ type Stats struct {
 	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full: sensors wait
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
-	// Thinned counts the accepted plots that were not sealed, because they added nothing to their track.
+	// Thinned counts the accepted radar plots that were not sealed, because they added nothing to their track.
 	Thinned uint64 `json:"thinned,omitempty"`
 }
 
@@ -42,13 +42,14 @@ type SourceStats struct {
 	PassedOverFor string `json:"passed_over_for,omitempty"`
 	Queued        int    `json:"queued"` // messages read but not yet stored
 	LastError     string `json:"last_error,omitempty"`
-	// Losses are the times of the last KeptLosses disconnections. They reveal an adapter that keeps crashing, and yet
-	// appears connected at almost any moment.
+	// Losses are the times of the last KeptLosses disconnections. They reveal an adapter program that keeps crashing
+	// but restarts so quickly that Connected is almost always true.
 	Losses []time.Time `json:"losses,omitempty"`
-	// LateAt is the arrival time of the latest detection that came too late to have full weight, and LateBy its delay.
+	// LateAt is the arrival time of the latest detection that came too late to have full weight as evidence. LateBy is
+	// the delay from that detection's measurement to its arrival.
 	LateAt treaty.Time   `json:"late_at,omitempty"`
 	LateBy time.Duration `json:"late_by_ns,omitempty"`
-	// Unused names the parts of accepted messages that the decoder has not used since the start.
+	// Unused names the parts of accepted messages, such as unknown fields, that the decoder has ignored since startup.
 	Unused []string `json:"unused,omitempty"`
 	// Anybody reports that the source does not authenticate senders.
 	Anybody bool `json:"asks_nobody,omitempty"`

@@ -43,8 +43,8 @@ type StreamConfig struct {
 	MediaType string
 	// Peer names the input, for example by its path. It becomes Raw.Peer.
 	Peer string
-	// Again reports whether to reopen the input after the cutter fails, as suits a pipe that still has writers. If it
-	// is nil, the stream ends instead.
+	// Again reports whether to reopen the input after it could not be split into messages. Reopening suits a pipe that
+	// still has writers. If Again is nil, the stream ends instead.
 	Again func() bool
 }
 
@@ -174,7 +174,8 @@ func (s *Stream) Close() error {
 	return s.r.Close()
 }
 
-// NDJSON decodes canonical lines. A message is one line, or several where the transport does not split them, as in MQTT.
+// NDJSON decodes detections that are written as one JSON object per line. A message is usually one line, but may have
+// several if the transport does not split them, as in MQTT.
 type NDJSON struct{}
 
 // Name is the decoder's name and version.

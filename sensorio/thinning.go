@@ -10,14 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// thinner runs accepted detections through package thinning on their way to the sealer. A held detection waits in the
-// tracker like any other, so the checkpoint stays before its message, and a restart decodes it again. Only the consumer
-// uses a thinner.
+// thinner passes accepted detections through package thinning, which drops redundant radar plots before they reach the
+// sealer. That package may hold a detection back for some seconds. A held detection still counts as unsealed, so a
+// restart decodes its message again. Only the goroutine that decodes the raw log uses a thinner.
 type thinner struct {
 	in   *Intake
 	core *thinning.Thinner[treaty.Hash]
-	now  treaty.Time        // the latest arrival time; it never goes back for a recording's older messages
-	out  []treaty.Detection // detections that are ready for the sealer
+	// now is the latest arrival time seen. It does not go back when older messages of a recording arrive.
+	now treaty.Time
+	out []treaty.Detection // detections that are ready for the sealer
 }
 
 func newThinner(in *Intake) *thinner {
@@ -42,7 +43,8 @@ func newThinner(in *Intake) *thinner {
 	return t
 }
 
-// add takes the detections of a message with their ids, and returns those that are now ready to be handed over.
+// add takes the detections of one message with their ids. It returns the detections that are now ready for the sealer,
+// which may include some that were held back earlier.
 func (t *thinner) add(recv treaty.Time, ds []treaty.Detection, ids []treaty.Hash) []treaty.Detection {
 	t.now = min(max(t.now, recv), t.in.cfg.Clock.Now())
 	return t.run(func() {
@@ -50,19 +52,20 @@ func (t *thinner) add(recv treaty.Time, ds []treaty.Detection, ids []treaty.Hash
 		for i := range ds {
 			t.core.Add(t.now, &ds[i], ids[i])
 		}
-		// The checkpoint lists all that was sealed after the oldest held message, and has a size limit.
+		// While a detection is held back, the raw log's checkpoint must list every later detection that was sealed. The
+		// checkpoint has a size limit, so release the held detections if that list grows too long.
 		if t.core.Held() > 0 && t.in.track.listed > maxListed {
 			t.core.Flush()
 		}
 	})
 }
 
-// maxListed bounds the sealed detections that the checkpoint must list while older ones are held back. Their ids take 1
-// MiB.
+// maxListed bounds the number of sealed detections that the raw log's checkpoint lists individually. The checkpoint
+// must list a sealed detection as long as an older one is held back for thinning. This many ids take 1 MiB.
 const maxListed = 30_000
 
-// wait blocks until the raw log grows beyond p, or a held track may have expired. It returns the final detections of
-// expired tracks.
+// wait blocks until the raw log grows beyond p, or until a radar track whose plots are held back may have timed out. It
+// returns the last detections of the tracks that timed out.
 func (t *thinner) wait(ctx context.Context, p rawlog.Position) ([]treaty.Detection, error) {
 	if t.core.Held() == 0 {
 		return nil, t.in.cfg.RawLog.Wait(ctx, p)

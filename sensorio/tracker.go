@@ -7,9 +7,10 @@ import (
 	"truceline/treaty"
 )
 
-// tracker records which messages of the raw log still have unsealed detections, and derives the checkpoint from that.
+// tracker records which messages of the raw log still have unsealed detections. From this it derives the raw log's
+// checkpoint, which tells a restart where to resume and which detections are already sealed.
 type tracker struct {
-	open  []*message // in the order of the log
+	open  []*message // the messages from the oldest unsealed one onwards, in the order of the raw log
 	byID  map[treaty.Hash]*message
 	done  map[treaty.Hash]bool // detections sealed before a crash that have not been reread yet
 	limit int                  // maximum size of done
@@ -18,16 +19,17 @@ type tracker struct {
 	end        rawlog.Position // all messages before this position have been processed
 
 	held   int // number of detections in byID that the thinner still holds back
-	listed int // number of sealed detections in the open messages
-	// replaced holds the detections that each unsealed trajectory stands for.
+	listed int // number of detections in t.open that are already sealed
+	// replaced maps the id of each unsealed trajectory to the ids of the radar plots that were merged into it.
 	replaced map[treaty.Hash][]treaty.Hash
-	// lastBatch holds the detections of the last batch before the start, which the checkpoint may have missed. Unlike
-	// done it outlasts the recovery, because a trajectory is rebuilt only some seconds after its last plot has been
-	// read.
+	// lastBatch holds the ids of the detections that were sealed just before this run started. It keeps a trajectory
+	// from being sealed twice. The field done cannot do that, because it is cleared once the old messages are reread,
+	// and a trajectory is rebuilt only some seconds after its last radar plot has been read.
 	lastBatch map[treaty.Hash]bool
 }
 
-// message is a message of the raw log that the checkpoint cannot pass yet.
+// message tracks one message of the raw log that a restart would have to read again, because it or an earlier message
+// has unsealed detections.
 type message struct {
 	pos     rawlog.Position
 	waiting int
@@ -41,8 +43,8 @@ func newTracker(limit int) *tracker {
 	}
 }
 
-// track records the detections of the message at pos: ids are still to be sealed, and already were sealed before a
-// crash.
+// track records the detections of the message at pos. The argument ids lists the detections that still have to be
+// sealed. The argument already lists those that were sealed before a crash.
 func (t *tracker) track(pos, end rawlog.Position, ids, already []treaty.Hash) {
 	t.end = end
 	for _, id := range already {
@@ -71,7 +73,8 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 		}
 		m := t.byID[id]
 		if m == nil {
-			// After recovery, an unknown id is that of a simulated detection, which bypassed the raw log.
+			// During recovery from a restart, an unknown id belongs to a message that has not been reread yet, so
+			// remember it. Later, it belongs to a simulated detection that bypassed the raw log, and is ignored.
 			if t.recovering && len(t.done) < t.limit {
 				t.done[id], t.lastBatch[id] = true, true
 			}
@@ -84,7 +87,8 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 	t.trim()
 }
 
-// drop notes that a detection will not be sealed. A restart may decode it again, and then thins it again.
+// drop records that thinning has discarded a detection, which will therefore never be sealed. A restart may decode the
+// detection again, and thinning then discards it again.
 func (t *tracker) drop(id treaty.Hash) {
 	if m := t.byID[id]; m != nil {
 		delete(t.byID, id)
@@ -92,7 +96,8 @@ func (t *tracker) drop(id treaty.Hash) {
 	}
 }
 
-// replace notes that a trajectory stands for some detections, and reports whether it has yet to be sealed.
+// replace records that the detections in parts were merged into the trajectory with the given id. It reports whether
+// the caller must still pass that trajectory to the sealer.
 func (t *tracker) replace(id treaty.Hash, parts []treaty.Hash) bool {
 	if t.lastBatch[id] {
 		t.sealed(parts)
@@ -103,7 +108,7 @@ func (t *tracker) replace(id treaty.Hash, parts []treaty.Hash) bool {
 	return !again
 }
 
-// trim removes the oldest open messages, up to the first that has an unsealed detection.
+// trim stops tracking the oldest messages, up to the first message that still has an unsealed detection.
 func (t *tracker) trim() {
 	for len(t.open) > 0 && t.open[0].waiting == 0 {
 		t.listed -= len(t.open[0].sealed)
@@ -114,10 +119,11 @@ func (t *tracker) trim() {
 // has reports whether a detection waits to be sealed.
 func (t *tracker) has(id treaty.Hash) bool { return t.byID[id] != nil }
 
-// pending returns the number of detections that are handed over but not sealed.
+// pending returns the number of detections that were passed to the sealer but are not yet sealed.
 func (t *tracker) pending() int { return len(t.byID) - t.held }
 
-// checkpoint returns the checkpoint for the current state of t and of the duplicate filter u.
+// checkpoint returns the raw log's checkpoint for the current state: which detections are sealed, and from where a
+// restart must reread the log to rebuild the duplicate filter u.
 func (t *tracker) checkpoint(u *dedupe) rawlog.Checkpoint {
 	c := rawlog.Checkpoint{Sealed: t.end}
 	if len(t.open) > 0 {

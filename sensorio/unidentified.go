@@ -12,9 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// POST /v1/detections accepts lines without a credential. Lines from the node's own machine count as its operator's.
-// Lines from any other address become dead letters, unless the source's configuration binds that address to their
-// sensors. The check runs at decoding, so a redrive accepts the lines once such a binding has been added.
+// POST /v1/detections accepts lines without a credential. Lines from the node's own machine count as sent by its
+// operator. Lines from any other address become dead letters, unless the configuration allows that address to report
+// for the sensors that the lines name. This check runs when a line is decoded, so the operator can add the address
+// later and have the dead letters decoded again.
 
 // ErrUnidentified means that the sender presented no credential, and that its address is not configured.
 var ErrUnidentified = errors.New("credential: the sender is unknown")
@@ -39,8 +40,9 @@ func unidentified(address string) error {
 		"truceline sensor redrive takes this line", ErrUnidentified, address)
 }
 
-// suggestEntry returns an entry for sources in node.yaml that would admit each unidentified sender in raws, for the
-// sensors that its messages name. It returns "" if there are no such senders.
+// suggestEntry returns YAML that the operator can add under the key "sources" in node.yaml. The YAML allows each
+// unidentified sender in raws to report for the sensors that its messages name. suggestEntry returns "" if there are no
+// such senders.
 func suggestEntry(raws []Raw) string {
 	senders := map[string]map[treaty.SensorID]bool{}
 	for i := range raws {

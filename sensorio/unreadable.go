@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// MediaUnread is the media type of a source's notice that a file cannot be cut into messages. The notice always becomes
-// a dead letter, because operators look there for unreadable input.
+// MediaUnread is the media type of a source's notice that a file cannot be split into messages. The notice always
+// becomes a dead letter, because operators look for unreadable input among the dead letters.
 const MediaUnread = "text/plain; profile=unread"
 
 var errUnread = errors.New("the file cannot be read")
@@ -24,7 +24,8 @@ var errNoMessages = errors.New("nothing was found in it, and it is not empty: is
 // isSourceNotice reports whether a media type marks a notice from the source itself rather than a sensor's message.
 func isSourceNotice(mediaType string) bool { return mediaType == MediaLoss || mediaType == MediaUnread }
 
-// decodeUnread returns the text of a notice from Unread as an error.
+// decodeUnread is the decoder for the notices that [Unread] creates. It always fails with the notice's text, so that
+// the notice becomes a dead letter.
 func decodeUnread(r Raw) ([]treaty.Detection, error) {
 	return nil, fmt.Errorf("%w: %s", errUnread, r.Bytes)
 }

@@ -8,10 +8,10 @@ import (
 	"truceline/treaty"
 )
 
-// A PartialDecoder is a Decoder that does not use everything that its format can state.
+// A PartialDecoder is a Decoder that ignores some parts of its format, and can name them.
 type PartialDecoder interface {
-	// Unused names the fields, classes and records of a message that do not affect its detections. A name is the same
-	// for every message, so it contains no measured value.
+	// Unused names the parts of a message, such as fields or columns, that do not affect its detections. A name must
+	// not contain a measured value, so that the same part has the same name in every message.
 	Unused(Raw) []string
 }
 
@@ -21,19 +21,21 @@ func Unused(d Decoder, r Raw) (names []string) {
 	if !ok || isSourceNotice(r.MediaType) {
 		return nil
 	}
-	defer func() { _ = recover() }() // a stored message must not stop the node at every start
+	// Ignore a panic. The message is already in the raw log, and would otherwise crash the node at every start.
+	defer func() { _ = recover() }()
 	return partial.Unused(r)
 }
 
 const (
 	maxUnusedNames = 100
 	maxUnusedRunes = 120
-	// unusedPerSecond is how many messages of a source the intake examines each second: it parses them a second time.
+	// unusedPerSecond bounds how many messages of a source are examined for ignored parts each second. The limit is
+	// needed because each examined message is parsed a second time.
 	unusedPerSecond = 100
 )
 
-// UnusedNames collects the results of Unused, each name once. Senders choose the names, so the list is bounded. A full
-// list ends in "and more".
+// UnusedNames collects the names of message parts that a decoder ignored, each name once. Senders choose the names, so
+// the list is bounded. A full list ends in "and more".
 type UnusedNames []string
 
 // Add appends the names that are new.
@@ -52,7 +54,8 @@ func (u *UnusedNames) Add(names ...string) {
 	}
 }
 
-// unusedQuota counts the messages of one source that were examined in the current second.
+// unusedQuota limits how many messages of one source are examined for ignored parts. It counts those of the current
+// second.
 type unusedQuota struct {
 	since    treaty.Time
 	examined int

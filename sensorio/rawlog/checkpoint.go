@@ -14,18 +14,22 @@ import (
 	"truceline/treaty"
 )
 
-// A Checkpoint records which part of the log need not be processed again after a restart.
+// A Checkpoint records which part of the raw log need not be processed again after a restart. It is unrelated to the
+// checkpoints of the ledger.
 type Checkpoint struct {
-	// Sealed is the position before which every detection is in a stored batch, dropped, or part of a dead letter.
+	// Sealed is the position before which all messages are completely processed: each of their detections is in a
+	// stored batch, was dropped, or is part of a dead letter.
 	Sealed Position `cbor:"1,keyasint"`
-	// Done lists the ids of the detections at or after Sealed that are already sealed.
+	// Done lists the ids of the detections that are already sealed although their messages lie at or after the position
+	// Sealed.
 	Done []treaty.Hash `cbor:"2,keyasint"`
 	// Recent is the position from which the log must be reread to rebuild the duplicate filter. It is at or somewhat
-	// before Sealed.
+	// before the position Sealed.
 	Recent Position `cbor:"3,keyasint"`
 }
 
-// maxCheckpoint bounds the checkpoint file. Checkpoint.Done holds at most a few windows of detections.
+// maxCheckpoint bounds the size of the checkpoint file. The file's largest part is Checkpoint.Done, which lists the
+// detections of a few batches at most.
 const maxCheckpoint = 4 << 20
 
 func (l *Log) checkpointName() string { return l.cfg.FS.PathJoin(l.cfg.Dir, "checkpoint") }
@@ -53,7 +57,7 @@ func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
 	return c, nil
 }
 
-// Checkpoint returns the latest checkpoint.
+// Checkpoint returns the value that was last saved with SetCheckpoint.
 func (l *Log) Checkpoint() Checkpoint {
 	l.mu.Lock()
 	defer l.mu.Unlock()

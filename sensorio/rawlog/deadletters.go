@@ -14,21 +14,22 @@ import (
 type Letter struct {
 	// Position is the letter's position among the dead letters, and identifies it. It is set when the letter is read.
 	Position Position
-	// Origin is the message's position in the log.
+	// Origin is the position of the failed message in the raw log.
 	Origin Position
 	// Decoder is the name and version of the decoder that failed, and Reason is its error.
 	Decoder, Reason string
-	// Done lists the detections that were decoded from the message. A redrive skips them.
+	// Done lists the detections that were successfully decoded from the message. They are skipped when the message is
+	// decoded again.
 	Done []treaty.Hash
 	Raw  Raw
 
-	redriveBegun bool     // a redrive was started, and may have been interrupted
-	redriveFrom  Position // the end of the log when that redrive was started
+	redriveBegun bool     // Log.Redrive was called for this letter, and may have been interrupted
+	redriveFrom  Position // the end of the raw log at the time of that call
 }
 
-// Dead appends dead letters. They become durable at SyncDead or the next SetCheckpoint; until then a crash causes their
-// messages to be decoded again. To avoid duplicates after such a crash, Dead skips a letter whose Origin is not after
-// that of the newest stored letter.
+// Dead appends dead letters. They become durable at the next SyncDead or SetCheckpoint. After a crash before the next
+// checkpoint, the same messages are decoded again and fail again. To avoid storing them twice, Dead skips a letter
+// unless its message lies later in the raw log than the message of the newest stored letter.
 func (l *Log) Dead(letters ...Letter) error {
 	var payloads [][]byte
 	l.mu.Lock()
@@ -73,8 +74,9 @@ func (l *Log) SyncDead() error {
 	return l.dead.syncTo(end)
 }
 
-// Redrive appends a letter's message to the log, to be decoded again, and marks the letter as resolved. It first syncs
-// an intent record, so that a crash in between neither loses the message nor appends it twice.
+// Redrive appends a dead letter's message to the raw log, so that it is decoded again, and marks the letter as
+// resolved. It first syncs a note that it is about to do so. With that note, a crash between the two steps neither
+// loses the message nor appends it twice.
 func (l *Log) Redrive(m Letter) error {
 	done, err := l.redriven(m)
 	if err != nil {
@@ -101,7 +103,8 @@ func (l *Log) Redrive(m Letter) error {
 	return l.mark(binary.BigEndian.AppendUint64([]byte{kindResolved}, uint64(m.Position)))
 }
 
-// redriven reports whether an interrupted redrive has already appended the letter's message to the log.
+// redriven reports whether an earlier call of Redrive, which a crash interrupted, has already appended the letter's
+// message to the raw log.
 func (l *Log) redriven(m Letter) (bool, error) {
 	if !m.redriveBegun {
 		return false, nil
@@ -132,8 +135,8 @@ func (l *Log) mark(payload []byte) error {
 	return l.dead.syncTo(end)
 }
 
-// Letters calls do for every unresolved dead letter, oldest first, until do returns an error. Damaged frames are logged
-// and skipped.
+// Letters calls the function do for every dead letter that Redrive has not resolved, oldest first, until the function
+// returns an error. Damaged frames are logged and skipped.
 func (l *Log) Letters(do func(Letter) error) error {
 	resolved, begun := map[Position]bool{}, map[Position]Position{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -159,9 +162,12 @@ func (l *Log) Letters(do func(Letter) error) error {
 	})
 }
 
-// Spoiled returns the Done list of every dead letter, resolved or not, whose message is at or after from, keyed by the
-// message's position. When such a message is reread, only those detections may be used, even if it now decodes fully.
-// The rest must come from a redrive.
+// Spoiled finds the messages at or after the given position that became dead letters, whether or not these were
+// resolved since. It maps each message's position to the detections that were successfully decoded from it
+// (Letter.Done).
+//
+// When such a message is reread after a restart, only those detections may be used, even if the message now decodes
+// fully. Its other detections must come from the copy that Redrive appends.
 func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	out := map[Position][]treaty.Hash{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -173,7 +179,8 @@ func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	return out, err
 }
 
-// scanDead calls do for each letter, intent record and resolution mark at or after from.
+// scanDead calls the function do for each frame in the dead letters' files, starting at the given position. A frame is
+// a dead letter, or a note that Redrive has begun or finished with a letter.
 func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error {
 	if err := l.SyncDead(); err != nil {
 		return err
@@ -217,8 +224,8 @@ func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error 
 	}
 }
 
-// newestOrigin returns the Origin of the newest letter. Origins ascend, so it scans the segments from the newest until
-// one has a letter.
+// newestOrigin returns the position in the raw log of the newest dead letter's message. Letters are stored in the order
+// of their messages, so it scans the segment files from the newest backwards, and stops at the first that has a letter.
 func (l *Log) newestOrigin() (Position, error) {
 	var newest Position
 	for i := len(l.dead.files) - 1; i >= 0 && newest == 0; i-- {

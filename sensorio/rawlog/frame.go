@@ -31,9 +31,10 @@ const (
 	MaxRaw = 1 << 20
 	// maxWord bounds each string in a frame, in bytes.
 	maxWord = 1024
-	// maxDone bounds the length of Letter.Done. No message decodes to more detections.
+	// maxDone bounds the length of Letter.Done. No message decodes to more than this many detections.
 	maxDone = 4096
-	// maxPayload bounds a frame's payload. It allows for the message, the Done list and all strings, with a margin.
+	// maxPayload bounds a frame's payload. It allows for the message, the ids in Letter.Done and all strings, with a
+	// margin.
 	maxPayload = MaxRaw + maxDone*32 + 8*maxWord
 
 	frameHead   = 8
@@ -44,7 +45,8 @@ var magic = [8]byte{'T', 'L', 'R', 'A', 'W', '0', '1', '\n'}
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errTorn reports an incomplete or corrupt frame. At the end of the last segment it is a torn write, elsewhere damage.
+// errTorn reports an incomplete or corrupt frame. At the end of the last segment, such a frame results from an
+// interrupted write. Anywhere else it means that stored data was damaged.
 var errTorn = errors.New("not a whole frame")
 
 func appendFrame(b []byte, payload []byte) []byte {
@@ -81,11 +83,15 @@ const (
 	kindRaw byte = iota + 1
 	kindLetter
 	kindResolved
-	kindRedriven // a redriven message: the letter's position, its Done list and the message
-	kindIntent   // a redrive is about to start: the letter's position and the current end of the log
+	// kindRedriven is a dead letter's message that Redrive appended to the log again. The frame holds the letter's
+	// position, Letter.Done and the message.
+	kindRedriven
+	// kindIntent notes that Redrive is about to append a dead letter's message. The frame holds the letter's position
+	// and the current end of the log.
+	kindIntent
 )
 
-// In a payload, a string has a length prefix of two bytes, and the message one of four.
+// In a payload, each string is preceded by its length in two bytes, and the message by its length in four bytes.
 
 func appendWord(b []byte, s string) []byte {
 	s = s[:min(len(s), maxWord)]

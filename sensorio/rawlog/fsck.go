@@ -13,10 +13,10 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-// StoreName is the name of the raw log in fsck findings.
+// StoreName is the name under which fsck reports problems of the raw log.
 const StoreName = "raw log"
 
-// Aside is the suffix under which a repair keeps the original of a damaged segment, for manual inspection.
+// Aside is the file name suffix under which a repair keeps the original of a damaged segment, for manual inspection.
 const Aside = ".damaged"
 
 // A Mend is a plan to repair the damage that Check found. Apply carries it out.
@@ -27,15 +27,15 @@ type Mend struct {
 	checkpoint bool
 }
 
-// cut names a damaged segment, of which only the first good bytes are intact.
+// cut describes a damaged segment file that must be truncated. The field good is the length of its intact prefix.
 type cut struct {
 	name string
 	good int64
 }
 
-// Check reads every frame, adds its findings to out, and returns a plan for their repair. It changes nothing. A torn
-// end of the last segment is normal after a power cut, and is a finding only if the checkpoint shows that those bytes
-// were synced.
+// Check reads every frame, adds the problems that it finds to the report, and returns a plan for their repair. It
+// changes nothing. A partly written frame at the end of the last segment is normal after a power cut. It is reported
+// only if the log's checkpoint file shows that those bytes had been synced.
 func Check(fs vfs.FS, dir string, out *fsck.Report, progress fsck.Progress) (*Mend, error) {
 	m := &Mend{fs: fs, dir: dir}
 	if _, err := fs.Stat(dir); oserror.IsNotExist(err) {
@@ -110,8 +110,8 @@ func readSegment(fs vfs.FS, name string, size int64) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Apply carries out the repair. Each damaged segment is first linked under the suffix Aside and synced, and then
-// replaced by its intact frames.
+// Apply carries out the repair. It first preserves each damaged segment as a synced hard link whose name ends in
+// [Aside]. It then replaces the segment with a file that holds only its intact frames.
 func (m *Mend) Apply() error {
 	for _, c := range m.cuts {
 		if err := m.fs.Link(c.name, c.name+Aside); err != nil && !oserror.IsExist(err) {

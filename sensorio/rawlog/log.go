@@ -99,10 +99,10 @@ type Log struct {
 	lastOrigin Position // Origin of the newest dead letter
 	unchecked  int64    // bytes appended since the last check of free space
 	low        bool     // the last check found less than MinFree
-	dropped    int      // dead-letter segments dropped for MaxDeadBytes
+	dropped    int      // number of dead-letter segments removed to stay within MaxDeadBytes
 }
 
-// Open opens or creates the log in cfg.Dir, and truncates a torn tail.
+// Open opens or creates the log in cfg.Dir. It truncates a frame that a crash left partly written at the end.
 func Open(cfg Config) (*Log, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -128,8 +128,8 @@ func Open(cfg Config) (*Log, error) {
 	if l.dead, err = openSegments(cfg.FS, cfg.Dir, "dead", deadSegment, 0, cfg.Log); err != nil {
 		return nil, err
 	}
-	// The log can be shorter than its checkpoint only if the disk lost synced bytes. Continue at the checkpoint, or new
-	// messages would count as sealed.
+	// The log can end before the position that its checkpoint calls sealed only if the disk lost synced bytes. Append
+	// new messages from that position on. At an earlier position, they would be mistaken for sealed ones.
 	if s := l.raw; s.end < l.check.Sealed {
 		cfg.Log.Error("the raw log ends before its checkpoint: the disk lost synced bytes",
 			slog.Uint64("end", uint64(s.end)), slog.Uint64("sealed", uint64(l.check.Sealed)))
@@ -163,11 +163,11 @@ func (l *Log) Append(raws ...Raw) error {
 	return l.appendSynced(payloads...)
 }
 
-// AppendLow stores a small message even while Append fails with ErrLow, so that the outage itself can be recorded. Call
-// it rarely, and check Spare first, because a failed write disables the log.
+// AppendLow stores a small message even while Append fails with ErrLow, so that the loss of input from a full disk can
+// itself be recorded. Call it rarely, and check [Log.Spare] first, because a failed write disables the log.
 func (l *Log) AppendLow(r Raw) error { return l.appendSynced(appendRaw([]byte{kindRaw}, &r)) }
 
-// Spare reports whether the disk still has room for AppendLow or a checkpoint.
+// Spare reports whether the disk still has room for a small write, by AppendLow or SetCheckpoint.
 func (l *Log) Spare() bool {
 	u, err := l.cfg.FS.GetDiskUsage(l.cfg.Dir)
 	return err == nil && u.AvailBytes >= 1<<20
@@ -181,7 +181,8 @@ func (l *Log) appendSynced(payloads ...[]byte) error {
 	return l.raw.syncTo(end)
 }
 
-// makeRoom removes old sealed segments until size more bytes fit. It returns ErrLow or ErrBacklog if they do not.
+// makeRoom removes old segments whose messages are all sealed, until the given number of bytes can be appended. It
+// returns ErrLow or ErrBacklog if it cannot free enough.
 func (l *Log) makeRoom(size int64) error {
 	l.mu.Lock()
 	keep := min(l.check.Sealed, l.check.Recent)
@@ -193,7 +194,7 @@ func (l *Log) makeRoom(size int64) error {
 	l.mu.Unlock()
 	if look {
 		short := l.shortfall(size)
-		if short > 0 { // the log may have filled the disk itself
+		if short > 0 { // try to free the missing space by removing the log's own old segments
 			total, _ := l.raw.total()
 			if err := l.trim(total-short, keep); err != nil {
 				return err
@@ -283,11 +284,12 @@ func (l *Log) Wait(ctx context.Context, p Position) error {
 	}
 }
 
-// Usage gives the disk space of the messages and dead letters, and the bytes of torn tails that Open truncated.
+// Usage gives the disk space that the messages and the dead letters take. TornBytes is the size of the partly written
+// frames that Open truncated.
 type Usage struct {
 	RawBytes, DeadBytes int64
 	TornBytes           int64
-	DroppedDead         int  // dead-letter segments dropped for MaxDeadBytes since Open
+	DroppedDead         int  // dead-letter segments removed since Open to stay within MaxDeadBytes
 	Low                 bool // Append refuses with ErrLow
 }
 
@@ -311,10 +313,11 @@ type Entry struct {
 	Position Position
 	End      Position // position of the next message
 	Raw      Raw
-	// Done lists, for a redriven message, the detections that were decoded from it the first time.
+	// Done is set for a message that Redrive appended again. It lists the detections that were decoded from the message
+	// the first time.
 	Done []treaty.Hash
 
-	letter Position // for a redriven message, the position of its dead letter
+	letter Position // for a message that Redrive appended again, the position of its dead letter
 }
 
 // A Reader reads messages in order. It is not safe for concurrent use.

@@ -19,8 +19,8 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-// segments is an append-only log of frames, stored in segment files. Messages and dead letters each have one. It is
-// safe for concurrent use.
+// segments is an append-only log of frames, stored in segment files. A Log has two of these: one for messages and one
+// for dead letters. It is safe for concurrent use.
 type segments struct {
 	fs          vfs.FS
 	dir, prefix string
@@ -28,7 +28,7 @@ type segments struct {
 	log         *slog.Logger
 
 	mu      sync.Mutex
-	changed sync.Cond // synced moved, a sync ended, or err was set
+	changed sync.Cond // signalled when the field synced advances, an fsync ends, or err is set
 	files   []segment // sorted by base; the last may be open for writing
 	cur     vfs.File  // nil until the first append after open
 	end     Position  // after the last byte written
@@ -37,7 +37,7 @@ type segments struct {
 	closed  bool
 	err     error // the first failed write or sync; it disables the log
 	watch   chan struct{}
-	torn    int64 // bytes of a torn tail that were truncated at open
+	torn    int64 // size of the partly written frame that was truncated when the log was opened
 }
 
 // A segment is one file of the log.
@@ -52,8 +52,8 @@ func (l *segments) name(base Position) string {
 	return l.fs.PathJoin(l.dir, fmt.Sprintf("%s-%016x.seg", l.prefix, uint64(base)))
 }
 
-// openSegments lists the segments, and truncates a torn tail of the last one. The bytes before known are assumed to be
-// synced. The first append always starts a new segment.
+// openSegments lists the segment files, and truncates a partly written frame at the end of the last file. The argument
+// known is a position before which all bytes are assumed to be synced. The first append always starts a new segment.
 func openSegments(fs vfs.FS, dir, prefix string, segBytes int64, known Position, log *slog.Logger) (*segments, error) {
 	l, err := listSegments(fs, dir, prefix, segBytes, log)
 	if err != nil {
@@ -69,7 +69,8 @@ func openSegments(fs vfs.FS, dir, prefix string, segBytes int64, known Position,
 	return l, nil
 }
 
-// listSegments returns the log of the segment files in dir that have the given prefix, without reading them.
+// listSegments returns a log that consists of the segment files in dir with the given prefix. It does not read the
+// files.
 func listSegments(fs vfs.FS, dir, prefix string, segBytes int64, log *slog.Logger) (*segments, error) {
 	l := &segments{fs: fs, dir: dir, prefix: prefix, segBytes: segBytes, log: log, watch: make(chan struct{})}
 	l.changed.L = &l.mu
@@ -108,11 +109,11 @@ func listSegments(fs vfs.FS, dir, prefix string, segBytes int64, log *slog.Logge
 	return l, nil
 }
 
-// repair truncates the last segment after its last intact frame. vfs cannot truncate, so the intact part is written to
-// a new file, which atomically replaces the old one.
+// repair truncates the last segment after its last intact frame. Package vfs cannot truncate, so the intact part is
+// written to a new file, which atomically replaces the old one.
 //
-// To start quickly, it checks only the frames from known onwards. If no intact frame begins at known, it checks the
-// whole segment.
+// The argument known is a position before which all bytes should be intact. To start quickly, repair checks only the
+// frames from there onwards. If no intact frame begins at that position, it checks the whole segment.
 func (l *segments) repair(known Position) error {
 	n := len(l.files)
 	if n == 0 {
@@ -154,9 +155,9 @@ func (l *segments) repair(known Position) error {
 	return nil
 }
 
-// wholeFrames returns the length of the intact prefix of a segment: its header and all valid frames. Frames before from
-// are assumed to be valid, if from lies within the segment. It returns only I/O errors; a torn frame just ends the
-// prefix.
+// wholeFrames returns the length of the intact prefix of a segment: its header and all valid frames. If the given
+// position lies within the segment, the frames before it are assumed to be valid. The only errors are I/O errors; an
+// incomplete or corrupt frame just ends the prefix.
 func wholeFrames(f io.ReaderAt, s segment, from Position) (int64, error) {
 	torn := func(err error) error {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -229,7 +230,7 @@ func (l *segments) append(payloads ...[]byte) (at []Position, end Position, err 
 		at = append(at, l.end+Position(len(b)))
 		b = appendFrame(b, p)
 	}
-	size := len(b) // Write may change b
+	size := len(b) // taken first, because Write may modify b
 	if n, err := l.cur.Write(b); err != nil || n != size {
 		return nil, 0, l.fail(errors.Join(err, short(n, size)))
 	}
@@ -245,7 +246,8 @@ func short(n, want int) error {
 	return io.ErrShortWrite
 }
 
-// rotate syncs the current segment and begins a new one, whose name is synced before anything in it is acknowledged.
+// rotate syncs the current segment and begins a new one. It also syncs the folder, so that the new file is durable
+// before any message in it is acknowledged.
 func (l *segments) rotate() error {
 	for l.syncing {
 		l.changed.Wait()
@@ -356,8 +358,8 @@ func (l *segments) total() (size int64, first Position) {
 	return size, first
 }
 
-// trim removes the oldest segments that end at or before keep, until the total size is at most limit. It never removes
-// the last segment.
+// trim removes the oldest segments until the total size is at most limit. It removes only segments that end at or
+// before the position keep, and never the last segment.
 func (l *segments) trim(limit int64, keep Position) (removed int, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

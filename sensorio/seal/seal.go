@@ -57,12 +57,13 @@ type item struct {
 	d      treaty.Detection
 }
 
-// maxAsked bounds the windows that CloseFor records. The lowest are kept, so a peer that names windows in the far
-// future displaces only its own requests.
+// maxAsked bounds how many windows the Sealer remembers as sealed by other nations (see CloseFor). It keeps the
+// earliest windows, so a nation that seals windows in the far future cannot displace the genuine ones.
 const maxAsked = 64
 
-// batchOverhead is an upper bound on the bytes of a batch other than its detections: 34 and a key each for accord and
-// salt, 5 for the nation, 10 for the window, and 6 for the list's header.
+// batchOverhead is an upper bound on the encoded size of a batch without its detections. The accord's digest and the
+// salt each take 34 bytes and a CBOR key. The nation takes 5 bytes, the window 10, and the header of the list of
+// detections 6.
 const batchOverhead = 128
 
 // New returns a Sealer that continues after the window cfg.Last.
@@ -80,10 +81,11 @@ type Closed struct {
 	Seal  treaty.Seal
 }
 
-// Add queues detections that arrived at now. They belong to the window of their arrival, whatever their own time. The
-// caller must have checked each with treaty.Detection.Check.
+// Add queues detections that arrived at the time now. They belong to the window of their arrival, whenever they were
+// measured. The caller must have checked each with treaty.Detection.Check.
 func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
-	// A clock that was set back must not reopen a sealed window, nor put a detection before an earlier one.
+	// If the clock was set back, these detections must neither go into a window that is already sealed, nor get ahead
+	// of detections that were added earlier.
 	w := max(treaty.WindowOf(now, s.cfg.Policy.Window()), s.last+1)
 	s.clampPending(w)
 	if n := len(s.pending); n > 0 {
@@ -95,9 +97,9 @@ func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 	}
 }
 
-// Backdate moves each pending detection back to the window of its own time, or to the first unsealed window after that.
-// It leaves detections measured before the window open unchanged. It is meant for the backlog from a period in which no
-// nation sealed.
+// Backdate moves each pending detection back to the window in which it was measured. If that window is already sealed,
+// the detection moves to the first unsealed window. Detections that were measured in a window earlier than the given
+// one stay where they are. Backdate is meant for the backlog from a period in which no nation sealed.
 func (s *Sealer) Backdate(open treaty.Window) {
 	for i := range s.pending {
 		x := &s.pending[i]
@@ -108,15 +110,16 @@ func (s *Sealer) Backdate(open treaty.Window) {
 	slices.SortStableFunc(s.pending, func(a, b item) int { return cmp.Compare(a.window, b.window) })
 }
 
-// clampPending moves pending detections from later windows back to w. They exist if the clock was set back.
+// clampPending moves the pending detections of windows later than w back to w. Such detections exist if the clock was
+// set back.
 func (s *Sealer) clampPending(w treaty.Window) {
 	for i := len(s.pending) - 1; i >= 0 && s.pending[i].window > w; i-- {
 		s.pending[i].window = w
 	}
 }
 
-// CloseFor notes that another nation has sealed window k. This nation then seals k too, empty if need be, so that
-// "nothing was heard" is a commitment and ledger time advances.
+// CloseFor notes that another nation has sealed window k. This nation then seals k too, even if it has no detections.
+// An empty seal commits the nation to having heard nothing, and advances ledger time.
 func (s *Sealer) CloseFor(k treaty.Window) {
 	if k <= s.last {
 		return
@@ -131,14 +134,15 @@ func (s *Sealer) CloseFor(k treaty.Window) {
 	}
 }
 
-// Unrevealed sets whether something, such as an unrevealed batch, waits for ledger time to advance. While it is set,
-// every window is sealed, because seals advance ledger time.
+// Unrevealed tells the Sealer whether the node is waiting for ledger time to advance, for example in order to reveal a
+// batch. While that is so, every window is sealed, even an empty one, because seals advance ledger time.
 func (s *Sealer) Unrevealed(yes bool) { s.unrevealed = yes }
 
 // Limit sets the last window that may be sealed. Later windows keep their detections until the limit is raised.
 func (s *Sealer) Limit(last treaty.Window) { s.limit = last }
 
-// Limited reports whether a window has ended that lies beyond the limit. Next may then return a time in the past.
+// Limited reports whether sealing is held up by [Sealer.Limit], because a window beyond the limit has already ended.
+// [Sealer.Next] may then return a time in the past.
 func (s *Sealer) Limited(now treaty.Time) bool {
 	current := treaty.WindowOf(now, s.cfg.Policy.Window())
 	return current > 0 && current-1 > s.limit
@@ -156,7 +160,8 @@ func (s *Sealer) Due(now treaty.Time) bool {
 	return ok
 }
 
-// Next returns the earliest time at which Due can become true without further input: now, or the end of a window.
+// Next returns the earliest time at which a window can become due for sealing without further input. That is either the
+// given time or the end of a window.
 func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	if s.Due(now) {
 		return now
@@ -175,8 +180,9 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	return at
 }
 
-// heartbeat returns the time at which a seal is due even without detections. With a public log, one is also due at each
-// whole minute. Otherwise the public log would grow just when the nations detect something, and so leak that time.
+// heartbeat returns the time at which a seal is due even without detections. If the accord has a public log, a seal is
+// also due at each whole minute. Without these regular seals, the public log would grow only when the nations detect
+// something, and so would reveal when that happened.
 func (s *Sealer) heartbeat() treaty.Time {
 	p := &s.cfg.Policy
 	end := s.last.End(p.Window())
@@ -210,8 +216,9 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	if len(s.pending) == 0 {
 		return k, ok
 	}
-	// Do not skip a window for which pending detections are due. Nor skip one that another nation has sealed, because
-	// the search for events in that window must see this nation's statuses.
+	// The window k chosen so far may skip earlier windows. Seal an earlier window first if pending detections are due
+	// in it. Do the same if another nation has sealed it, because the search for events in that window needs the status
+	// reports of this nation's sensors.
 	first := s.deadline()
 	if i, _ := slices.BinarySearch(s.asked, s.pending[0].window); i < len(s.asked) {
 		first = min(first, s.asked[i])
@@ -253,7 +260,7 @@ func (s *Sealer) Close(now treaty.Time, prev, salt treaty.Hash) (c Closed, ok bo
 		if s.pending[i].window > k {
 			break
 		}
-		s.pending[i].window = k + 1 // did not fit into this batch
+		s.pending[i].window = k + 1 // this detection did not fit into the batch of window k
 	}
 	s.last = k
 	s.asked = slices.DeleteFunc(s.asked, func(a treaty.Window) bool { return a <= k })

@@ -7,18 +7,20 @@ import (
 	"truceline/treaty"
 )
 
-// statusPeriod divides time into periods, at whose ends all nations seal their statuses together. It divides the
-// quarter-hours of coverage, so a status stays in its quarter-hour.
+// statusPeriod is the interval at which all nations seal their sensors' waiting status reports together. Coverage is
+// computed per quarter-hour. statusPeriod divides a quarter-hour evenly, so waiting never moves a report into the next
+// quarter-hour.
 const statusPeriod = time.Minute
 
-// Statuses wait only while they fill less than a quarter of a batch. They must leave room for measurements, and must
-// not reach the intake's limit on unsealed detections.
+// Sensors' status reports may wait for a later seal only while they fill less than a quarter of a batch. They must
+// leave room for measurements, and must not reach the intake's limit on unsealed detections.
 const (
 	maxHeld      = treaty.MaxDetections / 4
 	maxHeldBytes = treaty.MaxBatch / 4
 )
 
-// deadline returns the first window that must be sealed for the pending detections, of which there is at least one.
+// deadline returns the earliest window that must be sealed because a pending detection cannot wait longer. There must
+// be at least one pending detection.
 func (s *Sealer) deadline() treaty.Window {
 	first, size := treaty.Window(math.MaxUint64), 0
 	for i := range s.pending {
@@ -35,8 +37,8 @@ func (s *Sealer) deadline() treaty.Window {
 	return first
 }
 
-// holdUntil returns the last window in which a status may be sealed: the last of its period, or the last in which
-// coverage does not yet count the status as late.
+// holdUntil returns the latest window in which the status report x must be sealed. That is the last window of the
+// current statusPeriod. It is earlier if the report would by then be too old to count as timely for coverage.
 func (s *Sealer) holdUntil(x *item) treaty.Window {
 	length := s.cfg.Policy.Window()
 	begin := x.window.End(length).Add(-length)
