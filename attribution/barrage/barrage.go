@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Note is the disclaimer that is shown with every reading.
+// Note is the disclaimer that is shown wherever verdicts are grouped into barrages.
 const Note = "A reading aid, not a finding: only the verdicts bind."
 
 const (
@@ -22,8 +22,8 @@ const (
 	batteryWidthM = 300
 	// gateSigmas is how many standard deviations two measurements of one quantity may differ by.
 	gateSigmas = 3
-	// otherPartyPenaltyM is added to the distance of a barrage whose party differs from the incident's, so that a
-	// barrage with the same party, or likewise none, always wins.
+	// otherPartyPenaltyM is added to the distance from an incident to a barrage if their parties differ. The incident
+	// therefore prefers a barrage with the same party. Two empty parties count as the same.
 	otherPartyPenaltyM = 1e9
 	// maxOpen bounds the ongoing barrages that a round is compared with. At the limit the barrage that has been silent
 	// longest is closed, and its battery's next round starts a new one.
@@ -32,7 +32,7 @@ const (
 
 // Barrage is fire of one kind from one place without a long pause. A single shot is a barrage of one round.
 type Barrage struct {
-	// Number is the barrage's position in the reading. The newest is 1.
+	// Number is the barrage's position in Reading.Barrages. The newest barrage has number 1.
 	Number int               `json:"number"`
 	Class  treaty.EventClass `json:"class"`
 	// Party is the party that the barrage's BREACH verdicts name, or empty if there are none. It does not apply to the
@@ -41,8 +41,8 @@ type Barrage struct {
 	Breaches     int          `json:"breaches"`
 	NoBreaches   int          `json:"no_breaches"`
 	Inconclusive int          `json:"inconclusive"`
-	// Rounds bounds the number of judged rounds. The lower bound counts decided verdicts with clearly different times,
-	// and the upper bound counts every verdict.
+	// Rounds bounds the number of judged rounds. The lower bound counts the BREACH and NO_BREACH verdicts whose times
+	// clearly differ, and the upper bound counts every verdict.
 	Rounds Span        `json:"rounds"`
 	First  treaty.Time `json:"first"`
 	Last   treaty.Time `json:"last"`
@@ -51,8 +51,9 @@ type Barrage struct {
 	// Position is the weighted centre of the verdicts' positions, and SpreadM the distance to the farthest of them.
 	Position treaty.Position `json:"position"`
 	SpreadM  int64           `json:"spread_m"`
-	// LandedAt lists the numbers of the barrages that may be this one's impacts. LandingOf lists those whose impacts
-	// this one may be. If LandingOf has several, the source is ambiguous.
+	// LandedAt lists the numbers of the barrages that may be the impacts of this barrage's fire. LandingOf lists the
+	// numbers of the barrages whose fire may have caused this barrage. If LandingOf has several numbers, the source is
+	// ambiguous.
 	LandedAt  []int `json:"landed_at,omitempty"`
 	LandingOf []int `json:"landing_of,omitempty"`
 	// Verdicts holds the IDs of the barrage's verdicts, oldest first.
@@ -63,7 +64,8 @@ type Barrage struct {
 type Reading struct {
 	Barrages []Barrage `json:"barrages"` // newest first
 	Shots    []Shot    `json:"shots"`    // in order of time
-	// NoFire counts the verdicts in no barrage, such as those on thunder, quarries, vehicles and permitted blasts.
+	// NoFire counts the verdicts that belong to no barrage, such as those on thunder, quarries, vehicles and permitted
+	// blasts.
 	NoFire int `json:"no_fire"`
 }
 
@@ -114,12 +116,12 @@ type series struct {
 	number    int
 	kind      treaty.EventClass
 	party     treaty.Party
-	members   []int   // indices into reader.in, ascending
-	moments   []int   // the members with clearly different times
+	members   []int   // the barrage's incidents, as ascending indices into reader.in
+	moments   []int   // the subset of those incidents whose times clearly differ
 	plane             // local plane at the first round
 	east      float64 // east and north are the weighted centre, metres
 	north     float64
-	weight    float64 // sum of the members' inverse variances, 1/m²
+	weight    float64 // sum of the inverse variances of the incidents' positions, 1/m²
 	tables    [][]flight
 	landed    int // number of impacts attributed to this series alone
 	landedAt  []*series
@@ -180,8 +182,9 @@ func (r *reader) add(i int, kind treaty.EventClass) {
 	best.north += num.Mul(n-best.north, w/best.weight)
 }
 
-// distinctMoments returns the members that satisfy of, keeping only the first of those whose times agree within their
-// errors. Two verdicts may concern one event, and the guns of a battery fire together.
+// distinctMoments returns the incidents of s that the given filter accepts. If the times of several incidents agree
+// within their errors, it returns only the first, because two verdicts may concern one event, and the guns of a battery
+// fire together.
 func (r *reader) distinctMoments(s *series, of func(*Incident) bool) (out []int) {
 	for _, i := range s.members {
 		if !of(&r.in[i]) {

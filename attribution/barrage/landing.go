@@ -18,7 +18,8 @@ const (
 	maxCandidates, maxPairs = 8, 4096
 )
 
-// Shot is a launch and an impact that fit one shell, where no other launch in the reading explains the impact as well.
+// Shot is a launch and an impact that fit one shell. No other launch among the verdicts explains the impact equally
+// well.
 type Shot struct {
 	Launch   treaty.Hash `json:"launch"` // Launch and Impact are verdict IDs
 	Impact   treaty.Hash `json:"impact"`
@@ -26,16 +27,19 @@ type Shot struct {
 	RangeM   int64       `json:"range_m"`
 }
 
-// land links barrages to those that may be their impacts, and returns the shots whose launch and impact pair uniquely.
-// The two ends of a shot are judged as separate events, and their verdicts do not refer to each other.
+// land links each barrage to the barrages that may be its impacts. It returns the shots whose launch and impact can be
+// paired unambiguously. A launch and its impact are judged as separate events, and their verdicts do not refer to each
+// other.
 func (r *reader) land() []Shot {
 	var found []landing
 	var flying []*series
-	busy := treaty.Time(0) // until this time, rounds of a series evicted from flying may still land
+	// until this time, a barrage that was dropped at the limit maxOpen may still have rounds in the air
+	busy := treaty.Time(0)
 	for _, y := range r.all {
 		y.moments = r.distinctMoments(y, func(*Incident) bool { return true })
 		flying = slices.DeleteFunc(flying, func(x *series) bool { return r.first(y).Sub(r.last(x)) > maxFlight })
-		// A series with a breach was found to be a party's fire, so it must never be shown as the impacts of another.
+		// A barrage with a BREACH was found to be a party's fire, so it must never be shown as the impacts of other
+		// fire.
 		if r.first(y) > busy && y.kind != treaty.ClassSmallArms && y.party == "" {
 			found = append(found, r.trace(y, flying)...)
 		}
@@ -51,17 +55,19 @@ func (r *reader) land() []Shot {
 	return r.shots(settle(found))
 }
 
-// landing is the hypothesis that the series impacts is where the series fire landed. explained counts the impacts that
-// one time of flight explains. pairs holds the launch-impact pairs if they are unambiguous.
+// landing is the hypothesis that one barrage (the field impacts) is where the rounds of another (the field fire)
+// landed. The field explained counts the impacts that fit a single time of flight. The field pairs holds the
+// launch-impact pairs if they are unambiguous.
 type landing struct {
 	fire, impacts *series
 	explained     int
 	pairs         []pair
 }
 
-// settle records the landings whose source fired enough rounds, the best explained first, and returns the unambiguous
-// launch-impact pairs. Each round lands once, but one launch in four may have gone unheard. If two sources explain a
-// series equally well, both are listed and neither gives pairs.
+// settle accepts hypotheses about which fire caused which impacts, beginning with those that explain the most impacts.
+// It returns the unambiguous launch-impact pairs. A hypothesis is accepted only if its source fired enough rounds: each
+// round lands once, but one launch in four may have gone unheard. If two sources explain the same impacts equally well,
+// both are listed and neither yields pairs.
 func settle(found []landing) (told []pair) {
 	slices.SortStableFunc(found, func(a, b landing) int { return cmp.Compare(b.explained, a.explained) })
 	var all []landing
@@ -93,15 +99,14 @@ func settle(found []landing) (told []pair) {
 	return told
 }
 
-// candidate is a series that may be the source of some impacts, with its range to them and the possible times of
-// flight.
+// candidate is a barrage that may have caused some impacts, with its distance to them and the possible times of flight.
 type candidate struct {
 	fire              *series
 	rangeM            float64
 	shortest, longest float64 // seconds
 }
 
-// trace returns a landing for each series in flying that may be the source of the impacts y.
+// trace returns a hypothesis for each barrage in the list flying that may have caused the impacts y.
 func (r *reader) trace(y *series, flying []*series) (found []landing) {
 	var candidates []candidate
 	for _, x := range flying {
@@ -130,9 +135,10 @@ type pair struct {
 	flightS, rangeM float64
 }
 
-// match returns how many impacts of y a single time of flight from the candidate explains, or 0 if fewer than three in
-// four. It also returns the pairs if that time explains all impacts, and more than twice as many as any other time.
-// Fire at regular intervals gives no pairs, because each impact fits the previous round nearly as well.
+// match finds the time of flight that pairs the most impacts of y with launches of v. It returns the number of those
+// impacts, or 0 if they are fewer than three in four. It also returns the pairs if that time of flight explains all
+// impacts, and more than twice as many as any other time. Fire at regular intervals gives no pairs, because each impact
+// fits the previous round nearly as well.
 func (r *reader) match(v *candidate, y *series) (n int, told []pair) {
 	var ps []pair
 	for _, i := range y.moments {
@@ -167,8 +173,8 @@ func (r *reader) match(v *candidate, y *series) (n int, told []pair) {
 	return n, told
 }
 
-// fullest returns the first window ps[from:to], at most flightSpreadS wide, that explains the most impacts, and their
-// number. ps must be sorted by time of flight.
+// fullest returns the slice ps[from:to] that covers the most distinct impacts, and their number. The times of flight in
+// the slice differ by at most flightSpreadS. In a tie the first slice wins. ps must be sorted by time of flight.
 func fullest(ps []pair) (from, to, most int) {
 	seen, lo := map[int]int{}, 0
 	for hi, p := range ps {

@@ -5,10 +5,11 @@ import "truceline/treaty"
 // Reach is the longest time between a launch and its impact.
 const Reach = maxFlight
 
-// MayBeLandingOf reports whether Read could link b to fire as its impacts. The two may come from different readings of
-// incidents that Of returned. Barrages that it links neither directly nor through others can be read separately.
+// MayBeLandingOf reports whether Read could treat b as the impacts of the given fire. The two barrages may come from
+// different calls of Read, if the incidents came from [Of]. Barrages that this method links neither directly nor
+// through other barrages can be passed to Read separately.
 func (b *Barrage) MayBeLandingOf(fire *Barrage) bool {
-	// Both margins exceed those of trace, which uses the actual variance of each position.
+	// Both margins exceed those of the method trace, which uses the actual variance of each position.
 	const metres, seconds = 1000, 3
 	if b.Party != "" || b.Class == treaty.ClassSmallArms || b.First < fire.First || b.First.Sub(fire.Last) > Reach {
 		return false

@@ -11,8 +11,8 @@ import (
 // elevations that reach the range km.
 type flight struct{ km, shortest, longest float64 }
 
-// The tables were computed with package ballistic, in the standard atmosphere with G7 drag. TestFlights recomputes
-// them.
+// The tables were computed with package ballistic, in the standard atmosphere with the G7 drag curve. K is a
+// projectile's drag constant (see ballistic.DragK). TestFlights recomputes the tables.
 var (
 	// Guns and howitzers of 100 to 155 mm: 200 to 950 m/s, up to 72 degrees, K from 1.5e-4 to 2.7e-4 m²/kg.
 	guns = []flight{
@@ -54,8 +54,8 @@ const (
 	tableTolerance = 0.05
 )
 
-// flights returns the time-of-flight tables for a class of fire. It returns nil if the class is unknown, or has no
-// impact that is a separate event.
+// flights returns the time-of-flight tables for a class of fire. It returns nil if the class is unknown, or if the
+// impacts of such fire are not judged as separate events.
 func flights(kind treaty.EventClass) [][]flight {
 	switch kind {
 	case treaty.ClassArtillery, treaty.ClassTank:

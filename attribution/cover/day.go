@@ -28,9 +28,9 @@ const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 // DayQuarters is the number of quarter-hours in a day.
 const DayQuarters = 24 * hourQuarters
 
-// Hours returns, for each piece of a line that is km kilometres long, the number of hours of the day in which it was
-// fully covered for one kind of fire: every kilometre, on both sides, in all four quarter-hours. A nil Map in day
-// stands for a quarter-hour without data.
+// Hours returns, for each piece of the line, the number of hours of the day in which the piece was fully covered for
+// one kind of fire: every kilometre, on both sides, in all four quarter-hours. km is the length of the whole line. A
+// nil Map in day stands for a quarter-hour without data.
 func Hours(kind, km int, day *[DayQuarters]Map) []uint8 {
 	out := make([]uint8, (km+pieceKm-1)/pieceKm)
 	for piece := range out {

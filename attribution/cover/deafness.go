@@ -13,20 +13,21 @@ type Ears struct {
 	sounds map[Device][]treaty.Time // each microphone's arrival times, until Forget drops them
 }
 
-// hits counts the shots close enough that a microphone should detect nearly all (near), and those that it did (heard).
+// hits holds two counts for a microphone. near counts the shots so close that the microphone should detect nearly all
+// of them, and heard counts those that it did detect.
 type hits struct{ near, heard int }
 
 const (
 	// sureReachPermille is the fraction of its range within which a microphone detects about nine shots in ten.
 	sureReachPermille = 500
-	// A microphone is not rated on fewer than fewShots. At manyShots its counts are halved, so that a repaired
-	// microphone recovers.
+	// A microphone is rated only after fewShots nearby shots. After manyShots its counts are halved, so that the rating
+	// of a repaired microphone recovers.
 	fewShots, manyShots = 5, 40
 	// Sound travels a kilometre in 2.6 to 3.4 s in any weather and wind. slackNs covers the remaining timing errors.
 	fastestNsPerKm, slowestNsPerKm, slackNs = 2_600_000_000, 3_400_000_000, 1_000_000_000
 )
 
-// NewEars returns an Ears without any records.
+// NewEars returns an Ears that knows no shots and no sounds yet.
 func NewEars() *Ears { return &Ears{hits: map[Device]*hits{}, sounds: map[Device][]treaty.Time{}} }
 
 // Hear records a nation's detection if it is an acoustic arrival.
@@ -48,8 +49,8 @@ func (e *Ears) Forget(before treaty.Time) {
 	}
 }
 
-// Shot rates the working microphones against a confirmed shot. Hear must already have received all arrivals up to 30 s
-// after it.
+// Shot records which of the nearby working microphones detected a confirmed shot. [Ears.Hear] must already have
+// received all arrivals up to 30 s after the shot.
 func (e *Ears) Shot(working []Microphone, at treaty.Position, t treaty.Time, class treaty.EventClass) {
 	kind := slices.IndexFunc(Kinds[:], func(k Kind) bool { return k.Class == class })
 	if kind < 0 {

@@ -9,9 +9,9 @@
 // markings.
 package cover
 
-// FoundHonest and FoundLiars are the least percentages of single shots at covered places that get the right verdict:
-// when all nations are honest, and when e nearby nations lie. `truceline evaluate --only coverage` fails if it measures
-// less.
+// FoundHonest and FoundLiars are the minimum percentages of single shots at covered places that get the right verdict.
+// FoundHonest applies when all nations are honest, and FoundLiars when e nearby nations lie. `truceline evaluate --only
+// coverage` fails if it measures less.
 const (
 	FoundHonest = 97
 	FoundLiars  = 90

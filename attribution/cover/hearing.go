@@ -5,8 +5,8 @@ import "truceline/treaty"
 // Kind is a class of fire, with the strip on each side of the line in which its coverage is computed.
 type Kind struct {
 	Class treaty.EventClass
-	// FromMm and ToMm are the distances of the strip's edges from the line. Closer to the line the side is uncertain,
-	// so many verdicts stay INCONCLUSIVE with any number of microphones.
+	// FromMm and ToMm are the distances of the strip's edges from the line. Closer to the line than FromMm, it is
+	// uncertain which side fired, so many verdicts stay INCONCLUSIVE with any number of microphones.
 	FromMm, ToMm  int64
 	reachPermille int64 // audible range, in thousandths of a howitzer's
 }
@@ -18,8 +18,8 @@ var Kinds = [...]Kind{
 	{Class: treaty.ClassArtillery, FromMm: 250_000, ToMm: 4_000_000, reachPermille: 1000},
 }
 
-// countedReachPermille is the fraction of its range within which a microphone counts. At its full range it detects only
-// half of the shots.
+// countedReachPermille is the fraction of a microphone's range within which the microphone counts towards coverage. At
+// its full range a microphone detects only half of the shots.
 const countedReachPermille = 750
 
 // Cell is the unit of coverage: one kilometre of the line, counted from its start, for one kind of fire from one side.
@@ -45,15 +45,16 @@ type Microphone struct {
 // Hearing counts, for each cell along the line, each nation's microphones in range.
 type Hearing struct {
 	net      *treaty.Network
-	when     treaty.Time // the end of the day: the line and watchers in force then apply
+	when     treaty.Time // the end of the day; the line and the watchers in force at that time apply
 	nations  int
 	places   []treaty.Plane // sample points, placesOfCell per cell, the nearest to the line first
-	watches  []treaty.Watch // the watch at each sample point
-	radiusCm []int64        // for each kilometre, the greatest distance from its first sample point to another
+	watches  []treaty.Watch // for each sample point, the nations whose evidence counts there
+	radiusCm []int64        // for each kilometre, the greatest distance from its first sample point to its others
 	counts   []uint16       // number of microphones in range, by sample point and nation
 }
 
-// placesOfCell is the number of sample points per cell: one on each edge of its strip.
+// placesOfCell is the number of sample points per cell: one on the near edge and one on the far edge of the strip of
+// ground that the cell covers.
 const placesOfCell = 2
 
 // cellsOfKm is the number of cells per kilometre.
@@ -93,7 +94,7 @@ func (h *Hearing) Cells() []Cell {
 	return out
 }
 
-// Add counts a microphone, unless it stands where its nation does not watch.
+// Add counts a microphone, unless its nation's microphones do not count as evidence at the place where it stands.
 func (h *Hearing) Add(m Microphone) {
 	if !h.mayStand(m) {
 		return
@@ -109,7 +110,7 @@ func (h *Hearing) mayStand(m Microphone) bool {
 	return h.net.Watches.MicrophonesAt(m.At, h.when).Counts(h.net.Accord.Members[m.Nation].Nation)
 }
 
-// eachNear calls f with the index of every sample point at which m counts.
+// eachNear calls f with the index of every sample point that m helps to cover.
 func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 	var far [len(Kinds)]int64 // squared range for each kind of fire, cm²
 	farthest, nation := int64(0), h.net.Accord.Members[m.Nation].Nation
@@ -120,8 +121,9 @@ func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 	}
 	for km, wide := range h.radiusCm {
 		first := km * cellsOfKm * placesOfCell
-		// Skip a kilometre that is out of range. The factor 3/4 on the squared distance allows the planes of
-		// neighbouring points to disagree by an eighth, far more than they do.
+		// Skip a kilometre that is out of range. Each sample point measures distances in its own local plane. The
+		// factor 3/4 on the squared distance allows neighbouring planes to disagree by an eighth, which is far more
+		// than they do.
 		if d := squaredDistance(&h.places[first], m.At); d-d/4 > (farthest+wide)*(farthest+wide) {
 			continue
 		}
@@ -142,7 +144,8 @@ func squaredDistance(from *treaty.Plane, to treaty.Position) int64 {
 // Covered reports whether fire from the cell with the given index would reach a verdict.
 func (h *Hearing) Covered(cell int) bool { return h.Lacking(cell) == 0 }
 
-// Resilience returns how many nations may lie at each edge of the strip of the cell with the given index.
+// Resilience returns e, the number of nations that may lie, at the near edge and at the far edge of the cell with the
+// given index.
 func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
 	for i, counts := range h.Near(cell) {
 		near := 0
@@ -154,8 +157,8 @@ func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
 	return edges
 }
 
-// Near returns each nation's number of microphones in range of each edge of a cell's strip. The caller must not modify
-// the slices.
+// Near returns, for the near edge and the far edge of a cell, how many microphones of each nation are in range. The
+// caller must not modify the slices.
 func (h *Hearing) Near(cell int) (edges [placesOfCell][]uint16) {
 	for i := range edges {
 		place := cell*placesOfCell + i

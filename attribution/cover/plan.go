@@ -44,7 +44,8 @@ type Absent struct {
 	Cells       int
 }
 
-// Absent groups silent microphones by nation, starting with the nation whose return would cover the most cells.
+// Absent groups silent microphones by nation. The first nation is the one whose microphones would cover the most
+// additional cells if they worked again.
 func (h *Hearing) Absent(silent []Microphone) (out []Absent) {
 	by := map[int][]Microphone{}
 	for _, m := range silent {
@@ -71,10 +72,10 @@ type Proposal struct {
 	At   treaty.Position
 	Km   int
 	Side int // index into the accord's Parties of the party that holds the ground
-	// Cells is the net number of cells that the microphone would cover. Helps is the number of cells that it improves
-	// but that still need other nations' microphones.
+	// Cells is the net number of cells that the microphone would newly cover. Helps is the number of cells that the
+	// microphone brings closer to coverage, but that still need other nations' microphones.
 	Cells, Helps int
-	score        int // progress towards covering the helped cells; breaks ties
+	score        int // progress towards covering the cells counted in Helps; breaks ties
 }
 
 // besideMm is the distance from the line of the candidate sites.
@@ -109,7 +110,8 @@ func (p Proposal) better(q Proposal) bool {
 	return cmp.Or(cmp.Compare(p.Cells, q.Cells), cmp.Compare(p.score, q.score)) > 0
 }
 
-// Plan aims at four nations with three microphones each per place, so that enough remain when two nations are left out.
+// The method Plan tries to give each place three microphones from each of four nations, so that enough microphones
+// remain when two nations are left out.
 const wantedNations, wantedOfEach = 4, 3
 
 // weigh computes the Cells, Helps and score of p for the additional microphone m.
@@ -126,7 +128,7 @@ func (h *Hearing) weigh(p *Proposal, m Microphone) {
 				have += min(int(n), wantedOfEach)
 			}
 			if counts[m.Nation] < wantedOfEach && have < wantedNations*wantedOfEach {
-				score += 2*have + 1 // prefer completing one place to starting another
+				score += 2*have + 1 // prefer a place that is nearly covered to one that has few microphones
 			}
 			counts[m.Nation]++
 		}
@@ -137,7 +139,7 @@ func (h *Hearing) weigh(p *Proposal, m Microphone) {
 		switch {
 		case after && !before:
 			p.Cells++
-		case before && !after: // one more nation can raise the number that must be left out
+		case before && !after: // a further nation here can raise e, so that more nations must be left out
 			p.Cells--
 		case !before && score > 0:
 			p.Helps++

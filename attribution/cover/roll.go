@@ -28,8 +28,8 @@ func NewRoll(a *treaty.Accord, begin treaty.Time) *Roll {
 // Begin returns the start of the quarter-hour.
 func (r *Roll) Begin() treaty.Time { return r.begin }
 
-// Take records a nation's revealed status or gap. A status that was sealed late cannot add a microphone, because the
-// nation may have seen others' evidence by then. The order of calls does not matter.
+// Take notes a detection that reports a microphone's status, or a gap in its data. A status that was sealed late cannot
+// add a microphone, because the nation may have seen others' evidence by then. The order of calls does not matter.
 func (r *Roll) Take(nation int, d *treaty.Detection, late bool) {
 	if d.Modality != treaty.ModalityAcoustic || !event.Counts(r.accord, d) {
 		return

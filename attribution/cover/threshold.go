@@ -14,9 +14,9 @@ const leastMicrophones = 6
 // lacking returns the least number of microphones that a place still needs, or 0 if it is covered. counts holds each
 // nation's microphones near the place.
 //
-// Up to e nations may lie or be silent, and a finding must stand without any other e, so the 2e nations with the most
-// microphones are left out. The rest must include the two nations that any breach needs, and leastMicrophones
-// microphones.
+// Up to e nations may lie or be silent, and a finding must still hold when any e further nations are left out. So the
+// 2e nations with the most microphones are not counted. At least two nations must remain, as for any breach, and
+// together they must have leastMicrophones microphones.
 func lacking(counts []uint16, e int) int {
 	var room [treaty.MaxNations]uint16
 	by := room[:0]

@@ -100,8 +100,8 @@ type Source struct {
 // Howitzer is a loud source that is audible at 15 km.
 var Howitzer = Source{Class: treaty.ClassArtillery, Level: 185, Period: 0.05, Reach: 15_000}
 
-// Shoot adds the arrivals of a shot at the sensors in range for which hear is true, and returns their number. If hear
-// is nil, each sensor in range detects it with probability 0.85.
+// Shoot adds a shot's arrival at each sensor that is in range and that the callback hear accepts. It returns the number
+// of arrivals. If hear is nil, each sensor in range detects the shot with probability 0.85.
 func (w *World) Shoot(x, y, t float64, k Source, hear func(i int) bool) (heard int) {
 	c := 331.3 * math.Sqrt(1+w.Temp/273.15) * (1 + 0.005*w.Rand.NormFloat64())
 	we, wn := 2*w.Rand.NormFloat64(), 2*w.Rand.NormFloat64()
@@ -128,7 +128,7 @@ func (w *World) Clutter(n int, span float64) {
 	}
 }
 
-// Echo adds a later, quieter echo to the fraction part of the arrivals.
+// Echo adds a later, quieter echo to some of the arrivals. The argument part is the fraction of arrivals that get one.
 func (w *World) Echo(part float64) {
 	for i := range w.Evidence {
 		d := w.Evidence[i].Detection
@@ -143,8 +143,8 @@ func (w *World) Echo(part float64) {
 	}
 }
 
-// Carry applies propagation effects from (x, y) to every arrival: loss dB of attenuation and a 5 % longer period per
-// kilometre.
+// Carry changes every arrival as if its sound had travelled from (x, y). Each kilometre lowers the level by the given
+// loss in dB, and lengthens the period by 5 %.
 func (w *World) Carry(x, y, loss float64) {
 	for i := range w.Evidence {
 		d := w.Evidence[i].Detection
