@@ -46,11 +46,11 @@ func (a *Archive) Dir() string { return a.fs.PathJoin(a.root, a.accord) }
 // Root returns the folder that the archives of all accords share.
 func (a *Archive) Root() string { return a.root }
 
-// Guard sets a check that Mounted runs in addition to its own. Every write to the archive must pass it.
+// Guard sets an additional check for the method Mounted. Every write to the archive must pass that check.
 func (a *Archive) Guard(check func() error) { a.guard.Store(&check) }
 
-// Mounted returns an error unless the root folder exists and passes the guard. The folder is never created, because the
-// files would then land on the wrong disk while the right one is not mounted.
+// Mounted returns an error unless the root folder exists and passes the check set by Guard. The folder is never
+// created, because the files would then land on the wrong disk while the right one is not mounted.
 func (a *Archive) Mounted() error {
 	_, err := a.fs.Stat(a.root)
 	if check := a.guard.Load(); err == nil && check != nil {
@@ -126,7 +126,8 @@ func (a *Archive) writeFile(path string, content []byte) error {
 	return nil
 }
 
-// Entries returns the entries [from, to) up to the first unreadable file, unverified. a may be nil.
+// Entries returns the entries [from, to) without verifying them. It stops at the first unreadable file. The receiver
+// may be nil.
 func (a *Archive) Entries(from, to uint64) (entries [][]byte) {
 	for from < to {
 		tile, err := a.get(from / tileWidth)
@@ -139,7 +140,8 @@ func (a *Archive) Entries(from, to uint64) (entries [][]byte) {
 	return entries
 }
 
-// verified returns a tile's entries and tree if they match its root. a may be nil. Errors: ErrArchived.
+// verified returns a tile's entries and Merkle tree if they match the given root. The receiver may be nil. Errors:
+// ErrArchived.
 func (a *Archive) verified(tile uint64, root tlog.Hash) ([][]byte, *tileTree, error) {
 	entries, err := a.get(tile)
 	if err != nil {
@@ -152,7 +154,7 @@ func (a *Archive) verified(tile uint64, root tlog.Hash) ([][]byte, *tileTree, er
 	return entries, t, nil
 }
 
-// get returns a tile's entries, unverified. a may be nil.
+// get returns a tile's entries without verifying them. The receiver may be nil.
 func (a *Archive) get(tile uint64) ([][]byte, error) {
 	if a == nil {
 		return nil, errors.New("no archive is configured")

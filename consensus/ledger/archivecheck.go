@@ -25,7 +25,7 @@ const (
 // FailedReads delivers the numbers of files that the ledger could not read or verify. A slow receiver misses some.
 func (a *Archive) FailedReads() <-chan uint64 { return a.failedReads }
 
-// reportFailedRead sends a file's number to FailedReads, without blocking. a may be nil.
+// reportFailedRead sends a file's number to FailedReads, without blocking. The receiver may be nil.
 func (a *Archive) reportFailedRead(file uint64) {
 	if a == nil {
 		return
@@ -64,8 +64,8 @@ func (l *Ledger) CheckFile(file uint64) error {
 	return err
 }
 
-// RepairFile replaces an archive file below PrunedSize. The entries are untrusted. It may run concurrently with Prune.
-// Errors: ErrMismatch.
+// RepairFile replaces an archive file below PrunedSize, after verifying the given entries against the Merkle tree. It
+// may run concurrently with Prune. Errors: ErrMismatch.
 func (l *Ledger) RepairFile(file uint64, entries [][]byte) error {
 	row, err := l.prunedRow(file)
 	if err != nil {
@@ -86,9 +86,9 @@ func (l *Ledger) prunedRow(tile uint64) (*prunedTile, error) {
 }
 
 // RepairCheckpoint writes the last cosigned checkpoint within PrunedSize to the archive, and reports whether it must be
-// called again. A ledger that began with a snapshot or as a copy has no checkpoint that old. It then uses its first
-// checkpoint, and copies the entries up to that size to the archive before they are pruned. It must not run
-// concurrently with itself or with Prune.
+// called again. A ledger that began with a snapshot or as a copy has no checkpoint that old. In that case
+// RepairCheckpoint uses the ledger's first checkpoint, and copies all entries under it to the archive, although they
+// are not pruned yet. It must not run concurrently with itself or with Prune.
 func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 	a, pruned := l.cfg.Archive, l.PrunedSize()
 	if pruned == 0 || l.Missing().Len() > 0 {
@@ -112,8 +112,8 @@ func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 	return false, a.writeFile(checkpointName, note)
 }
 
-// noteNear returns the last cosigned checkpoint of at most the given size, or else the first. note is nil if there is
-// none.
+// noteNear returns the last cosigned checkpoint whose size is at most limit, or else the ledger's first cosigned
+// checkpoint. note is nil if the ledger has none.
 func (l *Ledger) noteNear(limit uint64) (size uint64, note []byte, err error) {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindNote), UpperBound: l.store.key(kindNote + 1),
@@ -128,8 +128,8 @@ func (l *Ledger) noteNear(limit uint64) (size uint64, note []byte, err error) {
 	return size, note, errors.Join(err, it.Error(), it.Close())
 }
 
-// copyAhead archives the unpruned tile that begins at from. If the ledger ends within the tile, it writes a partial
-// bundle up to size, uncompressed.
+// copyAhead archives a tile (256 entries) that is not pruned yet, beginning at the index from. If the ledger ends
+// within the tile, copyAhead writes only the entries below size, as an uncompressed partial bundle.
 func (l *Ledger) copyAhead(from, size uint64) error {
 	to := from + tileWidth
 	if to > l.FinalSize() {

@@ -13,15 +13,15 @@ import (
 // Machine is the ledger's interface to the tally: a deterministic state machine that takes records in order and derives
 // further entries from them.
 type Machine interface {
-	// Apply applies one record, and reports whether the record enters the ledger. A record that is not taken must
-	// neither change the state nor derive anything, so that a replay of the entries rebuilds the state. derived holds
-	// the entries that follow the record, each of at most treaty.MaxRecord bytes. The ledger takes ownership of them.
+	// Apply applies one record, and reports whether the record enters the ledger. A rejected record must neither change
+	// the state nor derive anything, so that a replay of the entries rebuilds the state. The result derived holds the
+	// entries that follow the record, each of at most treaty.MaxRecord bytes. The ledger takes ownership of them.
 	Apply(r *treaty.Record) (taken bool, derived [][]byte)
 	// LedgerTime returns the current ledger time. It never decreases, so a record that met a deadline cannot miss it
 	// later.
 	LedgerTime() treaty.Time
-	// Closed returns the first window that is still open for some nation's seal. It never decreases, because the
-	// detections of earlier windows may already have been revealed.
+	// Closed returns the first window for which some nation may still submit a seal. The result never decreases,
+	// because the detections of earlier windows may already have been revealed.
 	Closed() treaty.Window
 	// Published returns the number of derived entries that the public log may show, if the accord has one. It never
 	// decreases.
@@ -119,8 +119,8 @@ var (
 	// ErrCorrupt means that the stored data is inconsistent. The store must be restored, or deleted and fetched again
 	// from peers.
 	ErrCorrupt = errors.New("ledger store is inconsistent")
-	// ErrFull means that the tentative layer has reached its limit. The caller should wait for a certificate, then call
-	// Reset and apply the Raft entries again.
+	// ErrFull means that the ledger holds too many entries without a certificate. The caller should wait for a
+	// certificate, then call Reset and apply the Raft entries again.
 	ErrFull = errors.New("tentative layer is full")
 	// ErrNotFinal means that the requested entry is beyond the final size, or that the requested proof or tile is
 	// beyond the cosigned size.
@@ -131,6 +131,6 @@ var (
 	ErrArchived = errors.New("old seals have moved to an archive that is not available")
 	// ErrIncomplete means that the request needs entries that a snapshot has skipped, and that are not fetched yet.
 	ErrIncomplete = errors.New("this node started from a snapshot, and is still fetching the earlier entries")
-	// ErrBusy means that an earlier staged write still awaits Done or Drop.
+	// ErrBusy means that an earlier update is not finished: the caller has not yet called Staged.Done or Staged.Drop.
 	ErrBusy = errors.New("a staged certificate is not done")
 )

@@ -15,7 +15,7 @@ type edge struct {
 }
 
 // hash returns the root of the subtree of the given level that ends with entry n. It returns ErrIncomplete if that root
-// is not on the edge.
+// is not among e.Hashes.
 func (e edge) hash(n uint64, level int) (tlog.Hash, error) {
 	i := bits.OnesCount64(e.Size >> (level + 1))
 	if e.Size>>level&1 == 0 || n+1 != e.Size>>level<<level || i >= len(e.Hashes) {
@@ -36,7 +36,7 @@ func (e edge) ReadHashes(indexes []int64) (hashes []tlog.Hash, err error) {
 	return hashes, nil
 }
 
-// edge returns the edge at the end of the layer.
+// edge returns the right edge of the Merkle tree (the roots of its full subtrees) after the layer's last entry.
 func (t *layer) edge() (e edge, err error) {
 	e.Size = t.end()
 	var indexes []int64
@@ -64,7 +64,7 @@ func (base treeBase) extend(leaves []leaf) (*layer, error) {
 	return t, err
 }
 
-// edgeAfter returns the edge of the tree after appending the given leaves to base.
+// edgeAfter returns the right edge of the Merkle tree after appending the given leaves to base.
 func (base treeBase) edgeAfter(leaves []leaf) (edge, error) {
 	t, err := base.extend(leaves)
 	if err != nil {

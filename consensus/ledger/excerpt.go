@@ -14,14 +14,15 @@ import (
 	"truceline/treaty"
 )
 
-// This file serves the retained entries to a peer that has skipped them. The peer stores them in excerptstore.go.
+// A peer that started from a snapshot lacks the earlier entries. This file serves it those entries, without the uncited
+// seals. The code with which the peer stores them is in excerptstore.go.
 
 const (
 	// maxExcerptEntries bounds the range of an Excerpt, and so the work of one request.
 	maxExcerptEntries = 1 << 20
 	// MaxExcerptBudget bounds ExcerptRequest.Budget.
 	MaxExcerptBudget = 8 << 20
-	// MaxExcerpt bounds an encoded Excerpt. Its last tile may exceed the budget.
+	// MaxExcerpt bounds the size of an encoded Excerpt. It leaves room for a last tile (256 entries) beyond the budget.
 	MaxExcerpt = MaxExcerptBudget + (tileWidth+16)*treaty.MaxRecord
 	// certificateEvery is the number of entries between an Excerpt's certificates, which let peers replay the ledger in
 	// steps.
@@ -34,16 +35,19 @@ type ExcerptRequest struct {
 	To   uint64 `cbor:"2,keyasint"`
 	// PublicTo is the size of the public log at To, or 0 if the requester lacks none of its entries.
 	PublicTo uint64 `cbor:"3,keyasint"`
-	// Budget is the size in bytes at which the Excerpt ends.
+	// Budget is the size in bytes after which the sender stops adding entries to the Excerpt.
 	Budget uint64 `cbor:"4,keyasint"`
 }
 
-// Excerpt holds the retained entries of a range, with the hashes that prove them against the tree's edge at its end.
+// Excerpt holds the entries of a range, without the seals that pruning removes. It also holds the hashes that prove
+// those entries against the Merkle tree at the end of the range.
 type Excerpt struct {
-	// Start and Public are the edges of both logs at the start of the range.
+	// Start and Public are the right edges of the Merkle trees of the ledger and of the public log, at the start of the
+	// range.
 	Start  edge `cbor:"1,keyasint"`
 	Public edge `cbor:"2,keyasint"`
-	// Tiles holds whole tiles, the newest first. If the range ends within a tile, Entries holds all its entries instead.
+	// Tiles holds whole tiles (runs of 256 entries), the newest first. If the range ends within a tile, Tiles is empty
+	// and Entries holds all entries of that partial tile.
 	Tiles        []excerptTile `cbor:"3,keyasint,omitempty"`
 	Entries      [][]byte      `cbor:"4,keyasint,omitempty"`
 	Certificates [][]byte      `cbor:"5,keyasint,omitempty"`
@@ -52,12 +56,12 @@ type Excerpt struct {
 type excerptTile struct {
 	Offsets []byte   `cbor:"1,keyasint,omitempty"` // each entry's offset within the tile, ascending
 	Entries [][]byte `cbor:"2,keyasint,omitempty"`
-	// Hashes holds the hashes of prunedTile.siblingNodes, or the tile's root if the tile retains no entry.
+	// Hashes holds the hashes that prove Entries (see prunedTile.siblingNodes), or the tile's root if Entries is empty.
 	Hashes []byte `cbor:"3,keyasint,omitempty"`
 }
 
-// checkSurveyed returns ErrNotFound unless r is not empty and the survey has covered it. Until then this node does not
-// know which seals in r are cited.
+// checkSurveyed returns ErrNotFound if r is empty, or if the scan for cited seals (see survey.go) has not covered r
+// yet. Until then this node does not know which seals in r are cited.
 func (l *Ledger) checkSurveyed(r Range) error {
 	st, err := l.store.pruneState(l.cfg.Net)
 	if err == nil && (r.From >= r.To || r.To > st.Surveyed) {
@@ -147,8 +151,8 @@ func (l *Ledger) addTiles(
 	return from, err
 }
 
-// excerptTile returns the tile that begins at from in its pruned form, even if it is not pruned yet. pinned holds the
-// indexes of the seals to retain.
+// excerptTile returns the tile that begins at the index from, without the seals that pruning removes, even if the tile
+// is not pruned yet. pinned holds the indexes of the seals to keep.
 func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, err error) {
 	stored, err := s.prunedTile(from / tileWidth)
 	if err != nil {
@@ -186,7 +190,8 @@ func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, 
 
 func (p *prunedTile) isEmpty() bool { return p.retained == [len(p.retained)]byte{} }
 
-// provingNodes returns the nodes that yield the tile's root together with the retained entries.
+// provingNodes returns the Merkle nodes whose hashes are needed, besides the entries that are still stored, to compute
+// the tile's root.
 func (p *prunedTile) provingNodes() []int {
 	if p.isEmpty() {
 		return []int{1}
@@ -194,8 +199,8 @@ func (p *prunedTile) provingNodes() []int {
 	return p.siblingNodes()
 }
 
-// A contentsHash hashes the indexes of all entries but seals. Merkle proofs show that an Excerpt's entries are genuine.
-// This digest shows that the Excerpt omits none, if an honest nation confirms it.
+// A contentsHash hashes the indexes of all entries that are not seals. Merkle proofs show only that an Excerpt's
+// entries are genuine. If an honest nation confirms this digest, the Excerpt also omits no entry.
 type contentsHash []byte
 
 func (c *contentsHash) add(index uint64, entry []byte) {
@@ -206,8 +211,9 @@ func (c *contentsHash) add(index uint64, entry []byte) {
 
 func (c contentsHash) sum() treaty.Hash { return sha256.Sum256(c) }
 
-// ContentsDigest returns the digest that confirms an Excerpt of a range. It is the same whether or not the range is
-// pruned. Errors: ErrNotFound, treaty.ErrTooLarge.
+// ContentsDigest returns a digest of the indexes of all entries in r that are not seals. A peer uses it to check that
+// an Excerpt omits nothing. The digest is the same whether or not the range is pruned. Errors: ErrNotFound,
+// treaty.ErrTooLarge.
 func (l *Ledger) ContentsDigest(ctx context.Context, r Range) (treaty.Hash, error) {
 	if err := l.checkSurveyed(r); err != nil {
 		return treaty.Hash{}, err
@@ -235,8 +241,9 @@ type SealedDay struct {
 // MaxSealedDays bounds the result of SealedDays.
 const MaxSealedDays = 128
 
-// SealedDays returns the summaries of up to MaxSealedDays days, beginning with the first at or after from. It returns
-// ErrNotFound unless the survey has covered at least size entries.
+// SealedDays returns the summaries of up to MaxSealedDays days, beginning with the first day that starts at or after
+// the time from. It returns ErrNotFound unless the scan that builds the summaries (see survey.go) has covered at least
+// size entries.
 func (l *Ledger) SealedDays(size uint64, from treaty.Time) (days []SealedDay, err error) {
 	if err := l.checkSurveyed(Range{0, size}); err != nil {
 		return nil, err

@@ -13,9 +13,10 @@ import (
 	"truceline/treaty"
 )
 
-// Excerpts fill the gap (the entries that a snapshot skipped) from its end backwards. Appending an Excerpt to the
-// tree's edge at its start must yield the known edge at the gap's end. That proves both its entries and its starting
-// edge. Its tiles are stored in pruned form, without a file in the archive.
+// Excerpts fill the gap (the entries that a snapshot skipped) from its end backwards. The node knows the Merkle tree's
+// right edge (the roots of its full subtrees) at the end of the gap. An Excerpt states the edge at its own start, and
+// appending its entries to that edge must yield the known edge. This proves both the entries and the stated edge. An
+// Excerpt's tiles are stored in pruned form, without a file in the archive.
 
 // NextExcerpt returns the request for the newest missing entries.
 func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
@@ -27,15 +28,16 @@ func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
 	return req
 }
 
-// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it durably. The peer could omit entries, so confirm
-// must return an error unless an honest nation has the given ContentsDigest. StoreExcerpt may run concurrently with any
-// method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and those of confirm.
+// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it durably. The peer could omit entries, so the
+// callback confirm must return an error unless an honest nation has the same ContentsDigest for the range. StoreExcerpt
+// may run concurrently with any method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and the errors of
+// confirm.
 func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error) error {
 	g, err := l.store.gap()
 	if err != nil {
 		return err
 	}
-	if l.CosignedSize() < g.End.Size { // the last cosigned checkpoint may lie in a tile that is replaced
+	if l.CosignedSize() < g.End.Size { // an earlier cosigned checkpoint may lie in a tile that the Excerpt replaces
 		return fmt.Errorf("%w: no checkpoint after the snapshot is cosigned", ErrNotFinal)
 	}
 	w := &excerptWriter{store: l.store, batch: l.cfg.DB.NewBatch(), gap: g}
@@ -76,7 +78,7 @@ type excerptWriter struct {
 	batch    *pebble.Batch
 	gap      gap
 	contents contentsHash
-	derived  []leaf // the derived entries within the gap, for the public log
+	derived  []leaf // the tally's results among the missing entries, for the public log
 }
 
 // track adds an entry to the contents digest and, if it belongs in the public log, to w.derived.
@@ -87,7 +89,7 @@ func (w *excerptWriter) track(index uint64, lf leaf) {
 	}
 }
 
-// addEntries adds the part of the gap that shares a tile with later entries.
+// addEntries adds the newest missing entries, in the case that they fill only the first part of a tile.
 func (w *excerptWriter) addEntries(x *Excerpt) error {
 	if end := w.gap.End.Size; x.Start.Size != max(w.gap.From, end-end%tileWidth) || len(x.Entries) >= tileWidth {
 		return fmt.Errorf("%w: %d entries from %d are not the gap's partial tile", ErrMismatch,
@@ -101,7 +103,8 @@ func (w *excerptWriter) addEntries(x *Excerpt) error {
 	return w.store.putBefore(w.batch, w.gap, x.Start, leaves)
 }
 
-// putBefore adds to b the leaves that follow start, if they lead to the edge at the gap's end.
+// putBefore adds to b the leaves that end the missing range g. It fails unless appending them to the Merkle tree start
+// yields the known hashes at the end of g.
 func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) error {
 	if start.Size < g.From || start.Size+uint64(len(leaves)) != g.End.Size ||
 		len(start.Hashes) != bits.OnesCount64(start.Size) {
@@ -121,7 +124,7 @@ func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) erro
 	return s.keepLaterIDs(b, leaves, g.End.Size)
 }
 
-// fillGapEnd is like putBefore, and also shortens the gap.
+// fillGapEnd is like putBefore, and also shortens the stored range of missing entries.
 func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
 	g, err := s.gap()
 	if err != nil {
@@ -130,7 +133,8 @@ func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
 	return errors.Join(s.putBefore(b, g, start, leaves), s.putGap(b, gap{g.From, start}))
 }
 
-// addTiles verifies the Excerpt's whole tiles against the edge at the gap's end, and adds them to the batch.
+// addTiles verifies the Excerpt's whole tiles against the known Merkle hashes at the end of the missing range, and adds
+// them to the batch.
 func (w *excerptWriter) addTiles(x *Excerpt) error {
 	g, at := w.gap, x.Start.Size
 	if at < g.From-g.From%tileWidth || at+uint64(len(x.Tiles))*tileWidth != g.End.Size {
@@ -163,7 +167,8 @@ func (w *excerptWriter) addTiles(x *Excerpt) error {
 	return nil
 }
 
-// verify checks the tile's structure, and returns its root and its prunedTile, in which upper is not yet set.
+// verify checks the tile's structure, and returns its prunedTile and its root. The caller must still set
+// prunedTile.upper.
 func (t *excerptTile) verify() (row *prunedTile, root tlog.Hash, err error) {
 	row = new(prunedTile)
 	if len(t.Offsets) == 0 && len(t.Entries) == 0 && len(t.Hashes) == tlog.HashSize {
@@ -207,9 +212,9 @@ func (w *excerptWriter) putTile(from uint64, t *excerptTile, row *prunedTile) er
 	return errors.Join(err, s.keepLaterIDs(w.batch, leaves, w.gap.End.Size))
 }
 
-// dropPartialTile removes this node's own hashes and seals from the tile in which the gap begins, because the Excerpt
-// replaces that whole tile. It also removes the certificates and cosigned checkpoints that end in the tile, because the
-// Excerpt may lack the hashes for their roots.
+// dropPartialTile removes this node's own hashes and seals from the tile in which the missing range begins, because the
+// Excerpt replaces that whole tile. It also removes the certificates and cosigned checkpoints that end in the tile,
+// because the Excerpt may lack the hashes for their roots.
 func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 	s, to := w.store, w.gap.From
 	if from >= to {
@@ -243,8 +248,8 @@ func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 	return errors.Join(err, readErr, it.Close())
 }
 
-// stageExcerptCertificates verifies the Excerpt's certificates. It adds to b those whose last entry the Excerpt
-// contains, because only their roots can be recomputed.
+// stageExcerptCertificates verifies the Excerpt's certificates. It adds a certificate to b only if the Excerpt contains
+// the last entry that the certificate covers, because otherwise the certificate's root cannot be recomputed.
 func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
 	if len(x.Certificates) > maxExcerptEntries/certificateEvery+1 {
 		return fmt.Errorf("%w: too many certificates in an excerpt: %d", ErrMismatch, len(x.Certificates))
@@ -270,8 +275,8 @@ func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
 	return nil
 }
 
-// AddSealedDays merges a peer's summaries of skipped seals into the stored summaries. An honest nation must have
-// confirmed them.
+// AddSealedDays merges a peer's summaries of which nations sealed when into the stored summaries. They stand in for the
+// seals that this node skipped. An honest nation must have confirmed them.
 func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	l.surveyMu.Lock()
 	defer l.surveyMu.Unlock()
@@ -292,8 +297,9 @@ func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	return nil
 }
 
-// skipFetchedTiles advances st.Pruned over the surveyed tiles that came from Excerpts, which are already in pruned
-// form. It returns the first index of the next such tile, or ok = false if there is none.
+// skipFetchedTiles advances st.Pruned over the tiles that came from a peer's Excerpts, because those are already in
+// pruned form. It does not go beyond st.Surveyed. It returns the index at which the next fetched tile begins, or ok =
+// false if there is none.
 func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err error) {
 	s, from := l.store, st.Pruned
 	it, err := s.db.NewIter(&pebble.IterOptions{
@@ -328,10 +334,11 @@ func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err err
 	return next, ok, nil
 }
 
-// pruneLimit returns the size beyond which nothing may be pruned. It sets r.Keep to zero while fetched tiles lie ahead.
+// pruneLimit returns the size beyond which nothing may be pruned. It sets r.Keep to zero while tiles from a peer's
+// Excerpts lie beyond the pruned size.
 func (l *Ledger) pruneLimit(st *pruneState, r *Retention) (uint64, error) {
 	fetched, anyFetched, err := l.skipFetchedTiles(st)
-	limit := l.markSize.Load() // Open replays the later entries, and must not need the archive for that
+	limit := l.markSize.Load() // Open replays the entries after the stored tally state, and must not need the archive
 	if err != nil {
 		return 0, err
 	}
@@ -341,7 +348,8 @@ func (l *Ledger) pruneLimit(st *pruneState, r *Retention) (uint64, error) {
 	if r.Now == 0 {
 		return limit, nil
 	}
-	// A copy of an ended ledger starts from its last snapshot, and must not need the archive either.
+	// A copy of a ledger that has ended starts from the last snapshot. The entries after that snapshot must be
+	// available without the archive.
 	snapshots, err := l.Snapshots()
 	if len(snapshots) > 0 {
 		limit = min(limit, snapshots[len(snapshots)-1].Size)

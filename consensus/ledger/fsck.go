@@ -28,12 +28,12 @@ type checker struct {
 	certs        []*treaty.Certificate // the certificates that verify, by height
 	notes        []uint64              // the sizes of the cosigned checkpoints
 	unmatchedIDs int                   // the number of stored ids that no checked entry has matched yet
-	levels       [65]tlog.Hash         // the edge of the tree checked so far: a subtree's root for each level
+	levels       [65]tlog.Hash         // for each level, the root of the last full subtree checked so far
 }
 
 // Check verifies the whole store in bounded memory, and adds each fault to out. It writes nothing, so the database may
 // be read-only. It returns the opened ledger if the store is sound, and nil otherwise. It returns an error only if
-// reading or progress fails.
+// reading fails, or the callback progress returns one.
 func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error) {
 	cfg = cfg.withDefaults()
 	c := &checker{cfg: cfg, store: store{db: cfg.DB, prefix: cfg.Prefix}, out: out, progress: progress}
@@ -102,8 +102,8 @@ var keyLengths = map[byte]int{
 // progressEvery is the number of entries between two calls of progress.
 const progressEvery = 1 << 14
 
-// checkKeys reports unknown keys, verifies certificates and snapshots, and collects the certificates, note sizes and
-// number of ids for the later steps.
+// checkKeys reports unknown keys, and verifies certificates and snapshots. For the later steps, it collects the
+// certificates, the sizes of the cosigned checkpoints and the number of ids.
 func (c *checker) checkKeys() error {
 	it, err := c.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: []byte{c.cfg.Prefix},
@@ -169,7 +169,7 @@ func (c *checker) checkEntries() error {
 	if err == nil {
 		err = c.checkUpTo(max(size, st.Pruned), st.Pruned)
 	}
-	if errors.Is(err, ErrCorrupt) { // the later entries cannot be hashed
+	if errors.Is(err, ErrCorrupt) { // after a corrupt entry, the Merkle tree cannot be computed any further
 		c.damage(fmt.Sprintf("entry %d", c.next), err)
 		return nil
 	}
@@ -185,8 +185,8 @@ func (c *checker) checkEntries() error {
 	return nil
 }
 
-// checkUpTo checks the entries below the index to. Every tile below pruned must be in pruned form; a fetched tile above
-// it may be too.
+// checkUpTo checks the entries up to the given index. Every tile below the size pruned must be in pruned form. A later
+// tile may also be in pruned form, if it was fetched from a peer.
 func (c *checker) checkUpTo(to, pruned uint64) error {
 	for c.next < to {
 		tile := c.next / tileWidth
@@ -212,7 +212,8 @@ func (c *checker) advance(n uint64) (err error) {
 	return err
 }
 
-// checkPrunedTile verifies a tile's retained entries, their ids and the tile's hashes. It does not read the archive.
+// checkPrunedTile verifies a pruned tile's hashes, the entries that are still stored, and their ids. It does not read
+// the archive.
 func (c *checker) checkPrunedTile(tile uint64) error {
 	p, err := c.store.prunedTile(tile)
 	if err != nil {
@@ -266,7 +267,8 @@ func (c *checker) checkEntry(n uint64, e []byte) error {
 	return c.advance(1)
 }
 
-// push adds leaf n to the tree, and returns the hashes that it completes in their stored form (RFC 6962 section 2.1).
+// push adds leaf n to the tree. It returns the bytes that are stored with that leaf: its hash, and the roots of the
+// subtrees that it completes (RFC 6962 section 2.1).
 func (c *checker) push(n uint64, h tlog.Hash) []byte { return c.pushSubtree(n, 0, h) }
 
 // pushSubtree is like push, for a full subtree of the given level that begins at leaf n.

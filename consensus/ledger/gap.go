@@ -39,10 +39,11 @@ func (l *tree) checkPresent(from, to uint64) error {
 	return nil
 }
 
-// errGapEdge means that a peer's entries do not hash to the stored edge at the end of the gap.
+// errGapEdge means that a peer's entries do not lead to the stored Merkle hashes at the end of the missing range.
 var errGapEdge = fmt.Errorf("%w: they do not lead to the hashes at the end of the gap", ErrMismatch)
 
-// gap is the stored form of the missing range. A log has at most one, and the zero value means none.
+// gap is the stored form of the range of entries that a start from a snapshot has skipped. A log has at most one gap,
+// and the zero value means none.
 type gap struct {
 	From uint64 `cbor:"1,keyasint"`
 	End  edge   `cbor:"2,keyasint"`
@@ -76,8 +77,9 @@ func (l *tree) loadGap() error {
 	return err
 }
 
-// gapHash returns a hash of entry n after a lookup has found neither stored hashes nor a pruned tile. It takes the hash
-// from the gap's edge, or from the store if a concurrent fetch has just filled that part of the gap.
+// gapHash returns a hash of entry n after a lookup has found neither stored hashes nor a pruned tile. If n is missing,
+// the hash must be among those stored for the end of the missing range. Otherwise a concurrent fetch has just added the
+// entry, and gapHash reads the store again.
 func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	g, err := s.gap()
 	if err != nil {
@@ -100,7 +102,7 @@ func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	return s.prunedHash(n, level, map[uint64]*tileTree{})
 }
 
-// skipTo sets the checker's tree to the edge e, so that checking can continue after a gap.
+// skipTo sets the checker's Merkle tree to the subtree roots in e, so that checking can continue after missing entries.
 func (c *checker) skipTo(e edge) {
 	c.next = e.Size
 	for i, rest := 0, e.Size; rest > 0; i++ {
@@ -109,9 +111,9 @@ func (c *checker) skipTo(e edge) {
 	}
 }
 
-// Backfill durably stores the first missing entries, which come from an untrusted peer. If they close the gap, they
-// must lead to the edge at its end. Otherwise they must lead to the root of cert. Backfill may run concurrently with
-// any other method, but not with itself. Errors: ErrMismatch.
+// Backfill durably stores the oldest missing entries, which come from an untrusted peer. If they fill the whole missing
+// range, they must lead to the known Merkle hashes at its end. Otherwise they must lead to the root of cert. Backfill
+// may run concurrently with any other method, but not with itself. Errors: ErrMismatch.
 func (l *Ledger) Backfill(entries [][]byte, cert *treaty.Certificate) error {
 	missing := l.Missing()
 	if len(entries) == 0 || uint64(len(entries)) > missing.Len() {
@@ -152,7 +154,8 @@ func (l *Ledger) stageBackfilledCertificate(b *pebble.Batch, t *layer, cert *tre
 	return b.Set(l.store.numberKey(kindCertificate, cert.Height), treaty.Encode(cert), nil)
 }
 
-// fillGap adds to b the leaves at the start of the gap. If they close it, it verifies them against the gap's edge.
+// fillGap adds to b the leaves at the start of the missing range. If they fill the whole range, fillGap verifies them
+// against the known Merkle hashes at its end.
 func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 	g, err := s.gap()
 	if err != nil {
@@ -172,8 +175,9 @@ func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 	return t, errors.Join(s.keepLaterIDs(b, leaves, g.End.Size), s.putGap(b, gap{t.end(), g.End}))
 }
 
-// keepLaterIDs restores the ids of leaves that are repeated at or after the index end. Derived entries can repeat, and
-// their id must point to the last one.
+// keepLaterIDs repairs the index by id after older leaves were added to b. The tally can derive the same entry twice,
+// and the id must point to the last copy. So if a leaf has a copy at or after the index end, its id is pointed back at
+// that copy.
 func (s store) keepLaterIDs(b *pebble.Batch, leaves []leaf, end uint64) error {
 	for _, lf := range leaves {
 		if !treaty.IsDerived(lf.entry) {

@@ -24,8 +24,8 @@ type mark struct {
 	machine Machine
 }
 
-// maxMarks bounds the tally states in memory. Beyond it, every second one is dropped, which only lengthens a later
-// replay.
+// maxMarks bounds the copies of the tally's state in memory. Beyond that number, every second copy is dropped, which
+// only lengthens a later replay.
 const maxMarks = 16
 
 // layer is the end of the log in memory: the entries from index base on, and the tally's state after the last one. It
@@ -39,20 +39,21 @@ type layer struct {
 	edgeHashes map[int64]tlog.Hash
 
 	leaves segment[leaf]
-	hashes segment[tlog.Hash] // by stored hash index
+	hashes segment[tlog.Hash] // indexed by tlog.StoredHashIndex
 	ids    map[treaty.Hash]uint64
 	bytes  uint64
 	// records counts each nation's records in the layer.
 	records map[treaty.Nation]uint64
 
-	// bounds holds a checkpoint for each Raft entry that changed the size, in ascending order, and clocks the tally's
-	// clock at each. Roots are computed lazily: a root is zero until it is needed, and never changes afterwards.
+	// bounds holds a checkpoint for each Raft entry that changed the ledger's size, in ascending order. clocks holds
+	// the tally's clockReading at each of those checkpoints. Roots are computed lazily: a root is zero until it is
+	// needed, and never changes afterwards.
 	bounds       []treaty.Checkpoint
 	clocks       []clockReading
 	rootsKnown   int // the length of the prefix of bounds whose roots are all computed
 	marks        []mark
-	lastMark     uint64      // ledger size at the last mark, in memory or stored
-	lastMarkTime treaty.Time // zero until this layer has made a mark
+	lastMark     uint64      // ledger size at the last copy of the tally's state, in memory or stored
+	lastMarkTime treaty.Time // ledger time at that copy; zero until this layer has made one
 
 	snapshots []mark // tally states for snapshots that are not stored yet, oldest first
 
@@ -92,7 +93,7 @@ func (t *layer) rebase(size uint64, r tlog.HashReader) error {
 // end returns the size of the log including this layer.
 func (t *layer) end() uint64 { return t.leaves.end() }
 
-// hash returns the hash with a stored hash index, which must be in the layer or in edgeHashes.
+// hash returns the hash at the given tlog.StoredHashIndex. The hash must be in the layer or in edgeHashes.
 func (t *layer) hash(index int64) (tlog.Hash, error) {
 	if i := uint64(index); i >= t.hashes.base {
 		if i < t.hashes.end() {
@@ -104,7 +105,7 @@ func (t *layer) hash(index int64) (tlog.Hash, error) {
 	return tlog.Hash{}, fmt.Errorf("%w: stored hash %d is not at the edge of %d leaves", ErrCorrupt, index, t.base)
 }
 
-// ReadHashes implements tlog.HashReader for the layer and its edge.
+// ReadHashes implements tlog.HashReader for the layer's own hashes and its edgeHashes.
 func (t *layer) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
 	for i, index := range indexes {
@@ -174,11 +175,13 @@ type clockReading struct {
 
 func clockOf(m Machine) clockReading { return clockReading{m.LedgerTime(), m.Closed(), m.Published()} }
 
-// endRaftEntry records a checkpoint at the end of a Raft entry, and copies the tally's state if a mark is due.
+// endRaftEntry records a checkpoint at the end of a Raft entry. From time to time it also copies the tally's state, as
+// a starting point for replays.
 func (t *layer) endRaftEntry(index, term uint64) {
 	t.bounds = append(t.bounds, treaty.Checkpoint{Size: t.end(), Index: index, Term: term})
 	t.clocks = append(t.clocks, clockOf(t.machine))
-	// Pruning stops at the last mark, so with an archive a quiet ledger is also marked once in every horizon.
+	// Pruning cannot go beyond the last stored copy of the tally's state. So a ledger with an archive makes a copy once
+	// in every horizon, even if it has few new entries.
 	now := t.machine.LedgerTime()
 	stale := t.cfg.Archive != nil && now.Sub(t.lastMarkTime) >= t.cfg.Net.Accord.Policy.Horizon()
 	if t.end()-t.lastMark < t.cfg.MarkEvery && !stale {
@@ -238,7 +241,7 @@ func (t *layer) boundaries() ([]treaty.Checkpoint, error) {
 	return t.bounds[:t.rootsKnown:t.rootsKnown], nil
 }
 
-// markAt returns the last mark at or below size.
+// markAt returns the last copy of the tally's state at or below the given ledger size.
 func (t *layer) markAt(size uint64) (mark, bool) {
 	for _, m := range slices.Backward(t.marks) {
 		if m.size <= size {
@@ -248,7 +251,8 @@ func (t *layer) markAt(size uint64) (mark, bool) {
 	return mark{}, false
 }
 
-// trim removes the entries below size, which have become final, with their hashes, checkpoints and marks.
+// trim removes the entries below size, which have become final, with their hashes, checkpoints and copies of the
+// tally's state.
 func (t *layer) trim(size uint64) error {
 	if err := t.rebase(size, t); err != nil {
 		return err

@@ -29,33 +29,35 @@ type Leaf struct {
 // conflict.
 type Ledger struct {
 	cfg Config
-	// tree is the final layer. Its mutex also guards the fields below, and is held for a few microseconds per entry.
+	// tree holds the certified entries. Its mutex also guards the fields below, and is held for a few microseconds per
+	// entry.
 	tree
 	public *PublicLog // nil if the accord has no public log
 
-	// tentative holds the entries above the last certificate. Apply extends it, Done trims it, and Reset or a graft
-	// replaces it.
+	// tentative holds the entries above the last certificate. Apply extends it, Staged.Done trims it, and Reset or
+	// Graft replaces it.
 	tentative *layer
 	// stalled is the error for which Apply rejects all further entries, or nil. Reset clears it.
 	stalled error
 
-	// cert is the last durable certificate, and finalClock the tally's clock at it. After Open, only Done changes them
-	// and finalSize.
+	// cert is the last durable certificate, and finalClock is the tally's clockReading at that certificate. After Open,
+	// only Staged.Done changes these two fields and finalSize.
 	cert       *treaty.Certificate
 	finalClock clockReading
-	// staged is the certificate that awaits Done or Drop. While it is set, tentative must not be replaced.
+	// staged is the certificate's update that awaits Staged.Done or Staged.Drop. While staged is set, the field
+	// tentative must not be replaced.
 	staged *Staged
 	// stagedNote is the cosigned checkpoint that awaits Done or Drop.
 	stagedNote *Staged
-	// lastKeptSize is the size of the newest old certificate that pruneCertificates has kept, or 0. It is valid once
-	// lastKeptRead is set. Only Stage and Graft use both fields, without mu.
+	// lastKeptSize is the ledger size at the newest old certificate that pruneCertificates has kept, or 0. It is valid
+	// once lastKeptRead is set. Only Stage and Graft use these two fields, and they do not lock mu.
 	lastKeptSize uint64
 	lastKeptRead bool
 
 	version    uint32        // the format version of the store
-	markSize   atomic.Uint64 // the size of the stored tally state
+	markSize   atomic.Uint64 // the ledger size at which the stored tally state was taken
 	prunedSize atomic.Uint64
-	surveyMu   sync.Mutex // serializes the updates of the days' Quarters
+	surveyMu   sync.Mutex // serializes updates of the stored Quarters (which nations sealed when)
 }
 
 // Open loads and verifies the final layer. It checks the last certificate's signatures and root, replays the entries
@@ -85,10 +87,10 @@ func openLedger(cfg Config) (*Ledger, error) {
 	return l, nil
 }
 
-// Apply applies the records of one Raft entry in order, and returns the leaves that this added. The caller must have
-// verified their signatures. Apply ignores a Raft entry that is certified or already applied. If the tentative layer is
-// full, or the tally derives an oversized entry, the ledger stalls: this and all later calls add nothing, and Stalled
-// returns the reason.
+// Apply applies the records of one Raft entry in order, and returns the new leaves. The caller must have verified the
+// records' signatures. Apply ignores a Raft entry that is certified or already applied. If too many entries lack a
+// certificate, or the tally derives an oversized entry, the ledger stalls: this call and all later calls add nothing,
+// and Stalled returns the reason.
 func (l *Ledger) Apply(index, term uint64, rs []*treaty.Record) []Leaf {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -170,7 +172,8 @@ func (l *Ledger) Holds(c treaty.Checkpoint) bool {
 	return ok
 }
 
-// clockAt returns the tally's clock at c, and reports whether the ledger holds c. The caller holds l.mu.
+// clockAt returns the tally's clockReading at the checkpoint c, and reports whether the ledger holds c. The caller
+// holds l.mu.
 func (l *Ledger) clockAt(c treaty.Checkpoint) (clockReading, bool) {
 	if l.cert != nil && c == l.cert.Checkpoint {
 		return l.finalClock, true
@@ -194,9 +197,9 @@ func (l *Ledger) Boundaries() []treaty.Checkpoint {
 	return bs
 }
 
-// Reach returns the largest size that the next certificate should cover. The limit exists because a node that catches
-// up holds all entries between two certificates in memory. It allows an eighth of MaxTentative entries and a quarter of
-// MaxTentativeBytes, but always at least one Raft entry.
+// Reach returns the largest ledger size that the next certificate should cover. The limit exists because a node that
+// catches up holds all entries between two certificates in memory. One certificate may add an eighth of MaxTentative
+// entries and a quarter of MaxTentativeBytes, but always at least one Raft entry.
 func (l *Ledger) Reach() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -231,8 +234,8 @@ func (l *Ledger) FinalLedgerTime() treaty.Time {
 	return l.finalClock.time
 }
 
-// FinalClosed returns the first window that was still open for some nation at the last certificate. The detections of
-// earlier windows may be revealed.
+// FinalClosed returns the first window for which, at the last certificate, some nation could still submit a seal. The
+// detections of earlier windows may be revealed.
 func (l *Ledger) FinalClosed() treaty.Window {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -262,8 +265,8 @@ func (l *Ledger) WithUncertified(fn func(live Machine, finalSize uint64, records
 	fn(l.tentative.machine, l.finalSize, l.tentative.records)
 }
 
-// Crowded reports whether the leader should stop proposing entries until the next certificate, because the tentative
-// layer is more than half full or the ledger has stalled.
+// Crowded reports whether the leader should stop proposing entries until the next certificate. That is so if the
+// uncertified entries exceed half of MaxTentative or MaxTentativeBytes, or if the ledger has stalled.
 func (l *Ledger) Crowded() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

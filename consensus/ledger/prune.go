@@ -16,17 +16,17 @@ import (
 
 // Retention selects the seals that Prune leaves in the store, besides the cited ones.
 type Retention struct {
-	// Keep is the age in ledger time up to which every seal stays. It is raised to the accord's horizon plus its
-	// deadline, after which no record can cite a seal.
+	// Keep is the age in ledger time up to which every seal stays in the store. Prune uses at least the sum of the
+	// accord's Policy.Horizon and Policy.Deadline, because a record can cite a seal until then.
 	Keep time.Duration
 	// Now replaces ledger time once the ledger has ended. It must be zero while the ledger can grow.
 	Now treaty.Time
-	// Checkpoints, if set, returns the sizes in (from, to] of checkpoints that are held outside the ledger. Proofs
-	// under them remain possible without the archive.
+	// Checkpoints, if set, returns the sizes in (from, to] of checkpoints that are stored outside the ledger. Prune
+	// keeps the hashes that are needed to prove entries against those checkpoints without the archive.
 	Checkpoints func(from, to uint64) ([]uint64, error)
 }
 
-// pruneStep bounds the entries that one call of Prune surveys, and those that it prunes.
+// pruneStep bounds the entries that one call of Prune scans for citations, and the entries that it prunes.
 const pruneStep = 16 * tileWidth
 
 // PrunedSize returns the size below which uncited seals have moved to the archive.
@@ -84,14 +84,16 @@ func (l *Ledger) Prune(r Retention) (more bool, err error) {
 	return true, nil
 }
 
-// archiveTiles archives the next old tiles, adds their pruning to b, and returns the size at which it stopped.
+// archiveTiles writes the next old tiles (runs of 256 entries) to the archive, and adds to b the writes that prune
+// them. It returns the ledger size at which it stopped.
 func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uint64, error) {
 	limit, err := l.pruneLimit(st, &r)
 	if err != nil {
 		return 0, err
 	}
 	policy := &l.cfg.Net.Accord.Policy
-	now := st.reachedBy(l.cfg.Net.N/2 + 1) // a median like ledger time, and never later than it at st.Surveyed
+	// the median of the nations' times; never later than ledger time at st.Surveyed
+	now := st.reachedBy(l.cfg.Net.N/2 + 1)
 	if st.Surveyed == l.FinalSize() {
 		now = max(now, r.Now)
 	}
@@ -100,7 +102,7 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 	if cutoff <= 0 || from+tileWidth > to {
 		return from, nil
 	}
-	// Most calls find the first tile too young, and need not read any checkpoint.
+	// Load the checkpoints lazily, because most calls find the first tile too recent and stop there.
 	pinned := sync.OnceValues(func() (map[uint64]bool, error) { return l.pinned(st.Pruned, to, r) })
 	for ; from+tileWidth <= to; from += tileWidth {
 		entries, row, err := l.planTile(from, treaty.WindowOf(cutoff, policy.Window()), pinned)
@@ -117,8 +119,8 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 	return from, nil
 }
 
-// pinned returns the indexes in [from, to) that must stay: cited seals, and the last entry of every checkpoint, whose
-// path yields the checkpoint's root.
+// pinned returns the indexes in [from, to) of the entries that must stay in the store: the cited seals, and the last
+// entry of every checkpoint. That entry's Merkle path is needed to compute the checkpoint's root.
 func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 	cited, errCited := l.store.numbers(kindCited, from, to)
 	sizes, errNotes := l.store.numbers(kindNote, from+1, to+1)
@@ -152,8 +154,9 @@ func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 	return pinned, nil
 }
 
-// planTile reads and verifies the tile that begins at from, and selects the entries to retain. It returns a nil
-// prunedTile if the tile is too recent: it holds seals of f+1 nations for the cutoff window or a later one.
+// planTile reads and verifies the tile that begins at the index from, and selects the entries that stay in the store.
+// It returns a nil prunedTile if the tile is too recent, which means that f+1 nations have a seal in it for the cutoff
+// window or a later window.
 func (l *Ledger) planTile(
 	from uint64, cutoff treaty.Window, pinned func() (map[uint64]bool, error),
 ) ([][]byte, *prunedTile, error) {
@@ -206,7 +209,8 @@ func (l *Ledger) planTile(
 	return entries, row, nil
 }
 
-// pruneTile adds to b the writes that replace the hashes and archived seals of the tile at from by row.
+// pruneTile adds to b the writes that prune the tile beginning at the index from. They delete the tile's hashes and
+// archived seals, and store the given prunedTile instead.
 func (s store) pruneTile(b *pebble.Batch, from uint64, entries [][]byte, row *prunedTile) error {
 	err := b.Set(s.numberKey(kindTile, from/tileWidth), row.encode(), nil)
 	remove := func(key []byte) { err = errors.Join(err, b.Delete(key, nil)) }
@@ -237,8 +241,8 @@ func (l *Ledger) archiveCheckpoint(from, to uint64) error {
 	return l.cfg.Archive.writeFile(checkpointName, note)
 }
 
-// raiseVersion moves the store to sparseVersion. It returns false if a staged certificate might write the old version
-// back. Later certificates carry the new one.
+// raiseVersion sets the store's format version to sparseVersion. It returns false if a certificate is being stored,
+// because that batch might write the old version back. The batches of later certificates write the new version.
 func (l *Ledger) raiseVersion() (bool, error) {
 	if l.PrunedSize() > 0 {
 		return true, nil

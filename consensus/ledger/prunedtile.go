@@ -18,7 +18,7 @@ const (
 // unknown hash is zero.
 type tileTree [2 * tileWidth]tlog.Hash
 
-// newTileTree hashes all entries of a tile.
+// newTileTree returns the Merkle tree of a whole tile (256 entries).
 func newTileTree(entries [][]byte) *tileTree {
 	t := new(tileTree)
 	for i, e := range entries {
@@ -39,10 +39,11 @@ func (t *tileTree) fill() {
 
 func (t *tileTree) known(node int) bool { return t[node] != tlog.Hash{} }
 
-// prunedTile replaces the stored hashes of a pruned tile. With the retained entries it yields their inclusion proofs.
+// prunedTile replaces the stored hashes of a pruned tile. It holds just enough hashes to build inclusion proofs for the
+// entries that are still stored.
 type prunedTile struct {
 	retained [tileWidth / 8]byte // a bit for each entry that is still stored
-	upper    []byte              // the tile's root, and the higher hashes that the tile completes
+	upper    []byte              // the tile's root, then the roots of the larger subtrees that end with this tile
 	siblings []byte              // the hashes of siblingNodes
 }
 
@@ -53,7 +54,8 @@ func (p *prunedTile) retains(index uint64) bool {
 func (p *prunedTile) root() tlog.Hash { return tlog.Hash(p.upper) }
 func (p *prunedTile) encode() []byte  { return slices.Concat(p.retained[:], p.upper, p.siblings) }
 
-// siblingNodes returns the nodes that have no retained entry below them, but whose sibling has one.
+// siblingNodes returns the Merkle nodes that the inclusion proofs of the stored entries need. Such a node has no stored
+// entry below it, but its sibling has one.
 func (p *prunedTile) siblingNodes() (nodes []int) {
 	var onPath [2 * tileWidth]bool
 	for i := range uint64(tileWidth) {
@@ -84,8 +86,8 @@ func (s store) prunedTile(tile uint64) (*prunedTile, error) {
 	return p, nil
 }
 
-// retainedTree returns the partial Merkle tree that proves a pruned tile's retained entries, verified against the
-// tile's root.
+// retainedTree returns the partial Merkle tree that proves the entries of a pruned tile that are still stored. It
+// verifies that tree against the tile's root.
 func (s store) retainedTree(tile uint64, p *prunedTile) (*tileTree, error) {
 	t := &tileTree{1: p.root()}
 	for i, node := range p.siblingNodes() {
@@ -111,9 +113,9 @@ func (s store) archivedTile(tile uint64, p *prunedTile) ([][]byte, *tileTree, er
 	return entries, t, err
 }
 
-// prunedHash returns the root of the subtree of the given level that ends with entry n, whose own hashes are not
-// stored. It reads the archive only if the hash cannot be computed from the retained entries. trees caches the tiles
-// between calls.
+// prunedHash returns the root of the subtree of the given level that ends with entry n, for an entry whose own hashes
+// are not stored. It reads the archive only if the hash cannot be computed from the entries that are still stored. The
+// map trees caches the tiles between calls.
 func (s store) prunedHash(n uint64, level int, trees map[uint64]*tileTree) (h tlog.Hash, err error) {
 	tile := n / tileWidth
 	p, err := s.prunedTile(tile)

@@ -15,13 +15,14 @@ import (
 // PublicPrefix is the first byte of the public log's keys.
 const PublicPrefix = 'p'
 
-// PublicLog is the log of the ledger's derived entries, for an accord that publishes findings only (treaty.Publish).
-// Its entries are stored in the batch that makes them final, but are served only after a quorum has cosigned them. Only
-// the finality driver may call Due and SetCosigned; any goroutine may call the other methods.
+// PublicLog is the log of the entries that the tally derives, for an accord that publishes findings only
+// (treaty.Publish). Its entries are stored in the batch that makes them final, but are served only after a quorum has
+// cosigned them. Only the goroutine that runs finality may call Due and SetCosigned; any goroutine may call the other
+// methods.
 type PublicLog struct {
 	tree
 	ledger *Ledger
-	stored uint64 // the number of stored entries; only the finality driver uses it
+	stored uint64 // the number of stored entries; only the goroutine that runs finality uses it
 }
 
 // publicPointer records the stored size of the public log, and the matching size of the ledger.
@@ -99,8 +100,8 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 	return b.Commit(pebble.NoSync) // after a power cut, the same entries are rebuilt again
 }
 
-// stage adds the derived entries among leaves to b, and returns the public log's new size. ledgerSize is the ledger's
-// size after leaves. stage does nothing if p is nil.
+// stage adds to b those of the given leaves that the tally derived, and returns the public log's new size. ledgerSize
+// is the ledger's size including the leaves. stage does nothing if p is nil.
 func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
 	if p == nil {
 		return 0, nil

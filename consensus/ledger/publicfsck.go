@@ -15,8 +15,8 @@ import (
 const publicName = "public log"
 
 // checkPublicLog compares the public log with a sound ledger. The repair for damaged entries removes them, and Open
-// then rebuilds them from the ledger. A valid cosigned checkpoint is kept, because no nation signs another after the
-// accord has ended.
+// then rebuilds them from the ledger. The repair keeps a valid cosigned checkpoint, because after the accord has ended
+// no nation would cosign a replacement.
 func checkPublicLog(l *Ledger, out *fsck.Report) error {
 	if !l.cfg.Net.Accord.Policy.HasPublicLog() {
 		return nil
@@ -47,8 +47,8 @@ func checkPublicLog(l *Ledger, out *fsck.Report) error {
 	return nil
 }
 
-// compare recomputes the log from the ledger. It returns ErrCorrupt for the first stored entry, hash or id that differs,
-// and reports whether a note is a cosigned checkpoint of the recomputed log.
+// compare recomputes the public log from the ledger. It returns ErrCorrupt for the first stored entry, hash or id that
+// differs. It also reports whether the given note is a cosigned checkpoint of the recomputed log.
 func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
 	at, wrong := p.pointer()
 	if at.Ledger > p.ledger.finalSize {
@@ -98,7 +98,7 @@ func (p *PublicLog) compareEntry(n uint64, entry, hashes []byte) error {
 	if err := errors.Join(errEntry, errHashes); err != nil {
 		return err
 	}
-	// If a later entry has the same bytes, the id points to that one, so at may exceed n.
+	// If a later entry has the same bytes, the id points to the later entry, so the index found may exceed n.
 	at, found := p.findBelow(treaty.EntryID(entry), 1<<62)
 	if !bytes.Equal(storedEntry, entry) || !bytes.Equal(storedHashes, hashes) || !found || at < n {
 		return fmt.Errorf("%w: entry %d of the public log, its hashes or its id differ from the ledger", ErrCorrupt, n)
@@ -106,7 +106,7 @@ func (p *PublicLog) compareEntry(n uint64, entry, hashes []byte) error {
 	return nil
 }
 
-// root returns the root of the size leaves that have been pushed.
+// root returns the Merkle root of the leaves that have been pushed. size is their number.
 func (c *checker) root(size uint64) (h tlog.Hash) {
 	first := true
 	for level := range 64 {

@@ -43,8 +43,8 @@ func (l *Ledger) CosignedOver(index uint64) (size uint64, note []byte, err error
 	return size, note, errors.Join(err, it.Error(), it.Close())
 }
 
-// CertificateAt returns the certificate of a height. It returns ErrNotFound if the certificate was pruned, or skipped
-// by a Graft.
+// CertificateAt returns the certificate of the given height (its sequence number). It returns ErrNotFound if the
+// certificate was pruned, or if this node skipped it while catching up.
 func (l *Ledger) CertificateAt(height uint64) (*treaty.Certificate, error) {
 	if c := l.Certified(); c == nil || height > c.Height {
 		return nil, fmt.Errorf("%w: certificate of height %d", ErrNotFound, height)
@@ -52,8 +52,8 @@ func (l *Ledger) CertificateAt(height uint64) (*treaty.Certificate, error) {
 	return l.store.certificate(height)
 }
 
-// CertificateUpTo returns the last stored certificate that covers at most size entries. A peer that cannot graft the
-// latest certificate at once uses it as an intermediate step. Errors: ErrNotFound.
+// CertificateUpTo returns the last stored certificate that covers at most size entries. A peer that is too far behind
+// to reach the latest certificate in one step catches up to this certificate first. Errors: ErrNotFound.
 func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 	last := l.Certified()
 	if last == nil {
@@ -70,8 +70,8 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		return nil, err
 	}
 	defer it.Close() // read only
-	// Sizes rise with heights, so a binary search by height works. Some heights are not stored, so at returns the first
-	// certificate at or above a height.
+	// Sizes rise with heights, so a binary search by height works. Some heights are not stored, so the function below
+	// returns the first certificate at or above a height.
 	at := func(height uint64) (*treaty.Certificate, error) {
 		if !it.SeekGE(l.store.numberKey(kindCertificate, height)) {
 			return nil, cmp.Or(it.Error(), ErrNotFound)
@@ -80,10 +80,11 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		if err != nil {
 			return nil, err
 		}
-		return decodeCertificate(next, it.Value()) // use the iterator's copy: the store may have pruned it
+		// use the iterator's copy: the certificate may have been pruned since
+		return decodeCertificate(next, it.Value())
 	}
 	var best *treaty.Certificate
-	// Invariant: the first height for which at returns too large a certificate lies in [lo, hi].
+	// Invariant: the first height h for which at(h) covers more than size entries lies in [lo, hi].
 	for lo, hi := uint64(0), last.Height; lo < hi; {
 		mid := lo + (hi-lo)/2
 		c, err := at(mid)

@@ -61,9 +61,9 @@ func (l *Ledger) load() error {
 	return l.loadCosigned()
 }
 
-// removeIfHoles deletes the whole ledger if it has a kindHole key, so that the node fetches it from peers again.
-// Release 1 wrote that key when a repair removed a bad entry, and left it if the node stopped before fetching the
-// entry.
+// removeIfHoles deletes the whole ledger if it has a kindHole key, so that the node fetches the ledger from peers
+// again. Release 1 wrote that key when a repair removed a bad entry. The key remained if the node stopped before it had
+// fetched the entry again.
 func (l *Ledger) removeIfHoles() error {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindHole),
@@ -94,7 +94,8 @@ func (l *Ledger) storeMark() error {
 	return err
 }
 
-// checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the final pointer is missing.
+// checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the store has no finalPointer to a
+// last certificate.
 func (s store) checkEmpty() error {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{s.prefix}, UpperBound: []byte{s.prefix + 1}})
 	if err != nil {
@@ -119,9 +120,9 @@ func (l *Ledger) checkCertificate(c *treaty.Certificate) error {
 // errReplay means that replaying the stored records does not reproduce the stored entries.
 var errReplay = errors.New("replay")
 
-// rebuild returns an empty layer at the last certificate. It replays the entries since the last mark, and verifies the
-// result against the certificate. It does not modify l. It needs no lock in the finality driver, which alone changes
-// cert, finalSize and finalClock.
+// rebuild returns an empty layer at the last certificate. It replays the entries since the last stored tally state, and
+// verifies the result against the certificate. It does not modify l. The goroutine that runs finality may call it
+// without the lock, because no other goroutine changes cert, finalSize or finalClock.
 func (l *Ledger) rebuild() (*layer, error) {
 	size, m, err := l.loadMark()
 	if err != nil {
@@ -186,17 +187,20 @@ func (l *Ledger) loadMark() (uint64, Machine, error) {
 // signatures, and takes at most 16 MiB.
 const replayGroup = 256
 
-// replay runs entries through the tally. Each must be either a record that the tally takes, or the next derived entry,
-// byte for byte. For a peer's entries, verify checks the records' signatures first, and the layer keeps all entries.
-// For this node's own entries verify is nil, and the layer is trimmed during the replay.
+// replay runs entries through the tally. Each entry must be either a record that the tally accepts, or exactly the
+// entry that the tally derives next. For a peer's entries, the callback verify checks the records' signatures first,
+// and the layer keeps all entries. For this node's own entries the callback is nil, and the layer drops the entries
+// that it has replayed.
 func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.Record) error) error {
-	next := t.end() // index of the next input entry; below t.end() while derived entries are expected
+	// index of the next input entry; below t.end() if the tally's derived entries are still to be matched
+	next := t.end()
 	var group [][]byte
 	flush := func() error {
 		recs := make([]*treaty.Record, len(group))
 		var signed []*treaty.Record
 		for i, e := range group {
-			if r, err := treaty.ParseRecord(e); err == nil { // any other entry must match a derived one below
+			// any other entry must match an entry that the tally derives below
+			if r, err := treaty.ParseRecord(e); err == nil {
 				recs[i], signed = r, append(signed, r)
 			}
 		}

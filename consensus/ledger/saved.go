@@ -11,7 +11,7 @@ import (
 )
 
 // Saved is a ledger or public log that was read from files, without certificates. It has the methods that observers
-// need. The caller verifies the entries, appends them, and calls Seal before the first read.
+// need. The caller verifies the entries, appends them, and calls [Saved.Seal] before the first read.
 type Saved struct {
 	tree
 	db   *pebble.DB
@@ -51,7 +51,7 @@ func (s *Saved) Append(entries [][]byte) error {
 	return errors.Join(err, b.Commit(pebble.NoSync), b.Close())
 }
 
-// Seal sets the checkpoint over all entries, and their ledger time.
+// Seal completes the log: it sets the cosigned checkpoint that covers all entries, and their ledger time.
 func (s *Saved) Seal(checkpoint []byte, at treaty.Time) {
 	s.cosignedSize, s.cosignedNote, s.time = s.finalSize, checkpoint, at
 }

@@ -19,8 +19,8 @@ const (
 )
 
 // scan calls yield for the entries [from, to) until yield returns false. An entry is valid only during the call. A
-// concurrent Prune is harmless, because it stores a tile's prunedTile in the batch that deletes the entries. Errors:
-// ErrCorrupt, ErrArchived.
+// concurrent Prune is harmless, because Prune deletes a tile's entries and stores its prunedTile in one atomic batch.
+// Errors: ErrCorrupt, ErrArchived.
 func (s store) scan(from, to uint64, mode scanMode, yield func(uint64, []byte) bool) error {
 	if from >= to {
 		return nil
@@ -72,7 +72,7 @@ func (s store) entries(from, to uint64) iter.Seq2[[]byte, error] {
 	}
 }
 
-// eachRetained calls do for the entries in [from, to) that are not archived, until it returns an error.
+// eachRetained calls the given function for each entry in [from, to) that is not archived. It stops at the first error.
 func (s store) eachRetained(from, to uint64, do func(uint64, []byte) error) (err error) {
 	readErr := s.scan(from, to, skipArchived, func(i uint64, e []byte) bool {
 		err = do(i, e)

@@ -13,12 +13,13 @@ import (
 	"truceline/treaty"
 )
 
-// A ledger with an archive stores a snapshot after each record that takes ledger time past a multiple of half the
-// horizon. The position and the encoding depend only on the entries, so all honest nodes store the same bytes.
+// A ledger with an archive stores a snapshot every half horizon: after each record that takes ledger time past a
+// multiple of that period. A snapshot's position and encoding depend only on the entries, so all honest nodes store the
+// same bytes.
 
 const (
-	// keepSnapshots is the number of stored snapshots. At least two of them are older than the horizon, so that nodes
-	// at slightly different sizes offer one in common.
+	// keepSnapshots is the number of stored snapshots. At least two of them are older than the horizon and so are
+	// offered to peers. Nodes whose ledgers differ slightly in size therefore offer at least one snapshot in common.
 	keepSnapshots = 4
 	// SnapshotChunk is the size of the pieces in which a snapshot is stored and sent.
 	SnapshotChunk = 1 << 20
@@ -51,8 +52,8 @@ func (info SnapshotInfo) Decode(raw []byte) (*Snapshot, error) {
 	return s, nil
 }
 
-// snapshotIfDue copies the tally's state if the last record has moved ledger time into a new half of the horizon.
-// before is the ledger time before that record.
+// snapshotIfDue copies the tally's state if the last record has moved ledger time past a multiple of half the horizon.
+// The argument before is the ledger time before that record.
 func (t *layer) snapshotIfDue(before treaty.Time) {
 	period := treaty.Time(t.cfg.Net.Accord.Policy.Horizon() / 2)
 	if t.cfg.Archive == nil || t.machine.LedgerTime()/period == before/period {
@@ -62,7 +63,7 @@ func (t *layer) snapshotIfDue(before treaty.Time) {
 	t.snapshots = slices.Delete(t.snapshots, 0, max(0, len(t.snapshots)-keepSnapshots))
 }
 
-// stageSnapshots adds to b the snapshots among the leaves of s, and deletes the oldest stored ones.
+// stageSnapshots adds to b the snapshots that fell due within the leaves of s, and deletes the oldest stored snapshots.
 func (l *Ledger) stageSnapshots(b *pebble.Batch, s *Staged, leaves []leaf, due []mark) error {
 	if len(due) == 0 {
 		return nil
@@ -150,7 +151,8 @@ func (c *checker) checkSnapshot(size uint64, rawInfo []byte) error {
 	return err
 }
 
-// layerAtSnapshot returns a layer that starts at s.snapshot, and adds the resulting gaps and the state to b.
+// layerAtSnapshot returns a layer that starts at s.snapshot. It adds to b the snapshot's tally state, and the ranges of
+// entries that the ledger and the public log skip.
 func (l *Ledger) layerAtSnapshot(b *pebble.Batch, s *Staged) (*layer, error) {
 	snapshot := s.snapshot
 	if l.Missing().Len() > 0 || snapshot.Ledger.Size <= l.finalSize {
@@ -181,7 +183,7 @@ func (l *Ledger) publishSnapshot(snapshot *Snapshot) {
 	l.missing.Store(&Range{l.finalSize, snapshot.Ledger.Size})
 }
 
-// ledgerBase returns the tree that the staged leaves extend.
+// ledgerBase returns the Merkle tree to which the leaves of this update are appended.
 func (s *Staged) ledgerBase() treeBase {
 	if s.snapshot != nil {
 		return treeBase{s.From, s.snapshot.Ledger}

@@ -16,11 +16,12 @@ import (
 // Staged is a ledger update that has been added to a batch, but is not durable yet. Call Done after committing the
 // batch with Sync, or Drop if the batch was not committed. Further calls have no effect.
 type Staged struct {
-	// From and To delimit the entries that Done makes final or, after SetCosigned, visible to observers.
+	// From and To delimit the entries that Done makes final. If the update came from SetCosigned, they delimit the
+	// entries that Done makes visible to observers.
 	From, To uint64
 
-	// Beyond is set by the Done of a graft if the discarded tentative layer extended beyond the certificate. Raft must
-	// then apply those entries again.
+	// Beyond applies to an update from Graft, which discards all uncertified entries. Done sets Beyond if this node had
+	// applied Raft entries beyond the certificate. Raft must then apply those entries again.
 	Beyond bool
 
 	l        *Ledger
@@ -29,8 +30,8 @@ type Staged struct {
 	publish func()
 }
 
-// Done updates the ledger in memory after the batch has become durable: a certificate's entries move from the tentative
-// to the final layer. It does no I/O and cannot fail.
+// Done updates the ledger in memory after the batch has become durable, so that the entries under a certificate count
+// as final. It does no I/O and cannot fail.
 func (s *Staged) Done() { s.finish(true) }
 
 // Drop abandons an update whose batch was not committed.
@@ -54,8 +55,8 @@ func (s *Staged) finish(durable bool) {
 	}
 }
 
-// reserve checks cert against the final layer, and makes s the only staged certificate. Errors: ErrBusy, ErrConflict,
-// ErrOld.
+// reserve checks cert against the certified entries, and marks s as the only update in progress for a certificate.
+// Errors: ErrBusy, ErrConflict, ErrOld.
 func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 	if cert == nil || cert.Step != treaty.StepCommit || cert.Checkpoint.Size == 0 {
 		return fmt.Errorf("%w: not a commit certificate", treaty.ErrMalformed)
@@ -93,10 +94,10 @@ func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 	return nil
 }
 
-// Stage adds to b everything that a verified certificate makes final: entries, hashes, ids, the certificate, the final
-// pointer, and the tally's state if a mark is due. The caller may add its own keys, then commits b with Sync and calls
-// Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and Graft them), ErrOld,
-// ErrConflict, ErrBusy.
+// Stage adds to b everything that a verified certificate makes final: entries, hashes, ids, the certificate, the
+// finalPointer, and from time to time a copy of the tally's state. The caller may add its own keys, then commits b with
+// Sync and calls Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and call Graft),
+// ErrOld, ErrConflict, ErrBusy.
 func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, error) {
 	s := new(Staged)
 	if err := l.reserve(s, cert); err != nil {
@@ -130,25 +131,26 @@ func (s *Staged) release() {
 	}
 }
 
-// Graft is like Stage, for a certificate whose entries this node has not applied. entries comes from a peer, is
-// untrusted, and covers the range from the final size to the certificate's size. Graft replays it on the last certified
-// state, verifies signatures with Config.Verify, compares each derived entry, and requires the certified root at the
-// end.
+// Graft is like Stage, for a certificate whose entries this node has not applied. The given entries come from an
+// untrusted peer, and cover the range from the final size to the certificate's size. Graft replays them on the last
+// certified state, verifies signatures with Config.Verify, compares each derived entry, and requires the certified root
+// at the end.
 //
-// Done replaces the tentative layer, and Raft must then be reopened at the certificate's index. After an error the
-// caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft an earlier
-// certificate first), ErrOld, ErrConflict, ErrBusy.
+// Staged.Done then discards all uncertified entries, and Raft must be reopened at the certificate's index. After an
+// error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft
+// an earlier certificate first), ErrOld, ErrConflict, ErrBusy.
 func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) (*Staged, error) {
 	return l.GraftAfter(b, nil, cert, entries)
 }
 
-// GraftAfter is like Graft, but unless snapshot is nil the entries begin there, and the skipped ones become Missing.
-// The certificate proves only the snapshot's ledger hashes, so f+1 nations must have confirmed its digest.
+// GraftAfter is like Graft, but if snapshot is not nil, the entries begin at the snapshot. Ledger.Missing then
+// reports the skipped entries. The certificate proves only the snapshot's ledger hashes and not its other content, so
+// f+1 nations must have confirmed the snapshot's digest.
 func (l *Ledger) GraftAfter(
 	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
 	s := &Staged{snapshot: snapshot}
-	if err := l.checkCertificate(cert); err != nil { // grafts are rare, so verifying again is cheap
+	if err := l.checkCertificate(cert); err != nil { // Graft is rarely called, so verifying again costs little
 		return nil, fmt.Errorf("graft: %w", err)
 	}
 	if err := l.reserve(s, cert); err != nil {
@@ -211,8 +213,9 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 	return nil
 }
 
-// layerToGraft returns a new layer that ends at s.From. Without a snapshot it is a copy of the tentative layer if that
-// is empty, as it is while catching up, and is rebuilt otherwise.
+// layerToGraft returns a new layer that ends at s.From, to which a peer's entries can be appended. If s has no
+// snapshot, the layer starts at the last certificate. It is copied from l.tentative if that is empty, which is usual
+// while catching up, and otherwise rebuilt from the store.
 func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
 	if s.snapshot != nil {
 		return l.layerAtSnapshot(b, s)
@@ -274,7 +277,7 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 		return err
 	}
 	if due {
-		// The mark's machine is a private clone, so encoding it needs no lock.
+		// m.machine is a private clone of the tally, so encoding it needs no lock.
 		if err := b.Set(l.store.key(kindMark), encodeMark(m.size, m.machine.Encode()), nil); err != nil {
 			return err
 		}
@@ -307,9 +310,10 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 	return nil
 }
 
-// The store keeps the latest keepCertificates certificates, with the cosigned checkpoints of their sizes. Of older ones
-// it keeps every keepCertificates-th, and one about every keepEveryLeaves entries (at most 256 MiB). Safety needs only
-// the latest; the others let a node catch up in steps. Keeping all would take gigabytes a day.
+// The store keeps the latest keepCertificates certificates, with the cosigned checkpoints of the same sizes. It keeps
+// an older certificate if its height is a multiple of keepCertificates, and also keeps one about every keepEveryLeaves
+// entries (at most 256 MiB of entries). Safety needs only the last certificate; the others let a node catch up in
+// steps. Keeping all certificates would take gigabytes a day.
 const (
 	keepCertificates = 1024
 	keepEveryLeaves  = 4096
@@ -323,7 +327,7 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 	}
 	old, err := l.store.certificate(height - keepCertificates)
 	if errors.Is(err, ErrNotFound) {
-		return nil // a graft skipped that height
+		return nil // this node skipped that height while catching up
 	}
 	if err != nil {
 		return err
@@ -342,7 +346,7 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 		return err
 	}
 	if old.Checkpoint.Size == l.cosignedSize {
-		return nil // cosigning lags far behind, and observers are still served this note
+		return nil // cosigning lags far behind, and observers are still served this cosigned checkpoint
 	}
 	return b.Delete(l.store.numberKey(kindNote, old.Checkpoint.Size), nil)
 }

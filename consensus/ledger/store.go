@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// store reads and encodes the keys and values of the final layer. It caches nothing.
+// store reads and encodes the database keys and values of the certified entries. It caches nothing.
 type store struct {
 	db      pebble.Reader
 	prefix  byte
@@ -111,7 +111,7 @@ func decodeFinal(b []byte) (finalPointer, error) {
 	return f, nil
 }
 
-// encodeMark encodes a tally state with its ledger size, after a SHA-256 checksum of both.
+// encodeMark encodes a ledger size and the tally's state at that size, preceded by a SHA-256 checksum of both.
 func encodeMark(size uint64, state []byte) []byte {
 	b := make([]byte, 32, 40+len(state))
 	b = binary.BigEndian.AppendUint64(b, size)
@@ -129,7 +129,7 @@ func decodeMark(b []byte) (size uint64, state []byte, err error) {
 }
 
 // hashesCompletedBy returns the number of hashes that are stored with entry n: its leaf hash, and the root of each full
-// subtree that ends with it.
+// subtree that ends with that entry.
 func hashesCompletedBy(n uint64) int { return 1 + bits.TrailingZeros64(n+1) }
 
 // decodeHash returns the hash of the given level from b, the stored hashes of entry n.
@@ -153,7 +153,7 @@ func (s store) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	key, trees := s.numberKey(kindHashes, 0), map[uint64]*tileTree{}
 	for i, index := range indexes {
 		level, k := tlog.SplitStoredHashIndex(index)
-		n := (uint64(k)+1)<<level - 1 // the last leaf of the subtree, which stores its hash
+		n := (uint64(k)+1)<<level - 1 // the last leaf of the subtree; the subtree's hash is stored with that leaf
 		binary.BigEndian.PutUint64(key[2:], n)
 		raw, closer, err := s.db.Get(key)
 		if errors.Is(err, pebble.ErrNotFound) {

@@ -15,11 +15,11 @@ import (
 // The survey is a scan that runs ahead of pruning. It marks the seals that records cite, and records which nations
 // sealed in each quarter-hour.
 
-// pruneState is the stored progress of the survey and of pruning.
+// pruneState is the stored progress of pruning, and of the survey (the scan for cited seals that precedes pruning).
 type pruneState struct {
 	Pruned   uint64 `cbor:"1,keyasint"` // a multiple of tileWidth
 	Surveyed uint64 `cbor:"2,keyasint"`
-	// Clocks holds the time of each nation's latest surveyed seal, in roster order.
+	// Clocks holds the time of each nation's latest seal below Surveyed, in the accord's order of nations.
 	Clocks []treaty.Time `cbor:"3,keyasint"`
 }
 
@@ -35,7 +35,7 @@ func (s store) pruneState(net *treaty.Network) (st pruneState, err error) {
 	return st, nil
 }
 
-// reachedBy returns the latest time that the seals of k nations have reached.
+// reachedBy returns the latest time t such that k nations each have a seal from t or later.
 func (st *pruneState) reachedBy(k int) treaty.Time {
 	var buf [treaty.MaxNations]treaty.Time
 	clocks := append(buf[:0], st.Clocks...)
@@ -48,11 +48,12 @@ const day = 24 * time.Hour
 // SealDisorder is how long before or after a day a seal may enter the ledger and still count for that day.
 const SealDisorder = time.Hour
 
-// Quarters holds, for each quarter-hour of a day, the nations that sealed a window of it, as bits in roster order.
+// Quarters holds, for each quarter-hour of a day, the set of nations that sealed a window in that quarter-hour. Each
+// set has one bit per nation, in the accord's order.
 type Quarters [day / treaty.Quarter]uint64
 
-// SealedQuarters returns the nations that sealed in each quarter-hour of the day that begins at midnight. It covers at
-// least the archived seals.
+// SealedQuarters returns the nations that sealed in each quarter-hour of the day that begins at the given midnight. The
+// result includes all archived seals, and may include later seals.
 func (l *Ledger) SealedQuarters(midnight treaty.Time) (q Quarters, err error) {
 	raw, ok, err := l.store.get(l.store.numberKey(kindQuarters, uint64(midnight)))
 	if err != nil || !ok {
@@ -80,7 +81,8 @@ func decodeQuarters(raw []byte) (q Quarters, err error) {
 	return q, nil
 }
 
-// survey advances st.Surveyed to the given size, and stores the results atomically.
+// survey scans the entries from st.Surveyed up to the given size. It notes which seals are cited and which nations
+// sealed when, and stores the results atomically.
 func (l *Ledger) survey(st *pruneState, to uint64) error {
 	l.surveyMu.Lock()
 	defer l.surveyMu.Unlock()
@@ -97,8 +99,8 @@ func (l *Ledger) survey(st *pruneState, to uint64) error {
 		case err != nil || l.cfg.Net.Index(r.Nation) < 0:
 			return fmt.Errorf("%w: entry %d is not a member's record", ErrCorrupt, i)
 		case r.Seal != nil:
-			// Skip seals in fetched tiles. Their summaries came from peers, and counting the few retained seals again
-			// could make this node's summaries differ.
+			// Skip seals in tiles that were fetched from peers. The peers also supplied the Quarters for those tiles,
+			// and counting the few remaining seals again could make this node's Quarters differ from theirs.
 			if i/tileWidth != tile {
 				tile = i / tileWidth
 				fetched, err = l.store.prunedTile(tile)

@@ -59,8 +59,8 @@ func CheckStable(key, v []byte) error {
 	return nil
 }
 
-// Check reads all entries and stable values, and adds the faults to out; of the entries it reports only the first bad
-// one. It writes nothing. The repair for a bad entry removes the whole log, because the certified entries are in the
+// Check reads all entries and stable values, and adds the faults to out. It reports only the first bad entry, and
+// writes nothing. The repair for a bad entry removes the whole Raft log, because the certified entries are in the
 // ledger and the leader sends the others again.
 func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	remove := func(key string, wrong error, keys [2][]byte) {
@@ -118,8 +118,8 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	return nil
 }
 
-// readNext decodes the entry at index into last. It returns an error if the entry is malformed, does not directly
-// follow last, or has a lower term.
+// readNext decodes the entry at index into *last, which holds the previous entry. It returns an error if the new entry
+// is malformed, does not directly follow the previous entry, or has a lower term.
 func readNext(last *raft.Log, index uint64, v []byte) error {
 	before := *last
 	last.Index = index

@@ -61,14 +61,15 @@ func (c *SnapshotsConfig) Validate() error {
 
 // Snapshots is a raft.SnapshotStore without storage of its own. It lists the node's latest certificate, and passes an
 // incoming snapshot to Certified.Accept. A leader's snapshot therefore counts only if it is a valid certificate. A
-// file-based store would replace its last good snapshot by an invalid one, and the node could not start again.
+// file-based store would let an invalid snapshot replace its last good snapshot, and the node could then not start
+// again.
 type Snapshots struct {
 	cfg SnapshotsConfig
 
 	mu sync.Mutex
-	// staged is the snapshot that was accepted from a peer, until Raft has restored from it. listed is the last result
-	// of List. Open must find both after Latest has advanced, because Raft reads a snapshot's metadata and its bytes in
-	// separate calls.
+	// staged holds the snapshot that was accepted from a peer, until Raft has restored from it. listed holds the last
+	// result of List. Open must find both even if a newer certificate has arrived since, because Raft reads a
+	// snapshot's metadata and its bytes in separate calls.
 	staged, listed *snapshot
 }
 
@@ -126,7 +127,7 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return nil, nil, fmt.Errorf("raft snapshots: %s is not the latest certified point any more", id)
 }
 
-// reader reads a snapshot. Closing it releases the snapshot if that is the staged one.
+// reader reads a snapshot. If that snapshot is Snapshots.staged, closing the reader clears that field.
 type reader struct {
 	*bytes.Reader
 	store  *Snapshots
@@ -142,8 +143,8 @@ func (r *reader) Close() error {
 	return nil
 }
 
-// Create returns a sink for a certificate from a peer. Raft's own periodic snapshots are disabled, so they never reach
-// it.
+// Create returns a sink for a certificate from a peer. Raft never calls Create for periodic snapshots of its own,
+// because those are disabled.
 func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration,
 	configIndex uint64, _ raft.Transport,
 ) (raft.SnapshotSink, error) {

@@ -15,16 +15,16 @@ var ErrCertified = errors.New("entries at or below the certified point are never
 
 // Config holds the dependencies of a Store.
 type Config struct {
-	// DB is shared with other packages; the Store uses only keys under Prefix. The Fatalf of its Logger must panic,
-	// because Pebble calls it when a commit fails, as on a full disk, and would then report success. The Store turns
-	// that panic into an error.
+	// DB is shared with other packages; the Store uses only keys under Prefix. The method Fatalf of the database's
+	// logger must panic. Pebble calls Fatalf when a commit fails, as on a full disk, and reports success if Fatalf
+	// returns. The Store turns the panic into an error.
 	DB *pebble.DB
 	// Floor returns the index of the latest certified entry whose state this node holds, or 0 before the first
 	// certificate.
 	Floor func() uint64
-	// OnTruncate is called before the entries from min on are removed, because a new leader overwrites them. The node
-	// must set aside those that it has applied, and rebuild its tentative layer. If OnTruncate returns an error, the
-	// entries stay. It runs on Raft's main goroutine, so it must not block.
+	// OnTruncate is called before the entries from the index min on are removed because a new leader overwrites them.
+	// The node must save the removed entries that it has applied, and rebuild the uncertified part of its ledger. If
+	// OnTruncate returns an error, the entries stay. It runs on Raft's main goroutine, so it must not block.
 	OnTruncate func(min uint64) error
 	// OnFatal is called once, when a write has failed. The node must stop.
 	OnFatal func(error)

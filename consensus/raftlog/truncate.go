@@ -44,10 +44,10 @@ func (s *Store) DeleteRange(min, max uint64) error {
 }
 
 // CompactTo removes the entries below index, which must be certified. The entry at index stays, because a leader reads
-// it to continue after sending a snapshot; without it, the leader would resend the snapshot forever.
+// that entry to continue after sending a snapshot. Without the entry, the leader would resend the snapshot forever.
 //
-// The caller must not compact beyond Raft's applied index, or Raft panics on the missing entry. It should leave as many
-// entries as a follower may lag without needing a snapshot.
+// The caller must not compact beyond Raft's applied index, or Raft panics on the missing entry. The caller should also
+// leave enough entries for a slow follower to catch up without a snapshot.
 func (s *Store) CompactTo(index uint64) error {
 	s.writeMu.Lock()
 	defer s.writeMu.Unlock()
@@ -75,9 +75,9 @@ func (s *Store) Wipe() error {
 	return s.remove(s.first, s.last)
 }
 
-// Align wipes the log unless it can continue from the certified entry with the given index and term, and reports
-// whether it did. The log cannot continue if it ends before index, begins after index+1, or has another term at index.
-// Call Align before every start, while Raft is stopped.
+// Align wipes the log unless the log can continue from the certified entry with the given index and term. It reports
+// whether it wiped the log. The log cannot continue if it ends before index, begins after index+1, or has another term
+// at index. Call Align before every start, while Raft is stopped.
 func (s *Store) Align(index, term uint64) (wiped bool, err error) {
 	if s.Aligned(index, term) {
 		return false, nil

@@ -4,17 +4,17 @@ import "time"
 
 const (
 	// A leader's entries are limited by a token bucket of budgetBurst bytes, which refills at budgetRate bytes a
-	// second. The rate is ten times that of a network at full load: a node catches up quickly, but no leader fills a
-	// disk in a minute. The burst is Raft's largest request, 512 entries of the largest size. With a smaller burst,
-	// such a request could never pass.
+	// second. The rate is ten times the traffic of a network at full load, so a node catches up quickly, but no leader
+	// can fill a disk in a minute. budgetBurst fits Raft's largest request, 512 entries of the largest size. With a
+	// smaller bucket, such a request could never pass.
 	budgetBurst = 512 * (MaxEntry + budgetEntry)
 	budgetRate  = 32 << 20
-	// budgetEntry is the charge in bytes for each entry in addition to its data, several times its overhead on disk. It
-	// limits a leader to 262,656 entries at once, and 32,768 a second.
+	// budgetEntry is the number of bytes that each entry takes from the token bucket in addition to its data. It is
+	// several times an entry's overhead on disk, and limits a leader to 262,656 entries at once, and 32,768 a second.
 	budgetEntry = 1 << 10
 )
 
-// budget is a member's remaining allowance, in bytes or in events, with the time at which it was last refilled.
+// budget is a member's remaining allowance, in bytes or in occurrences, with the time at which it was last refilled.
 type budget struct {
 	remaining int64
 	since     time.Time
@@ -40,8 +40,9 @@ func (g *guard) spendBytes(from string, n int) bool {
 	return true
 }
 
-// maxFaults is the number of a member's streams that may be refused in one election timeout. After that, all its
-// streams are reset until the period ends, because each refusal writes a log line. An honest member causes none.
+// maxFaults is the number of a member's streams that may be refused in one election timeout. After that, the member's
+// new streams are reset at once until the period ends, because each refusal writes a log line. An honest member causes
+// no refusals.
 const maxFaults = 32
 
 // countFault records that a member's stream was refused.
@@ -63,8 +64,8 @@ func (g *guard) exhausted(budgets map[string]*budget, who string) bool {
 	return b != nil && b.remaining <= 0 && time.Since(b.since) < g.period
 }
 
-// consume deducts one event from a member's allowance of limit events per election timeout. It returns false if the
-// allowance was already used up.
+// consume deducts one from a member's allowance, which is refilled to the given limit once per election timeout. It
+// returns false if the allowance was already used up.
 func (g *guard) consume(budgets map[string]*budget, who string, limit int64) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

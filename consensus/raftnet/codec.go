@@ -87,8 +87,8 @@ func encodeRequest(buf []byte, req any, data []byte) (_ []byte, err error) {
 	return endFrame(b, t)
 }
 
-// decoder reads the fields of a frame's body. After the first missing or invalid field it sets failed, and returns zero
-// values.
+// decoder reads the fields of a frame's body. After the first missing or invalid field it sets decoder.failed, and
+// returns zero values.
 type decoder struct {
 	b      []byte
 	failed bool

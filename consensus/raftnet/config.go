@@ -18,7 +18,7 @@ const (
 	MaxEntry = 512 << 10
 	// maxAppendEntries bounds the entries of one AppendEntries. It is also Raft's own limit.
 	maxAppendEntries = 1024
-	// maxMembers bounds the roster.
+	// maxMembers bounds the members of the Raft configuration.
 	maxMembers = 64
 	// maxName bounds a member's ID on the wire.
 	maxName = 32
@@ -46,15 +46,15 @@ type LogStore interface {
 
 // Timing holds Raft's timeouts.
 type Timing struct {
-	// Heartbeat is Raft's heartbeat timeout, within which a leader sends ten heartbeats. A view's leader that has lost
-	// its lease leads again after one to two such timeouts.
+	// Heartbeat is Raft's heartbeat timeout, within which a leader sends ten heartbeats. If a view's leader steps down
+	// because Lease has expired, it leads again after one or two heartbeat timeouts.
 	Heartbeat time.Duration
 	// Election is Raft's election timeout. It is also the period of the rate limits on each member.
 	Election time.Duration
 	// Lease is how long a leader may fail to reach a majority before it steps down.
 	Lease time.Duration
 	// Commit is the interval at which an idle leader repeats its commit index. Commits are also announced at once
-	// (follower.go), so this only covers lost messages. It causes most of an idle network's traffic.
+	// (follower.go), so the repetition only makes up for lost messages. It causes most of an idle network's traffic.
 	Commit time.Duration
 }
 
@@ -96,7 +96,7 @@ type Config struct {
 	// Certified returns the index and term of the Raft entry with which the last certificate ends.
 	Certified func() (index, term uint64)
 	// Accept verifies a leader's snapshot before Raft sees it: data must be a certificate that ends with exactly the
-	// given entry. Accept must not store it.
+	// given entry. Accept must not store the certificate.
 	Accept func(index, term uint64, data []byte) error
 	// Tamper makes this member hostile. It must be nil unless the accord is an exercise.
 	Tamper Tamper

@@ -13,11 +13,11 @@ import (
 )
 
 // follower is the leader's state for one member, in addition to Raft's own: the member's acknowledged index, and the
-// commit index that it was sent.
+// commit index that the member was sent.
 //
-// Raft announces a commit only with the next AppendEntries, up to CommitTimeout later. So the follower sends a nudge,
-// an empty AppendEntries, as soon as an entry is both committed and acknowledged. This cuts the finality of a single
-// record from 81 ms to 1.4 ms. A nudge is a request that Raft itself could send: its previous entry is the last one
+// Raft announces a commit only with the next AppendEntries, up to CommitTimeout later. So the leader sends a nudge, an
+// empty AppendEntries, as soon as an entry is both committed and acknowledged. This cuts the time until a single record
+// is final from 81 ms to 1.4 ms. A nudge is a request that Raft itself could send: its previous entry is the last entry
 // acknowledged in this term, and its commit index never exceeds that entry.
 type follower struct {
 	t      *Transport
@@ -31,17 +31,18 @@ type follower struct {
 	ackedTerm  uint64 // the term of the entry at index acked
 	sentCommit uint64
 	commit     uint64
-	// minRejected is the lowest PrevLogEntry that the member has rejected in this term. Progress resets it to 0.
+	// minRejected is the lowest PrevLogEntry that the member has rejected in this term. It is reset to 0 when the
+	// member acknowledges new entries.
 	minRejected uint64
 	progressed  bool          // whether the member has acknowledged new entries since its last rejection
-	nudging     bool          // whether a nudge is in flight
+	nudging     bool          // whether an announcement of the commit index is in flight
 	nextRewind  time.Time     // the earliest time at which the member may ask again for acknowledged entries
 	lastAckAt   time.Time     // when the member last acknowledged entries
 	ackLatency  time.Duration // how long the last acknowledgement of entries took
 }
 
-// rewindEvery is the least number of heartbeat timeouts between two occasions on which a follower may ask again for
-// acknowledged entries.
+// rewindEvery limits how often a follower may ask again for entries that it has acknowledged: once in this many
+// heartbeat timeouts.
 const rewindEvery = 10
 
 var errRewind = errors.New("peer asks again for entries that it acknowledged")
@@ -83,7 +84,8 @@ func (f *follower) recordLatency(a *raft.AppendEntriesRequest, sent time.Time) {
 	f.ackLatency = f.lastAckAt.Sub(sent)
 }
 
-// Quick returns the number of followers whose last acknowledgement of entries came after since, and took less than d.
+// Quick returns the number of followers whose last acknowledgement of entries came after the given time, and took less
+// than d.
 func (g *Group) Quick(d time.Duration, since time.Time) (n int) {
 	for _, f := range g.t.followers {
 		f.mu.Lock()
@@ -103,14 +105,14 @@ func (f *follower) enterTerm(term uint64) {
 }
 
 // checkRejection limits how often a member's rejections make the leader resend entries. It returns errRewind if the
-// member asks too often for entries that it has acknowledged in this term. An honest node does that after wiping its
-// log, but a hostile one could make the leader resend its log forever. So it is allowed once in rewindEvery heartbeat
-// timeouts.
+// member asks too often for entries that it has acknowledged in this term. An honest node asks for them after wiping
+// its log, but a hostile node could make the leader resend the log forever. So such a request is allowed once in
+// rewindEvery heartbeat timeouts.
 //
-// checkRejection also clears resp.NoRetryBackoff, unless an immediate retry is useful. That is the case if the member
-// rejects an earlier entry than before, as it does while the leader searches for the point at which the logs diverge.
-// It is also the case for the first rejection after progress, because a broken connection loses entries that Raft
-// considers sent.
+// checkRejection also clears resp.NoRetryBackoff, unless an immediate retry is useful. A retry is useful if the member
+// rejects an earlier entry than before, as happens while the leader searches for the point at which the logs diverge.
+// It is also useful for the first rejection after an acknowledgement, because a broken connection loses entries that
+// Raft considers sent.
 func (f *follower) checkRejection(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -138,7 +140,7 @@ func (f *follower) checkRejection(a *raft.AppendEntriesRequest, resp *raft.Appen
 	return nil
 }
 
-// wake prompts the goroutine in run to check whether a nudge is due.
+// wake prompts the goroutine follower.run to check whether a commit must be announced.
 func (f *follower) wake() {
 	select {
 	case f.wakeup <- struct{}{}:
@@ -146,8 +148,8 @@ func (f *follower) wake() {
 	}
 }
 
-// announceCommit records on the leader that the entry at index has committed in term, and triggers nudges to all
-// followers.
+// announceCommit records on the leader that the entry at index has committed in the given term, and starts announcing
+// the commit to all followers.
 func (t *Transport) announceCommit(term, index uint64) {
 	for _, f := range t.followers {
 		f.mu.Lock()
@@ -159,7 +161,7 @@ func (t *Transport) announceCommit(term, index uint64) {
 	}
 }
 
-// nextNudge returns the nudge to send now, or nil if none is due.
+// nextNudge returns the empty AppendEntries that announces a new commit index to the member, or nil if none is due.
 func (f *follower) nextNudge() *raft.AppendEntriesRequest {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -184,7 +186,7 @@ func (f *follower) nudgeDone(a *raft.AppendEntriesRequest, reply any, err error)
 	case err == nil && r != nil && r.Success:
 		f.recordAck(a)
 	default:
-		// Do not retry the nudge. Raft's next AppendEntries carries the commit index.
+		// Do not retry the announcement. Raft's next AppendEntries carries the commit index.
 		f.mu.Lock()
 		if f.term == a.Term {
 			f.sentCommit = max(f.sentCommit, a.LeaderCommitIndex)
@@ -193,8 +195,8 @@ func (f *follower) nudgeDone(a *raft.AppendEntriesRequest, reply any, err error)
 	}
 }
 
-// run sends nudges until the transport closes. It runs on its own goroutine, because a write may block on a slow peer,
-// and the state machine that reports commits must not block.
+// run announces commits to the member until the transport closes. It runs on its own goroutine, because a write may
+// block on a slow peer, and the state machine that reports commits must not block.
 func (f *follower) run() {
 	for {
 		select {

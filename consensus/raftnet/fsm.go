@@ -18,13 +18,13 @@ type fsm struct {
 	afterApply func(entries []*raft.Log)
 
 	applied    atomic.Uint64            // the highest index that was applied or restored
-	restoredTo atomic.Pointer[position] // the certified point of the last Restore
+	restoredTo atomic.Pointer[position] // the certified Raft entry to which Restore last moved
 }
 
 // position identifies an entry of the Raft log.
 type position struct{ index, term uint64 }
 
-// restored returns the certified point of the last Restore, or the zero value if there was none.
+// restored returns the certified Raft entry to which Restore last moved, or the zero value if Restore was never called.
 func (f *fsm) restored() position {
 	if p := f.restoredTo.Load(); p != nil {
 		return *p

@@ -63,8 +63,9 @@ func Open(cfg Config) (*Group, error) {
 }
 
 // bootstrap writes the configuration as entry 1, unless the node has a log or a snapshot. It replaces
-// raft.BootstrapCluster, which refuses to run once a term is stored. After a wipe, or a power cut between its two
-// writes, that function would leave the node without a configuration forever.
+// raft.BootstrapCluster, which refuses to run once a term is stored. A node has a term but no log after its log was
+// wiped, or after a power cut between writing the term and entry 1. BootstrapCluster would leave such a node without a
+// configuration forever.
 func (g *Group) bootstrap() error {
 	last, err := g.cfg.Logs.LastIndex()
 	if err != nil || last > 0 {
@@ -107,9 +108,9 @@ func (g *Group) lastEntry() (index, term uint64, err error) {
 	return snaps[0].Index, snaps[0].Term, nil
 }
 
-// routineMessages lists the Raft log messages that are lowered to debug level. Raft repeats some at every attempt to
-// reach an absent nation. The others concern elections, whose outcome the view has already fixed. node/peer and
-// node/member log connections and leaders once.
+// routineMessages lists the Raft log messages that are lowered to debug level. Raft repeats some of them at every
+// attempt to reach an absent nation. The others concern elections, whose outcome the view has already fixed. Packages
+// node/peer and node/member already log each change of a connection or of the leader.
 var routineMessages = []string{
 	"added peer, starting replication", "pipelining replication", "aborting pipeline replication",
 	"failed to appendEntries to", "failed to heartbeat to", "failed to contact",
@@ -232,10 +233,10 @@ func (g *Group) stop() {
 	}
 }
 
-// Reopen stops Raft, calls prepare, and starts Raft again in the view that was last entered. prepare may wipe or align
-// the log, and reset the tentative layer. Raft then restores from the latest certificate, and applies the entries after
-// it. If prepare fails, the group stays stopped, and Reopen may be called again. Reopen must not be called from the
-// Applier or from a store's callback.
+// Reopen stops Raft, calls the callback prepare, and starts Raft again in the view that was last entered. The callback
+// may wipe or align the Raft log, and discard the ledger's uncertified entries. Raft then restores from the latest
+// certificate, and applies the later entries. If the callback fails, the group stays stopped, and Reopen may be called
+// again. Reopen must not be called from the Applier or from a store's callback.
 func (g *Group) Reopen(ctx context.Context, prepare func() error) error {
 	if err := g.lifecycle.lock(ctx); err != nil {
 		return err

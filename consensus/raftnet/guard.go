@@ -54,13 +54,14 @@ const (
 	refusedConfig   refusal = "configuration"
 	refusedSnapshot refusal = "snapshot"
 	refusedLeader   refusal = "not-the-leader"
-	// A delayed request is answered with failBusy, so that an honest peer retries it.
+	// A request that is delayed for one of these reasons is answered with failBusy, so that an honest peer retries it.
 	delayedSnapshot refusal = "snapshot-too-soon"
 	delayedBudget   refusal = "more-bytes-than-its-budget"
 	delayedRejected refusal = "entries-that-do-not-fit-too-often"
 	// otherView is not a fault: either the sender or this node has not learned of the later view yet.
 	otherView refusal = "of-another-view"
-	// A masked reply is counted and treated as a failed call, but does not end the stream.
+	// A reply that is hidden from Raft for one of these reasons is counted and treated as a failed call, but does not
+	// end the stream.
 	maskedTerm   refusal = "term-claim-not-believed"
 	maskedRewind refusal = "asks-again-for-acknowledged-entries"
 )
@@ -92,7 +93,7 @@ func newGuard(c *Config) *guard {
 	}
 }
 
-// maxStrangers bounds the peers outside the roster whose refusals are counted separately.
+// maxStrangers bounds the non-member peers whose refusals are counted separately.
 const maxStrangers = 64
 
 // countRefusal increments a peer's counter for a reason. If too many peers have counters, it counts under "others".
@@ -142,8 +143,8 @@ func (g *guard) checkRequest(from string, req any, v View, applied uint64) refus
 	}
 }
 
-// checkLeader refuses a request unless every name in it is that of the stream's peer, that peer leads the view, and the
-// view owns the request's term.
+// checkLeader refuses a request unless three conditions hold: every sender name in the request is that of the stream's
+// peer, that peer leads the view, and the request's Raft term belongs to the view.
 func checkLeader(from string, h raft.RPCHeader, named []byte, term uint64, v View) refusal {
 	switch {
 	case from == "" || string(h.ID) != from || string(h.Addr) != from || string(named) != from:

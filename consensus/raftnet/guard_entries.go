@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// checkSnapshot refuses a leader's snapshot unless it is a valid certificate above the applied index. It delays a
-// member's second snapshot within an election timeout.
+// checkSnapshot refuses a leader's snapshot unless it is a valid certificate above the applied index. If a member sends
+// a second snapshot within one election timeout, the member is told to retry later.
 func (g *guard) checkSnapshot(from string, r *snapshotCall, applied uint64) refusal {
 	switch {
 	case !bytes.Equal(r.Configuration, g.config) || r.ConfigurationIndex != 1:

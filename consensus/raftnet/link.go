@@ -12,7 +12,8 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 )
 
-// call is an outgoing request. If send returns nil, done is called exactly once. done must not block.
+// call is an outgoing request. If link.send returns nil, the callback done is called exactly once. The callback must
+// not block.
 type call struct {
 	req    any
 	data   []byte
@@ -21,8 +22,9 @@ type call struct {
 	done   func(reply any, err error)
 }
 
-// link manages the outgoing stream of one class to one member, and opens it on demand. Replies arrive in the order of
-// the calls. Any error resets the stream and fails all its calls, and the next call opens a new stream.
+// link manages one outgoing stream to one member, for one class of traffic, and opens the stream on demand. Replies
+// arrive in the order of the calls. Any error resets the stream and fails all its calls, and the next call opens a new
+// stream.
 type link struct {
 	t     *Transport
 	to    Member
@@ -34,8 +36,8 @@ type link struct {
 	buf      []byte
 }
 
-// chanMutex is a mutex that may be held during network I/O. Unlike with sync.Mutex, a waiter can give up when its
-// context ends, and does not stop virtual time in testing/synctest.
+// mu is a mutex that may be held during network I/O. Unlike with sync.Mutex, a waiter can give up when its context
+// ends, and does not stop virtual time in testing/synctest.
 type mu chan struct{}
 
 func newChanMutex() mu { return make(mu, 1) }
@@ -54,7 +56,7 @@ func (t mu) unlock() { <-t }
 // maxKeptBuffer is the largest write buffer that is reused between calls.
 const maxKeptBuffer = 64 << 10
 
-// send writes a call to the stream. If there is no stream, it opens one only if open is true.
+// send writes a call to the stream. If there is no stream, send opens one only if the argument open is true.
 func (l *link) send(ctx context.Context, c *call, open bool) error {
 	if err := l.mu.lock(ctx); err != nil {
 		return err
@@ -76,8 +78,8 @@ func (l *link) send(ctx context.Context, c *call, open bool) error {
 	return l.write(c, b, 0)
 }
 
-// ensureStream returns nil if the link has a usable stream. It opens one if necessary and if open is true. The caller
-// holds l.mu.
+// ensureStream returns nil if the link has a usable stream. If there is none and the argument open is true, it opens a
+// stream. The caller holds l.mu.
 func (l *link) ensureStream(ctx context.Context, open bool) error {
 	if l.out != nil && !l.out.isDead() {
 		return nil
@@ -89,8 +91,8 @@ func (l *link) ensureStream(ctx context.Context, open bool) error {
 	return l.open(ctx)
 }
 
-// write queues c for its reply, and sends the frame b. A positive pace is the delay between bytes. The caller holds
-// l.mu.
+// write adds c to the calls that await a reply, and sends the frame b. A positive pace is the delay between bytes. The
+// caller holds l.mu.
 func (l *link) write(c *call, b []byte, pace time.Duration) error {
 	c.kind = frameType(b[4])
 	c.sentAt = time.Now()

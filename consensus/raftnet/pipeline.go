@@ -8,12 +8,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelineDepth is the number of AppendEntries that may be in flight to one follower. It is Raft's default; 8 is no
-// faster.
+// pipelineDepth is the number of AppendEntries that may be in flight to one follower. It is Raft's default; a depth of
+// 8 is no faster.
 const pipelineDepth = 2
 
-// pipeline sends AppendEntries without waiting for replies. It shares the append stream with single calls and nudges,
-// so that the follower receives all of them in order.
+// pipeline sends AppendEntries without waiting for replies. It shares the append stream with single calls and with
+// announcements of commits, so that the follower receives all of them in order.
 type pipeline struct {
 	s     *session
 	f     *follower
@@ -78,7 +78,8 @@ func (p *pipeline) AppendEntries(
 		}
 		*resp = *r.(*raft.AppendEntriesResponse)
 		if p.s.claimsLaterTerm(p.id, a.Term, resp.Term) {
-			// Turn the claim into a plain rejection, so that Raft closes the pipeline and falls back to single calls.
+			// Replace the claim of a later term by a plain rejection, so that Raft closes the pipeline and falls back
+			// to single calls.
 			resp.Term, resp.Success = a.Term, false
 		} else if resp.Success {
 			p.f.recordLatency(a, fut.at)

@@ -99,8 +99,8 @@ func (g *Group) Propose(data []byte) (*Proposal, error) {
 		return nil, err
 	}
 	r.Apply(data, 0)
-	// Leadership may have ended before the proposal was added, in which case the observer in start has already called
-	// failStale.
+	// Leadership may have ended before the proposal was added. The goroutine that watches Raft's state (see
+	// Group.start) has then already called failStale, and has missed this proposal.
 	if r.State() != raft.Leader || r.CurrentTerm() != term {
 		g.proposals.failStale(r.State() == raft.Leader, r.CurrentTerm())
 	}

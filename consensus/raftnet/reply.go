@@ -45,7 +45,8 @@ func encodeReply(buf []byte, reply any) ([]byte, error) {
 // replyTo returns the frame type of the reply to a request of type t. Any request may also get a frameFailure.
 func replyTo(t frameType) frameType { return t + 1 }
 
-// decodeReply accepts only the output of encodeReply. It fills the reply's header with from, the stream's peer.
+// decodeReply accepts only the output of encodeReply. It puts the given peer ID, which is that of the stream, into the
+// reply's header.
 func decodeReply(ft frameType, body []byte, from string) (any, error) {
 	t := &decoder{b: body}
 	h := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from), Addr: []byte(from)}

@@ -15,14 +15,16 @@ import (
 // idleStream is the idle timeout of an incoming stream. A leader writes many times a second.
 const idleStream = 2 * time.Minute
 
-// inboundKey identifies an incoming stream. A member has one stream per class, and a new one replaces the old.
+// inboundKey identifies an incoming stream. A member has one stream for each class of traffic, and a new stream
+// replaces the old.
 type inboundKey struct {
 	from  string
 	class class
 }
 
-// maxServed bounds the handlers that run for one member and class: that of the current stream, and those of replaced
-// streams whose last request Raft is still processing. An honest member has one, and briefly more after a reconnection.
+// maxServed bounds the handlers that run for one member and class of traffic. The current stream has one handler, and a
+// replaced stream keeps its handler while Raft processes its last request. An honest member needs one handler, and
+// briefly more after a reconnection.
 const maxServed = 4
 
 // accept returns the handler for incoming streams of class c.
@@ -159,7 +161,7 @@ func (t *Transport) answer(from string, req any) any {
 		}
 	case *snapshotCall:
 		if at := ses.restored(); why == refusedSnapshot && r.LastLogIndex > 0 && r.LastLogIndex <= at.index {
-			// already restored to this point or beyond
+			// This node is already restored to the snapshot's entry or a later one.
 			return &raft.InstallSnapshotResponse{Term: r.Term, Success: true}
 		}
 	}

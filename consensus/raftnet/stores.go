@@ -25,11 +25,11 @@ var errAfterSnapshot = errors.New("entries beyond the certified point that raft 
 
 // DeleteRange refuses two kinds of deletion. Raft logs the error and continues.
 //
-// It keeps the entries after a snapshot. Raft deletes its whole log after installing a snapshot, but keeps its old last
-// index, and would panic when the missing entries commit.
+// DeleteRange keeps the entries that follow a snapshot. Raft deletes its whole log after installing a snapshot, but
+// keeps its old last index, and would panic when the missing entries commit.
 //
-// It also keeps applied entries, because Raft never rolls back its state machine. Within a view, no honest leader
-// overwrites them.
+// DeleteRange also keeps applied entries, because Raft never rolls back its state machine. Within a view, no honest
+// leader overwrites them.
 func (l *guardedLogs) DeleteRange(min, max uint64) error {
 	last, err := l.LastIndex()
 	if err != nil {
@@ -60,9 +60,9 @@ func (l *guardedLogs) StoreLogs(es []*raft.Log) error {
 	return l.LogStore.StoreLogs(es)
 }
 
-// GetLog reads an entry. If the log lacks the entry to which Raft was restored, GetLog returns a Barrier with that
-// entry's term, because Raft compares the term. The Barrier is never replicated: a leader first needs the entry before
-// it, and followers refuse Barriers.
+// GetLog reads an entry. If the log lacks the entry to which Raft was restored, GetLog returns a placeholder of type
+// raft.LogBarrier with that entry's term, because Raft compares the term. The placeholder is never replicated: a leader
+// would first need the preceding entry, and followers refuse that type.
 //
 // An unreadable entry stops the node. So does a missing entry that Raft is about to apply, on which Raft would panic.
 func (l *guardedLogs) GetLog(i uint64, e *raft.Log) error {
@@ -77,7 +77,7 @@ func (l *guardedLogs) GetLog(i uint64, e *raft.Log) error {
 		l.fatal(err)
 	}
 	if applying {
-		runtime.Goexit() // avoid Raft's panic, as in SetUint64; Raft's other callers handle the error
+		runtime.Goexit() // avoid Raft's panic, as in SetUint64; only processLogs panics on this error
 	}
 	return err
 }
@@ -101,9 +101,9 @@ func calledBy(name string) bool {
 // StoreLog appends one entry, like StoreLogs.
 func (l *guardedLogs) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// guardedStable wraps the stable store, and ends the calling goroutine if the term cannot be stored. Raft would panic
-// and crash the process. Instead, its main loop stops and runs its deferred functions, and OnFatal lets the node shut
-// down in order.
+// guardedStable wraps the stable store, and ends the calling goroutine if the term cannot be stored. Otherwise Raft
+// would panic and crash the process. This way Raft's main loop stops and runs its deferred functions, and OnFatal lets
+// the node shut down in an orderly way.
 type guardedStable struct {
 	raft.StableStore
 	fatal func(error)

@@ -12,12 +12,13 @@ import (
 // concurrently, must not block, and must neither keep nor modify their arguments. Every frame includes its five-byte
 // header. ReadMessage and Message.Frame decode and encode frames.
 type Tamper interface {
-	// Ask intercepts an outgoing request, and returns the frames to send instead. Raft receives the reply to the last
-	// frame, if that has the request's kind. Otherwise the call fails.
+	// Ask intercepts an outgoing request, and returns the frames to send instead. If the last frame has the same kind
+	// as the request, Raft receives the reply to that frame. Otherwise the call fails.
 	Ask(to string, frame []byte) [][]byte
 	// Hear intercepts an incoming request. A non-nil result is used as the reply, and Raft never sees the request.
 	Hear(from string, frame []byte) []byte
-	// Answer intercepts the reply to the request asked, and returns the frame to send instead.
+	// Answer intercepts an outgoing reply, and returns the frame to send instead. The argument asked is the request's
+	// frame.
 	Answer(to string, asked, frame []byte) []byte
 }
 

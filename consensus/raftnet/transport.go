@@ -128,7 +128,8 @@ func (t *Transport) close() {
 	t.wg.Wait()
 }
 
-// Refused returns the number of refused, delayed or masked messages, by member (or peer identity) and reason.
+// Refused returns the number of messages that were refused, delayed or hidden from Raft, by member (or peer identity)
+// and reason.
 func (t *Transport) Refused() map[string]map[string]uint64 {
 	t.guard.mu.Lock()
 	defer t.guard.mu.Unlock()
@@ -232,8 +233,8 @@ func (s *session) roundTrip(id raft.ServerID, c class, req any, data []byte) (an
 	}
 }
 
-// claimsLaterTerm reports whether a reply claims a later term than the request's, and counts it if so. An honest member
-// never does that, because only a view's leader starts terms.
+// claimsLaterTerm reports whether a reply claims a later term than the request's, and if so counts a refusal. An honest
+// member never makes that claim, because only a view's leader starts terms.
 func (t *Transport) claimsLaterTerm(id raft.ServerID, ours, claimed uint64) bool {
 	if claimed <= ours {
 		return false
@@ -308,10 +309,11 @@ func (s *session) TimeoutNow(
 }
 
 // firstPartBytes is the size of the first part of a long AppendEntries. A frame that misses its deadline is sent again
-// from its start, so on a slow link a large one would never arrive. The parts double in size while replies are fast.
+// from its start, so on a slow connection a large frame would never arrive. The parts double in size while replies are
+// fast.
 const firstPartBytes = 64 << 10
 
-// splitRequest splits a request into a head with at most room bytes of entries, but at least one entry, and the rest.
+// splitRequest splits a request in two. The head has at least one entry, and otherwise at most room bytes of entries.
 // The rest is nil if the head is the whole request.
 func splitRequest(a *raft.AppendEntriesRequest, room int) (head, rest *raft.AppendEntriesRequest) {
 	for n, e := range a.Entries {

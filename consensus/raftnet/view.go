@@ -6,17 +6,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// View is a period with one fixed Raft leader. A node accepts entries only from that leader, and only in the terms that
-// the view owns. Package consensus/view chooses the leader, so no Raft vote is sent: the leader's own transport grants
-// all votes.
+// View is a period with one fixed Raft leader. Each view owns a fixed range of Raft terms. A node accepts entries only
+// from the view's leader, and only in those terms. Package consensus/view chooses the leader, so no Raft vote is sent:
+// the leader's own transport grants all votes.
 type View struct {
 	Number uint64
 	// Leader is the leading member's ID. It is "" in view 0, which has no leader.
 	Leader string
 }
 
-// termsPerView is the number of Raft terms that a view owns. Its leader needs a new term after each restart or loss of
-// its lease.
+// termsPerView is the number of Raft terms that belong to one view. The view's leader needs a new term each time it
+// restarts, or steps down because it cannot reach a majority.
 const termsPerView = 64
 
 // ViewOf returns the number of the view that owns a Raft term.
@@ -31,8 +31,8 @@ func (g *Group) Enter(v View) { g.t.view.Store(&v) }
 // View returns the view that was last entered.
 func (g *Group) View() View { return *g.t.view.Load() }
 
-// initTerm stores the term with which Raft starts in the view v. It keeps a stored term that v owns, unless the log has
-// a later one. Otherwise it uses the last term before v, or the log's last term if that is later.
+// initTerm stores the term with which Raft starts in the view v. It keeps the stored term if that term belongs to v and
+// no log entry has a later term. Otherwise it uses the last term before v, or the log's last term if that is later.
 func (g *Group) initTerm(v View) error {
 	key := []byte("CurrentTerm")
 	term, err := g.cfg.Stable.GetUint64(key)
@@ -49,8 +49,8 @@ func (g *Group) initTerm(v View) error {
 	return g.cfg.Stable.SetUint64(key, last)
 }
 
-// CanLead reports whether this node is leading, or the current view owns the term in which it would lead next. It
-// returns false if the leader has used up the view's terms, or if the certified log ends in a later view.
+// CanLead reports whether this node is leading, or whether its next Raft term would still belong to the current view.
+// It returns false if the leader has used up the view's terms, or if the certified log ends in a later view.
 func (g *Group) CanLead() bool {
 	r, ses := g.raft.Load(), g.t.session.Load()
 	return r == nil || ses == nil || ses.view != g.View() || r.State() == raft.Leader ||
@@ -79,8 +79,8 @@ func (s *session) mayLead(term uint64) bool {
 	return s.view.Leader == s.self && s.view.owns(term) && *s.Transport.view.Load() == s.view
 }
 
-// RequestVote answers locally on the member's behalf. It grants the vote if this node leads the view that owns the
-// term.
+// RequestVote sends nothing, and answers on the other member's behalf. It grants the vote if this node leads the view
+// to which the term belongs.
 func (s *session) RequestVote(
 	_ raft.ServerID, _ raft.ServerAddress, a *raft.RequestVoteRequest, resp *raft.RequestVoteResponse,
 ) error {
@@ -88,7 +88,7 @@ func (s *session) RequestVote(
 	return nil
 }
 
-// RequestPreVote answers locally on the member's behalf, like RequestVote.
+// RequestPreVote sends nothing, and answers on the other member's behalf, like RequestVote.
 func (s *session) RequestPreVote(
 	_ raft.ServerID, _ raft.ServerAddress, a *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse,
 ) error {

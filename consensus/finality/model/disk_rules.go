@@ -5,14 +5,16 @@ import (
 	"fmt"
 )
 
-// DiskRules selects seeded bugs in a node's recovery. Each field weakens one rule. The zero value is the real protocol.
+// DiskRules selects deliberate bugs in a node's recovery. Each field weakens one rule. The zero value is the real
+// protocol.
 type DiskRules struct {
 	Rules
-	// ShortMargin ends backup mode one height above the highest certificate in the replies, instead of two.
+	// ShortMargin ends backup mode too early: one height, instead of two, above the highest certificate that the peers
+	// have reported.
 	ShortMargin bool
-	// FewReplies ends backup mode on the replies of q-1 peers.
+	// FewReplies lets backup mode end after only q-1 peers, instead of q, have reported their last certificate.
 	FewReplies bool
-	// BackupReplies counts the reply of a peer that is in backup mode itself.
+	// BackupReplies lets a recovering nation count the reply of a peer that is in backup mode itself.
 	BackupReplies bool
 	// DiscardEntries lets a rollback discard the entries of the Raft log without saving them.
 	DiscardEntries bool
@@ -21,7 +23,7 @@ type DiskRules struct {
 // DiskBound is the extent of a search with lost disks.
 type DiskBound struct {
 	Nations int // number of nations, 4 to 7
-	Heights int // number of heights, 1 to 4
+	Heights int // number of heights (successive checkpoints to certify), 1 to 4
 	Rounds  int // number of rounds at the last height, 1 to 4
 	Disks   int // how many times an honest nation loses its disk
 	Rules   DiskRules
@@ -65,7 +67,8 @@ func NewDiskModel(b DiskBound) (*DiskModel, error) {
 	return &DiskModel{b, votes}, err
 }
 
-// margin returns how many heights above the replies must be certified before backup mode ends.
+// margin returns how many further heights must be certified before backup mode ends, beyond the highest certificate
+// that the peers have reported.
 func (m *DiskModel) margin() uint8 {
 	if m.Rules.ShortMargin {
 		return 1

@@ -9,13 +9,15 @@ import (
 // DiskResult is the outcome of a search with lost disks.
 type DiskResult struct {
 	States, Steps int
-	// Violation names the assertion that failed, or is empty. Trace is a shortest run to it, with one step per line.
+	// Violation names the assertion that failed, or is empty. Trace is a shortest run that leads to the failure, with
+	// one step per line.
 	Violation, Trace string
 	// Resumed counts the states in which a nation has voted at the last height after backup mode. If there is none, the
 	// search has not tested the end of backup mode.
 	Resumed int
-	// Forgotten counts the states in which a nation may sign at a height where it has lost statements of its own. It
-	// could then break R1 to R3, even if the bound is too small for a conflict.
+	// Forgotten counts the states in which a nation may sign at a height where it has lost statements of its own. The
+	// nation could then contradict those statements (rules R1 to R3 in docs/developers/finality.md), even if the search
+	// is too small to reach a conflict.
 	Forgotten int
 }
 

@@ -8,20 +8,20 @@ import (
 // diskState is a state of DiskModel.
 type diskState struct {
 	nations   [maxHonest]diskNation
-	certified uint8 // the highest height below the last one that has a certificate
+	certified uint8 // the highest certified height, not counting the model's last height
 	lost      uint8 // the number of disks lost so far
 }
 
 // diskNation is the state of one honest nation.
 type diskNation struct {
-	// signed holds all of the nation's statements at the last height, packed as in State. onDisk holds those made since
-	// it last lost its disk.
+	// signed holds all of the nation's statements at the last height, packed as in State. onDisk holds the statements
+	// that the nation has made since it last lost its disk.
 	signed, onDisk uint32
-	entries        Value // the set of values whose entries are in the nation's Raft log, or saved
+	entries        Value // the set of proposed checkpoints whose entries the nation holds, in its Raft log or saved
 	stored         uint8 // the height of the nation's last stored certificate
 	committed      bool  // the nation has committed at height diskState.certified+1, which is below the last height
 	mode           mode
-	replied        uint8 // while asking: the set of peers that have replied
+	replied        uint8 // in the mode asking: the set of peers that have replied
 	highest        uint8 // in backup mode: the highest certified height in the replies
 }
 
@@ -45,8 +45,9 @@ func (s *diskState) statements() (signed, onDisk State) {
 	return signed, onDisk
 }
 
-// canonical renames the nations and values so that most symmetric states become equal. Nations that differ only in the
-// peers that replied keep their order, which costs some duplicate states and loses none.
+// canonical renames the nations and values so that most symmetric states become equal. If two nations differ only in
+// which peers have replied to them, they are not reordered. The search then visits some duplicate states, but misses
+// none.
 func (m *DiskModel) canonical(s diskState) diskState {
 	a, b := m.sorted(s), m.sorted(s.withSwappedValues())
 	if slices.CompareFunc(b.nations[:], a.nations[:], compareNations) < 0 {

@@ -113,10 +113,12 @@ func (m *DiskModel) sign(s *diskState, t Step) {
 	signed, onDisk := s.statements()
 	n := &s.nations[t.Nation]
 	if t.Kind == Prepare && !m.preparedBelow(&signed, t.Round, t.Value) {
-		n.entries |= t.Value // no lock can bind the round to the value, so the nation must have applied it
+		// no earlier prepare certificate forces this value, so the nation must have applied its entries
+		n.entries |= t.Value
 	}
 	n.onDisk = uint32(m.votes.Take(onDisk, t).nation[t.Nation])
-	// Of two wishes for one round, the one with the lower lock allows every proposal that the other allows.
+	// A nation that has lost its disk may wish twice for one round. Keep the wish with the lower lock (the round of the
+	// prepare certificate that it carries), because that wish allows every proposal that the other allows.
 	if earlier := int(signed.get(t.Nation, wished(0, t.Round))); t.Kind == Wish && earlier != 0 {
 		t.Lock = min(t.Lock, earlier-2)
 	}

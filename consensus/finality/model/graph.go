@@ -7,8 +7,8 @@ type graph[S comparable, T any] struct {
 	canonical func(S) S
 }
 
-// walk visits each canonical state once, breadth first, and counts the states and steps. If visit returns false, walk
-// stops and returns the path to that state, last first.
+// walk visits each canonical state (one representative of all symmetric states) once, breadth first, and counts the
+// states and steps. If visit returns false, walk stops and returns the path to that state, in reverse order.
 func (g graph[S, T]) walk(visit func(s *S, depth int) bool) (path []S, states, steps int) {
 	type node struct {
 		state S

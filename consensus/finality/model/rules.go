@@ -5,21 +5,28 @@ import (
 	"fmt"
 )
 
-// Rules selects seeded bugs. Each field weakens one rule of package finality. The zero value is the real protocol.
+// Rules selects deliberate bugs. Each field weakens one of the rules R1 to R5 in docs/developers/finality.md. The zero
+// value is the real protocol.
 type Rules struct {
-	// VoteTwice drops R1: a nation may prepare, and commit, both values in one round, as if votes were not synced.
+	// VoteTwice lets a nation prepare, and commit, both values in one round, as if its votes were not synced to disk.
+	// It drops rule R1 in docs/developers/finality.md.
 	VoteTwice bool
-	// NoPrepareRound drops half of R2: a nation commits a proposal without a prepare round. Its wish then carries its
-	// highest commit, which has no certificate, so a Byzantine nation can claim any lock.
+	// NoPrepareRound lets a nation commit a proposal that no quorum has prepared. A wish then reports its signer's
+	// highest commit without a certificate to prove it, so a Byzantine nation can claim any commit. It drops half of
+	// rule R2 in docs/developers/finality.md.
 	NoPrepareRound bool
-	// Forgetful drops the other half of R2, and R3: a wish may carry an older prepare certificate than its signer's
-	// lock. This also models a nation that commits in a round below one that it has wished for.
+	// Forgetful lets a wish carry an older prepare certificate than that of its signer's last commit. This also models
+	// a nation that commits in a round that it has already given up. It drops half of rule R2, and rule R3, in
+	// docs/developers/finality.md.
 	Forgetful bool
-	// NoLock drops R4's second half: q wishes allow every value.
+	// NoLock lets any q wishes justify any proposal, whatever prepare certificates they carry. It drops the second half
+	// of rule R4 in docs/developers/finality.md.
 	NoLock bool
-	// FewWishes drops R4's first half: q-1 wishes justify a proposal.
+	// FewWishes lets q-1 wishes, instead of q, justify a proposal. It drops the first half of rule R4 in
+	// docs/developers/finality.md.
 	FewWishes bool
-	// CosignInCommit drops R5: a commit carries the cosignature, which does not bind the round.
+	// CosignInCommit lets a nation cosign as soon as it commits. A cosignature names no round, so cosignatures from
+	// different rounds can then add up to a quorum. It drops rule R5 in docs/developers/finality.md.
 	CosignInCommit bool
 	// TwoFPlusOne uses 2f+1 as the quorum, which is safe only if n = 3f+1.
 	TwoFPlusOne bool
@@ -30,8 +37,9 @@ type Order uint8
 
 // The search orders.
 const (
-	// Sorted takes steps by height, then round, then kind, and discards the state that no later step reads. It finds
-	// every conflict that Free finds. Model.advancePhase has the argument, and tests compare both on small bounds.
+	// Sorted takes steps in the order of height, then round, then kind, and discards the state that no later step
+	// reads. It finds every conflict that Free finds. The comment on Model.advancePhase explains why, and tests compare
+	// the two orders on small searches.
 	Sorted Order = iota
 	// SortedWhole is like Sorted, but discards no state.
 	SortedWhole
@@ -42,7 +50,7 @@ const (
 // Bound is the extent of an exhaustive search.
 type Bound struct {
 	Nations int // 4 to 7
-	Heights int // 1 or 2
+	Heights int // successive checkpoints to certify: 1 or 2
 	Rounds  int // 1 to 4
 	Rules   Rules
 	Order   Order

@@ -47,12 +47,12 @@ func (m *Model) advancePhase(s State, t Step) State {
 	return m.forget(s, t.Height, t.Round)
 }
 
-// forget discards the state that a sorted run no longer reads once it has reached the given height and round. A round
-// equal to m.Rounds stands for settling.
+// forget discards the state that a sorted run (see Sorted) no longer reads once it has reached the given height and
+// round. A round equal to m.Rounds stands for the step Settle.
 //
-// Of a finished round's wishes and prepares, later wishes need only the values that have a prepare certificate. Of a
-// finished height, only the settled values are needed, because a conflict among its commits would already have been
-// found. Under CosignInCommit the commits are kept, since they carry cosignatures.
+// For a finished round, it discards the wishes and prepares, and keeps only which values have a prepare certificate.
+// Later wishes need nothing else. For a finished height, it keeps only the settled values, because a conflict among the
+// commits would already have been found. Under CosignInCommit the commits are kept, since they carry cosignatures.
 func (m *Model) forget(s State, height, round int) State {
 	for h := range height + 1 {
 		past := h < height
@@ -113,13 +113,15 @@ func (m *Model) cosigned(s *State, h int, v Value) bool {
 
 // Result is the outcome of a search.
 type Result struct {
-	States int // canonical states visited
-	Steps  int // steps taken between them
+	States int // states visited, counting symmetric states once
+	Steps  int // steps taken between those states
 	Depth  int // the greatest distance of a state from the start, in steps
-	// Conflict describes the conflict found, and Run is a shortest run to it. Conflict is "" if the bound has none.
+	// Conflict describes the conflict found, and Run is a shortest run that leads to it. Conflict is "" if the search
+	// found none.
 	Conflict string
 	Run      []Step
-	// Settled counts the states in which a nation has settled every height. If it is 0, the search proves nothing.
+	// Settled counts the states in which a nation has finished and cosigned every height. If it is 0, the search proves
+	// nothing.
 	Settled int
 }
 

@@ -26,7 +26,8 @@ type State struct {
 	// set of committed values (2 bits) and the wish (3 bits: 0 for none, 1 for a wish without a lock, else 2 plus the
 	// lock's round). The last 2 bits are the settled value.
 	nation [maxHonest]uint64
-	// proven holds, for each round that forget has discarded, the set of values with a prepare certificate.
+	// proven holds, for each round whose votes the method forget has discarded, the set of values with a prepare
+	// certificate.
 	proven [maxHeights][maxRounds]uint8
 	// phase is the sort key of the last step.
 	phase uint8
@@ -81,9 +82,10 @@ func (m *Model) voted(s *State, i, h int) int {
 	return 0
 }
 
-// canonical returns the least state that differs from s only by a permutation of the honest nations, or of a height's
-// two values. No rule distinguishes between honest nations (proposers are not modelled) or between values. So a
-// conflict is reachable from s exactly if it is reachable from the canonical state.
+// canonical returns one representative of all states that are symmetric to s: the least state that differs from s only
+// by a permutation of the honest nations, or of a height's two values. No rule distinguishes between honest nations
+// (proposers are not modelled) or between values. So a conflict is reachable from s if and only if it is reachable from
+// the canonical state.
 func (m *Model) canonical(s State) State {
 	best := s
 	for swap := range 1 << m.Heights {

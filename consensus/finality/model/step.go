@@ -67,7 +67,8 @@ func (m *Model) Allows(s *State, t Step) bool {
 	return (m.Order == Free || m.sortKey(t) >= s.phase) && m.consistent(s, t) && m.supported(s, t)
 }
 
-// consistent reports whether a step agrees with its nation's own earlier statements. It reads no other nation's.
+// consistent reports whether a step agrees with its nation's own earlier statements. It reads no statements of other
+// nations.
 func (m *Model) consistent(s *State, t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
 	if s.get(i, settled(h)) != 0 || h > 0 && s.get(i, settled(h-1)) == 0 {
@@ -116,7 +117,8 @@ func (m *Model) mayCarryLock(s *State, t Step) bool {
 	return t.Lock == m.Lock(s, t.Nation, t.Height, t.Round)
 }
 
-// Lock returns the highest round under below in which nation i committed at height h, or NoLock.
+// Lock returns the highest round in which nation i committed at height h, or NoLock. It considers only rounds lower
+// than the argument below.
 func (m *Model) Lock(s *State, i, h, below int) int {
 	for r := below - 1; r >= 0; r-- {
 		if s.get(i, committed(h, r)) != 0 {
@@ -143,13 +145,13 @@ func (m *Model) certifiable(s *State, h int, v Value) (round int, ok bool) {
 
 // Proof is a set of wishes that justifies proposing a value in a round.
 type Proof struct {
-	High   int   // the round of the highest lock in the wishes, or NoLock
-	Liar   bool  // a Byzantine nation's wish carries that lock
+	High   int   // the highest round of any prepare certificate in the wishes, or NoLock
+	Liar   bool  // whether that certificate is in a Byzantine nation's wish
 	Wishes []int // the honest signers; Byzantine nations complete the quorum
 }
 
-// justified applies R4. It returns q wishes for round r whose highest lock, if any, is for value v. It returns nil if
-// no such wishes exist.
+// justified returns q wishes that justify proposing value v in round r, or nil if there are none. If the wishes carry
+// prepare certificates, the one of the highest round must be for v (rule R4 in docs/developers/finality.md).
 func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 	if r == 0 {
 		return &Proof{High: NoLock}
@@ -164,7 +166,7 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			}
 			if int(w)-2 == high && high != NoLock && s.get(i, committed(h, high))&uint8(v) != 0 && !shows {
 				shows = true
-				p.Wishes = append([]int{i}, p.Wishes...) // put it first, so that truncating to q keeps it
+				p.Wishes = append([]int{i}, p.Wishes...) // put this wish first, so that truncating to q keeps it
 				continue
 			}
 			p.Wishes = append(p.Wishes, i)
@@ -177,7 +179,8 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			need--
 		}
 		if shows && len(p.Wishes)+m.liars >= need {
-			honestNeeded := need // use honest wishes where possible, but leave room for a Byzantine lock
+			// use honest wishes where possible, but leave room for the Byzantine wish with the certificate
+			honestNeeded := need
 			if p.Liar {
 				honestNeeded--
 			}
