@@ -191,7 +191,7 @@ func (r *reader) points(f *feature, depth int) error {
 	})
 }
 
-// shapes adds the lines or rings that are nested depth arrays deep in f's coordinates.
+// shapes adds the lines or rings in f's coordinates. depth is the number of JSON arrays that enclose each line or ring.
 func (r *reader) shapes(f *feature, depth int, area bool) error {
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
 		var line []geojson.Position
@@ -206,7 +206,7 @@ func (r *reader) shapes(f *feature, depth int, area bool) error {
 	})
 }
 
-// unlessNull returns plain in place of an error of encoding/json, unless err is geojson.ErrNull.
+// unlessNull returns err if it is geojson.ErrNull. It replaces any other JSON error by the given plain error.
 func unlessNull(err, plain error) error {
 	if errors.Is(err, geojson.ErrNull) {
 		return err
@@ -214,7 +214,7 @@ func unlessNull(err, plain error) error {
 	return plain
 }
 
-// each calls f for every element that is nested depth arrays deep in raw.
+// each calls f for every element of raw at the given depth of nested arrays.
 func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) error) error {
 	if depth == 0 {
 		return f(raw)

@@ -24,7 +24,7 @@ type tilesHeader struct {
 	InnerCompression, Compression    uint8
 	TileType, MinZoom, MaxZoom       uint8
 	WestE7, SouthE7, EastE7, NorthE7 int32
-	_                                [9]byte // the initial view
+	_                                [9]byte // the map's initial centre and zoom
 }
 
 type tilesSection struct{ Offset, Length uint64 }
@@ -57,8 +57,8 @@ func IsTiles(head []byte) (bool, error) {
 	return true, err
 }
 
-// mainLayers are the layers of water, roads and places that the page draws. It also draws boundaries and buildings,
-// but other schemas share those names.
+// mainLayers are the layers of water, roads and places, by which a supported tile schema is recognized. The page also
+// draws boundaries and buildings, but unsupported schemas use the same names for those layers.
 var mainLayers = []string{"water", "waterway", "roads", "transportation", "places", "place"}
 
 // CheckTiles returns an error if the page cannot draw a PMTiles file around a line.
@@ -81,7 +81,8 @@ func CheckTiles(file io.ReaderAt, line []Place) error {
 	}
 	low, high = corners(line)
 	degrees := max(0.5, float64(max(high.LonE7-low.LonE7, high.LatE7-low.LatE7))/1e7)
-	if needed := int(math.Log2(360 / degrees)); int(h.MinZoom) > needed { // the map is about one tile wide
+	// the zoom at which the whole line fits into about one tile
+	if needed := int(math.Log2(360 / degrees)); int(h.MinZoom) > needed {
 		return fmt.Errorf("it begins at zoom %d, and the whole line needs zoom %d: extract the lower levels too",
 			h.MinZoom, needed)
 	}

@@ -118,7 +118,7 @@ func (b *Browser) OpenTab() (session string) {
 	return made.SessionID
 }
 
-// Call sends one command and ignores the events that arrive before its answer.
+// Call sends one DevTools command, and ignores any notifications that arrive before the answer.
 func (b *Browser) Call(session, method string, params, result any) {
 	b.t.Helper()
 	b.last++

@@ -80,7 +80,7 @@ func stage(dir, path string, data []byte, perm fs.FileMode) (name string, err er
 			err = errors.Join(err, os.Remove(f.Name()))
 		}
 	}()
-	// CreateTemp uses mode 0600. Set the final mode before writing, with Chmod because it ignores the umask.
+	// CreateTemp uses mode 0600. Set the final mode before writing. Chmod ignores the umask, so the mode is exact.
 	if err = f.Chmod(perm); err == nil {
 		_, err = f.Write(data)
 	}

@@ -14,7 +14,8 @@ import (
 // LockName is the lock file in a locked directory.
 const LockName = "LOCK"
 
-// ErrLocked means that another process holds the directory. Two nodes with the same key would contradict each other.
+// ErrLocked means that another process has locked the directory. The lock exists because two nodes with the same key
+// would contradict each other.
 var ErrLocked = errors.New("directory is in use by another process")
 
 // Lock holds a directory for this process until Unlock, or until the process ends in any way.

@@ -11,7 +11,8 @@ import (
 )
 
 // cluster holds verdicts that refer to each other, or that are so close that they may concern the same barrage or
-// flight. A needless link costs only time, whereas a missing one would change the events.
+// flight. Clustering errs towards including a verdict: an extra verdict costs only time, whereas a missing verdict
+// would change the events.
 type cluster struct {
 	verdicts    []*clustered // empty after the cluster was merged into another
 	first, last treaty.Time
@@ -53,7 +54,7 @@ func (c *cluster) readBarrages() []barrage.Barrage {
 // clusterIndex finds clusters by id and by time.
 type clusterIndex struct {
 	byID        map[treaty.Hash]*clustered
-	byReference map[treaty.Hash]*clustered // for each id, one verdict that has it or refers to it
+	byReference map[treaty.Hash]*clustered // for each id, one verdict that has this id or refers to it
 	byMinute    map[treaty.Time][]placed
 	searches    uint64
 }
@@ -76,7 +77,7 @@ func (x *clusterIndex) find(id treaty.Hash) *clustered { return x.byID[id] }
 
 const minute = treaty.Time(time.Minute)
 
-// around yields the verdicts of each minute from a margin before first to a margin after last.
+// around yields the verdicts minute by minute, for the period [first-margin, last+margin].
 func (x *clusterIndex) around(first, last treaty.Time, margin time.Duration) iter.Seq[[]placed] {
 	return func(yield func([]placed) bool) {
 		for m := first.Add(-margin) / minute; m <= last.Add(margin)/minute; m++ {
@@ -118,7 +119,7 @@ func (x *clusterIndex) insert(j Judged) []*cluster {
 	return append(changed, added.cluster)
 }
 
-// merge moves the verdicts of the smaller cluster to the larger, and returns the empty one.
+// merge moves the verdicts of the smaller cluster to the larger, and returns the emptied cluster.
 func merge(a, b *cluster) *cluster {
 	if len(a.verdicts) < len(b.verdicts) {
 		a, b = b, a
@@ -132,9 +133,10 @@ func merge(a, b *cluster) *cluster {
 	return b
 }
 
-// eachNeighbour calls do for the verdicts that may concern the same barrage, act or flight as v.
+// eachNeighbour calls the given function for each verdict that may concern the same barrage, act or flight as v.
 func (x *clusterIndex) eachNeighbour(v *treaty.Verdict, do func(*clustered)) {
-	// Successive rounds of a barrage lie within 1.5 km of each other, and so do two accords' verdicts on one act.
+	// Successive rounds of a barrage lie within 1.5 km of each other. So do the verdicts that two successive accords
+	// have given on the same act.
 	const northE7, turnE7 = 150_000, 3_600_000_000
 	p := v.Position
 	eastE7 := int64(northE7 / max(0.01, math.Cos(float64(p.LatE7)/1e7*math.Pi/180)))

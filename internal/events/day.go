@@ -7,11 +7,11 @@ import (
 	"truceline/treaty"
 )
 
-// A Day maintains the events that began on one day. It gives the same results as Join, but after a change it joins only
-// the verdicts that the change can affect. It is not safe for concurrent use.
+// A Day maintains the events that began on one day. It gives the same results as Join, but after a change it regroups
+// only the verdicts that the change can affect. It is not safe for concurrent use.
 //
-// Verdicts that may concern the same barrage, flight or case form a cluster. Two clusters are in the same component if
-// one may hold the impacts of the other's fire. No event depends on a verdict outside its component.
+// Verdicts that may concern the same barrage, flight or incident form a cluster. Two clusters are in the same component
+// if one may hold the impacts of the other's fire. No event depends on a verdict outside its component.
 type Day struct {
 	start    treaty.Time
 	clusters clusterIndex
@@ -20,7 +20,7 @@ type Day struct {
 	events   []joinedEvent // newest first
 }
 
-// component is a set of clusters that were joined together.
+// component is a set of clusters whose verdicts were passed to Join together.
 type component struct {
 	clusters []*cluster
 	outdated bool
@@ -37,8 +37,8 @@ func NewDay(start treaty.Time) *Day { return &Day{start: start, clusters: newClu
 // Has reports whether the verdict with an id has been added.
 func (d *Day) Has(id treaty.Hash) bool { return d.clusters.find(id) != nil }
 
-// Add adds a verdict, or updates the facts about a known one. As with Join, the caller should add the verdicts of the
-// adjacent days too.
+// Add adds a verdict. If the verdict is already known, Add updates the other fields of its Judged, such as Harm. As
+// with Join, the caller should add the verdicts of the adjacent days too.
 func (d *Day) Add(j Judged) {
 	if known := d.clusters.find(j.ID); known == nil {
 		d.changed = append(d.changed, d.clusters.insert(j)...)
@@ -48,7 +48,7 @@ func (d *Day) Add(j Judged) {
 	}
 }
 
-// Events returns the day's events, newest first. Their members are shared, and must not be modified.
+// Events returns the day's events, newest first. Each event's Members slice is shared with d, and must not be modified.
 func (d *Day) Events() []Event {
 	if len(d.changed) > 0 {
 		d.rejoin()
@@ -62,7 +62,7 @@ func (d *Day) Events() []Event {
 
 func (d *Day) rejoin() {
 	pending := d.changed
-	if !d.joined { // on the first join, start only from clusters that overlap this day
+	if !d.joined { // the first time, start only from clusters that overlap this day
 		pending = slices.DeleteFunc(pending, func(c *cluster) bool { return !d.touches(c) })
 	}
 	for _, c := range pending {
@@ -83,7 +83,7 @@ func (d *Day) touches(c *cluster) bool {
 	return c.last >= d.start && c.first < d.start.Add(24*time.Hour)
 }
 
-// dissolve marks the cluster's component as outdated, and returns its clusters.
+// dissolve marks the component that contains c as outdated, and returns all clusters of that component.
 func (c *cluster) dissolve() []*cluster {
 	old := c.component
 	if old == nil {
@@ -96,8 +96,8 @@ func (c *cluster) dissolve() []*cluster {
 	return old.clusters
 }
 
-// componentOf returns a new component with all clusters that are linked to c. It dissolves and absorbs any existing
-// component that it reaches.
+// componentOf returns a new component with all clusters that fire and its impacts link to c, directly or indirectly. It
+// dissolves and absorbs any existing component that it reaches.
 func (d *Day) componentOf(c *cluster) *component {
 	k := &component{clusters: []*cluster{c}}
 	c.component = k

@@ -35,7 +35,8 @@ func Agreement(v *treaty.Verdict) string {
 	return text
 }
 
-// BlastNote is the caveat for any text that shows the signed class of a blast (see IsBlast).
+// BlastNote is the caveat for any text that shows a verdict's weapon class although nothing shows that a weapon was
+// fired (see IsBlast).
 const BlastNote = "The cause of this blast is not established: the sensors only suggested its class."
 
 // SignedSummary returns a verdict's signed summary, followed by BlastNote if it applies.
@@ -46,7 +47,7 @@ func SignedSummary(v *treaty.Verdict) string {
 	return v.Summary
 }
 
-// Summary returns a verdict's signed summary, followed by its agreement and the basis of a breach.
+// Summary returns a verdict's signed summary, followed by how many nations agreed and, for a breach, its basis.
 func Summary(v *treaty.Verdict) string {
 	text := SignedSummary(v) + " It was " + Agreement(v) + "."
 	if v.Outcome == treaty.Breach {

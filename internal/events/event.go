@@ -1,10 +1,11 @@
 // Package events joins verdicts into the events that people ask about, and counts them. A barrage with its impacts is
 // one event, and so is a drone's crossing with its strike.
 //
-// An event is a reading aid: only its verdicts are signed. It accuses a party only if one of its verdicts does, and it
-// marks each link that no verdict states as likely.
+// An event is a reading aid: only its verdicts are signed. An event accuses a party only if one of its verdicts does.
+// If only time and place link a verdict to its event, the link is marked as likely.
 //
-// Exported case folders verify only with the same events: a change of a result must leave JoinAsReleased as it is.
+// Exported case folders verify only if their events are computed as they were at export. So a change to the results of
+// Join must leave those of JoinAsReleased as they are.
 package events
 
 import (
@@ -13,20 +14,23 @@ import (
 	"truceline/treaty"
 )
 
-// Judged is a verdict with the facts about it that only the log knows. ID and Verdict are required.
+// Judged is a verdict together with facts about it that come from other entries of the log. ID and Verdict are
+// required.
 type Judged struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
-	// Accord is set if the verdict is in the log of another accord than the reader's.
+	// Accord is the fingerprint of the accord whose log holds the verdict. It is set only if that is not the accord
+	// being read.
 	Accord treaty.Hash `json:"accord,omitzero"`
-	// Harm is the harm that nations have reported for the verdict's case.
+	// Harm is the harm that nations have reported for the act that the verdict concerns.
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// UncertaintyM is the radius of the position's 95 % region in metres, or 0 if it is unknown.
 	UncertaintyM uint32 `json:"uncertainty_m,omitempty"`
-	// Reports holds the nations' statements from which Harm was counted. If it is nil, an event adds up the Harm of its
-	// verdicts.
+	// Reports holds the nations' statements from which Harm was counted. If Reports is nil in all verdicts of an event,
+	// the event adds up their Harm instead.
 	Reports *Reports `json:"-"`
-	// YieldsTo is the earlier verdict that stands in place of this INCONCLUSIVE one (see standing.Status).
+	// YieldsTo is set for an INCONCLUSIVE verdict that does not count because an earlier verdict on the same act
+	// remains valid. It is the id of that earlier verdict (see standing.Status).
 	YieldsTo treaty.Hash `json:"-"`
 }
 
@@ -35,12 +39,13 @@ type Status string
 
 // The statuses.
 const (
-	Breach      Status = "breach"
-	NoBreach    Status = "no_breach"
-	Undecided   Status = "undecided"
-	Crossing    Status = "crossing"    // a flight over the line that accuses no party, and may be a return
+	Breach    Status = "breach"
+	NoBreach  Status = "no_breach"
+	Undecided Status = "undecided"
+	// Crossing is a flight over the line that accuses no party. The object may have been returning home.
+	Crossing    Status = "crossing"
 	Impact      Status = "impact"      // shells landed, and no single firing position fits them
-	Unconfirmed Status = "unconfirmed" // a proposal that the other nations could not confirm
+	Unconfirmed Status = "unconfirmed" // an incident that the other nations could not confirm
 	Withdrawn   Status = "withdrawn"
 )
 
@@ -62,13 +67,14 @@ const (
 // Outside is the origin of a flight from the sea or a third state.
 const Outside treaty.Party = "outside"
 
-// Member is a standing verdict of an event.
+// Member is one of an event's verdicts. Superseded verdicts appear only in its Replaces.
 type Member struct {
 	Judged
 	Role Role `json:"role"`
-	// Likely is true if only time and place link the verdict to the event. The event's accusation does not cover it.
+	// Likely is true if only time and place link the verdict to the event. The event's accusation then does not cover
+	// this verdict.
 	Likely bool `json:"likely,omitempty"`
-	// Replaces lists the other verdicts on the same act, which do not stand.
+	// Replaces lists the other verdicts on the same act, which no longer count.
 	Replaces []treaty.Hash `json:"replaces,omitempty"`
 
 	first  Judged          // the first verdict on the act
@@ -77,16 +83,16 @@ type Member struct {
 
 // Event is a group of verdicts about one occurrence.
 type Event struct {
-	// ID is the id of the event's first verdict, even if that is superseded.
+	// ID is the id of the event's first verdict, even if that verdict is superseded.
 	ID     treaty.Hash `json:"id"`
 	Status Status      `json:"status"`
 	// Lead is the verdict that gives the event its status, party, basis, class and position.
 	Lead     treaty.Hash       `json:"lead"`
-	Party    treaty.Party      `json:"party,omitempty"` // set exactly for a breach
+	Party    treaty.Party      `json:"party,omitempty"` // set if and only if the event is a breach
 	Basis    treaty.Basis      `json:"basis"`
 	Class    treaty.EventClass `json:"class"`
 	Position treaty.Position   `json:"position"`
-	// Origin is the result of OriginOf for the lead verdict. It is not an accusation.
+	// Origin is the party from whose ground the event came: OriginOf for the verdict in Lead. It is not an accusation.
 	Origin treaty.Party `json:"origin,omitempty"`
 	// Time and Last are the times of the first and last act. An event belongs to the period that contains Time.
 	Time treaty.Time `json:"time"`
@@ -94,11 +100,12 @@ type Event struct {
 	// From is the firing position or the crossing, and Hit the impact or strike. Each is nil if it is unknown.
 	From *End `json:"from,omitempty"`
 	Hit  *End `json:"hit,omitempty"`
-	// Size counts the acts that share the lead's outcome. It is zero in the answers of version 1.1.
+	// Size counts the acts whose verdicts have the same outcome as the verdict in Lead. It is zero in the responses of
+	// nodes of version 1.1.
 	Size Size `json:"size"`
 	// Harm is nil unless a nation has reported harm.
 	Harm *Harm `json:"harm,omitempty"`
-	// Members are in the order of their acts.
+	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
 }
 
@@ -106,16 +113,16 @@ type Event struct {
 type End struct {
 	Position treaty.Position `json:"position"`
 	Verdicts int             `json:"verdicts"`
-	// Verdict is the member that gives the position.
+	// Verdict is the id of the verdict that gives the position.
 	Verdict treaty.Hash `json:"verdict,omitzero"`
-	// Likely is true if only time and place link this end to the lead.
+	// Likely is true if only time and place link this end to the verdict in Event.Lead.
 	Likely bool `json:"likely,omitempty"`
 }
 
 // LeadVerdict returns the verdict with the id e.Lead.
 func (e *Event) LeadVerdict() *treaty.Verdict { return e.Member(e.Lead).Verdict }
 
-// Member returns the member that has or replaces the verdict with an id, or nil.
+// Member returns the element of e.Members that is or replaces the verdict with the given id, or nil.
 func (e *Event) Member(id treaty.Hash) *Member {
 	for i := range e.Members {
 		if m := &e.Members[i]; m.ID == id || slices.Contains(m.Replaces, id) {
@@ -125,7 +132,7 @@ func (e *Event) Member(id treaty.Hash) *Member {
 	return nil
 }
 
-// Breaches returns the number of the event's verdicts that are a BREACH. Triggers count these, not events.
+// Breaches returns the number of the event's verdicts that are a BREACH. Triggers count such verdicts, not events.
 func (e *Event) Breaches() (n int) {
 	for i := range e.Members {
 		if e.Members[i].Verdict.Outcome == treaty.Breach {
@@ -135,8 +142,9 @@ func (e *Event) Breaches() (n int) {
 	return n
 }
 
-// OriginOf returns the party from whose ground a flight or proven fire came, or Outside, or "" if that is unknown.
-// Undecided fire has no origin, since it may be an impact on the victim's ground.
+// OriginOf returns the party from whose ground a flight or proven fire came. It returns Outside for the sea or a third
+// state, and "" if the origin is unknown. INCONCLUSIVE fire has no origin, since the supposed shot may be an impact on
+// the victim's ground.
 func OriginOf(v *treaty.Verdict) treaty.Party {
 	switch f := v.Flight; {
 	case v.Withdrawn:
@@ -169,7 +177,7 @@ func roleOf(v *treaty.Verdict) Role {
 	return RoleOther
 }
 
-// status returns the status of an event whose lead verdict is m.
+// status returns the status of an event whose main verdict (Event.Lead) is m.
 func (m *Member) status() Status {
 	switch v := m.Verdict; {
 	case v.Withdrawn:
@@ -188,8 +196,9 @@ func (m *Member) status() Status {
 	return Undecided
 }
 
-// isUnconfirmed reports whether no nation attested an incident, or the honest nations found nothing there. If a third
-// of the nations reached a finding, at least one of them is honest, and the incident is undecided instead.
+// isUnconfirmed reports whether v is INCONCLUSIVE because no nation attested the incident, or because the honest
+// nations found nothing there. If a third of the nations reached a finding, at least one of them is honest, and the
+// incident counts as Undecided instead.
 func isUnconfirmed(v *treaty.Verdict) bool {
 	attested := len(v.Attesters) + len(v.Dissents)
 	notFound := slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && 3*len(v.Dissents) < attested+len(v.Missing)

@@ -30,7 +30,7 @@ func (g *groups) joinFire(withRuns bool) {
 	}
 }
 
-// readFire groups members into barrages. It calls barrage.Read once for each chunk of barrage.MaxIncidents, and yields
+// readFire groups verdicts into barrages. It calls barrage.Read once for each chunk of barrage.MaxIncidents, and yields
 // the results.
 func readFire(members []*Member) iter.Seq[*barrage.Reading] {
 	var fire []barrage.Judged
@@ -60,8 +60,8 @@ func readFire(members []*Member) iter.Seq[*barrage.Reading] {
 	}
 }
 
-// joinRounds joins the verdicts of one barrage. Permitted rounds form an event of their own, and so do those for which
-// an inquiry has named another party than the sensors.
+// joinRounds joins the verdicts of one barrage into an event. Rounds judged NO_BREACH form a separate event. So do
+// rounds for which an inquiry has named a different party than the sensors did.
 func (g *groups) joinRounds(b *barrage.Barrage) {
 	type finding struct {
 		party     treaty.Party
@@ -78,8 +78,8 @@ func (g *groups) joinRounds(b *barrage.Barrage) {
 	}
 }
 
-// joinImpacts joins impacts to the fire that may have caused them, if all such fire is one event. It ignores fire from
-// the side that was hit, because the impacts are then more probably return fire.
+// joinImpacts joins impacts to the fire that may have caused them, if all such fire belongs to one event. It ignores
+// fire from the side that was hit, because the impacts are more probably the enemy's reply to that fire.
 func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage) {
 	var guns []int
 	for _, number := range impacts.LandingOf {

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// The judge links a strike to a crossing that is at most trackedFor earlier. The speeds bound the distance that a
-// flight covers in that time.
+// Nodes link a strike to a crossing only if the crossing is at most trackedFor earlier. The speeds bound the distance
+// that a flight covers in that time.
 const (
 	trackedFor    = 180 * time.Second
 	droneSpeed    = 70 // m/s
@@ -15,8 +15,9 @@ const (
 	positionSlack = 500 // metres
 )
 
-// joinFlights joins each strike to the crossing that it cites. A strike that was decided before its crossing states an
-// origin but cites nothing. It joins a crossing only if exactly one unclaimed crossing fits.
+// joinFlights joins each strike to the crossing that its verdict cites. A strike that was decided before its crossing
+// states an origin but cites no crossing. Such a strike is joined only if exactly one crossing fits it and belongs to
+// no other strike.
 func (g *groups) joinFlights() {
 	taken := map[int]bool{}
 	var uncited []int

@@ -19,11 +19,11 @@ type Toll struct {
 
 // Harm is the harm that nations have reported. No verdict depends on it.
 type Harm struct {
-	// Confirmed is the toll that enough nations know at first hand for one of them to be honest.
+	// Confirmed is the toll that so many nations report at first hand that at least one of them must be honest.
 	Confirmed Toll `json:"confirmed"`
 	// Reported is the highest figure from any source.
 	Reported Toll `json:"reported"`
-	// Likely is true if some of the harm was reported for a member whose link is only likely.
+	// Likely is true if some of the harm was reported for a verdict that only time and place link to the event.
 	Likely bool `json:"likely,omitempty"`
 }
 
@@ -49,13 +49,14 @@ func (h *Harm) add(confirmed, reported Toll) {
 	h.Confirmed, h.Reported = h.Confirmed.plus(confirmed), h.Reported.plus(reported)
 }
 
-// Reports are the nations' statements on the harm of one case. They are never modified.
+// Reports are the nations' statements on the harm that one act caused. They are never modified.
 type Reports struct {
-	Net  *treaty.Network   // the network in whose ledger they are
+	Net  *treaty.Network   // the network whose ledger holds the statements
 	Said []treaty.SaidHarm // oldest first
 }
 
-// SetHarm sets Harm and Reports from the statements on the verdict's case, oldest first.
+// SetHarm sets Harm and Reports from the nations' statements on the act that the verdict concerns. The statements must
+// be ordered oldest first.
 func (j *Judged) SetHarm(net *treaty.Network, said []treaty.SaidHarm) {
 	j.Harm, j.Reports = net.CountHarm(said), nil
 	if len(said) > 0 {
@@ -63,7 +64,8 @@ func (j *Judged) SetHarm(net *treaty.Network, said []treaty.SaidHarm) {
 	}
 }
 
-// followedBy returns the reports of two ledgers on one act. Either may be nil.
+// followedBy combines the harm reports on one act from two accords' ledgers. If both are from the same ledger, it
+// returns only the later reports. Either argument may be nil.
 func (r *Reports) followedBy(later *Reports) *Reports {
 	if r == nil || later == nil || r.Net == later.Net {
 		return cmp.Or(later, r)
@@ -71,7 +73,7 @@ func (r *Reports) followedBy(later *Reports) *Reports {
 	return r.plus(later)
 }
 
-// stricter returns the network that needs more nations to confirm harm. a may be nil.
+// stricter returns the network that needs more nations to confirm harm. The first argument may be nil.
 func stricter(a, b *treaty.Network) *treaty.Network {
 	if a == nil || b.F > a.F {
 		return b
@@ -79,8 +81,9 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 	return a
 }
 
-// keepHarmWithBarrage moves the reports under a withdrawn or cleared round to another round of its barrage, if there is
-// one. That round becomes an event of its own, and the barrage's victims would otherwise count in both events.
+// keepHarmWithBarrage handles a round whose verdict was withdrawn, or cleared by an inquiry. Such a round becomes an
+// event of its own, so the barrage's victims could count in two events. To prevent that, the round's harm reports move
+// to another round of the same barrage, if there is one.
 func keepHarmWithBarrage(members []*Member) {
 	const samePlaceM = 500
 	for _, m := range members {
@@ -104,8 +107,8 @@ func keepHarmWithBarrage(members []*Member) {
 	}
 }
 
-// plus returns the reports of r followed by those of another case, which may be nil. If a nation has reported on both
-// cases, its report in other prevails.
+// plus returns the reports of r followed by the given reports on another act, which may be nil. If a nation has
+// reported on both acts, its report on the second prevails.
 func (r *Reports) plus(other *Reports) *Reports {
 	if other == nil {
 		return r
@@ -126,8 +129,8 @@ func harmOf(members []*Member) *Harm {
 	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
 }
 
-// HarmCount returns the event's harm with its range, nations and sources. It returns nil if no member's Reports state
-// any harm.
+// HarmCount returns the event's harm with its range, nations and sources. It returns nil if the Reports of the event's
+// verdicts state no harm.
 func (e *Event) HarmCount() *treaty.HarmCount {
 	members := make([]*Member, len(e.Members))
 	for i := range e.Members {
@@ -136,8 +139,9 @@ func (e *Event) HarmCount() *treaty.HarmCount {
 	return countHarm(members)
 }
 
-// countHarm first adds up each nation's reports from each source, and then confirms the sums across nations. It is
-// unknown which round of a barrage caused a death, so nations report the same victims under different verdicts.
+// countHarm first adds up, over all verdicts, each nation's reports from each source. Only then does it compare the
+// nations to confirm the sums. It is unknown which round of a barrage caused a death, so different nations may report
+// the same victims under different verdicts.
 func countHarm(members []*Member) *treaty.HarmCount {
 	type witness struct {
 		nation treaty.Nation
@@ -163,7 +167,7 @@ func countHarm(members []*Member) *treaty.HarmCount {
 	if net == nil {
 		return nil
 	}
-	var said []treaty.SaidHarm // CountHarm does not depend on the order of different witnesses
+	var said []treaty.SaidHarm // the order of different nations and sources does not matter to CountHarm
 	for w, ends := range sums {
 		larger := combine(ends[0], ends[1], func(a, b int64) int64 { return max(a, b) })
 		said = append(said, treaty.SaidHarm{Nation: w.nation, Harm: treaty.Harm{Numbers: larger, Source: w.source}})
@@ -171,7 +175,8 @@ func countHarm(members []*Member) *treaty.HarmCount {
 	return net.CountHarm(said)
 }
 
-// combine applies an operation to each kind of harm that both a and b state, and keeps those that only one states.
+// combine applies the given operation to each kind of harm that both a and b state. A figure that only one of them
+// states is kept as it is.
 func combine(a, b treaty.HarmNumbers, operation func(a, b int64) int64) treaty.HarmNumbers {
 	one := func(x, y *uint32) *uint32 {
 		if x == nil || y == nil {
@@ -184,8 +189,8 @@ func combine(a, b treaty.HarmNumbers, operation func(a, b int64) int64) treaty.H
 	}
 }
 
-// end returns 0 for a member at the origin of its event, and 1 for one at its target. Only the end with more harm
-// counts, since a nation may report the same victims under a gun and under its impact.
+// end returns 0 for a verdict on the origin of its event (fire or a crossing), and 1 for any other verdict. Callers
+// count only the end with more harm, since a nation may report the same victims both under a gun and under its impact.
 func (m *Member) end() int {
 	if m.Role == RoleFire || m.Role == RoleCrossing {
 		return 0

@@ -7,13 +7,14 @@ import (
 	"truceline/treaty"
 )
 
-// Join returns the events of some verdicts, newest first. Every standing verdict is a member of exactly one event.
+// Join groups verdicts into events, newest first. Every verdict that is still valid belongs to exactly one event.
 //
-// The verdicts may be in any order, and should include the superseded ones. To get the events of a period, pass the
-// verdicts of a day before and after it too, and keep the events whose Time is in the period.
+// The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
+// the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event { return join(judged, true) }
 
-// join implements Join. withRuns enables joinRuns, which version 1.1 lacks.
+// join implements Join. withRuns enables the step joinRuns, which matches parts of a series of impacts to their gun.
+// Version 1.1 lacks that step.
 func join(judged []Judged, withRuns bool) []Event {
 	g := newGroups(standingMembers(judged))
 	keepHarmWithBarrage(g.members)
@@ -35,7 +36,7 @@ func join(judged []Judged, withRuns bool) []Event {
 }
 
 // JoinAsReleased is like Join, but returns the events and the harm that version 1.1 computed, which can count a victim
-// twice. Only released formats of the case page may use it.
+// twice. Use it only to reproduce the exported case pages of released versions.
 func JoinAsReleased(judged []Judged) []Event {
 	judged = slices.Clone(judged)
 	for i := range judged {
@@ -44,7 +45,8 @@ func JoinAsReleased(judged []Judged) []Event {
 	return join(judged, false)
 }
 
-// groups is a disjoint-set forest of members. The root of each tree is the lead of an event.
+// groups is a disjoint-set forest of verdicts. Each tree is an event, and its root is the event's main verdict
+// (Event.Lead).
 type groups struct {
 	members []*Member
 	at      map[treaty.Hash]int
@@ -66,7 +68,8 @@ func (g *groups) leadOf(i int) int {
 	return i
 }
 
-// merge joins the groups of two members unless their leads contradict each other, and reports whether it did.
+// merge joins the groups of two verdicts, unless the groups' main verdicts accuse different parties. It reports whether
+// it joined them.
 func (g *groups) merge(i, j int) bool {
 	i, j = g.leadOf(i), g.leadOf(j)
 	if contradict(g.members[i], g.members[j]) {
@@ -84,8 +87,8 @@ func contradict(a, b *Member) bool {
 	return a.Verdict.Party != "" && b.Verdict.Party != "" && a.Verdict.Party != b.Verdict.Party
 }
 
-// joinable reports whether m may share an event. An act that was withdrawn, or that an inquiry has cleared, must not
-// reappear under an accusation.
+// joinable reports whether m may be in one event with other verdicts. An act whose verdict was withdrawn, or that an
+// inquiry has cleared, must not reappear in an event that accuses a party.
 func (m *Member) joinable() bool {
 	status := m.status()
 	cleared := m.Verdict.Basis == treaty.BasisInquiry && status != Breach
@@ -97,8 +100,8 @@ var (
 	rolesByWeight = []Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}
 )
 
-// byWeight orders members by their priority as an event's lead: breaches first, by the strength of their basis, and
-// then by role and time.
+// byWeight orders verdicts by their claim to be an event's main verdict (Event.Lead): breaches first, by the strength
+// of their basis, and then by role and time.
 func byWeight(a, b *Member) int {
 	proof := func(m *Member) int {
 		if m.Verdict.Outcome != treaty.Breach {
@@ -127,8 +130,8 @@ func newEvent(members []*Member) Event {
 	return e
 }
 
-// isCertain reports whether signed verdicts link m to its event's lead. A strike without a BREACH is only likely, even
-// if its crossing is a breach, because the nations did not find the strike proven.
+// isCertain reports whether signed verdicts link m to the main verdict of its event. The link of a strike without a
+// BREACH is only likely, even if its crossing is a breach, because the nations did not find the strike proven.
 func isCertain(m, lead *Member) bool {
 	switch {
 	case m == lead:
@@ -146,8 +149,8 @@ func cites(strike, crossing *Member) bool {
 	return f != nil && (f.Passage == crossing.ID || slices.Contains(crossing.Replaces, f.Passage))
 }
 
-// endOf summarizes the members that have one of the roles, or returns nil if there are none. For the position it
-// prefers a member whose link is certain, and then one with harm.
+// endOf summarizes the verdicts that have one of the given roles, or returns nil if there are none. For the position it
+// prefers a verdict that is certainly part of the event, and then a verdict with reported harm.
 func endOf(members []*Member, roles ...Role) *End {
 	var best *Member
 	n := 0

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// standingMembers returns one member for each act, in the order of the acts.
+// standingMembers returns the currently valid verdict on each act, ordered by the time of the acts.
 func standingMembers(judged []Judged) []*Member {
 	var set standing.Set
 	byID := make(map[treaty.Hash]Judged, len(judged))
@@ -51,8 +51,9 @@ func byDecision(a, b Judged) int {
 	return cmp.Or(cmp.Compare(a.Verdict.LedgerTime, b.Verdict.LedgerTime), byAct(a, b))
 }
 
-// newMember returns the member for a chain of amendments. An inquiry or a withdrawal keeps the role that the sensors
-// found: the verdict "artillery" of an inquiry into a crater does not make the crater a firing position.
+// newMember returns the Member for a chain of verdicts that amend each other. An inquiry or a withdrawal does not
+// change the role that the sensors found. For example, an inquiry into a crater may conclude "artillery", but that does
+// not make the crater a firing position.
 func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 	m := &Member{Judged: byID[chain[len(chain)-1].ID], Role: RoleOther, first: byID[chain[0].ID]}
 	m.Reports = nil
@@ -71,7 +72,8 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 	return m
 }
 
-// indexByVerdict maps the id of every verdict, standing or not, to the index of its member.
+// indexByVerdict maps the id of every verdict, including replaced verdicts, to the index of the Member that represents
+// it.
 func indexByVerdict(members []*Member) map[treaty.Hash]int {
 	at := make(map[treaty.Hash]int, len(members))
 	for i, m := range members {
@@ -83,7 +85,7 @@ func indexByVerdict(members []*Member) map[treaty.Hash]int {
 	return at
 }
 
-// mergeAcrossAccords keeps one member for an act that two accords judged at their changeover.
+// mergeAcrossAccords keeps only one verdict for an act that both an accord and its successor have judged.
 func mergeAcrossAccords(members []*Member) (merged []*Member) {
 	for _, m := range members {
 		twin := findTwin(merged, m)

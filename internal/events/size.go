@@ -26,9 +26,9 @@ func (s Size) Plus(t Size) Size {
 	return Size{s.Rounds + t.Rounds, s.Strikes + t.Strikes, s.Blasts + t.Blasts, s.Other + t.Other}
 }
 
-// IsBlast reports whether a verdict has the class of a weapon or an impact although nothing shows that it was fire. A
-// demolition sounds the same, so texts must not name the class as a fact. A breach, a tracked round, an interception
-// that was seen and an inquiry's finding all show fire.
+// IsBlast reports whether a verdict has the class of a weapon or an impact although nothing shows that a weapon was
+// fired. A demolition sounds the same, so texts must not state the class as a fact. Any of these shows that a weapon
+// was fired: a breach, a round tracked by radar, an observed interception, or an inquiry's finding.
 func IsBlast(v *treaty.Verdict) bool {
 	if role := roleOf(v); role != RoleFire && role != RoleImpact {
 		return false
@@ -41,8 +41,9 @@ func IsBlast(v *treaty.Verdict) bool {
 // IsBlast reports whether no act of the event is shown to be fire.
 func (e *Event) IsBlast() bool { return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 }
 
-// sizeOf counts only the members with the lead's outcome, so that a party is charged only with the rounds attributed to
-// it. It counts each role separately, and returns the largest count.
+// sizeOf returns the size of an event. It counts only the verdicts with the same outcome as the main verdict, so that a
+// party is charged only with the rounds attributed to it. A shot and its impact must count once, so sizeOf counts each
+// role separately and returns the largest count.
 func sizeOf(members []*Member, lead *Member) (largest Size) {
 	for _, role := range rolesByWeight {
 		var size Size
@@ -77,7 +78,8 @@ func (m *Member) size() Size {
 }
 
 // ByGravity orders events, the gravest first: by confirmed dead and injured, then breaches before others, then by
-// destroyed buildings and size. It ignores unconfirmed harm, with which one nation could choose the headline.
+// destroyed buildings and size. It ignores unconfirmed harm, because otherwise a single nation could choose the
+// headline.
 func ByGravity(a, b *Event) int {
 	x, y := a.gravity(), b.gravity()
 	return cmp.Or(slices.Compare(y[:], x[:]), cmp.Compare(b.Time, a.Time), treaty.CompareHash(a.ID, b.ID))

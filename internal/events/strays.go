@@ -8,8 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// runsOf splits a series of impacts at its unusually long pauses. It returns the runs that are unlikely to fit a gun by
-// chance: those with three impacts, or half of the series. It returns nil if the series has no such pause.
+// runsOf splits a series of impacts into runs at its unusually long pauses. It returns only the runs that are unlikely
+// to fit a gun by chance: those with at least three impacts, or at least half of the series. It returns nil if the
+// series has no such pause.
 func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs []barrage.Barrage) {
 	ids := series.Verdicts
 	if !isImpacts(series) || len(ids) < 2 {
@@ -39,10 +40,12 @@ func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs
 	return runs
 }
 
-// joinRuns handles a series of impacts that fits no fire as a whole. One stray impact, minutes before or after a
-// barrage's landings, would otherwise separate them all from their gun, and their victims would count in both events.
+// joinRuns handles a series of impacts that, taken as a whole, fits no fire. That happens if one stray impact comes
+// minutes before or after a barrage has landed. All the impacts would then be separated from their gun, and their
+// victims would count in two events.
 //
-// It matches each run of the series again by itself, and returns the impacts that remain without a gun.
+// joinRuns splits the series at its long pauses, and matches each part separately. It returns the impacts that remain
+// without a gun.
 func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (rest []treaty.Hash) {
 	rest = series.Verdicts
 	if len(series.LandingOf) > 0 {

@@ -2,7 +2,7 @@ package events
 
 import "truceline/treaty"
 
-// Totals counts events. Each event is in exactly one count, except a withdrawn one, which is in none.
+// Totals counts events. Each event is in exactly one count, except that withdrawn events are not counted.
 type Totals struct {
 	// Parties are in the accord's order.
 	Parties [2]PartyTotals `json:"parties"`
@@ -12,14 +12,14 @@ type Totals struct {
 	Undecided      int `json:"undecided"`
 	Impacts        int `json:"impacts"`
 	Unconfirmed    int `json:"unconfirmed"`
-	// Harm is not split by party, since its link to a gun is seldom proven.
+	// Harm is not split by party, since it is seldom proven which gun caused it.
 	Harm Harm `json:"harm"`
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
 	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
 }
 
-// OtherSizes holds the total size of the events of each status that accuses no party.
+// OtherSizes holds, for each status that accuses no party, the total size of the events with that status.
 type OtherSizes struct {
 	NoBreach    Size `json:"no_breach"`
 	Undecided   Size `json:"undecided"`
@@ -60,7 +60,7 @@ func Measure(a *treaty.Accord, list []Event) Totals {
 	return t
 }
 
-// sizeFor returns the sum to which an event's size belongs, or nil.
+// sizeFor returns the field of t to which the event's size must be added, or nil.
 func (t *Totals) sizeFor(a *treaty.Accord, e *Event) *Size {
 	switch e.Status {
 	case Breach:
@@ -79,7 +79,8 @@ func (t *Totals) sizeFor(a *treaty.Accord, e *Event) *Size {
 	return nil
 }
 
-// Count is like Measure, but leaves the sizes zero. Texts for people need Measure: one event may be a hundred rounds.
+// Count is like Measure, but leaves the sizes zero. Texts for people should use Measure, because one event may be a
+// hundred rounds.
 func Count(a *treaty.Accord, list []Event) (t Totals) {
 	for i := range t.Parties {
 		t.Parties[i].Party = a.Parties[i].Code

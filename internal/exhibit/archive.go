@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// An archive is a ZIP file that is read in place, so that large pictures in it cost nothing.
+// An archive is a ZIP file whose entries are unpacked only on demand, so that large pictures in it cost nothing.
 type archive struct {
 	files []*zip.File
 	left  int64 // bytes that may still be unpacked
@@ -59,7 +59,7 @@ func (d *Description) readArchive(r *io.SectionReader) error {
 	return errUnknownFormat
 }
 
-// find returns the first file whose entryName has a suffix, or nil.
+// find returns the first file whose normalized name ends with the given suffix, or nil.
 func (a *archive) find(suffix string) *zip.File {
 	for _, f := range a.files {
 		if strings.HasSuffix(entryName(f.Name), suffix) {
@@ -82,7 +82,8 @@ func (a *archive) unpack(file *zip.File) ([]byte, error) {
 	return content, err
 }
 
-// readKMZ reads every KML file as a layer. GDAL writes one for each, and a doc.kml that only links to them.
+// readKMZ reads every KML file in the archive as a layer. GDAL writes one KML file per layer, and a doc.kml that only
+// links to those files.
 func (d *Description) readKMZ(a *archive) error {
 	defer func() { d.Format, d.MediaType = "KMZ", "application/vnd.google-earth.kmz" }()
 	layers, others := map[string]bool{}, []string(nil)

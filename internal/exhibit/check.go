@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Check returns an error if Read cannot have returned d. It protects the users of a description that comes from
+// Check returns an error if d is not a possible result of Read. Call it before using a description that comes from
 // another process.
 func (d *Description) Check() error {
 	texts := slices.Concat([]string{d.Format, d.MediaType, d.Producer, d.TimeUncertain, d.ParserFailure},

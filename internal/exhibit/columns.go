@@ -37,15 +37,16 @@ const (
 // angleUnit matches a unit in a normalized text.
 const angleUnit = `(deg|degrees?|(?:nato)?(?:mils?)?(?:6[04]00)?(?:mils?)?)`
 
-// fieldNames match normalized names. The first group, if there is one, is the unit.
+// fieldNames holds, for each field, a pattern for the normalized column names. The first capture group, if there is
+// one, is the unit.
 var fieldNames = [fieldCount]*regexp.Regexp{
 	fieldID:   whole(`f?id|no|(?:site|crater)(?:id|no)?`),
 	fieldName: whole(`name|label|title|назва|название|nom|nazwa`),
 	fieldNote: whole(`description|descriptio|(?:note|remark|comment)s?|опис|описание|примітк[аи]|примечани[ея]|` +
 		`коментар|комментарий|remarques?|commentaire|beschreibung|bemerkung|opis|uwagi`),
 	fieldStatus: whole(`status|state|condition|assessment|статус|стан|состояние|état|statut|zustand|stan`),
-	// A Shapefile truncates names to ten characters. The capture group matches a yes-or-no column, in which 1 means
-	// yes.
+	// A Shapefile truncates names to ten characters, hence the cut-off words. The capture group matches the name of a
+	// yes-or-no column, in which 1 means yes.
 	fieldConfidence: whole(`probabilit|reliabilit|рівеньвпевненості|уровеньуверенности|` +
 		`(?:is)?(confirmed|verified|certain|підтверджено|подтверждено)`),
 	fieldLat:     whole(`(?:lat|latitude|y|широта|breite|szerokość)(?:deg|dd)?`),
@@ -75,7 +76,7 @@ func normalize(name string) string {
 type column struct {
 	field field
 	unit  string
-	// negative marks an otherwise unknown column whose name is a reservation, such as "decoy".
+	// negative is true for an otherwise unknown column whose name expresses doubt, such as "decoy".
 	negative bool
 }
 
@@ -102,7 +103,7 @@ func parseNumber(s string) float64 {
 }
 
 var (
-	// dashedMils is the notation of the 6,000 system: 15-00 is a right angle.
+	// dashedMils matches an angle in the notation with 6,000 mils to a circle, where 15-00 is a right angle.
 	dashedMils  = whole(`(\d{1,2})-(\d\d)`)
 	groupedMils = regexp.MustCompile(`^([1-6])[., '\x{a0}\x{202f}](\d{3})\b`)
 	angleText   = whole(`[±+]? ?([\d.,]+)(.*)`)
@@ -111,8 +112,8 @@ var (
 	errWhichMils = errors.New("a circle has 6000 or 6400 mils: name the column back_azimuth_mils6000 or _mils6400")
 )
 
-// fullCircle returns the number of angle units in a circle: 360, 6000 or 6400. It uses the first of the normalized unit
-// names that is unambiguous, and degrees if all are empty.
+// fullCircle returns the number of angle units in a circle: 360, 6000 or 6400. It uses the first of the given
+// normalized unit names that is unambiguous. If all names are empty, it assumes degrees.
 func fullCircle(units ...string) (float64, error) {
 	var undecided error
 	for _, unit := range units {
@@ -145,7 +146,7 @@ func parseAngle(text string, units ...string) (degrees float64, unit string, err
 	}
 	circle, err := fullCircle(append([]string{normalize(ungrouped[2])}, units...)...)
 	value, unit := parseNumber(ungrouped[1]), fmt.Sprint(circle)
-	if circle == 360 { // in degrees, 1.500 has a decimal point
+	if circle == 360 { // in degrees, the point in "1.500" is a decimal point and not a thousands separator
 		value, unit = parseNumber(angleText.FindStringSubmatch(text)[1]), "deg"
 	}
 	if err == nil && value <= circle {

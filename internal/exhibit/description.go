@@ -35,7 +35,8 @@ type Description struct {
 	Position     *treaty.Position `json:"position,omitempty"`
 	DirectionDeg *float64         `json:"direction_deg,omitempty"`
 
-	// Footprint has the outer rings of all scenes, and ResolutionM is that of their finest band.
+	// Footprint holds the outlines of all satellite or aerial images that the file describes. ResolutionM is the finest
+	// resolution among their spectral bands.
 	Footprint   [][]treaty.Position `json:"footprint,omitempty"`
 	Platforms   []string            `json:"platforms,omitempty"`
 	ResolutionM float64             `json:"resolution_m,omitempty"`
@@ -45,7 +46,8 @@ type Description struct {
 
 	// Missing lists the details that the officer should supply: kind, producer, time and place.
 	Missing []string `json:"missing,omitempty"`
-	// Discloses lists metadata that other members will learn, although a viewer does not show it.
+	// Discloses lists the file's metadata that other members will learn, although a program that displays the file does
+	// not show it.
 	Discloses []Metadata `json:"discloses,omitempty"`
 	// Problems lists everything that was skipped or assumed.
 	Problems []string `json:"problems,omitempty"`

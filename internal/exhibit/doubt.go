@@ -8,8 +8,8 @@ import (
 )
 
 // Analysts express doubt in countless ways. So a confidence or status column counts as doubtful unless its value is
-// known to mean certainty. That rule would not work for free text, which is searched for common words of doubt in the
-// six languages.
+// known to mean certainty. That rule would not work for free text, so free text is searched for common words of doubt
+// in the six supported languages.
 
 var confidenceNames = strings.Fields(`
 	confidence conf certainty probability prob likelihood reliability score впевненість упевненість
@@ -24,13 +24,14 @@ var (
 		`висок(?:а|ий)|підтверджен(?:о|а|ий)|точно|так|высок(?:ая|ий)|подтвержд[её]н[оа]?|да|` +
 		`élevée?|haute|certaine|confirmée?|oui|hoch|sicher|bestätigt|ja|wysok[ai]|pewn[eay]|potwierdzon[eay]|tak)` +
 		`(?:confidence)?`)
-	// present matches the statuses of a weapon that is real and intact.
+	// The pattern present matches the statuses of a weapon that is real and intact.
 	present = whole(`active|operational|deployed|present|intact|firing|emplaced|dugin|camouflaged|parked|moving|` +
 		`(?:in)?(?:firing)?position|observed|seen|new|активн(?:а|ий|ая|ый)|діюч(?:а|ий)|напозиції|напозиции|` +
 		`actif|opérationnel|aktiv|einsatzbereit|aktywn[ay]`)
 	denial = whole(`|no|none|false|0|ні|нет|non|nein|nie`)
 
-	// reservationStems count anywhere in a text, and reservationWords only as whole words.
+	// These two lists express doubt. reservationStems count anywhere in a text, and reservationWords only as whole
+	// words.
 	reservationStems = strings.Fields(`
 		? decoy dummy mock possibl probabl likely suspect uncertain unconfirmed destroyed wreck burn
 		unverified unclear unsure doubtful maybe perhaps presum apparent tentativ potential alleged
@@ -44,11 +45,11 @@ var (
 	percentage      = regexp.MustCompile(`\d+(?:[.,]\d+)? ?%`)
 )
 
-// A confidenceScale describes the confidences of a whole layer.
+// A confidenceScale describes how the confidence values in one map layer or table are to be read.
 type confidenceScale struct {
 	used bool
-	// oneIsCertain is true if the layer shows that the value 1 is a probability or a flag, and not the lowest grade of
-	// a scale.
+	// oneIsCertain is true if the other values or the column's name show that 1 means certainty (a probability or a
+	// flag), and is not the lowest grade of a scale.
 	oneIsCertain bool
 }
 
@@ -82,7 +83,7 @@ func wordsOf(text string) []string {
 	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
-// namesConfidence reports whether a column's name contains that of a confidence, as "class_conf (0-1)" does.
+// namesConfidence reports whether a column's name contains a word for confidence, as "class_conf (0-1)" does.
 func namesConfidence(name string) bool {
 	return slices.ContainsFunc(wordsOf(name), func(word string) bool {
 		return slices.Contains(confidenceNames, word) || strings.Contains(word, "confidence")
@@ -103,7 +104,7 @@ func hasReservation(text string) bool {
 			if len(slices.DeleteFunc(confidenceValue.FindAllString(text, -1), isLow)) == 0 {
 				return true
 			}
-			// remove the word, because "ймовірність" contains a stem of doubt
+			// Remove the word, or "ймовірність" (probability) would match one of the reservationStems below.
 			text = strings.ReplaceAll(text, word, " ")
 		case slices.Contains(reservationWords, word):
 			return true

@@ -18,7 +18,7 @@ type feature struct {
 	where      string
 	attributes []Metadata
 	shape      []treaty.Position // nil if the attributes give the position
-	doubts     []string          // reservations outside the known columns
+	doubts     []string          // signs of doubt that are not in the field values, such as a column "decoy"
 	err        error
 
 	values, units [fieldCount]string
@@ -82,7 +82,7 @@ func (d *Description) readFeatures(features []feature) error {
 			d.Craters = append(d.Craters, crater)
 		default:
 			labels := []string{f.values[fieldClass], f.values[fieldWeapon]}
-			if cmp.Or(labels...) == "" { // Google Earth has only these two fields
+			if cmp.Or(labels...) == "" { // Google Earth gives a placemark only a name and a description
 				labels = []string{f.values[fieldName], f.values[fieldNote]}
 			}
 			d.readWeapon(f, &object, labels...)
@@ -96,7 +96,8 @@ func (d *Description) readFeatures(features []feature) error {
 // displayAttributes are those that GDAL and QGIS add to a layer that came from KML.
 var displayAttributes = strings.Fields("altitudeMode tessellate extrude visibility drawOrder")
 
-// assignFields sorts the attributes into f.values, and adds their names to columns.
+// assignFields stores each attribute's value in f.values under its meaning, and adds the attribute's name to the map
+// columns.
 func (f *feature) assignFields(columns map[string]column) {
 	if len(f.attributes) > maxAttributes {
 		f.err = fmt.Errorf("it has more than %d attributes", maxAttributes)
@@ -121,7 +122,8 @@ func (f *feature) assignFields(columns map[string]column) {
 		case value == "" || value == earlier || c.field == fieldUnknown:
 		case earlier == "":
 			f.values[c.field], f.units[c.field] = value, c.unit
-		case c.field == fieldConfidence || c.field == fieldStatus: // each column must be certain
+		// every further column of these kinds must be certain too
+		case c.field == fieldConfidence || c.field == fieldStatus:
 			if !(confidenceScale{oneIsCertain: c.unit != ""}).isHigh(value) {
 				f.doubts = append(slices.Clip(f.doubts), a.Name+": "+value)
 			}

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// A geoObject is a GeoJSON Feature or FeatureCollection, with the members that STAC and Planet add.
+// A geoObject is a GeoJSON Feature or FeatureCollection, with the fields that STAC and the imagery provider Planet add.
 type geoObject struct {
 	Type        string
 	CRS         *geojson.CRS
@@ -20,7 +20,7 @@ type geoObject struct {
 	Geometry    *geometry
 	Properties  json.RawMessage
 	STACVersion string          `json:"stac_version"`
-	Assets      json.RawMessage // an object in STAC, and a list at Planet
+	Assets      json.RawMessage // a JSON object in STAC, but an array in Planet's files
 	Links       []link
 	PlanetLinks map[string]any `json:"_links"`
 }
@@ -109,7 +109,7 @@ func (o *geoObject) features(where string) []feature {
 	var properties map[string]any
 	if len(o.Properties) > 0 {
 		decoder := json.NewDecoder(bytes.NewReader(o.Properties))
-		decoder.UseNumber() // a confidence of 1.0 is a probability, but 1 may be a grade
+		decoder.UseNumber() // keep 1.0 and 1 apart: 1.0 is a probability, but 1 may be a scale's lowest grade
 		f.err = decoder.Decode(&properties)
 	}
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
@@ -160,7 +160,7 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 	return shapes, nil
 }
 
-// maxVertices bounds one ring, and all footprints of a file together.
+// maxVertices bounds the vertices of one ring, and also those of all image outlines in a file together.
 const maxVertices = 10_000
 
 // shapeOf converts coordinates that have the longitude first.

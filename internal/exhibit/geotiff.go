@@ -98,7 +98,7 @@ func (g geoTIFF) describe(d *Description) error {
 }
 
 // corners returns the image's corners in its coordinate system, clockwise from the first pixel. If the image only has
-// control points, it returns the outermost four.
+// control points, it returns the control point nearest to each corner.
 func (g geoTIFF) corners() (corners [][2]float64, exact bool) {
 	const pixelIsPoint = 2
 	m, scale, ties := g.tags[tagTransformation], g.tags[tagPixelScale], g.tags[tagTiepoints]
@@ -136,7 +136,8 @@ func (g geoTIFF) sensorBox() [][2]float64 {
 // An inverse converts the coordinates of one system to WGS 84.
 type inverse func(x, y float64) (treaty.Position, error)
 
-// inverseProjection supports the systems in which imagery of the region is delivered.
+// inverseProjection returns the conversion from the image's coordinates to WGS 84. It supports the coordinate systems
+// in which imagery of the region is usually delivered.
 func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 	const geographic, userDefined, metre, utmScale = 2, 32767, 9001, 0.9996
 	code, datum := g.keys[keyProjectedCRS], g.keys[keyGeodeticCRS]
@@ -180,7 +181,7 @@ func fromWebMercator(x, y float64) (treaty.Position, error) {
 }
 
 func fromUTM(zone int, south bool, x, y float64) (treaty.Position, error) {
-	if y < 0 && !south { // Landsat keeps the northern zones south of the equator
+	if y < 0 && !south { // Landsat uses the northern zones, with a negative y, south of the equator
 		south, y = true, y+10_000_000
 	}
 	lat, lon, err := sapient.UTM(zone, south, x, y)

@@ -38,8 +38,8 @@ type kmlGeometry struct {
 	Parts  []kmlGeometry `xml:"MultiGeometry"`
 }
 
-// coordinates returns the texts of a geometry's points. Without points it returns those of its polygons; with them
-// the polygons are outlines of the same objects.
+// coordinates returns the coordinate texts of a geometry's points or, if it has no points, of its polygons. If a
+// geometry has both, the polygons only outline the same objects and are ignored.
 func (g *kmlGeometry) coordinates() []string {
 	texts := g.Points
 	if len(texts) == 0 {
@@ -103,8 +103,8 @@ func (d *Description) readKML(text []byte, source kmlSource) error {
 	return d.readFeatures(r.features)
 }
 
-// element decodes an element that it knows as a whole. It pushes any other element onto r.open, so that its children
-// are read next.
+// element handles a start tag. If the kind of element is known, it decodes the whole element. It pushes any other
+// element onto r.open, so that the element's children are read next.
 func (r *kmlReader) element(start *xml.StartElement) (err error) {
 	var e struct {
 		Text string `xml:",chardata"`
@@ -169,7 +169,7 @@ var (
 	spacedComma = regexp.MustCompile(`\s*,\s*`)
 )
 
-// features completes f, and returns a copy for each shape.
+// features adds the placemark's attributes to f, and returns a copy of f for each of the placemark's shapes.
 func (p *placemark) features(f feature) []feature {
 	description := html.UnescapeString(htmlTag.ReplaceAllString(p.Description, " "))
 	f.attributes = []Metadata{{"name", p.Name}, {"description", description}, {"time", p.When}}

@@ -42,8 +42,8 @@ func imageFormatOf(head []byte) *imageFormat {
 	return nil
 }
 
-// A budgetReader fails after a budget of bytes and seeks, so that offsets that form a cycle cannot cause an endless
-// loop.
+// A budgetReader fails after a limited number of bytes and seeks, so that a file whose offsets form a cycle cannot
+// cause an endless loop.
 type budgetReader struct {
 	r    io.ReadSeeker
 	left int

@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// planetProperties are those of an item of Planet's Data API, and of the file ID_metadata.json in a delivery.
+// planetProperties are the properties of an image from the provider Planet, as given by its Data API and by the file
+// ID_metadata.json in a delivery.
 type planetProperties struct {
 	Acquired   string
 	ItemType   string `json:"item_type"`
@@ -18,11 +19,11 @@ type planetProperties struct {
 	CloudShare float64 `json:"cloud_cover"`
 }
 
-// planetScene returns the scene that a feature describes, if it is an item of Planet.
+// planetScene returns the satellite image that a feature describes, if the feature comes from the provider Planet.
 func (o *geoObject) planetScene() (s scene, ok bool) {
 	var p planetProperties
-	_ = json.Unmarshal(o.Properties, &p) // a property of another type stays empty
-	// A point is an analyst's mark that has copied the properties of its scene.
+	_ = json.Unmarshal(o.Properties, &p) // a property with an unexpected type stays empty
+	// A point geometry is not an image. It is an analyst's mark that has copied the properties of the image.
 	isMark := o.Geometry != nil && strings.HasSuffix(o.Geometry.Type, "Point")
 	if p.Acquired == "" || p.ItemType+p.Satellite == "" || isMark {
 		return s, false

@@ -14,8 +14,8 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// maxParsed bounds a text, a workbook or the layers of a KMZ file, which are parsed in memory. Images of any size are
-// read in place.
+// maxParsed bounds the size of a text, a workbook or the layers of a KMZ file, which are parsed in memory. Images are
+// not loaded into memory, and may have any size.
 const maxParsed = 8 << 20
 
 var (
@@ -23,14 +23,15 @@ var (
 	errTooLarge      = fmt.Errorf("only texts, workbooks and layers of up to %d MB are parsed", maxParsed>>20)
 )
 
-// errConvert returns an error with the command that converts an unsupported GIS format, with all its layers and from
+// errConvert returns the error for an unsupported GIS format. The message gives a command that converts all layers from
 // any coordinate system. GeoPackage is unsupported because it needs SQLite, whose pure Go libraries are very large.
 func errConvert(format, file string) error {
 	return fmt.Errorf("it is %s; convert it with `ogr2ogr -f LIBKML marks.kmz %s`, or in QGIS with "+
 		"Export > Save Features As > KML, and file the result", format, file)
 }
 
-// Read describes a file of the given size. It parses in the calling process: a node uses package confined.
+// Read describes a file of the given size. It parses in the calling process, so a node must use the sandbox in package
+// confined instead.
 func Read(r io.ReaderAt, size int64) *Description {
 	d := new(Description)
 	if err := d.read(io.NewSectionReader(r, 0, size)); err != nil {
@@ -109,7 +110,8 @@ func (d *Description) readText(content []byte) error {
 	return d.readCSV(text)
 }
 
-// cyrillicWord matches a text that is Windows-1251 read as Windows-1252. Latin scripts have no such runs of accents.
+// cyrillicWord matches Cyrillic text (Windows-1251) that was wrongly decoded as Windows-1252. Real text in a Latin
+// script has no such runs of accented letters.
 var cyrillicWord = regexp.MustCompile(`[À-ÿ]{4}`)
 
 // decodeText converts a text to UTF-8.

@@ -98,7 +98,8 @@ func (d *Description) readLinks(o *geoObject) {
 	}
 }
 
-// discloseAddress lists the server or folder of a link. Signed links also give access to the nation's account.
+// discloseAddress adds a link's server or folder to d.Discloses. It flags a link with a query or credentials, because
+// such a link may give access to the nation's account.
 func (d *Description) discloseAddress(href string) {
 	href = strings.ReplaceAll(href, `\`, "/")
 	switch u, err := url.Parse(href); {

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// readTIFFNumbers returns some numeric tags of the first image in a TIFF or BigTIFF file. imagemeta reads neither
-// BigTIFF nor long tags.
+// readTIFFNumbers returns the wanted numeric tags of the first image in a TIFF or BigTIFF file. It exists because the
+// library imagemeta reads neither BigTIFF nor long tags.
 func readTIFFNumbers(r *io.SectionReader, wanted ...uint16) (map[uint16][]float64, error) {
 	f := &tiffFile{r: r, order: binary.LittleEndian, offsetSize: 4}
 	if string(f.bytes(0, 2)) == "MM" {

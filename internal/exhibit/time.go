@@ -38,7 +38,7 @@ func parseTimestamp(s string) (timestamp, error) {
 	return timestamp{}, fmt.Errorf("%.40q is not a time such as 2026-03-01T14:30+02:00", s)
 }
 
-// addTime extends the file's period by every instant that t may mean.
+// addTime extends d.From and d.Until to include every instant that t may mean.
 func (d *Description) addTime(t timestamp) {
 	from, until := t.clock, t.clock
 	if t.dayOnly {

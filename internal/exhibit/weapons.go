@@ -16,7 +16,7 @@ type weapon struct {
 	calibreMm uint32
 }
 
-// weaponTerms lists general terms and common designations. Of two terms that share a word, the longer comes first.
+// weaponTerms lists general terms and common designations. If two terms share a word, the longer term comes first.
 var weaponTerms = []struct {
 	pattern *regexp.Regexp
 	weapon
@@ -63,7 +63,8 @@ var weaponTerms = []struct {
 func artillery(mm uint32) weapon { return weapon{treaty.ClassArtillery, mm} }
 func rockets(mm uint32) weapon   { return weapon{treaty.ClassRocketArtillery, mm} }
 
-// term matches whole words at the start of a text, in the singular or plural.
+// term returns a regular expression that matches the pattern as whole words at the start of a text, in the singular or
+// plural.
 func term(pattern string) *regexp.Regexp { return regexp.MustCompile(`^(?:` + pattern + `)s? `) }
 
 var (
@@ -91,7 +92,7 @@ func (w *weapon) mergeCalibre(text string) error {
 // parseWeapon reads a label such as "122 mm towed howitzer 3". It refuses a label with any unknown word, because
 // "decoy howitzer", "fuel tank" and "tank?" must not count as weapons.
 func parseWeapon(label string) (w weapon, err error) {
-	const maxWords = 16 // each is tried against every term
+	const maxWords = 16 // each word is tried against every term
 	if len(strings.Fields(label)) > maxWords {
 		return w, errors.New("it is a long text")
 	}
@@ -116,8 +117,8 @@ words:
 	return w, err
 }
 
-// readWeapon sets an object's class and calibre. The first label is required; a second one may be free text, which
-// then goes into the object's note.
+// readWeapon sets an object's class and calibre from its labels. The first label must name a weapon. A second label may
+// be free text, which then goes into the object's note.
 func (d *Description) readWeapon(f *feature, o *Object, labels ...string) {
 	w, err := parseWeapon(strings.Join(labels, " "))
 	if _, secondErr := parseWeapon(labels[len(labels)-1]); err != nil && secondErr != nil && len(labels) > 1 {

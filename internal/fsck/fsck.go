@@ -13,7 +13,7 @@ type Finding struct {
 	Backup bool `json:"backup_mode,omitempty"`
 
 	// Remove lists the key ranges [from, to) whose deletion repairs the fault, because their data is not needed or can
-	// be rebuilt. A fault in the database without such ranges needs a new store.
+	// be rebuilt. If a fault in the database has no such ranges, only a new store repairs it.
 	Remove [][2][]byte `json:"-"`
 }
 
@@ -25,17 +25,17 @@ const NewStore = "move the store aside, and create a new one with the data that 
 // error.
 type Progress func(store string, done, total uint64) error
 
-// MaxFindings bounds the findings of one run.
+// MaxFindings bounds the faults that one run lists.
 const MaxFindings = 4096
 
-// Report collects up to MaxFindings findings.
+// Report collects up to MaxFindings faults.
 type Report struct {
 	Findings []Finding
-	// More counts the findings that were dropped beyond MaxFindings.
+	// More counts the faults that were dropped beyond MaxFindings.
 	More int
 }
 
-// Add adds a finding, or only counts it if the report is full.
+// Add adds a fault, or only counts it if the report is full.
 func (r *Report) Add(f Finding) {
 	if len(r.Findings) == MaxFindings {
 		r.More++
@@ -44,7 +44,7 @@ func (r *Report) Add(f Finding) {
 	r.Findings = append(r.Findings, f)
 }
 
-// Damaged adds a finding whose repair is a new store.
+// Damaged adds a fault that only a new store can repair.
 func (r *Report) Damaged(store, key, wrong string) {
 	r.Add(Finding{Store: store, Key: key, Wrong: wrong, Repair: NewStore, Backup: true})
 }

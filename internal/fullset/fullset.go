@@ -16,7 +16,7 @@ const Variable = "TRUCELINE_FULL"
 // On reports whether the full set of tests is enabled.
 func On() bool { return os.Getenv(Variable) != "" }
 
-// Only skips the test unless the full set is enabled. why is the reason shown in the skip message.
+// Only skips the test unless the full set of tests is enabled. The argument why is shown in the skip message.
 func Only(t testing.TB, why string) {
 	t.Helper()
 	if !On() {
@@ -42,7 +42,7 @@ func HasCommit(commit string) bool {
 	return exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// Build builds the program truceline from a commit in the folder dir, and returns its path.
+// Build builds the program truceline as of the given commit, in the folder dir. It returns the program's path.
 func Build(commit, dir string) (program string, err error) {
 	program = filepath.Join(dir, "truceline")
 	build := exec.Command("sh", "-ec", `git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2"

@@ -21,14 +21,15 @@ import (
 //go:embed data
 var data embed.FS
 
-// raionDigits is the length of a raion's code, which is a prefix of its settlements' codes.
+// raionDigits is the length of the code of a raion (a Ukrainian district). That code is a prefix of the codes of the
+// raion's settlements.
 const raionDigits = len("UA2310")
 
-// builtIn returns the whole built-in list. Only a lookup by name and an operator's list need it.
+// builtIn returns the whole built-in list. It is needed only to look up a town by name, or to add an operator's list.
 var builtIn = sync.OnceValue(func() *List { return newList(builtInIndex().within(-90, -180, 90, 180)) })
 
-// rowIndex finds built-in towns by position, and parses their rows on first use. A node needs only those near its
-// line, and parsed towns take several times the memory of their text.
+// rowIndex finds built-in towns by position, and parses their rows on first use. A node needs only the towns near its
+// contact line, and parsed towns take several times the memory of their text.
 type rowIndex struct {
 	files  []csvFile
 	rows   []row // by latitude
@@ -82,7 +83,7 @@ func (x *rowIndex) addFile(text []byte) {
 	x.files = append(x.files, csvFile{header, text})
 }
 
-// within returns the towns in a box, by latitude.
+// within returns the towns in a box, sorted by latitude.
 func (x *rowIndex) within(south, west, north, east float64) (towns []*Town) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 type Town struct {
 	Name  string `json:"name"` // in Latin letters
 	Local Names  `json:"local,omitempty"`
-	// Code and Raion distinguish settlements with the same name. Only Ukrainian settlements have them.
+	// Code and Raion (the district) distinguish settlements with the same name. Only Ukrainian settlements have them.
 	Code       string  `json:"code,omitempty"`
 	Raion      string  `json:"raion,omitempty"`
 	LocalRaion Names   `json:"local_raion,omitempty"`
@@ -27,8 +27,8 @@ type Town struct {
 // Names maps a language code to a name.
 type Names map[string]string
 
-// in returns the name for a language, or else latin. Few places have a Russian name, so Russian falls back to
-// Ukrainian, which has the same script.
+// The method in returns the name in the given language, or else the given Latin name. Few places have a Russian name,
+// so Russian falls back to Ukrainian, which has the same script.
 func (n Names) in(language, latin string) string {
 	if language == "ru" {
 		return cmp.Or(n["ru"], n["uk"], latin)
@@ -42,8 +42,8 @@ func (t *Town) NameIn(language string) string { return t.Local.in(language, t.Na
 // RaionIn returns the name of the town's raion for readers of a language, or "".
 func (t *Town) RaionIn(language string) string { return t.LocalRaion.in(language, t.Raion) }
 
-// radiusKm estimates the town's radius, at 8,000 people per square kilometre. With it, a city's outskirts are named
-// after the city and not after the next village.
+// radiusKm estimates the town's radius, at 8,000 people per square kilometre. Near measures from that radius, so that a
+// city's outskirts are named after the city and not after the next village.
 func (t *Town) radiusKm() float64 { return math.Sqrt(float64(t.People) / 8000 / math.Pi) }
 
 // Place is a position relative to a town.
@@ -80,7 +80,7 @@ func (l *List) orBuiltIn() *List {
 
 const kmPerDegree = 111.2
 
-// Within returns the towns in a box, by latitude.
+// Within returns the towns in a box, sorted by latitude.
 func (l *List) Within(south, west, north, east float64) (towns []*Town) {
 	if l == nil {
 		return builtInIndex().within(south, west, north, east)
@@ -98,7 +98,7 @@ func (l *List) Within(south, west, north, east float64) (towns []*Town) {
 // Near names a position by the town whose edge is nearest. It returns nil if there is none within 100 km.
 func (l *List) Near(lat, lon float64) *Place {
 	shrink := max(math.Cos(lat*math.Pi/180), 0.01)
-	for _, reach := range []float64{30, 100} { // 30 km reach the centre of even the largest city
+	for _, reach := range []float64{30, 100} { // from anywhere in even the largest city, its centre is within 30 km
 		var best *Place
 		least, up := reach, reach/kmPerDegree
 		for _, t := range l.Within(lat-up, lon-up/shrink, lat+up, lon+up/shrink) {

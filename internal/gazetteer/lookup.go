@@ -12,11 +12,12 @@ import (
 // and punctuation.
 func (l *List) Named(name string) []*Town { return l.orBuiltIn().byName()[key(name)] }
 
-// Similar returns the settlements of Ukraine whose names differ from name only as Russian, Ukrainian and their
-// transliterations do: Работино and Rabotino find Robotyne.
+// Similar returns the settlements of Ukraine whose names match the given name, apart from the usual differences between
+// Russian, Ukrainian and their transliterations. For example, Работино and Rabotino find Robotyne.
 func (l *List) Similar(name string) []*Town { return l.orBuiltIn().bySound()[phonetic(name)] }
 
-// indexBy maps the normalized form of each name to its towns. Towns without a code are included only if all is set.
+// indexBy maps the normalized form of each name to its towns. Towns without a code are included only if the argument
+// all is true.
 func indexBy(towns []*Town, normalize func(string) string, all bool) map[string][]*Town {
 	index, russian := map[string][]*Town{}, russianNames(towns)
 	for _, t := range towns {
@@ -36,9 +37,12 @@ func indexBy(towns []*Town, normalize func(string) string, all bool) map[string]
 	return index
 }
 
-// russianNames maps codes and Ukrainian names to Russian names. These serve only for lookup, since some predate a
-// renaming. Only a tenth of the settlements have one, so a translation also applies to the Ukrainian namesakes, which
-// would otherwise be overlooked. A pair of names is a translation if they sound alike or the pair occurs twice.
+// russianNames maps settlement codes and Ukrainian names to Russian names. The Russian names serve only for lookup,
+// since some predate a renaming.
+//
+// Only a tenth of the settlements have a Russian name. So a translation is also applied to all settlements with the
+// same Ukrainian name, which a search would otherwise miss. A pair of names counts as a translation if they sound
+// alike, or if two settlements have that pair.
 func russianNames(towns []*Town) map[string][]string {
 	names, seen := map[string][]string{}, map[[2]string]bool{}
 	for _, t := range embedded("names_ru") {
@@ -88,18 +92,20 @@ const (
 
 var regions = sync.OnceValue(func() [2][]*Town { return [2][]*Town{embedded("oblasts"), embedded("raions")} })
 
-// otherOblastNames are names that do not derive from an oblast's adjective.
+// otherOblastNames maps further names of oblasts (Ukrainian provinces) to their codes. These names cannot be derived
+// from the official name, which is an adjective.
 var otherOblastNames = map[string]string{
 	"crimea": "UA01", "крим": "UA01", "крым": "UA01", "днр": "UA14", "dpr": "UA14", "dnr": "UA14",
 	"лнр": "UA44", "lpr": "UA44", "lnr": "UA44", "dnipro": "UA12",
 }
 
-// nameEnding matches the phonetic endings in which a town's name differs from its adjective, as Polohy does from
-// Polohivskyi.
+// nameEnding matches the endings, in phonetic form, in which a town's name differs from the adjective that names its
+// region, as Polohy differs from Polohivskyi.
 var nameEnding = regexp.MustCompile(`(?:av)?[szžxç]*k?a?$`)
 
-// Regions returns the codes of the oblasts or raions of a name, which may be an adjective or the main town's name in
-// English, Ukrainian or Russian. A settlement's code begins with those of its regions.
+// Regions returns the codes of the oblasts (provinces) or raions (districts) with the given name. The name may be the
+// official adjective or the main town's name, in English, Ukrainian or Russian. A settlement's code begins with the
+// codes of its regions.
 func Regions(level Level, name string) (codes []string) {
 	if code := otherOblastNames[key(name)]; code != "" && level == Oblast {
 		return []string{code}

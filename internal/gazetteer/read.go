@@ -19,8 +19,9 @@ import (
 // MaxFile bounds an operator's list.
 const MaxFile = 32 << 20
 
-// Read returns the built-in list with an operator's CSV file. Its columns are name, lat, lon and optionally people,
-// code, and name_uk, name_ru and so on. A row with the code of a built-in settlement only changes that one's names.
+// Read returns the built-in list, extended by an operator's CSV file. The file's columns are name, lat, lon and
+// optionally people, code, and name_uk, name_ru and so on. A row with the code of a built-in settlement only changes
+// that settlement's names.
 func Read(b []byte) (*List, error) {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 	if !utf8.Valid(b) {
@@ -110,7 +111,7 @@ func (t *Town) set(column, cell string) (err error) {
 	switch language, local := strings.CutPrefix(column, "name_"); {
 	case cell == "":
 	case column == "name":
-		t.Name = strings.Clone(cell) // a cell would keep its whole row in memory
+		t.Name = strings.Clone(cell) // without a copy, the name would keep its whole CSV row in memory
 	case column == "code":
 		t.Code = cell
 	case column == "lat":

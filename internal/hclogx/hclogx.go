@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// New returns an hclog.Logger that writes to l. It lowers the messages in routine to Debug level. Its SetLevel does
-// nothing, because the slog handler sets the level.
+// New returns an hclog.Logger that writes to l. It logs the given routine messages at Debug level. The logger's
+// SetLevel does nothing, because the slog handler sets the level.
 func New(l *slog.Logger, routine ...string) hclog.Logger { return &bridge{log: l, routine: routine} }
 
 type bridge struct {

@@ -42,7 +42,8 @@ func (p *pacer) adjust() {
 		return
 	}
 	debug.SetGCPercent(percentFor(metric("/gc/heap/live:bytes")))
-	// A small object without pointers could share its allocation with a live one, and never be collected.
+	// The cleanup runs when the next collection frees this dummy object. The object holds a pointer, because a small
+	// object without pointers could share its allocation with a live object, and never be collected.
 	runtime.AddCleanup(new(*byte), (*pacer).adjust, p)
 }
 
@@ -53,7 +54,8 @@ func (p *pacer) stop() {
 	debug.SetGCPercent(p.original)
 }
 
-// percentFor returns the GOGC at which a heap with live bytes in use grows to the goal before the next collection.
+// percentFor returns the GOGC that lets the heap grow from the given live size to the constant goal before the next
+// collection.
 func percentFor(live int64) int {
 	return int(min(max(100*(goal-live)/max(live, 1), minPercent), maxPercent))
 }

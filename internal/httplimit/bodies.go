@@ -26,7 +26,7 @@ type Bodies struct {
 	by map[string]*share
 }
 
-// share is one address's semaphore, which limits its part of Bodies.all.
+// share is the semaphore of one client address. It limits how many slots of Bodies.all that address can take.
 type share struct {
 	room  chan struct{}
 	users int
@@ -38,7 +38,7 @@ func NewBodies() *Bodies {
 }
 
 // Handler returns a handler that makes a large request wait for a free slot before it calls h. If the wait times out,
-// it calls busy instead. A client that stalls while sending a large body is disconnected.
+// it calls the handler busy instead. A client that stalls while sending a large body is disconnected.
 func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength >= 0 && r.ContentLength <= smallBody {
@@ -99,10 +99,11 @@ type deadlineBody struct {
 }
 
 func (m *deadlineBody) Read(p []byte) (int, error) {
-	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor)) // a test's recorder has no connection
+	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor)) // fails only in tests, whose recorder has no connection
 	n, err := m.ReadCloser.Read(p)
 	if err == io.EOF { //nolint:errorlint // readers return it bare
-		// Extend the deadline. The server keeps reading to detect a disconnect, and would mistake a timeout for one.
+		// Extend the deadline. The server keeps reading to detect a disconnect, and would mistake a timeout for a
+		// disconnect.
 		_ = m.conn.SetReadDeadline(time.Now().Add(answerAfterBodyWithin))
 	}
 	return n, err

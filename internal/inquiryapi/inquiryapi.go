@@ -30,7 +30,8 @@ type Case struct {
 	Nation treaty.Nation `json:"nation"` // the nation whose node sends this response
 	// Needs lists in plain words the steps that a requested or open inquiry still needs for a verdict.
 	Needs []string `json:"needs,omitempty"`
-	// Subject is the verdict in question, or the one that has superseded it during the inquiry. It is nil for an area.
+	// Subject is the verdict in question, or the verdict that has superseded it during the inquiry. It is nil for an
+	// inquiry into an area.
 	Subject *Verdict `json:"subject,omitempty"`
 	// Decision is the inquiry's verdict.
 	Decision       *Verdict         `json:"decision,omitempty"`
@@ -39,7 +40,7 @@ type Case struct {
 	Silent         []treaty.Nation  `json:"silent"`
 	Replies        []Reply          `json:"replies,omitempty"`
 	Report         *analysis.Report `json:"report,omitempty"`
-	// Lapsed lists the nations whose officer has determined only on a verdict that has since been superseded.
+	// Lapsed lists the nations whose only determination concerns a verdict that has since been superseded.
 	Lapsed []treaty.Nation `json:"lapsed,omitempty"`
 	// Sources is set if the largest group of agreeing nations finds a breach.
 	Sources  *Sources  `json:"sources,omitempty"`
@@ -67,7 +68,7 @@ func (s *Sources) String() string {
 		cmp.Or(strings.Join(names, ", "), "none"), len(names), s.Needed)
 }
 
-// Overlap is a standing verdict or another open inquiry that may concern the same act.
+// Overlap is a valid verdict or another open inquiry that may concern the same act as this inquiry.
 type Overlap struct {
 	ID treaty.Hash `json:"id"`
 	// Exactly one of Verdict and Inquiry is set.
@@ -99,7 +100,8 @@ type Exhibit struct {
 	// Retracted is true if the filer has retracted the exhibit, and Retraction is its reason.
 	Retracted  bool   `json:"retracted,omitempty"`
 	Retraction string `json:"retraction,omitempty"`
-	// RetractedLater is true if the inquiry had already ended. Its verdict then stands until a quorum withdraws it.
+	// RetractedLater is true if the exhibit was retracted after the inquiry had ended. The inquiry's verdict then
+	// remains valid until a quorum withdraws it.
 	RetractedLater bool `json:"retracted_later,omitempty"`
 	// NotCounted is the reason why the exhibit is not one of Case.Sources.
 	NotCounted string `json:"not_counted,omitempty"`
@@ -121,11 +123,12 @@ type Determination struct {
 	Record treaty.Hash   `json:"record"`
 	Nation treaty.Nation `json:"nation"`
 	*treaty.Determination
-	// Lapsed is true, under rules 3, for a placeholder and for a determination on a verdict that is now superseded.
+	// Lapsed is true, under rules 3, for a determination on a verdict that is now superseded. It is also true for the
+	// placeholder with which a node cancels such a determination (see treaty.PlaceholderReasons).
 	Lapsed bool `json:"lapsed,omitempty"`
 }
 
-// Reply is a party's reply to the inquiry or its subject, which f+1 nations have filed.
+// Reply is a party's reply to the inquiry or to the verdict in question. At least f+1 nations have filed its text.
 type Reply struct {
 	Party   treaty.Party    `json:"party"`
 	Text    string          `json:"text"`
@@ -141,7 +144,7 @@ type Open struct {
 	Question string        `json:"question"`
 }
 
-// Add files an uploaded file as an exhibit. Details that are absent are read from the file.
+// Add is a request to submit an uploaded file as an exhibit. Details that are absent are read from the file.
 type Add struct {
 	File        treaty.Hash        `json:"sha256"`
 	Name        string             `json:"name"`
@@ -151,7 +154,8 @@ type Add struct {
 	Until       treaty.Time        `json:"until,omitempty"`
 	Position    *treaty.Position   `json:"position,omitempty"`
 	DerivedFrom []treaty.Hash      `json:"derived_from,omitempty"` // ids of exhibits
-	// Original states that marked objects are the filer's own observation, and not read from another's imagery.
+	// Original states that the objects marked in the file are the submitting nation's own observation, and were not
+	// read from imagery of others.
 	Original bool     `json:"original,omitempty"`
 	HeldBy   []string `json:"held_by,omitempty"` // see Exhibit
 }
@@ -175,9 +179,11 @@ type Fetch struct {
 	Exhibits []treaty.Hash `json:"exhibits"`
 }
 
-// Determine files a determination. Fields that are absent come from the adopted determination, or from the subject.
+// Determine is a request to submit a determination. Absent fields are taken from the determination named by Adopt, or
+// from the inquiry's subject.
 type Determine struct {
-	// Adopt names a record, not a nation, so that the author cannot change it after the officer has read it.
+	// Adopt names another nation's determination to copy. It is the id of a record and not a nation, so that the author
+	// cannot change the determination after the officer has read it.
 	Adopt      treaty.Hash       `json:"adopt,omitzero"`
 	Finding    treaty.Finding    `json:"finding,omitempty"`
 	Party      treaty.Party      `json:"party,omitempty"`
@@ -188,10 +194,11 @@ type Determine struct {
 	Confidence treaty.Confidence `json:"confidence,omitempty"`
 	Exhibits   []treaty.Hash     `json:"exhibits,omitempty"`
 	Reasons    string            `json:"reasons,omitempty"`
-	// Subject is the verdict that the officer has read. If it is set, the node refuses once another supersedes it.
+	// Subject is the verdict that the officer has read. If Subject is set and that verdict has been superseded, the
+	// node refuses the request.
 	Subject treaty.Hash `json:"subject,omitzero"`
-	// SameAct and OtherAct answer whether each Overlap concerns the same act. An element is an id, its first eight or
-	// more characters, or "all".
+	// SameAct lists the Overlaps that concern the same act as the inquiry, and OtherAct lists those that do not. An
+	// element is an id, its first eight or more characters, or "all".
 	SameAct  []string `json:"same_act,omitempty"`
 	OtherAct []string `json:"other_act,omitempty"`
 }

@@ -21,11 +21,11 @@ import (
 )
 
 const (
-	// ForNode is the timeout for a node's signature. It equals the whole first round of finality.
+	// ForNode is the timeout for a node's signature. It is as long as the first round of voting on finality.
 	ForNode = 2 * time.Second
 	// ForPerson is the timeout for a signature that may need a person to enter a passphrase or touch a token.
 	ForPerson = 5 * time.Minute
-	// listWithin is the timeout for connecting and for listing keys, which need no person.
+	// listWithin is the timeout for connecting and for listing keys. Neither waits for a person.
 	listWithin = 2 * time.Second
 	// askAgainAfter is how long calls fail at once after a failure, so that callers do not wait for repeated timeouts.
 	askAgainAfter = time.Second
@@ -47,12 +47,12 @@ type Agent struct {
 	err    error // the error of the last attempt, or nil if it succeeded
 }
 
-// New returns a client for the agent at socket, without connecting. signs is the timeout for a signature: ForNode or
-// ForPerson.
+// New returns a client for the agent at the given socket, without connecting. The second argument is the timeout for a
+// signature: ForNode or ForPerson.
 func New(socket string, signs time.Duration) *Agent { return &Agent{socket: socket, signs: signs} }
 
-// ask runs one request with a timeout. It retries once if an existing connection was lost. For askAgainAfter after a
-// failure, it returns the same error at once.
+// ask runs one request with a timeout. It retries once if an existing connection was lost. After a failure, further
+// calls return the same error at once, until askAgainAfter has passed.
 func (a *Agent) ask(within time.Duration, question func(agent.ExtendedAgent) error) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -96,7 +96,8 @@ func isTimeout(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || strings.Contains(err.Error(), os.ErrDeadlineExceeded.Error())
 }
 
-// isLost reports whether err means that the connection was closed. An agent that refuses a request keeps it open.
+// isLost reports whether err means that the connection was closed. An agent that only refuses a request keeps the
+// connection open.
 func isLost(err error) bool { return strings.Contains(err.Error(), "client error") && !isTimeout(err) }
 
 // cause replaces a low-level error by its root cause and, where possible, a remedy.
@@ -177,8 +178,8 @@ func (a *Agent) Add(private ed25519.PrivateKey, comment string) error {
 	})
 }
 
-// Find returns a signer for the agent's key with the given public key. If public is nil or not in the agent, it uses
-// the key with the given comment. If neither exists, the error lists the agent's keys.
+// Find returns a signer for the agent's key with the given public key. If that public key is nil or not in the agent,
+// Find uses the key with the given comment. If neither key exists, the error lists the agent's keys.
 func (a *Agent) Find(public ed25519.PublicKey, comment string) (crypto.Signer, error) {
 	keys, err := a.Keys()
 	if err != nil {
@@ -224,8 +225,8 @@ type signer struct {
 
 func (s signer) Public() crypto.PublicKey { return s.pub }
 
-// Sign returns a plain Ed25519 signature of a whole message. It verifies the signature first, so that an invalid one
-// never leaves this machine.
+// Sign returns a plain Ed25519 signature of a whole message. It verifies the agent's signature before returning it, so
+// that an invalid signature never leaves this machine.
 func (s signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byte, error) {
 	if opts.HashFunc() != 0 {
 		return nil, errors.New("a key agent signs whole Ed25519 messages, not digests")

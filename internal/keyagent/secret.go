@@ -11,9 +11,10 @@ import (
 	"strings"
 )
 
-// The agent protocol has no ML-DSA keys, so an agent keeps such a key's seed as a secret. The secret is encrypted in
-// the comment of an Ed25519 key that is derived from it. That key's signature of a fixed text decrypts it, because
-// Ed25519 is deterministic. Neither the public key nor the comment is ever published.
+// The agent protocol has no ML-DSA keys, so an agent stores such a key's seed as a secret. An Ed25519 key, the carrier,
+// is derived from the secret, and the encrypted secret is stored in the carrier's comment. The encryption key is the
+// hash of the carrier's signature of a fixed text. The agent can reproduce that signature, because Ed25519 is
+// deterministic. Neither the carrier's public key nor its comment is ever published.
 
 // Secret is the seed of a key that an agent cannot sign with.
 type Secret [sha256.Size]byte
@@ -40,7 +41,8 @@ func (a *Agent) AddSecret(s Secret, name string) error {
 	return a.Add(s.carrier(), name+" "+hex.EncodeToString(encrypted[:]))
 }
 
-// Secrets returns the secrets of a name, in the agent's order. Each costs one signature.
+// Secrets returns the secrets stored under the given name, in the agent's order. Decrypting each secret takes one
+// signature from the agent.
 func (a *Agent) Secrets(name string) (secrets []Secret, err error) {
 	keys, err := a.Keys()
 	if err != nil {

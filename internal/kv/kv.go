@@ -9,7 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Key returns a database key: the owner's prefix, the kind of record, and the parts that identify the record.
+// Key returns a database key: the prefix of the package that owns it, the kind of value, and the parts that identify
+// the value.
 func Key(prefix, kind byte, parts ...[]byte) []byte {
 	k := append(make([]byte, 0, 48), prefix, kind)
 	for _, p := range parts {
@@ -30,8 +31,8 @@ func Get(db pebble.Reader, key []byte) ([]byte, error) {
 	return append(make([]byte, 0, len(v)), v...), closer.Close()
 }
 
-// Each calls do for every key in [from, to) in order, until do returns an error. The key and value are valid only
-// during the call.
+// Each calls the given function for every key in [from, to) in order, and stops at the first error. The key and value
+// are valid only during the call.
 func Each(db pebble.Reader, from, to []byte, do func(key, value []byte) error) error {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {

@@ -44,8 +44,8 @@ func Offset(s string) (time.Duration, error) {
 	return 0, fmt.Errorf("%q is not an offset from UTC: write it as Z or +03:00", s)
 }
 
-// named loads a zone of the tz database. It accepts only UTC and names with a region, because names such as EST are
-// misleading fixed offsets, and Local differs between machines.
+// named loads a zone of the tz database. It accepts only UTC and names with a region, because names such as "EST" are
+// misleading fixed offsets, and "Local" differs between machines.
 func named(name string) (*time.Location, error) {
 	if name == "UTC" {
 		return time.UTC, nil
@@ -86,8 +86,8 @@ func Read(offset, zone string) (z Zone, err error) {
 // ErrUnclear means that a local time occurs twice or not at all, because the clocks were changed.
 var ErrUnclear = errors.New("the clocks were changed")
 
-// Offset returns the offset from UTC of a wall-clock time in z. It ignores the location of local. For a time that is
-// ambiguous or skipped, it returns ErrUnclear with both possible offsets.
+// Offset returns the offset from UTC of a wall-clock time in z. It ignores the time.Location of its argument. For a
+// time that is ambiguous or skipped, it returns ErrUnclear with both possible offsets.
 func (z Zone) Offset(local time.Time) (time.Duration, error) {
 	if z.rules == nil {
 		return 0, errors.New("its offset from UTC is unknown")

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// files holds the packs. Each is a text template, whose data is true if the accord has clauses on flights.
+// files holds the packs. Each pack is a text template. The template's data is a bool: whether the accord has clauses on
+// flights.
 //
 //go:embed *.yaml flights.tmpl
 var files embed.FS

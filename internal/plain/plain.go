@@ -1,5 +1,5 @@
-// Package plain formats outside values and measurements as one line of plain text. The result cannot move a terminal's
-// cursor, reorder the surrounding text or start a new line. It is not escaped for HTML or XML.
+// Package plain formats untrusted values and measurements as one line of plain text. The result cannot move a
+// terminal's cursor, reorder the surrounding text or start a new line. It is not escaped for HTML or XML.
 package plain
 
 import (
@@ -42,7 +42,8 @@ func Metres(mm int64) string {
 // Percent formats parts per million as a percentage.
 func Percent[T ~uint32](ppm T) string { return fmt.Sprintf("%g%%", float64(ppm)/1e4) }
 
-// Finding returns a finding as one phrase. Only a breach names a party, and its clause unless that is empty.
+// Finding returns a finding as one phrase. For a breach, the phrase also names the party and, if one is given, the
+// clause.
 func Finding[P, C ~string](finding fmt.Stringer, party P, clause C) string {
 	phrase := finding.String()
 	if phrase != "BREACH" {

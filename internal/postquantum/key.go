@@ -25,7 +25,8 @@ func GenerateKey() (*PrivateKey, error) { return mldsa.GenerateKey(mldsa.MLDSA44
 // KeyFromSeed returns the key of a seed of 32 bytes.
 func KeyFromSeed(seed []byte) (*PrivateKey, error) { return mldsa.NewPrivateKey(mldsa.MLDSA44(), seed) }
 
-// Public returns the public half of an ML-DSA-44 key, as cards and accords list it. For any other key it is empty.
+// Public returns the public half of an ML-DSA-44 key, in the form in which an accord lists it. For any other kind of
+// key, the result has no key bytes.
 func Public(key crypto.Signer) treaty.Key {
 	k := treaty.Key{Role: treaty.RoleCosign, Kind: treaty.KindMLDSA44}
 	if public, ok := key.Public().(*mldsa.PublicKey); ok {
@@ -79,7 +80,8 @@ func EncodeKey(nation treaty.Nation, key *PrivateKey) []byte {
 	return append(words, pem.EncodeToMemory(block)...)
 }
 
-// ParseKey reads exactly the file that EncodeKey writes for a nation. The error never quotes the file.
+// ParseKey parses a nation's private key file. It accepts only the exact bytes that EncodeKey writes. The error never
+// quotes the file.
 func ParseKey(b []byte, nation treaty.Nation) (*PrivateKey, error) {
 	if len(b) > treaty.MaxKeyFile {
 		return nil, fmt.Errorf("%w: key file of %d bytes, at most %d", treaty.ErrTooLarge, len(b), treaty.MaxKeyFile)

@@ -23,15 +23,15 @@ import (
 	"truceline/treaty"
 )
 
-// Limits on sizes, for treaty.MaxNations.
+// Limits on sizes in bytes. They suffice for treaty.MaxNations nations.
 const (
 	// MaxCosignature bounds an encoded treaty.Cosignature: 2,420 bytes of signature, a root and three numbers.
 	MaxCosignature = 2_560
-	// MaxNote bounds a note: 40 lines of 3,244 characters and a name of up to 255.
+	// MaxNote bounds a cosigned checkpoint: 40 signature lines, each of 3,244 characters plus a name of up to 255.
 	MaxNote = 144 << 10
-	// MaxPolicy bounds a policy: 40 lines of 1,752 characters and a name.
+	// MaxPolicy bounds the result of Log.Policy: 40 lines, each of 1,752 characters plus a name.
 	MaxPolicy = 96 << 10
-	// MaxProof bounds a proof: a note and 64 hashes of 45 characters.
+	// MaxProof bounds a proof: a cosigned checkpoint and 64 hashes of 45 characters.
 	MaxProof = MaxNote + 4<<10
 )
 
@@ -41,14 +41,14 @@ var ErrNoKeys = errors.New("too few ML-DSA-44 keys")
 // Log holds the ML-DSA-44 keys that cosign one log. It is immutable and safe for concurrent use.
 type Log struct {
 	net       *treaty.Network
-	nations   []treaty.Nation // that have a key, ascending
+	nations   []treaty.Nation // the nations that have a key, ascending
 	cosigners map[treaty.Nation]*torchwood.CosignatureVerifier
 	logKey    note.Verifier
 	policy    torchwood.Policy
 }
 
-// NewLog prepares the keys of net's log. For the members' ledger, pass net.Ledger(). The error is ErrNoKeys if the
-// accord can have no such proofs.
+// NewLog prepares the keys of net's log. For the members' ledger, pass net.Ledger(). The error is ErrNoKeys if fewer
+// than a quorum of the members have an ML-DSA-44 key.
 func NewLog(net *treaty.Network) (*Log, error) {
 	l := &Log{net: net, cosigners: map[treaty.Nation]*torchwood.CosignatureVerifier{}}
 	for _, m := range net.Accord.Members {
@@ -155,8 +155,8 @@ func (l *Log) VerifyCosignature(c *treaty.Cosignature) error {
 	return nil
 }
 
-// Note joins verified cosignatures of one checkpoint into a C2SP signed note. It uses the first q in the roster's
-// order, because each takes 3.3 kB.
+// Note joins verified cosignatures of one checkpoint into a C2SP signed note. It uses only the first q cosignatures in
+// the order of the nations' codes, because each takes 3.3 kB.
 func (l *Log) Note(cosigs []*treaty.Cosignature) ([]byte, error) {
 	q := l.net.Q
 	if len(cosigs) < q {
@@ -168,7 +168,7 @@ func (l *Log) Note(cosigs []*treaty.Cosignature) ([]byte, error) {
 	return l.format(cosigs[:q])
 }
 
-// format writes the note of cosignatures that are in ascending order of nation.
+// format writes the cosigned checkpoint. The cosignatures must be in ascending order of nation.
 func (l *Log) format(cosigs []*treaty.Cosignature) ([]byte, error) {
 	first := cosigs[0]
 	text := l.text(first.Size, first.Root)
@@ -192,16 +192,17 @@ func (l *Log) format(cosigs []*treaty.Cosignature) ([]byte, error) {
 	return out, nil
 }
 
-// Checkpoint describes a verified note.
+// Checkpoint describes a cosigned checkpoint that has been verified.
 type Checkpoint struct {
 	Size    uint64
 	Root    treaty.Hash
 	Signers int
-	// Signed is the lower median of the timestamps, which f liars cannot move outside the honest nations' range.
+	// Signed is the lower median of the cosignatures' timestamps. Up to f liars cannot move it outside the range of the
+	// honest nations' timestamps.
 	Signed time.Time
 }
 
-// VerifyNote checks that a quorum has cosigned a note, and that no byte of it was changed.
+// VerifyNote checks that a quorum has cosigned the checkpoint in b, and that no byte of b was changed.
 func (l *Log) VerifyNote(b []byte) (*Checkpoint, error) {
 	if len(b) > MaxNote {
 		return nil, fmt.Errorf("%w: post-quantum checkpoint of %d bytes, at most %d", treaty.ErrTooLarge, len(b),
@@ -223,7 +224,8 @@ func (l *Log) VerifyNote(b []byte) (*Checkpoint, error) {
 		if i < 0 {
 			continue
 		}
-		raw, _ := base64.StdEncoding.DecodeString(opened.Sigs[i].Base64) // verified: key id, timestamp, signature
+		// already verified; it holds key id, timestamp and signature
+		raw, _ := base64.StdEncoding.DecodeString(opened.Sigs[i].Base64)
 		unix := binary.BigEndian.Uint64(raw[4:])
 		cosigs = append(cosigs, &treaty.Cosignature{Nation: k, Size: c.Size, Root: c.Root, Unix: unix, Sig: raw[12:]})
 		times = append(times, int64(unix))

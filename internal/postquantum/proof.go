@@ -12,23 +12,24 @@ import (
 	"truceline/treaty"
 )
 
-// Two kinds of proof tie files to a note. An entry's proof is a C2SP tlog-proof. A tree's proof serves all entries
-// under an ordinary checkpoint: it is an RFC 6962 consistency proof, laid out as the request of C2SP tlog-witness.
+// Two kinds of proof tie files to a checkpoint with ML-DSA-44 cosignatures. An entry proof covers one entry, and is a
+// C2SP tlog-proof. A tree proof covers all entries under an ordinary (Ed25519) checkpoint. It is an RFC 6962
+// consistency proof, in the format of a C2SP tlog-witness request.
 
-// proofFile is either kind of proof, parsed and not verified.
+// proofFile is a parsed but unverified proof, either of one entry or of a whole Merkle tree.
 type proofFile struct {
 	number uint64 // the entry's index, or the tree's size
 	hashes []tlog.Hash
 	note   []byte
-	tree   tlog.Tree // the size and root that the note states
+	tree   tlog.Tree // the size and root that the cosigned checkpoint states
 }
 
 func formatEntryProof(index uint64, path []tlog.Hash, note []byte) []byte {
 	return treaty.FormatProof(index, path, note)
 }
 
-// FormatTreeProof returns the proof of the tree of a size. hashes prove that the smaller of that tree and the note's
-// is a prefix of the larger.
+// FormatTreeProof returns a proof that links the Merkle tree of the given size to the cosigned checkpoint in note. The
+// given hashes must prove that the smaller of the two trees is a prefix of the larger.
 func FormatTreeProof(size uint64, hashes []tlog.Hash, note []byte) []byte {
 	b := fmt.Appendf(nil, "old %d\n", size)
 	for _, h := range hashes {
@@ -37,7 +38,8 @@ func FormatTreeProof(size uint64, hashes []tlog.Hash, note []byte) []byte {
 	return append(append(b, '\n'), note...)
 }
 
-// parseProof reads exactly the bytes that format writes. The number is the last word of line numberLine.
+// parseProof parses a proof, and accepts only the exact bytes that the function format would write. proofFile.number is
+// the last word of the line with the index numberLine.
 func parseProof(b []byte, numberLine int, format func(uint64, []tlog.Hash, []byte) []byte) (p proofFile, err error) {
 	if len(b) > MaxProof {
 		return p, fmt.Errorf("%w: post-quantum proof of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxProof)
@@ -78,14 +80,15 @@ func parseEntryProof(entry, proof []byte) (proofFile, error) {
 	return p, err
 }
 
-// IsAbout reports whether a proof's hashes lead from an entry to its note. It verifies no signature.
+// IsAbout reports whether a proof's hashes lead from the given entry to the checkpoint in the proof. It verifies no
+// signature.
 func IsAbout(entry, proof []byte) bool {
 	_, err := parseEntryProof(entry, proof)
 	return err == nil
 }
 
-// VerifyEntry checks an entry's proof, which treaty.FormatProof writes with a note of this log. It returns the
-// checkpoint and the entry's index.
+// VerifyEntry checks an entry's proof, as written by treaty.FormatProof with a cosigned checkpoint of this log. It
+// returns the checkpoint and the entry's index.
 func (l *Log) VerifyEntry(entry, proof []byte) (*Checkpoint, uint64, error) {
 	p, err := parseEntryProof(entry, proof)
 	if err != nil {
@@ -95,8 +98,8 @@ func (l *Log) VerifyEntry(entry, proof []byte) (*Checkpoint, uint64, error) {
 	return c, p.number, err
 }
 
-// VerifyTree checks a tree's proof. It protects the tree's entries below the size of the returned checkpoint, which
-// may be smaller than the tree.
+// VerifyTree checks a proof from FormatTreeProof for the given Merkle tree. The returned checkpoint may be smaller than
+// that tree, and protects only the entries below its own size.
 func (l *Log) VerifyTree(tree tlog.Tree, proof []byte) (*Checkpoint, error) {
 	p, err := parseProof(proof, 0, FormatTreeProof)
 	if err != nil {

@@ -16,7 +16,7 @@ const fromParent, toParent = 3, 4
 // the file.
 func (p *Parser) serve() {
 	f := &remoteFile{in: os.NewFile(fromParent, "from parent"), out: os.NewFile(toParent, "to parent")}
-	debug.SetMemoryLimit(p.limits.Memory / 2) // collects garbage before it counts against the limit
+	debug.SetMemoryLimit(p.limits.Memory / 2) // collect garbage early, so that it does not count against the hard limit
 	unconfined := ""
 	if err := confine(p.limits); err != nil {
 		unconfined = err.Error()

@@ -15,7 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// checkPlatform returns an error if starting the running program again would not reach Register.
+// checkPlatform returns an error if the node was built as a library or plugin, because starting the running executable
+// again would then not reach Register.
 func checkPlatform() error {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -30,7 +31,8 @@ func checkPlatform() error {
 }
 
 // confine irreversibly restricts the calling process. It applies every restriction that it can, and returns an error
-// that lists the others. It needs neither privileges nor namespaces, which the systemd unit and containers deny.
+// that lists the restrictions that failed. It needs neither privileges nor namespaces, which the systemd unit and
+// containers deny.
 func confine(limits Limits) error {
 	// best effort: the OOM killer should choose this process before the node
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
@@ -53,7 +55,7 @@ func setLimits(limits Limits) error {
 		return unix.Setrlimit(resource, &unix.Rlimit{Cur: min(value, old.Cur), Max: min(value, old.Cur)})
 	}
 	err := errors.Join(lower(unix.RLIMIT_CORE, 0), lower(unix.RLIMIT_CPU, uint64(limits.CPU.Seconds())))
-	// The runtime reserves much address space that it never uses, so the limit is relative.
+	// The Go runtime reserves much address space that it never uses, so the memory limit is added to the current size.
 	statm, errRead := os.ReadFile("/proc/self/statm")
 	var pages uint64
 	if _, errScan := fmt.Sscan(string(statm), &pages); errScan != nil {

@@ -1,9 +1,9 @@
 // Package sandbox runs a parser of untrusted files in a child process that can open no file, use no network and affect
 // no other process, and that has limits on time and memory.
 //
-// The child is the running program, started again. It takes over in Register, during initialization, so a program that
-// embeds a node needs no code for it, and its main function never runs in the child. The child gets no descriptor of
-// the file: it requests byte ranges through a pipe.
+// The child is the running program, started again. In the child, Register runs the parser during package initialization
+// and never returns. So the main function never runs in the child, and a program that embeds a node needs no code for
+// the sandbox. The child gets no descriptor of the file: it requests byte ranges through a pipe.
 //
 // A parser may have been subverted by its input, so the caller must validate the output.
 package sandbox
@@ -23,7 +23,7 @@ import (
 // Limits bound one run of a parser.
 type Limits struct {
 	CPU    time.Duration // in whole seconds
-	Wall   time.Duration // ends a child that waits without computing
+	Wall   time.Duration // elapsed time; it ends a child that waits without computing
 	Memory int64         // bytes beyond those of the idle program
 	Output int64         // bytes
 }
@@ -38,8 +38,8 @@ type Parser struct {
 // childVariable names the parser in a child's environment.
 const childVariable = "TRUCELINE_PARSER"
 
-// Register returns a parser. Call it only to initialize a package-level variable: in that parser's child process it
-// does the work and never returns.
+// Register returns a parser. Call it only to initialize a package-level variable. In the child process that is started
+// for this parser, Register parses the file and never returns.
 func Register(name string, limits Limits, parse func(*io.SectionReader) []byte) *Parser {
 	p := &Parser{name, limits, parse}
 	if os.Getenv(childVariable) == name {
@@ -60,7 +60,8 @@ var (
 // A Result is the outcome of a run.
 type Result struct {
 	Output []byte
-	// Unconfined names the protection that this machine cannot give, and the cause. It is normally empty.
+	// Unconfined names any restriction that this machine could not apply to the parser, and the cause. It is normally
+	// empty.
 	Unconfined string
 }
 
@@ -70,7 +71,7 @@ func (p *Parser) Run(file io.ReaderAt, size int64) (Result, error) {
 		return p.runInProcess(file, size, err)
 	}
 	c, err := p.start()
-	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) { // no /proc, or a policy forbids it
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) { // no /proc, or a policy forbids the child
 		return p.runInProcess(file, size, err)
 	}
 	if err != nil {
@@ -118,7 +119,8 @@ func (p *Parser) start() (*child, error) {
 	defer closeAll(readers[0], writers[1], writers[2])
 	c := &child{to: writers[0], from: readers[1], failures: readers[2]}
 	c.cmd = &exec.Cmd{
-		// Unlike the program's path, this link survives an upgrade of the package.
+		// Unlike the program's path, /proc/self/exe still leads to this executable after an upgrade has replaced the
+		// file.
 		Path: "/proc/self/exe", Args: []string{"truceline: " + p.name + " parser"}, Dir: "/",
 		Env:    []string{childVariable + "=" + p.name, "GOMAXPROCS=1", "GOTRACEBACK=none"},
 		Stderr: writers[2], ExtraFiles: []*os.File{readers[0], writers[1]},

@@ -10,7 +10,7 @@ import (
 // A Set holds verdicts in memory. The zero value is an empty set.
 type Set struct {
 	verdicts  map[treaty.Hash]*treaty.Verdict
-	successor map[treaty.Hash]treaty.Hash // by the amended verdict
+	successor map[treaty.Hash]treaty.Hash // maps an amended verdict to the verdict that amends it
 	first     map[treaty.Hash]treaty.Hash // the first verdict that was added for each incident
 	amends    map[treaty.Hash]treaty.Hash // the incident that each incident amends
 }
@@ -33,7 +33,8 @@ func (s *Set) Add(id treaty.Hash, v *treaty.Verdict) {
 	}
 }
 
-// AddIncident links an incident to its case. Status needs this for verdicts that do not name their case.
+// AddIncident records which earlier incident the given incident amends, if any. The method Status needs that link for
+// verdicts whose field Case is not set.
 func (s *Set) AddIncident(id treaty.Hash, incident *treaty.Incident) {
 	if !incident.Amends.IsZero() {
 		put(&s.amends, id, incident.Amends)

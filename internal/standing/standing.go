@@ -1,7 +1,7 @@
-// Package standing decides which verdict on an event stands. It is the readers' counterpart of consensus/tally:
+// Package standing decides which verdict on an event is valid. It is the readers' counterpart of consensus/tally:
 //
 //   - A verdict supersedes the verdict that it amends.
-//   - An INCONCLUSIVE that amends nothing, in a case that already has a verdict, yields to the case's current verdict.
+//   - If an event already has a verdict, a later INCONCLUSIVE that amends no verdict leaves the current verdict valid.
 //   - A withdrawal annuls a finding for good, and so does an inquiry that overturns a breach. The tally may accept a
 //     later verdict on the same event: by inquiry, or under rules 1. That verdict stands as a new finding, and does not
 //     revive the annulled one.
@@ -21,37 +21,38 @@ type Entry struct {
 	Verdict *treaty.Verdict
 }
 
-// IsWithdrawal reports whether e withdraws the verdict that it amends.
+// IsWithdrawal reports whether e withdraws an earlier verdict.
 func (e Entry) IsWithdrawal() bool { return e.Verdict != nil && e.Verdict.Withdrawn }
 
-// Overturns reports whether e is the verdict of an inquiry that clears the party which a finding accused.
+// Overturns reports whether e is an inquiry's verdict that clears the party accused by the given finding.
 func (e Entry) Overturns(finding *treaty.Verdict) bool {
 	return e.Verdict != nil && e.Verdict.Basis == treaty.BasisInquiry && e.Verdict.Overturns(finding)
 }
 
-// Annuls reports whether e, a successor of a finding, withdraws or overturns it.
+// Annuls reports whether e withdraws or overturns the given finding. e must be a later amendment of that finding.
 func (e Entry) Annuls(finding *treaty.Verdict) bool { return e.IsWithdrawal() || e.Overturns(finding) }
 
 // History looks up the verdicts of a ledger. Both methods return the zero value if they find nothing.
 type History interface {
 	// Successor returns the verdict that amends the given one.
 	Successor(verdict treaty.Hash) (Entry, error)
-	// FirstOfCase returns the incident that opened v's case, and the first verdict on that incident.
+	// FirstOfCase returns the first incident that was proposed for v's event, and the first verdict on that incident.
 	FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error)
 }
 
 // Status relates a verdict to the other verdicts on its event.
 type Status struct {
-	// Successor is the verdict that directly supersedes it.
+	// Successor is the verdict that directly supersedes this verdict.
 	Successor Entry
-	// YieldsTo is the verdict that stands although this INCONCLUSIVE came later.
+	// YieldsTo is set if this verdict is an INCONCLUSIVE that leaves an earlier verdict on the same event valid. It is
+	// the id of that earlier verdict.
 	YieldsTo treaty.Hash
 }
 
 // Superseded reports whether a later verdict amends the verdict.
 func (s Status) Superseded() bool { return !s.Successor.ID.IsZero() }
 
-// Stands reports whether the verdict is the current one on its event. A withdrawal can stand too.
+// Stands reports whether this is the currently valid verdict on its event. A withdrawal can be the valid verdict too.
 func (s Status) Stands() bool { return !s.Superseded() && s.YieldsTo.IsZero() }
 
 // StatusOf returns the status of the verdict v with the given id.
@@ -69,7 +70,7 @@ func StatusOf(h History, id treaty.Hash, v *treaty.Verdict) (s Status, err error
 	return s, err
 }
 
-// Current returns the verdict that stands on e's event: the last of its successors, or e itself.
+// Current returns the currently valid verdict on e's event: the last amendment of e, or e itself.
 func Current(h History, e Entry) (Entry, error) {
 	later, err := successors(h, e.ID)
 	if len(later) == 0 {
@@ -78,8 +79,8 @@ func Current(h History, e Entry) (Entry, error) {
 	return later[len(later)-1], err
 }
 
-// Fate returns the verdict that now takes the place of a finding: the first that annuls it, or else its last amendment.
-// It returns the zero value if nothing supersedes the finding.
+// Fate returns the verdict that now takes the place of a finding: the first amendment that withdraws or overturns the
+// finding, or else the last amendment. It returns the zero value if nothing supersedes the finding.
 func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
 	later, err := successors(h, id)
 	if err != nil || len(later) == 0 {
@@ -91,7 +92,8 @@ func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
 	return later[len(later)-1], nil
 }
 
-// successors returns the chain of amendments after a verdict. It has no cycle, since each contains the previous hash.
+// successors returns the chain of amendments after a verdict. The chain has no cycle, since each amendment contains the
+// hash of the previous verdict.
 func successors(h History, id treaty.Hash) (chain []Entry, err error) {
 	for {
 		next, err := h.Successor(id)

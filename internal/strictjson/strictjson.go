@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 )
 
-// maxDepth bounds nesting: GeoJSON inside an expanded entity takes eight levels.
+// maxDepth bounds nesting. Real input needs up to eight levels, for GeoJSON inside an expanded SensorThings entity.
 const maxDepth = 16
 
 // level is a JSON object or array that has not been closed yet.
@@ -21,8 +21,8 @@ type level struct {
 	value bool            // whether the next token is the value of an object's field
 }
 
-// Split validates a sequence of JSON values that only white space separates, and returns the bytes of each. It returns
-// an error if there is no value, or if their number exceeds most.
+// Split validates a sequence of JSON values that are separated only by white space, and returns the bytes of each. It
+// returns an error if there is no value, or if there are more values than the given limit.
 func Split(b []byte, most int) (values [][]byte, err error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("not UTF-8")

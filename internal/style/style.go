@@ -1,5 +1,5 @@
-// Package style holds the stylesheet of all live pages. The class of a page's body selects its layout: site,
-// officer or document. Exported case pages are frozen, and have their own.
+// Package style holds the stylesheet of all live pages. The class of a page's body selects its layout: site, officer or
+// document. Exported case pages must never change, so they have their own stylesheet.
 package style
 
 import _ "embed"

@@ -13,7 +13,7 @@ import (
 
 // Shapes draws the water, borders and roads of a base map.
 func (c *Canvas) Shapes(base *basemap.Map) {
-	type group struct{ attributes, name string } // one path each, so that an island is a hole in its lake
+	type group struct{ attributes, name string } // one SVG path per group, so that an island is a hole in its lake
 	var order []group
 	paths := map[group]string{}
 	for _, s := range base.Within(c.Corners()).Shapes {
@@ -83,7 +83,7 @@ func (c *Canvas) Towns(base *basemap.Map, limit int) {
 	}
 }
 
-// Settlements is like Towns, with a gazetteer's names in a language.
+// Settlements is like Towns, but takes the towns from a gazetteer, and names them in the given language.
 func (c *Canvas) Settlements(list *gazetteer.List, language string, limit int) {
 	towns := list.Within(c.Bounds())
 	slices.SortStableFunc(towns, func(a, b *gazetteer.Town) int { return cmp.Compare(b.People, a.People) })

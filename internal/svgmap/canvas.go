@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// The colours of all maps. They are attributes, so that a map needs no stylesheet. A page may override them by class.
+// The colours of all maps. They are written as SVG attributes, so that a map needs no stylesheet. A page may override
+// them by CSS class.
 const (
 	Ink   = "#1b1d22"
 	Grey  = "#5d6168"
@@ -35,7 +36,8 @@ type Canvas struct {
 // New returns an empty map.
 func New(p Projection) *Canvas {
 	c := &Canvas{Layout: Layout{Projection: p}, labelled: map[string]bool{}}
-	c.masks = 1000 * int(p.Width)                     // a page can have one map in two widths, and ids must differ
+	// A page can show one map in two widths, and the ids of their masks must differ.
+	c.masks = 1000 * int(p.Width)
 	c.Reserve(0, p.Height-28, p.Width/5+70, p.Height) // the scale bar
 	c.Reserve(p.Width-45, 0, p.Width, 30)             // the north arrow
 	return c

@@ -112,8 +112,8 @@ func (p Projection) CoarsePath(s basemap.Shape) string {
 	return b.String()
 }
 
-// LeftOf returns the path data of the land on the left of a line: the line, extended straight at both ends, and an arc
-// far outside the map.
+// LeftOf returns the SVG path data of the land on the left of a line. The path follows the line, extends it straight at
+// both ends, and closes with an arc far outside the map.
 func (p Projection) LeftOf(line []treaty.Position) string {
 	radius := 4e6*p.Scale + 1e4
 	heading := func(from, to treaty.Position) float64 {
@@ -136,8 +136,9 @@ func (p Projection) LeftOf(line []treaty.Position) string {
 	return d + "Z"
 }
 
-// Nearest returns the point of a line that is nearest to the centre, in metres east and north of the centre, and the
-// unit normal that points to the line's left there. Both are zero for an empty line.
+// Nearest returns the point of a line that is nearest to the map's centre, in metres east and north of the centre. It
+// also returns the unit vector that points to the left of the line at that point. Both results are zero for an empty
+// line.
 func (p Projection) Nearest(line []treaty.Position) (pointM, left [2]float64) {
 	p.Scale = 1
 	least := math.Inf(1)
@@ -159,7 +160,8 @@ func (p Projection) Nearest(line []treaty.Position) (pointM, left [2]float64) {
 	return pointM, left
 }
 
-// RoundDistance returns the length in units and the label of the longest round distance that fits into maxUnits.
+// RoundDistance chooses the distance for a scale bar: the longest round distance that fits into maxUnits. It returns
+// that distance in SVG units, and its label.
 func (p Projection) RoundDistance(maxUnits float64) (units float64, label string) {
 	metres := math.Pow(10, math.Floor(math.Log10(maxUnits/p.Scale)))
 	for _, k := range []float64{5, 2} {

@@ -35,7 +35,8 @@ func (t Terms) Vertices() (all []treaty.Position) {
 	return all
 }
 
-// NearestLine returns the line that is nearest to the centre of a projection, or nil, and its distance.
+// NearestLine returns the line that is nearest to the centre of a projection, and its distance. The line is nil if t
+// has no lines.
 func (t Terms) NearestLine(p Projection) (line *treaty.Line, metres float64) {
 	for i := range t.Lines {
 		at, _ := p.Nearest(t.Lines[i].Vertices)
@@ -80,10 +81,10 @@ func (c *Canvas) Terms(t Terms) {
 	}
 }
 
-// bothSides returns the width of a stroke that reaches a distance to each side.
+// bothSides returns the width of a stroke that extends the given distance to each side of its path.
 func (c *Canvas) bothSides(mm int64) float64 { return 2 * float64(mm) / 1000 * c.Scale }
 
-// band draws a zone along a line: on the side of the party that it binds, or on both for -1.
+// band draws a zone that runs along a line. It draws on the side of the given party, or on both sides if party is -1.
 func (c *Canvas) band(line []treaty.Position, band *treaty.Band, party int, title string) {
 	path, visible := c.Path(line), fmt.Sprintf("M0 0H%gV%gH0Z", c.Width, c.Height)
 	if party == 1 { // the first party is on the left
@@ -105,7 +106,7 @@ func (c *Canvas) band(line []treaty.Position, band *treaty.Band, party int, titl
 		plain.Metres(band.FromMm), plain.Metres(band.ToMm))
 }
 
-// PartyNames writes each party's name on its side of the nearest line, where that side is in view and has room.
+// PartyNames writes each party's name on its side of the nearest line, if that side is visible and has room.
 func (c *Canvas) PartyNames(t Terms) {
 	line, _ := t.NearestLine(c.Projection)
 	for i, p := range t.Parties {

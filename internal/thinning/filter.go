@@ -7,21 +7,23 @@ import (
 )
 
 const (
-	// usualStep is the longest time between two kept plots. The judge's rules were measured with radars that scan every
-	// 2 to 4 s. The tenth of a second allows for the jitter of a radar that reports every second.
+	// usualStep is the longest time between two kept plots (a radar's position reports). The rules for judging flights
+	// were tested with radars that scan every 2 to 4 s. The extra tenth of a second allows for the jitter of a radar
+	// that reports every second.
 	usualStep = 3100 * time.Millisecond
-	// closeStep is the time between kept plots where each may affect a finding (see isCritical). The judge ignores
+	// closeStep is the time between kept plots while each plot may affect a finding (see isCritical). Judging ignores
 	// plots that are closer in time.
 	closeStep = 950 * time.Millisecond
-	// heldStep is the least time between undecided plots in filter.held, which bounds their number.
+	// heldStep is the least time between the plots that wait in filter.held to be kept or dropped. It bounds their
+	// number.
 	heldStep = 90 * time.Millisecond
 	// clockReset is how far back a track's time must jump to begin a new track.
 	clockReset = 10 * time.Second
 	// fastSpeed is the speed in m/s above which a track may be a missile or a jet, which a radar sees for only a few
 	// seconds.
 	fastSpeed = 110
-	// A plot counts as off its course, or away from a line, if the distance exceeds sigmas standard errors plus margin
-	// metres.
+	// A plot counts as off its course, or away from a line, only if the distance exceeds sigmas·σ + margin metres,
+	// where σ is the plot's standard error.
 	sigmas, margin = 3, 20
 )
 
@@ -34,19 +36,19 @@ type fix[T any] struct {
 	item  T
 }
 
-// filter thins one track. It decides on each fix exactly once, in add or in end.
+// filter thins one track. It keeps or drops each plot exactly once, in the method add or the method end.
 type filter[T any] struct {
 	lines  Lines
 	decide func(item T, keep bool)
 
-	begin  treaty.Time // zero before the first fix
+	begin  treaty.Time // the time of the track's first plot; zero until then
 	kept   fix[T]
 	latest treaty.Time
-	held   []fix[T] // undecided fixes after kept, by time; the newest may be the track's last
-	dense  bool     // whether any fix of this track has been held
+	held   []fix[T] // plots after f.kept that are not decided yet, by time; the newest may end the track
+	dense  bool     // whether any plot of this track has had to wait in f.held
 	owner  treaty.Party
 
-	// clearance is the distance in metres from the point surveyed to the nearest line. It is cached, because a line has
+	// clearance is the distance in metres from f.surveyed to the nearest line. It is cached, because a line has
 	// thousands of segments.
 	surveyed  vec
 	clearance float64
@@ -74,7 +76,7 @@ func (f *filter[T]) add(x fix[T]) {
 	f.latest = x.t
 }
 
-// end keeps the newest fix, as the track's last.
+// end keeps the newest waiting plot, because it is the track's last.
 func (f *filter[T]) end() {
 	if n := len(f.held); n > 0 {
 		last := f.held[n-1]
@@ -83,7 +85,7 @@ func (f *filter[T]) end() {
 	}
 }
 
-// keep keeps x. Of the held fixes before x, it keeps only the one at a turn, if any.
+// keep keeps the plot x. It drops the earlier plots that are still waiting, except one at which the track turns.
 func (f *filter[T]) keep(x fix[T]) {
 	turn := f.turn(&x)
 	for i := range f.held {
@@ -97,8 +99,8 @@ func (f *filter[T]) keep(x fix[T]) {
 	f.decide(x.item, true)
 }
 
-// turn returns the index of the held fix that deviates most from the straight path to x, or -1 if none deviates. Its
-// neighbours must deviate too, so that a radar's outliers are not kept as turns.
+// turn returns the index in f.held of the plot that deviates most from the straight path to x, or -1 if no plot
+// deviates. The plot's neighbours must deviate too, so that a radar's outliers are not kept as turns.
 func (f *filter[T]) turn(x *fix[T]) int {
 	from, way := &f.kept, x.at.sub(f.kept.at)
 	off := func(i int) float64 {
@@ -118,12 +120,13 @@ func (f *filter[T]) turn(x *fix[T]) int {
 	return turn
 }
 
-// isCritical reports whether a fix shows a new owner, is fast, or may reach a line within usualStep.
+// isCritical reports whether a plot may affect a finding: it names a new party as the object's owner, or the object is
+// fast, or may reach a line within usualStep.
 func (f *filter[T]) isCritical(x *fix[T]) bool {
 	if x.owner != "" && x.owner != f.owner {
 		return true
 	}
-	if n := len(f.held); n > 0 { // judge by the previous fix, so that an outlier cannot select itself
+	if n := len(f.held); n > 0 { // use the previous plot, so that an outlier is not kept because of its own error
 		x = &f.held[n-1]
 	}
 	speed := max(0, x.at.distance(f.kept.at)-sigmas*x.sigma) / x.t.Sub(f.kept.t).Seconds()
@@ -137,7 +140,7 @@ func (f *filter[T]) isCritical(x *fix[T]) bool {
 	return f.clearance <= beside
 }
 
-// thinPoints returns the points of a trajectory that a track of plots would keep.
+// thinPoints thins the points of a trajectory by the same rules as a track of radar plots.
 func thinPoints(lines Lines, points []treaty.TrackPoint) (kept []treaty.TrackPoint) {
 	f := filter[int]{lines: lines, decide: func(i int, keep bool) {
 		if keep {

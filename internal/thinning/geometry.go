@@ -28,7 +28,7 @@ func centred(p treaty.Position) vec {
 	return vec{x, y, z}
 }
 
-// position is the inverse of centred.
+// position converts v to latitude, longitude and height. It is the inverse of the function centred.
 func (v vec) position() treaty.Position {
 	const e2 = wgs84.Ecc2
 	fromAxis := math.Hypot(v[0], v[1])
@@ -43,7 +43,8 @@ func (v vec) position() treaty.Position {
 	return treaty.Position{LatE7: e7(lat), LonE7: e7(math.Atan2(v[1], v[0])), HAEmm: int64(math.Round(height * 1000))}
 }
 
-// placeOf returns the place of a detection with a location or a range, and one sigma of its error in metres.
+// placeOf returns the position of a detection that has a location, or a range and bearing. It also returns the standard
+// error in metres.
 func placeOf(d *treaty.Detection) (at vec, sigma float64) {
 	if l := d.Location; l != nil {
 		return centred(l.Position), math.Sqrt(float64(max(l.Covariance.EE, l.Covariance.NN))) / 1000
@@ -65,7 +66,7 @@ func placeOf(d *treaty.Detection) (at vec, sigma float64) {
 	return at, max(float64(r.SigmaRangeMm)/1000, slant*float64(angleSigma)/1e6)
 }
 
-// Lines are the lines beside which tracks keep more plots. The zero value has none.
+// Lines are the accord's lines, near which more of a track's plots are kept. The zero value has no lines.
 type Lines struct{ segments [][2]vec }
 
 // LinesOf returns all lines of an accord, regardless of when they are in force.
@@ -104,5 +105,6 @@ func (l Lines) distance(at vec) float64 {
 	if len(l.segments) == 0 {
 		return least
 	}
-	return onSurface(foot.position()).distance(below) // project the foot point, because a long chord runs underground
+	// raise the nearest point to the surface, because a long straight segment runs underground
+	return onSurface(foot.position()).distance(below)
 }

@@ -44,7 +44,7 @@ func partOf(d *treaty.Detection) part {
 	return noPart
 }
 
-// isRound reports whether a plot's class is that of a round, or of the weapon that fired it.
+// isRound reports whether a class denotes a projectile, or the kind of weapon that fired one.
 func isRound(c treaty.EventClass) bool {
 	return c == treaty.ClassProjectile || c == treaty.ClassArtillery || c == treaty.ClassMortar ||
 		c == treaty.ClassRocketArtillery
@@ -58,22 +58,23 @@ type round[T any] struct {
 	plots            []report[T] // by time
 	origins, impacts []report[T] // by arrival: a radar may refine its estimates
 
-	// closed is set once the reports have been passed on. Further plots are thinned like any track's.
+	// closed is set once the reports have been passed on. Further plots are thinned like those of any other track.
 	closed  bool
 	removed bool
-	// hasRival is set if this lone origin or impact was waiting together with others, so that its partner is ambiguous.
+	// hasRival is set if this round has only an origin or only an impact, and other unpaired reports were waiting at
+	// the same time. It is then ambiguous which origin belongs to which impact.
 	hasRival bool
 }
 
 const (
-	// roundQuiet is how long after its last report a round is complete.
+	// roundQuiet is the time without a further report after which a projectile's track counts as complete.
 	roundQuiet = 5 * time.Second
-	// longestRound bounds the wait for the end of a round, so that its trajectory is sealed in time.
+	// longestRound bounds the wait for the end of a projectile's track, so that its trajectory is sealed in time.
 	longestRound = 40 * time.Second
-	// A round needs at least leastPlots plots. A track that averages at most slowestRound m/s over speedKnown or longer
-	// is not a round.
+	// A projectile's track needs at least leastPlots plots. A track is not a projectile's if it has lasted speedKnown
+	// or longer, and its average speed is at most slowestRound m/s.
 	leastPlots, slowestRound, speedKnown = 3, 30, 2 * time.Second
-	// roundPoints is the most points in a trajectory. The judge uses no more than that for its fit.
+	// roundPoints is the most points in a trajectory. The ballistic fit uses no more than that.
 	roundPoints = 16
 )
 
@@ -116,8 +117,8 @@ func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 	}
 }
 
-// isOver reports whether a new report with the round's track number belongs to another round, because radars reuse
-// their numbers.
+// isOver reports whether a new report belongs to a different projectile, although it has r's track number. Radars reuse
+// their track numbers.
 func (r *round[T]) isOver(at treaty.Time, p part) bool {
 	apart := func(earlier []report[T]) bool {
 		return len(earlier) > 0 && at.Sub(earlier[len(earlier)-1].Time.Value).Abs() > roundQuiet
@@ -132,7 +133,7 @@ func (r *round[T]) span() time.Duration {
 	return r.plots[len(r.plots)-1].Time.Value.Sub(r.plots[0].Time.Value)
 }
 
-// isFast reports whether the plots move like a round, and not like a bird or the reports of a gun's position.
+// isFast reports whether the plots move like a projectile, and not like a bird or repeated reports of a gun's position.
 func (r *round[T]) isFast() bool {
 	first, _ := placeOf(r.plots[0].Detection)
 	last, _ := placeOf(r.plots[len(r.plots)-1].Detection)
@@ -140,7 +141,8 @@ func (r *round[T]) isFast() bool {
 }
 
 // changesHeight reports whether the plots rise or fall by more than their errors. A few seconds of an aircraft's level
-// flight also fit a shell at its apex, so plots without a round's class must show this.
+// flight also fit a shell at its apex. So plots that are not classified as a projectile must change height to count as
+// one.
 func (r *round[T]) changesHeight() bool {
 	const least, heightSigmas = 100, 4
 	lowestTop, highestBottom := math.Inf(1), math.Inf(-1)
@@ -170,8 +172,8 @@ func (t *Thinner[T]) remove(r *round[T]) {
 	}
 }
 
-// sole returns the part and time of a round that has only an origin or only an impact. For any other round it returns
-// noPart.
+// sole handles a round for which the radar reported only an origin or only an impact. It returns which of the two it
+// is, and its time. For any other round it returns noPart.
 func (r *round[T]) sole() (part, treaty.Time) {
 	switch {
 	case r.removed || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
@@ -182,9 +184,9 @@ func (r *round[T]) sole() (part, treaty.Time) {
 	return impactPart, r.impacts[0].Time.Value
 }
 
-// partner returns the impact that belongs to a lone origin, or the reverse, if the radar reported it under another
-// track number. The two must be the sensor's only unpaired reports, or its only ones with that time. Otherwise partner
-// returns nil.
+// partner finds the other half of a round that has only an origin or only an impact, in case the radar reported that
+// half under another track number. The two halves must be the sensor's only unpaired reports, or its only unpaired
+// reports with that time. Otherwise partner returns nil.
 func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	own, at := r.sole()
 	if own == noPart {
@@ -215,7 +217,7 @@ func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	return nil
 }
 
-// closeRound emits a round as one trajectory, or thins its reports separately if they do not form one.
+// closeRound emits a round's reports as one trajectory. If they do not form a trajectory, it thins them separately.
 func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
 	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
@@ -233,18 +235,19 @@ func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 		t.thin(now, x)
 	}
 	r.closed, r.origins, r.impacts = true, nil, nil
-	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // isOver still needs the last plot
+	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // the method isOver still needs the last plot
 }
 
-// trajectory returns the round as one detection. It has the time, id and raw digest of its first report, so that the
-// node can show that message as evidence.
+// trajectory returns the round as one detection. The detection has the time, id and raw digest of the round's first
+// report, so that the node can show that report's message as evidence.
 func (r *round[T]) trajectory(plots []report[T]) *treaty.Detection {
 	all := slices.Concat(plots, r.origins, r.impacts)
 	d := *all[0].Detection
 	d.Location, d.RangeBearing, d.Originals, d.Class = nil, nil, nil, commonClass(plots)
 	d.SetTrack(r.key.track)
 	for _, x := range all {
-		d.Confidence, d.Trust = max(d.Confidence, x.Confidence), max(d.Trust, x.Trust) // the least trusted is largest
+		// A larger Trust value means less trust, so the result is trusted as little as its weakest report.
+		d.Confidence, d.Trust = max(d.Confidence, x.Confidence), max(d.Trust, x.Trust)
 	}
 	d.Trajectory = &treaty.Trajectory{Launch: newest(r.origins), Impact: newest(r.impacts)}
 	plots = slices.CompactFunc(slices.Clone(plots), func(a, b report[T]) bool { return a.Time.Value == b.Time.Value })
@@ -270,7 +273,8 @@ func commonClass[T any](plots []report[T]) treaty.EventClass {
 	return class
 }
 
-// newest returns the place of the last of a round's origins or impacts, or nil.
+// newest returns the position in the last of the given estimates of a round's origin or impact, or nil if there are
+// none.
 func newest[T any](estimates []report[T]) *treaty.Location {
 	if len(estimates) == 0 {
 		return nil

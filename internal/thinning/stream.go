@@ -2,14 +2,14 @@ package thinning
 
 import "truceline/treaty"
 
-// Stream is a Thinner for callers that know all arrivals in advance, such as the simulator. It reports each result
-// with the time at which a node would have it.
+// Stream is a Thinner for callers that know all detections in advance, such as the simulator. It reports each result
+// with the time at which a node would have produced it.
 type Stream struct {
 	thinner *Thinner[struct{}]
 	now     treaty.Time
 }
 
-// NewStream returns a Stream that calls seal for each detection that is to be sealed.
+// NewStream returns a Stream that calls the given function for each detection that is to be sealed.
 func NewStream(cfg Config, seal func(at treaty.Time, d *treaty.Detection)) *Stream {
 	s := new(Stream)
 	s.thinner = New(cfg, Sink[struct{}]{

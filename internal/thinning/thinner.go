@@ -7,20 +7,21 @@ import (
 	"truceline/treaty"
 )
 
-// Config holds the accord's lines and the judge's extrapolation, for a Thinner. The zero value is valid.
+// Config holds the settings of a Thinner. The zero value is valid.
 type Config struct {
 	Lines Lines
 	// Extrapolate adds the missing origin and impact to a round's trajectory.
 	Extrapolate func(*treaty.Detection)
 }
 
-// Sink receives a Thinner's results. Each tag reaches exactly one of its functions, once.
+// Sink receives a Thinner's results. A tag is the caller's value that was passed to Add with a detection. Each tag
+// reaches exactly one of the three functions, once.
 type Sink[T any] struct {
 	// Keep receives a detection that is to be sealed unchanged.
 	Keep func(d *treaty.Detection, tag T)
 	// Replace receives a trajectory that is to be sealed in place of some detections.
 	Replace func(d *treaty.Detection, tags []T)
-	// Drop receives the tag of a plot that adds nothing.
+	// Drop receives the tag of a radar plot that is discarded because it adds nothing.
 	Drop func(tag T)
 }
 
@@ -39,7 +40,8 @@ type Thinner[T any] struct {
 	due  treaty.Time
 }
 
-// key identifies a sensor's track. Exercises and real reports never mix.
+// key identifies a sensor's track. It includes the mode, so that reports from exercises and real reports never share a
+// track.
 type key struct {
 	sensor treaty.SensorID
 	mode   treaty.Mode
@@ -48,7 +50,7 @@ type key struct {
 
 func keyOf(d *treaty.Detection) key { return key{d.Sensor, d.Mode, d.Track()} }
 
-// report is a detection with its tag.
+// report is a detection with the value that the caller passed along with it.
 type report[T any] struct {
 	*treaty.Detection
 	tag T
@@ -71,7 +73,7 @@ func New[T any](cfg Config, sink Sink[T]) *Thinner[T] {
 	}
 }
 
-// Add takes a valid detection that arrived at now. The caller must not change it afterwards.
+// Add takes a valid detection that arrived at the time now. The caller must not change the detection afterwards.
 func (t *Thinner[T]) Add(now treaty.Time, d *treaty.Detection, tag T) {
 	t.Expire(now)
 	if len(t.tracks)+len(t.rounds) >= maxTracks || t.held >= maxHeld {
@@ -89,10 +91,10 @@ func (t *Thinner[T]) Add(now treaty.Time, d *treaty.Detection, tag T) {
 // Held returns the number of detections that have not reached the sink yet.
 func (t *Thinner[T]) Held() int { return t.held }
 
-// Due returns when Expire next has work, or 0.
+// Due returns the next time at which Expire must be called, or 0 if nothing is waiting.
 func (t *Thinner[T]) Due() treaty.Time { return t.due }
 
-// Expire ends the tracks and rounds that have had no report for some seconds.
+// Expire ends the tracks, including those of projectiles, that have had no report for some seconds.
 func (t *Thinner[T]) Expire(now treaty.Time) {
 	if t.due == 0 || now < t.due && t.due.Sub(now) <= 2*roundQuiet { // a longer wait means that the clock was set back
 		return
@@ -133,7 +135,7 @@ func (t *Thinner[T]) sweep(now treaty.Time, ended func(heard treaty.Time, quiet 
 	}
 }
 
-// wake schedules Expire for the time at, unless it is already due earlier.
+// wake schedules Expire for the given time, unless Expire is already due earlier.
 func (t *Thinner[T]) wake(at treaty.Time) {
 	if t.due == 0 || at < t.due {
 		t.due = at

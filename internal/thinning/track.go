@@ -20,17 +20,17 @@ type track[T any] struct {
 }
 
 const (
-	// An unnumbered plot continues a track if it follows the last plot within repeatWithin, at a distance that their
-	// errors and a speed of repeatSpeed m/s can explain.
+	// A plot without a track number continues a track if it comes within repeatWithin of the track's last plot. The
+	// distance between the two plots must also be explained by their errors and a speed of repeatSpeed m/s.
 	repeatWithin, repeatSpeed = 500 * time.Millisecond, 300
-	// An unnumbered track is thinned only after provenAfter and provenPlots, because a beam that sweeps over a swarm
-	// briefly looks like one track.
+	// A track without a number is thinned only once it has lasted provenAfter and has provenPlots plots, because a
+	// radar beam that sweeps over a swarm briefly looks like one track.
 	provenAfter, provenPlots = time.Second, 4
-	// maxUnnumbered bounds the tracks without a number of one sensor.
+	// maxUnnumbered bounds how many tracks without a number one sensor can have.
 	maxUnnumbered = 256
 )
 
-// thin passes a report through the filter of its track, if it has one.
+// thin passes a report through the filter of its track. A report that belongs to no track is kept.
 func (t *Thinner[T]) thin(now treaty.Time, r report[T]) {
 	if r.Trajectory != nil {
 		t.thinTrajectory(r)
@@ -82,7 +82,8 @@ func (t *Thinner[T]) thinUnnumbered(now treaty.Time, k key, x fix[report[T]]) {
 	tr.add(x)
 }
 
-// thinTrajectory thins the points of a trajectory that cannot be a round's.
+// thinTrajectory thins the points of the trajectory of a drone, an aircraft or a glide bomb. It keeps any other
+// trajectory whole.
 func (t *Thinner[T]) thinTrajectory(r report[T]) {
 	if c := r.Class; c == treaty.ClassUAV || c == treaty.ClassAircraft || c == treaty.ClassGlideBomb {
 		if kept := thinPoints(t.cfg.Lines, r.Trajectory.Points); len(kept) < len(r.Trajectory.Points) {
@@ -127,7 +128,8 @@ func flies(d *treaty.Detection) bool {
 	return isUnclassified(d.Class) && d.Modality == treaty.ModalityRadar
 }
 
-// moves reports whether a detection may be of a moving object. Launches and blasts are not, so each of them is kept.
+// moves reports whether a detection may be of a moving object. Launches and blasts do not move, so every report of them
+// is kept.
 func moves(d *treaty.Detection) bool {
 	c := d.MotionClass()
 	return c == treaty.ClassVehicle || c == treaty.ClassTank || c == treaty.ClassPerson ||

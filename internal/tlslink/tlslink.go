@@ -35,7 +35,8 @@ func addressOf(a net.Addr) string {
 	return "tcp:" + host
 }
 
-// CheckClient validates the arguments for Dial, and returns all errors. server describes the other end in the messages.
+// CheckClient validates the arguments for Dial, and returns all errors. The argument server names the other end in the
+// error messages.
 func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error {
 	errs := checkAddress(addr)
 	switch {
@@ -83,7 +84,7 @@ type Server struct {
 	TLS *tls.Config
 	// Most bounds the concurrent connections, including those in their handshake.
 	Most int
-	// Serve handles one connection. It must return when done is closed, at the latest.
+	// Serve handles one connection. It must return at the latest when the channel done is closed.
 	Serve func(c net.Conn, peer string, done <-chan struct{})
 
 	mu       sync.Mutex
@@ -115,7 +116,7 @@ func (s *Server) Lost() <-chan struct{} { s.mu.Lock(); defer s.mu.Unlock(); retu
 // Listen listens at host:port and accepts connections, like Accept. It may be called again after the listener has
 // failed.
 func (s *Server) Listen(ctx context.Context, addr string) (done <-chan struct{}, err error) {
-	_ = s.Close() // a failed listener may return its error again
+	_ = s.Close() // ignore the error, which may only repeat the old listener's failure
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err

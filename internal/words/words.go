@@ -123,7 +123,7 @@ func For(accept string) *Words {
 // Has reports whether there is a message of that name.
 func (w *Words) Has(key string) bool { return w.texts[key] != nil }
 
-// Text returns a message with its placeholders filled. The argument n selects the plural form. If there is no such
+// Text returns a message with its placeholders filled. The placeholder "n" selects the plural form. If there is no such
 // message, Text returns the key.
 func (w *Words) Text(key string, args ...Args) string {
 	t, ok := w.texts[key]
@@ -186,11 +186,11 @@ func isolate(s string) string {
 		case r >= '\u2066' && r <= '\u2068':
 			open++
 		case r == '\u2069' && open == 1:
-			return -1 // drop it, because it would close the enclosing isolate
+			return -1 // drop it, because it would end the isolation that this function adds
 		case r == '\u2069':
 			open--
 		case r == '\n' || r == '\r' || r == '\u2029' || r == '\u0085':
-			return ' ' // a paragraph break would close the enclosing isolate
+			return ' ' // a paragraph break would end that isolation too
 		}
 		return r
 	}, s)

@@ -98,8 +98,8 @@ func places(path string) ([]basemap.Town, error) {
 	return towns, nil
 }
 
-// joined concatenates lines of the same kind and name where exactly two of them meet. Otherwise the pattern of a dashed
-// line would restart every kilometre.
+// joined concatenates lines of the same kind and name where exactly two of them meet. Without joining, the pattern of a
+// dashed line would restart every kilometre.
 func joined(shapes []basemap.Shape) []basemap.Shape {
 	type end struct {
 		kind basemap.Kind

@@ -11,13 +11,13 @@ import (
 
 // Event is a group of attestations about one occurrence.
 type Event struct {
-	// Lead is the attestation that determines the event's finding. Members includes it, and is in the order of the
-	// acts.
+	// Lead is the attestation that determines the event's finding. Members holds all of the event's attestations,
+	// including Lead, ordered by the time of their acts.
 	Lead    *treaty.Attestation
 	Members []*treaty.Attestation
 }
 
-// Join returns the events of attestations to distinct incidents, newest first.
+// Join groups attestations into events, newest first. The attestations must concern distinct incidents.
 func Join(accord *treaty.Accord, all []*treaty.Attestation) []Event {
 	judged, byIncident := make([]events.Judged, len(all)), make(map[treaty.Hash]*treaty.Attestation, len(all))
 	for i, a := range all {
@@ -43,14 +43,14 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 	}
 	if a.Flight != nil {
 		v.Flight = new(*a.Flight)
-		v.Flight.Passage = treaty.Hash{} // Passage is a verdict's id, but pending members have incident ids
+		v.Flight.Passage = treaty.Hash{} // Passage would be a verdict's id, but Join knows only the ids of incidents
 	}
 	return v
 }
 
-// IDs returns one id of the event for each member, so that an id stays valid when more rounds join the event. All ids
-// change when the event gains a new BREACH or NO_BREACH finding, so that an officer's decision cannot cover a finding
-// that the officer has not seen.
+// IDs returns several ids for the event, one per attestation, so that an id stays valid when more rounds join the
+// event. All ids change when the event gains a new BREACH or NO_BREACH finding, so that an officer's decision cannot
+// cover a finding that the officer has not seen.
 func (e *Event) IDs() []treaty.Hash {
 	var findings []string
 	for _, m := range e.Members {

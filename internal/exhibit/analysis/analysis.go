@@ -19,7 +19,8 @@ type Subject struct {
 	Until treaty.Time   `json:"until"`
 }
 
-// minVerdictRadiusM allows for the error of a verdict that does not state its own.
+// minVerdictRadiusM is the least radius of the area around a verdict's position. It covers the error of a verdict that
+// states no uncertainty.
 const minVerdictRadiusM = 500
 
 // SubjectOf returns the subject of a request.
@@ -30,7 +31,7 @@ func SubjectOf(q *treaty.InquiryRequest) Subject {
 	return Subject{q.Area, q.From, q.Until}
 }
 
-// Period returns the times of the verdicts that can matter to the subject.
+// Period returns the range of times in which a verdict can be relevant to the inquiry.
 func (s Subject) Period() (from, until treaty.Time) {
 	return s.From.Add(-longestFlight), min(s.Until, math.MaxInt64-treaty.Time(nearbyTime)).Add(nearbyTime)
 }
@@ -40,7 +41,8 @@ func (s Subject) Distance(p treaty.Position) float64 {
 	return max(0, exhibit.Distance(s.Area.Centre, p)-float64(s.Area.RadiusM))
 }
 
-// Gap returns how far a period lies after the subject's, negative if before, and zero if they overlap.
+// Gap returns the time from the subject's period to the given period. It is negative if the given period is earlier,
+// and zero if the two overlap.
 func (s Subject) Gap(from, until treaty.Time) time.Duration {
 	return max(0, from.Sub(s.Until)) + min(0, until.Sub(s.From))
 }
@@ -50,7 +52,7 @@ type Input struct {
 	Net     *treaty.Network
 	Docket  *treaty.Docket // the notices; nil if they are unknown
 	Subject Subject
-	// Verdicts holds the standing verdicts in Subject.Period.
+	// Verdicts holds the verdicts in Subject.Period that are still valid.
 	Verdicts []Verdict
 	Exhibits []Exhibit
 }

@@ -7,17 +7,19 @@ import (
 	"truceline/treaty"
 )
 
-// A FiringArea is the ground from which the craters of one exhibit can have been fired. The sectors are not
-// intersected, because nothing shows that one weapon made all craters.
+// A FiringArea is the ground from which the rounds that made one exhibit's craters can have been fired. Each crater
+// gives a sector. The sectors are not intersected, because nothing shows that one weapon made all craters.
 type FiringArea struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
 	Craters int         `json:"craters"`
-	// Sectors has an entry for each crater of a ballistic weapon with a back azimuth.
+	// Sectors has an entry for each crater that was made by a ballistic weapon and has a back azimuth (the direction
+	// towards the weapon).
 	Sectors []Sector `json:"sectors,omitempty"`
-	// Shares is the mean over the sectors.
+	// Shares is the share of each party's ground, averaged over the sectors.
 	Shares Shares `json:"shares"`
-	// AssumedError and AssumedRange count the sectors whose crater came without an error or a weapon.
+	// AssumedError counts the craters for which the file gives no error of the azimuth, and AssumedRange those for
+	// which it names no weapon. Defaults were used for them.
 	AssumedError int `json:"assumed_error"`
 	AssumedRange int `json:"assumed_range"`
 }
@@ -29,7 +31,7 @@ type Sector struct {
 	Shares Shares `json:"shares"`
 }
 
-// Shares divides an area between both parties, and ground that neither holds.
+// Shares gives the fractions of an area that the first party, the second party and neither party holds.
 type Shares [3]struct {
 	Party treaty.Party `json:"party,omitempty"`
 	PPM   treaty.PPM   `json:"ppm"`
@@ -51,7 +53,8 @@ func (in *Input) firingArea(atlas *ground.Atlas, x Exhibit) FiringArea {
 			continue
 		}
 		sector := crater.NewSector(c.Position, *c.BackAzimuthDeg, c.SigmaDeg, c.Class, c.CalibreMm)
-		shares := sector.Shares(atlas, in.Subject.Until) // use the subject's time: a crater's is that of its survey
+		// use the time under inquiry, because a crater's own time only says when it was examined
+		shares := sector.Shares(atlas, in.Subject.Until)
 		area.Sectors = append(area.Sectors, Sector{c.Name, sector, in.shares(shares, 1)})
 		for side := range sums {
 			sums[side] += shares[side]

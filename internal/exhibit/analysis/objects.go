@@ -14,20 +14,22 @@ type Ruling struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
 	exhibit.Object
-	// Ground is the party that surely holds the place, and LineM the distance from the line, or -1 without one.
+	// Ground is the party that holds the place, if that is sure. LineM is the distance from the line, or -1 if no line
+	// is in force.
 	Ground treaty.Party `json:"ground,omitempty"`
 	LineM  int64        `json:"line_m"`
 	// Breaches lists the clauses that the object breaches, the most specific and severe first.
 	Breaches []treaty.ClauseID `json:"breaches,omitempty"`
-	// Possible lists the clauses that depend on an unknown calibre, time or side, a claimed exception, or the
-	// analyst's own doubt.
+	// Possible lists the clauses that the object may breach. The doubt comes from an unknown calibre, time or side,
+	// from a claimed exception, or from the analyst.
 	Possible []treaty.ClauseID `json:"possible,omitempty"`
 }
 
-// sure is the probability from which a side or a breach is stated without reservation.
+// sure is the least probability at which a side or a breach is stated without reservation.
 const sure = treaty.Whole / 100 * 99
 
-// periodShown returns when an exhibit's objects were present: its own time, that of its original, or the subject's.
+// periodShown returns when an exhibit's objects were present. It uses the exhibit's own time, or else the time of the
+// exhibits from which it was derived, or else the period under inquiry.
 func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
 	if x.From != 0 {
 		return x.From, max(x.From, x.Until)
@@ -43,7 +45,8 @@ func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
 func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (rulings []Ruling) {
 	from, until := in.periodShown(x)
 	for _, o := range x.Content.Objects[:min(len(x.Content.Objects), maxComputed)] {
-		// A clause or a line may have changed during the period, so a breach must hold at both ends.
+		// A clause or a line may have changed during the period, so a breach must hold both at its start and at its
+		// end.
 		first, last := in.rule(atlas, rules, o, cmp.Or(o.Time, from)), in.rule(atlas, rules, o, cmp.Or(o.Time, until))
 		r := Ruling{Exhibit: x.ID, File: x.Name, Object: o, LineM: last.LineM}
 		if first.Ground == last.Ground || first.LineM < 0 {

@@ -20,7 +20,7 @@ const (
 	maxEvents     = 100
 )
 
-// An Event is a verdict in relation to the subject.
+// An Event summarizes a verdict, with its distance from the place under inquiry.
 type Event struct {
 	Verdict   treaty.Hash       `json:"verdict"`
 	Outcome   treaty.Finding    `json:"outcome"`
@@ -32,7 +32,7 @@ type Event struct {
 	DistanceM int64             `json:"distance_m"` // from the centre of the subject
 }
 
-// events returns the sensors' verdicts that match, the nearest first.
+// events returns the verdicts from sensors that the function match accepts, the nearest first.
 func (in *Input) events(match func(*treaty.Verdict) bool) (events []Event) {
 	for _, v := range in.Verdicts {
 		if v.Basis == treaty.BasisInquiry || v.Withdrawn || !match(v.Verdict) {
@@ -64,9 +64,10 @@ func (in *Input) nearby() (nearest []Event, count int) {
 type Crossings struct {
 	// Tracked is false if the nodes do not look for passages under the accord.
 	Tracked bool `json:"tracked"`
-	// ByOrigin has both parties, and then an entry without a party for the sea and third states.
+	// ByOrigin has an entry for each party, and a third entry for passages from the sea and third states.
 	ByOrigin [3]Origin `json:"by_origin"`
-	// StruckElsewhere counts further passages in reach, which the sensors followed to another blast.
+	// StruckElsewhere counts the other passages that could have reached the subject, but that the sensors followed to a
+	// blast elsewhere.
 	StruckElsewhere int     `json:"struck_elsewhere"`
 	Nearest         []Event `json:"nearest,omitempty"`
 }
@@ -77,8 +78,8 @@ type Origin struct {
 	Count int          `json:"count"`
 }
 
-// performance has generous limits for each kind of flight, because a crossing that is wrongly excluded makes the
-// other party look like the only candidate.
+// performance holds the limits of each kind of flying object. They are generous, because wrongly excluding one party's
+// crossing would make the other party look like the only candidate.
 var performance = []struct {
 	kind      treaty.FlightKind
 	speed     float64 // m/s

@@ -21,14 +21,14 @@ type Warning struct {
 }
 
 const (
-	// surveyTime is how long after an event its traces are usually recorded.
+	// surveyTime is the time after an event within which its traces are usually photographed or measured.
 	surveyTime = 7 * 24 * time.Hour
-	// sightM allows for a photographer or wreckage outside the subject's area.
+	// sightM is how far outside the subject's area a photographer or wreckage may be without causing a warning.
 	sightM = 2000
 )
 
-// warnings returns the warnings for an exhibit. It checks both the record and the file, since a nation may describe its
-// file wrongly.
+// warnings returns the warnings for an exhibit. It checks both the description in the ledger and the file itself, since
+// a nation may describe its file wrongly.
 func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 	warn := func(kind, text string) {
 		if w := (Warning{x.ID, x.Name, kind, text}); text != "" && !slices.Contains(warnings, w) {
@@ -124,7 +124,7 @@ func (s Subject) footprintMisfit(rings ...[]treaty.Position) string {
 
 // touches reports whether a polygon overlaps the subject's area.
 func (s Subject) touches(ring []treaty.Position) bool {
-	// too far for a local plane, which would mirror the Earth's far side
+	// Reject a polygon on the far side of the Earth, because the local plane below would project it onto the near side.
 	if exhibit.Distance(s.Area.Centre, ring[0]) > ground.Diameter/2 {
 		return false
 	}

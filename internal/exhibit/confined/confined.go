@@ -1,5 +1,5 @@
-// Package confined reads exhibits in a sandbox. Use it instead of exhibit.Read wherever keys are within reach, because
-// a member can file any bytes.
+// Package confined reads exhibits in a sandbox. Use it instead of exhibit.Read in any process that can reach private
+// keys, because a member can submit a file with any content.
 package confined
 
 import (
@@ -17,7 +17,7 @@ import (
 var parser = sandbox.Register("exhibit",
 	sandbox.Limits{CPU: 10 * time.Second, Wall: time.Minute, Memory: 512 << 20, Output: 16 << 20},
 	func(r *io.SectionReader) []byte {
-		b, _ := json.Marshal(exhibit.Read(r, r.Size())) // the parent refuses empty output
+		b, _ := json.Marshal(exhibit.Read(r, r.Size())) // an error gives empty output, which the parent process refuses
 		return b
 	})
 
@@ -26,14 +26,14 @@ type Reading struct {
 	*exhibit.Description
 	// Failure is the reason why the description is empty, or nil.
 	Failure error
-	// Unconfined names the protection that this machine cannot give. It is normally empty.
+	// Unconfined names any sandbox restriction that this machine could not apply. It is normally empty.
 	Unconfined string
 }
 
 // Final reports whether another attempt on the same file would give the same result.
 func (r Reading) Final() bool { return !errors.Is(r.Failure, sandbox.ErrNotStarted) }
 
-// Read describes a file like exhibit.Read. It returns an error only if r does.
+// Read describes a file like exhibit.Read. It returns an error only if reading from r fails.
 func Read(r io.ReaderAt, size int64) (Reading, error) {
 	result, err := parser.Run(r, size)
 	if err != nil && !errors.Is(err, sandbox.ErrFailed) && !errors.Is(err, sandbox.ErrNotStarted) {
@@ -56,7 +56,8 @@ func readingOf(result sandbox.Result, failure error) Reading {
 	return r
 }
 
-// maxValues bounds the elements of the output, each of which may take far more memory than its text.
+// maxValues bounds the JSON values in the parser's output, because a decoded value may take far more memory than its
+// text.
 const maxValues = 500_000
 
 func decode(output []byte) (*exhibit.Description, error) {

@@ -1,5 +1,5 @@
-// Package crater computes the area from which a crater can have been fired. A crater shows a direction but no
-// distance, so the area is a sector that reaches as far as the weapon does. The package is pure.
+// Package crater computes the area from which the round that made a crater can have been fired. A crater shows a
+// direction but no distance, so the area is a sector that reaches as far as the weapon does. The package is pure.
 package crater
 
 import (
@@ -11,12 +11,13 @@ import (
 	"truceline/treaty"
 )
 
-// DefaultSigmaDeg is the standard error of a back azimuth that comes without one.
+// DefaultSigmaDeg is the standard error that is assumed for a back azimuth (the direction from a crater to the weapon)
+// if none is given.
 const DefaultSigmaDeg = 5
 
 const radiansPerDegree = math.Pi / 180
 
-// A Sector is the area from which one crater can have been fired.
+// A Sector is the area from which the round that made one crater can have been fired.
 type Sector struct {
 	Crater       treaty.Position `json:"crater"`
 	AzimuthDeg   float64         `json:"azimuth_deg"`
@@ -66,7 +67,8 @@ func (s Sector) Deviation(p treaty.Position) (degrees float64, inside bool) {
 	return degrees, degrees < s.HalfWidthDeg && distance > s.NearM && distance < s.FarM
 }
 
-// point returns a point of the sector in the crater's local frame. across runs from -1 at one edge to 1 at the other.
+// point returns a point of the sector in the crater's local frame. The argument across runs from -1 at one edge of the
+// sector to 1 at the other.
 func (s Sector) point(across, distance float64) ground.Vec {
 	sin, cos := num.Sincos(num.Mul(s.AzimuthDeg+num.Mul(across, s.HalfWidthDeg), radiansPerDegree))
 	return ground.Vec{num.Mul(sin, distance), num.Mul(cos, distance)}

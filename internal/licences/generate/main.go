@@ -122,7 +122,8 @@ func generate(program string) (string, error) {
 			}
 			name := strings.TrimPrefix(file, m.Dir+"/")
 			files[m.Path+"@"+m.Version+": "+name] = file
-			// Go's own licence files are the same, and some distributions omit them from GOROOT
+			// Use this module's licence files for Go itself too. Go's own files are identical, and some distributions
+			// omit them from GOROOT.
 			if m.Path == "golang.org/x/sys" {
 				files["the Go standard library and runtime: "+name] = file
 			}

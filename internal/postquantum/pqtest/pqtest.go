@@ -6,13 +6,14 @@ import (
 	"truceline/treaty"
 )
 
-// keyOf derives a member's key from its first key, so that a member with new keys also gets a new one of this kind.
+// keyOf derives a member's ML-DSA-44 key from its first listed key, so that a member with new keys also gets a new
+// ML-DSA-44 key.
 func keyOf(m treaty.Member) *postquantum.PrivateKey {
 	seed := treaty.HashOf(append([]byte("pqtest"), m.Keys[0].Public...))
 	return must(postquantum.KeyFromSeed(seed[:]))
 }
 
-// AddKeys gives every member of an accord a key. It fits treatytest.NewWith.
+// AddKeys gives every member of an accord an ML-DSA-44 key. It can be passed to treatytest.NewWith.
 func AddKeys(a *treaty.Accord) {
 	for i, m := range a.Members {
 		a.Members[i].Keys = postquantum.WithKey(m.Keys, keyOf(m))
