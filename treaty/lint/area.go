@@ -45,7 +45,7 @@ func (l *linter) checkLines() {
 }
 
 func (l *linter) checkZones() {
-	right, wrong := 0, 0 // numbers of one-party zones on that party's side, and on the other side
+	right, wrong := 0, 0 // zones that bind one party, and lie on its own side or on the other side
 	for i := range l.a.Zones {
 		z := &l.a.Zones[i]
 		where := "zone " + z.ID
@@ -72,8 +72,8 @@ func (l *linter) checkZones() {
 	}
 }
 
-// checkZoneSide warns if a ring zone is far from the line, or on the wrong side. It reports whether the zone reaches
-// the side of the party that it binds.
+// checkZoneSide warns if a polygonal zone is far from the line, or on the wrong side. It reports whether part of the
+// zone lies on the side of the party that the zone binds.
 func (l *linter) checkZoneSide(z *treaty.Zone, where string) (own bool) {
 	near, other, together := math.Inf(1), math.Inf(1), false
 	for i := range l.a.Lines {
@@ -152,7 +152,7 @@ func containsID(ids []string, id string) bool {
 	return false
 }
 
-// exceptsZone reports whether a clause, or one that it refines, has an exception in a zone.
+// exceptsZone reports whether a clause, or any clause above it, has an exception in the given zone.
 func (l *linter) exceptsZone(c *treaty.Clause, zone string) bool {
 	for id := c.ID; id != ""; id = id.Parent() {
 		c := l.clauseByID[id]
@@ -168,7 +168,8 @@ func (l *linter) exceptsZone(c *treaty.Clause, zone string) bool {
 	return false
 }
 
-// zonesOverlap reports whether two zones overlap. For a ring and a band it tests only the ring's vertices.
+// zonesOverlap reports whether two zones overlap. For a polygon and a band along the line, it tests only the polygon's
+// vertices.
 func (l *linter) zonesOverlap(a, b *treaty.Zone) bool {
 	if a.Band == nil && b.Band == nil {
 		return linesCross(a.Ring, b.Ring) || ringInside(a.Ring, b.Ring) || ringInside(b.Ring, a.Ring)

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// detectableClasses returns the classes that attribution can conclude for an act: by sound for fire, and otherwise by
-// sight. Presence includes the classes of fire, because a gun that fired was present.
+// detectableClasses returns the classes that the sensors can identify for an act: by sound for fire, and otherwise by
+// sight. The act of presence also includes the classes of fire, because a gun that fired was present.
 func detectableClasses(act treaty.Act) []treaty.EventClass {
 	heard := []treaty.EventClass{
 		treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery, treaty.ClassSmallArms,
@@ -83,7 +83,8 @@ func (l *linter) clause(c *treaty.Clause) {
 	}
 }
 
-// checkClauseZones checks that a clause's zones are in force when it is, and agree with those of its parent, up.
+// checkClauseZones checks that a clause's zones are in force whenever the clause is, and that they agree with the zones
+// of its parent clause (the argument up).
 func (l *linter) checkClauseZones(
 	c, up *treaty.Clause, s span, where string, never func(do, format string, args ...any),
 ) {
@@ -162,7 +163,7 @@ func covers(x, z *treaty.Zone) bool {
 	return len(span{z.From, z.Until}.subtract([]span{{x.From, x.Until}})) == 0
 }
 
-// weapon is one class with calibres in [from, below). A below of 0 means no upper bound.
+// weapon is one class with calibres in the range [from, below). If the field below is 0, there is no upper bound.
 type weapon struct {
 	class       treaty.EventClass
 	from, below uint32
@@ -197,7 +198,7 @@ func overlap(as, bs []weapon) bool {
 	return false
 }
 
-// checkCalibres warns of calibres that no clause on an act covers, although clauses cover others of the same class.
+// checkCalibres warns of gaps in calibre: the clauses on an act cover some calibres of a weapon class, but not others.
 func (l *linter) checkCalibres() {
 	for act := treaty.Act(1); act.Valid(); act++ {
 		by := map[treaty.EventClass][]weapon{}

@@ -53,7 +53,8 @@ func holder(a *treaty.Accord, l *treaty.Line, side int) string {
 
 var compassPoints = [8]string{"north", "north-east", "east", "south-east", "south", "south-west", "west", "north-west"}
 
-// place formats a position with compass letters, so that a listener cannot confuse latitude and longitude.
+// place formats a position with compass letters, so that latitude and longitude cannot be confused when it is read
+// aloud.
 func place(p treaty.Position) string {
 	lat, lon := p.Degrees()
 	ns, ew := "N", "E"
@@ -76,8 +77,8 @@ func distanceM(p, q treaty.Position) float64 {
 	return 2 * earthRadiusM * math.Asin(math.Min(1, math.Sqrt(u*u+math.Cos(a)*math.Cos(b)*v*v)))
 }
 
-// leftOf returns the bearing in degrees of the left side of a line as a whole. ok is false if the line winds so much
-// that its ends are less than half its length apart.
+// leftOf returns the compass bearing, in degrees, in which the left side of a line lies overall. ok is false if the
+// line winds so much that its ends are less than half its length apart.
 func leftOf(vs []treaty.Position) (bearing float64, ok bool) {
 	first, last := vs[0], vs[len(vs)-1]
 	length := 0.0
@@ -92,7 +93,7 @@ func leftOf(vs []treaty.Position) (bearing float64, ok bool) {
 	return math.Mod(b+270, 360), true
 }
 
-// longLegM is a length in metres that no segment of a real contact line reaches.
+// longLegM is the length in metres from which a segment of a contact line is assumed to be a mistake.
 const longLegM = 1_000_000
 
 // checkCoordinates warns of valid coordinates that are probably typing mistakes. It reports whether it found none.

@@ -41,15 +41,16 @@ func (l *linter) flights() {
 	}
 }
 
-// exceptsAirDefence reports whether a clause or an ancestor excepts air defence. It is also true for a clause that
-// refines a ban on fire, because the warning is given for that ban instead.
+// exceptsAirDefence reports whether a clause, or any clause above it, excepts air defence. It is also true for a
+// subclause of a ban on fire, because the warning about a missing exception is given for that ban instead.
 func (l *linter) exceptsAirDefence(c *treaty.Clause) bool {
 	up := l.clauseByID[c.ID.Parent()]
 	return c.Excepts(treaty.ExceptAirDefence) || up != nil && (up.Act == treaty.ActFire || l.exceptsAirDefence(up))
 }
 
-// accusesInterceptors reports whether a clause on presence covers weapons that sound like air defence, although the
-// accord excepts air defence from a ban on fire.
+// accusesInterceptors reports whether a clause on the presence of weapons could be breached by air defence, although
+// the accord excepts air defence from a ban on fire. That happens if the clause covers weapons that sound like air
+// defence.
 func (l *linter) accusesInterceptors(c *treaty.Clause) bool {
 	excepts := func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }
 	if l.clauseByID[c.ID.Parent()] != nil || excepts(*c) || !slices.ContainsFunc(l.a.Clauses, excepts) {

@@ -9,7 +9,8 @@ import (
 // shortHearing is the minimum time that a party needs to learn of an inquiry and reply.
 const shortHearing = 6 * time.Hour
 
-// inquiries checks that an inquiry can find a breach, hears the accused, and keeps its exhibits among the members.
+// inquiries checks the accord's terms for inquiries: a breach can be found, the accused has time to reply, and the
+// descriptions of exhibits are not public.
 func (l *linter) inquiries() {
 	t, n := l.a.Inquiries, len(l.a.Members)
 	if t == nil {

@@ -37,7 +37,8 @@ type linter struct {
 	found      []Problem
 }
 
-// Rules returns the problems of an accord that passes Check, although it may lack members. Errors come before warnings.
+// Rules returns the problems of an accord. The accord must pass Accord.Check, except that it may lack members. Errors
+// come before warnings.
 func Rules(a *treaty.Accord) []Problem {
 	l := &linter{
 		a: a, zones: map[string]*treaty.Zone{}, weaponByID: map[string]*treaty.Weapon{},
@@ -75,7 +76,7 @@ func (l *linter) add(level Level, code, where, do, format string, args ...any) {
 	l.found = append(l.found, Problem{level, code, where, fmt.Sprintf(format, args...), do})
 }
 
-// span is the period [from, until). An until of 0 means no end.
+// span is the period [from, until). If the field until is 0, the period has no end.
 type span struct{ from, until treaty.Time }
 
 func (s span) empty() bool { return s.until != 0 && s.until <= s.from }
@@ -95,7 +96,7 @@ func (s span) String() string {
 	return "from " + s.from.String() + " until " + s.until.String()
 }
 
-// subtract returns the parts of s that none of others covers. It sorts others.
+// subtract returns the parts of s that none of the given spans covers. It sorts the given slice.
 func (s span) subtract(others []span) []span {
 	slices.SortFunc(others, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	at, out := s.from, []span(nil)

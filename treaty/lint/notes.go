@@ -12,8 +12,8 @@ type Note struct {
 	Text string `json:"text"`
 }
 
-// Notes lists the weaknesses of an accord's set of rules that later sets have removed, and a missing wording of the
-// guarantee.
+// Notes lists the weaknesses of the accord's version of the rules that later versions have removed. It also notes if
+// the accord lacks the wording of the guarantee.
 func Notes(a *treaty.Accord) []Note {
 	notes := []Note{}
 	if p := a.Policy; !p.SealsReportWait() {

@@ -24,7 +24,8 @@ func segmentsMeet(a, b, c, d treaty.Position) bool {
 	return orientation(a, b, c)*orientation(a, b, d) <= 0 && orientation(c, d, a)*orientation(c, d, b) <= 0
 }
 
-// selfCrossing returns the first vertices of two non-adjacent segments of a line or ring that meet, if there are any.
+// selfCrossing looks for two non-adjacent segments of a line or ring that meet. It returns the index of each segment's
+// first vertex.
 func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
 	var legs []int // the first vertex of each segment of non-zero length
 	for i := 1; i < len(ps); i++ {
@@ -117,7 +118,8 @@ func signedDistanceM(line []treaty.Position, p treaty.Position) float64 {
 		u := min(1, max(0, (px*bx+py*by)/l2))
 		d := math.Hypot(px-u*bx, py-u*by)
 		o := math.Abs(px*by-py*bx) / math.Sqrt(l2)
-		// If the nearest point is a vertex, use the side of the segment whose extension is further from p.
+		// If the nearest point is a vertex, two segments are equally near. Take the side from the segment whose
+		// straight extension passes further from p.
 		if d < best-1e-6 || d < best+1e-6 && o > off {
 			best, off, side = min(best, d), o, orientation(a, b, p)
 		}

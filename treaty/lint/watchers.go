@@ -15,9 +15,10 @@ type Exposure struct {
 	ID       string          `json:"id"`
 	Watchers []treaty.Nation `json:"watchers"` // if empty, every nation's evidence counts
 	// Neighbours are the other nations whose evidence may count in a part of the area.
-	Neighbours  []treaty.Nation `json:"neighbours"`
-	Resilience  int             `json:"resilience"` // e; without watchers, its minimum
-	Microphones int             `json:"microphones"`
+	Neighbours []treaty.Nation `json:"neighbours"`
+	// e, the nations that may lie here; without watchers, the least possible e
+	Resilience  int `json:"resilience"`
+	Microphones int `json:"microphones"`
 	// Invent is the smallest number of nations that can fabricate a breach, and Hide the smallest that can suppress a
 	// real one. Hide is 0 if the watchers are too few for any verdict.
 	Invent int      `json:"invent"`
@@ -63,7 +64,8 @@ func watchedAreas(a *treaty.Accord) (out []*area) {
 	return out
 }
 
-// witnessesNeeded returns the number of nations that must detect a shot. Two must remain after removing any e.
+// witnessesNeeded returns the number of nations that must detect a shot. Two of them must remain after any e nations
+// are left out.
 func witnessesNeeded(a *treaty.Accord, e int) int { return max(e+2, int(a.Policy.OneModalityNations)) }
 
 // Exposures returns the exposure of every stretch, and of every zone with watchers.
@@ -111,7 +113,8 @@ func (p *Exposure) words(w treaty.Watch) []string {
 		p.Hide))
 }
 
-// watchers reports areas that the tolerated number of liars could silence or outvote, and unwatched parts of the line.
+// watchers reports areas in which e lying nations could silence or outvote the honest watchers. It also reports parts
+// of the line without watchers.
 func (l *linter) watchers() {
 	if !l.a.HasWatchers() {
 		return
@@ -143,7 +146,8 @@ func (l *linter) watchers() {
 	l.unwatched()
 }
 
-// unwatched warns of the parts of the longest line in force that lie in no stretch with watchers.
+// unwatched warns of the parts of the line that lie in no stretch with watchers. If the line changes over time, it uses
+// the greatest length.
 func (l *linter) unwatched() {
 	length, at := int64(0), int64(0)
 	for i := range l.a.Lines {
@@ -163,7 +167,9 @@ func (l *linter) unwatched() {
 		}
 		at = s.ToMm
 	}
-	if at <= length { // a place beyond the line's end is measured at exactly its length
+	// A stretch must extend past the line's end, because any place beyond the end is assigned exactly the line's
+	// length.
+	if at <= length {
 		warn(length)
 	}
 }

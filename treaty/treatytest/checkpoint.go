@@ -48,8 +48,8 @@ func (f *Fixture) Ledger(entries [][]byte) (checkpoint []byte, proofs []tlog.Rec
 // CoverageDay is the start of the day after the test accords' founding.
 var CoverageDay = treaty.DayOf(Founded) + treaty.Time(treaty.CoverageDay)
 
-// Coverage returns a signed report on CoverageDay for each nation in hours. Each reports its number of hours of
-// artillery coverage for the whole line.
+// Coverage returns a signed coverage report on CoverageDay for each nation in the given map. Each nation reports that
+// the whole line was covered against artillery for its number of hours.
 func (f *Fixture) Coverage(hours map[treaty.Nation]uint8) (records [][]byte) {
 	for _, k := range f.Net.Nations() {
 		h, speaks := hours[k]
@@ -69,7 +69,8 @@ func (f *Fixture) Coverage(hours map[treaty.Nation]uint8) (records [][]byte) {
 	return records
 }
 
-// Note returns a checkpoint of a log, f.Net or f.Net.Ledger(), that the first q nations cosigned at a time.
+// Note returns a checkpoint that the first q nations cosigned at the given Unix time. The argument log is f.Net or
+// f.Net.Ledger().
 func (f *Fixture) Note(log *treaty.Network, c treaty.Checkpoint, unix uint64) []byte {
 	var cosigs []*treaty.Cosignature
 	for _, k := range log.Nations()[:log.Q] {

@@ -10,12 +10,14 @@ import (
 	"truceline/treaty"
 )
 
-// Next returns a network of n nations with new keys, whose accord succeeds that of before 30 days after its founding.
+// Next returns a network of n nations with new keys. Its accord succeeds the given network's accord 30 days after that
+// one was founded.
 func Next(before *Fixture, n int, change func(*treaty.Accord)) *Fixture {
 	return NextOf(before, before.Net.Accord.Founded.Add(30*24*time.Hour), Names[:n], change)
 }
 
-// NextOf returns a network of the given nations with new keys, whose accord succeeds that of before at the given time.
+// NextOf returns a network of the given nations with new keys. Its accord succeeds the given network's accord at the
+// given time.
 func NextOf(before *Fixture, at treaty.Time, nations []treaty.Nation, change func(*treaty.Accord)) *Fixture {
 	a := before.Net.Accord.Successor(at)
 	a.Policy.Rules = before.Net.Accord.Policy.Rules
@@ -72,7 +74,8 @@ func (f *Fixture) Founding(by ...treaty.Nation) []byte {
 	return doc.Encode()
 }
 
-// Prove returns the proof and the checkpoint of a ledger that holds only entry. signers is the number of cosigners.
+// Prove returns the proof and the checkpoint of a ledger that holds only the given entry. signers is the number of
+// cosigners.
 func (f *Fixture) Prove(entry []byte, signers int) (proof, checkpoint []byte) {
 	var cosigs []*treaty.Cosignature
 	for _, k := range f.Net.Nations()[:signers] {
@@ -90,7 +93,7 @@ func (f *Fixture) Prove(entry []byte, signers int) (proof, checkpoint []byte) {
 	return treaty.FormatProof(0, nil, note), note
 }
 
-// LinkTo returns a link to next that rests on a Successor entry in f's ledger.
+// LinkTo returns a link to the given successor, proven by a Successor entry in f's ledger.
 func (f *Fixture) LinkTo(next *Fixture) *treaty.Link {
 	a := next.Net.Accord
 	entry := f.Net.SuccessorEntry(&treaty.Successor{
@@ -101,7 +104,8 @@ func (f *Fixture) LinkTo(next *Fixture) *treaty.Link {
 	return &treaty.Link{Founding: next.Founding(), Entry: entry, Proof: proof}
 }
 
-// HandOver returns a link to next that rests only on handovers, signed by the given number of governments.
+// HandOver returns a link to the given successor, proven only by handover statements that the given number of
+// governments have signed.
 func (f *Fixture) HandOver(next *Fixture, governments int) *treaty.Link {
 	last := []byte("the last entry")
 	l := &treaty.Link{Founding: next.Founding()}

@@ -16,13 +16,13 @@ var Names = []treaty.Nation{
 	"ZZF", "ZZG", "ZZH", "ZZI", "ZZJ", "ZZK", "ZZL", "ZZM",
 }
 
-// Founded is when the test accord begins: the start of a synctest bubble's clock, less one day.
+// Founded is when the test accord begins: one day before the clock of testing/synctest starts.
 var Founded = treaty.TimeOf(time.Date(1999, 12, 31, 0, 0, 0, 0, time.UTC))
 
 // Keys are one nation's private keys.
 type Keys struct {
 	Treaty, Cosign, Node ed25519.PrivateKey
-	Government, Spare    ed25519.PrivateKey // listed in the accord only after Consulting
+	Government, Spare    ed25519.PrivateKey // the accord lists these only if the function Consulting was applied
 }
 
 // Fixture is a network with the private keys of all its nations.
@@ -84,9 +84,9 @@ func Accord(n int, change func(*treaty.Accord)) *treaty.Accord {
 	return a
 }
 
-// Consulting adds consultations to a test accord. One opens on any breach of clause 1.2, or on breaches of clause 1 in
-// three quarter-hours within two hours, in both halves of the line. The deadlines are one day and three days, and the
-// quiet period is a week.
+// Consulting adds consultations to a test accord. A consultation opens on any breach of clause 1.2, or on breaches of
+// clause 1 in three quarter-hours within two hours, in both halves of the line. The deadlines are one day and three
+// days, and the quiet period is a week.
 func Consulting(a *treaty.Accord) {
 	for i := range a.Members {
 		m := &a.Members[i]
