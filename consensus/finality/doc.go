@@ -1,9 +1,10 @@
-// Package finality implements the two-round Byzantine agreement on checkpoints of the ledger.
-// docs/developers/finality.md describes the protocol, its rules R1 to R5, and the proof of safety.
+// Package finality implements the Byzantine agreement on checkpoints of the ledger. The nations vote twice on each
+// checkpoint: first to prepare it, and then to commit it. docs/developers/finality.md describes the protocol, its rules
+// R1 to R5, and the proof of safety.
 //
-// It is a pure state machine. Its inputs are messages, the time and a read-only view of the ledger. Its outputs are
-// effects: state to store, messages to send, and certificates. It does no I/O, signs nothing, reads no clock and starts
-// no goroutine. The driver, node/finalize, performs the effects in the order listed.
+// The package is a pure state machine. Its inputs are messages, the time and read-only access to the ledger. Its
+// outputs are effects: state to store, messages to send, and certificates. It does no I/O, signs nothing, reads no
+// clock and starts no goroutine. The driver, node/finalize, performs the effects in the order listed.
 //
 // The package uses these terms, in addition to those of docs/reference/glossary.md:
 //
@@ -14,7 +15,8 @@
 //   - The collector is the proposer of round 0. It receives the votes and cosignatures, and forwards q of them to all.
 //   - A certificate is settled once the driver has made it durable.
 //
-// Round 0 needs no statuses, because the nations nearly always have the same Raft log: a prepare waits until the nation
-// has applied the proposal. A proposer whose log has forked costs one round. A nation that is ahead repeats its wish
-// for the round that the others have not reached.
+// In round 0 the proposer does not wait for statuses, because the nations nearly always have the same Raft log. Each
+// nation delays its prepare vote until it has applied the proposed entries. If the proposer's log has forked, that
+// round fails. A nation that has reached a later round repeats its wish for the earlier round that the others still
+// have to enter.
 package finality

@@ -6,16 +6,17 @@ import (
 	"truceline/treaty"
 )
 
-// Effect is an action that the driver must perform, in the order returned. Exactly one field is set.
+// Effect is an action that the machine's caller, the driver, must perform in the order returned. Exactly one field is
+// set.
 type Effect struct {
 	// Persist is the state to store. It must be durable before the driver performs any later effect.
 	Persist *State
 	// Say is a message to sign and send. The driver also passes this nation's own votes and wishes back to Step, once
 	// they are durable.
 	Say *Say
-	// Certified is a new commit certificate. The driver stores it together with the ledger up to its checkpoint and a
-	// record of the checkpoint to cosign, and then calls Settled. Until then the machine starts no further height. If
-	// the ledger lacks the certified entries, the driver fetches them first.
+	// Certified is a new commit certificate. The driver stores three things together: the certificate, the ledger up to
+	// its checkpoint, and a note that this checkpoint is to be cosigned. It then calls [Machine.Settled], and only that
+	// call starts the next height. If the ledger lacks the certified entries, the driver fetches them first.
 	Certified *treaty.Certificate
 	// Cosigned holds q cosignatures of one certified checkpoint, which is therefore FINAL.
 	Cosigned []*treaty.Cosignature
@@ -31,7 +32,7 @@ type Say struct {
 	Vote        *treaty.Vote
 	Wish        *treaty.Wish
 	Certificate *treaty.Certificate   // forwarded as it is, without signing
-	Cosignature *treaty.Cosignature   // this nation's own, which the driver has already signed
+	Cosignature *treaty.Cosignature   // this nation's own cosignature, which is already signed
 	Cosigned    []*treaty.Cosignature // q cosignatures of one checkpoint, forwarded as they are
 }
 
@@ -42,7 +43,7 @@ type Equivocation struct {
 }
 
 // State is the voting state that must survive a crash, so that the nation never contradicts its own votes. It is stored
-// as one record, which is replaced atomically and synced.
+// as one database value, which is replaced atomically and synced.
 type State struct {
 	Height uint64 `cbor:"1,keyasint"`
 	// Round is the highest round this nation has entered or wished for; it votes in no earlier one.
@@ -50,7 +51,7 @@ type State struct {
 	// Prepared and Committed are the nation's last prepare and commit votes at this height.
 	Prepared  *Cast `cbor:"3,keyasint,omitempty"`
 	Committed *Cast `cbor:"4,keyasint,omitempty"`
-	// Lock is the highest prepare certificate on which the nation has committed at this height.
+	// Lock is the prepare certificate of the latest round in which this nation has voted to commit, at this height.
 	Lock *treaty.Certificate `cbor:"5,keyasint,omitempty"`
 }
 

@@ -16,10 +16,10 @@ type View interface {
 	Frontier() treaty.Checkpoint
 	// Boundaries returns the checkpoints above the certified one that this node could agree to, in ascending size.
 	Boundaries() []treaty.Checkpoint
-	// Holds reports whether exactly this checkpoint was applied.
+	// Holds reports whether the entries that this node has applied begin with exactly those of the checkpoint.
 	Holds(treaty.Checkpoint) bool
-	// Objection returns the reason why this node refuses to prepare a checkpoint that it holds, or "". An example is a
-	// record that has been left out for too long.
+	// Objection returns the reason why this node refuses to vote for a checkpoint although it has the entries, or "".
+	// One such reason is that the leader has left a record out for too long.
 	Objection(treaty.Checkpoint) string
 }
 
@@ -32,7 +32,7 @@ type Config struct {
 	Timeout time.Duration
 	// Connected reports whether this node has a connection to a nation. If it is nil, all nations count as connected.
 	Connected func(treaty.Nation) bool
-	// State is the last persisted voting state, and Last is the last settled certificate. Both are nil on the first
+	// State is the last stored voting state, and Last is the last stored commit certificate. Both are nil on the first
 	// start.
 	State *State
 	Last  *treaty.Certificate
@@ -65,24 +65,24 @@ type Machine struct {
 	cfg   Config
 	state State // durable once the driver has performed the returned effects
 
-	last     *treaty.Certificate // the last settled certificate
-	pending  *treaty.Certificate // a certificate that the driver has not yet settled
-	round    uint64              // the current round; state.Round is higher while wishing for a later one
+	last     *treaty.Certificate // the last commit certificate that the caller has stored
+	pending  *treaty.Certificate // a commit certificate that the caller has yet to store
+	round    uint64              // the current round; state.Round is higher during a wish for a later round
 	deadline time.Duration       // when the current round times out; 0 if no timer runs
 	resendAt time.Duration
 	leader   treaty.Nation // the Raft leader, as far as this node knows
 
 	statuses  map[treaty.Nation]treaty.Status
-	proposal  *Proposal           // the current round's justified proposal, or nil
+	proposal  *Proposal           // the current round's valid proposal, or nil
 	proposed  bool                // this nation has proposed in the current round
-	collector treaty.Nation       // recipient of this round's votes and cosignature; empty for all
+	collector treaty.Nation       // gathers this round's votes and cosignatures; if empty, they are broadcast
 	prepared  *treaty.Certificate // this round's prepare certificate, if a peer has forwarded one
 	votes     map[voteKey]map[treaty.Nation]Vote
 	wishes    map[treaty.Nation]SignedWish // each nation's highest wish at this height
 	// roundWishes holds the wishes for exactly state.Round, even if their signers have since wished for a later round.
 	roundWishes map[treaty.Nation]SignedWish
-	// openingWishes holds the q wishes that opened the current round. They are kept separately, so that a nation's
-	// later wish cannot remove part of the proposal's justification.
+	// openingWishes holds the q wishes that opened the current round, which a proposal must enclose. They are copied
+	// here because the map wishes keeps only each nation's latest wish.
 	openingWishes    []SignedWish
 	heightSeen       map[treaty.Nation]uint64        // the highest height seen from each nation
 	nextHeight       map[treaty.Nation][]Message     // buffered messages from nations that are one height ahead
@@ -94,11 +94,13 @@ type Machine struct {
 	unanswered     unansweredCosignature
 	// latestCosigned holds the cosignatures of the largest cosigned checkpoint. It is nil after a restart.
 	latestCosigned []*treaty.Cosignature
-	// collectingSize is the size of the latest checkpoint for which this nation is the collector of cosignatures.
+	// collectingSize is the size of the latest checkpoint whose cosignatures this nation must gather and forward to the
+	// others.
 	collectingSize uint64
 	cosigned       uint64                 // the largest checkpoint size with q cosignatures
 	roots          map[uint64]treaty.Hash // the roots of the latest certified checkpoints, by size
-	// lateCosignature holds, for each nation, the size of its latest cosignature that arrived after the quorum.
+	// lateCosignature holds, for each nation, the checkpoint size of its latest cosignature that arrived when this node
+	// already had a quorum of cosignatures.
 	lateCosignature map[treaty.Nation]uint64
 
 	proposers       []treaty.Nation // cached order of proposers at proposersHeight
@@ -140,18 +142,20 @@ func New(cfg Config, now time.Duration) (*Machine, error) {
 // from the other nations.
 func (m *Machine) Mute(on bool) {
 	m.muted = on
-	// Discard the wishes, because a muted machine counts them without acting. Their signers will repeat them.
+	// Discard the stored wishes: a muted machine stores a wish without acting on it, and would later ignore the
+	// repetition as a duplicate. The signers will send their wishes again.
 	m.wishes, m.roundWishes = map[treaty.Nation]SignedWish{}, map[treaty.Nation]SignedWish{}
 }
 
-// Muted reports whether the machine must not propose, vote or wish. That is so after Mute(true), and while its last
-// stored vote is for a later height, as after its ledger was truncated.
+// Muted reports whether the machine must not propose, vote or wish. The machine is muted after Mute(true). It is also
+// muted while the stored voting state is for a later height than the current one, for example after the ledger was
+// truncated.
 func (m *Machine) Muted() bool {
 	return m.muted || m.cfg.State != nil && m.cfg.State.Height > m.state.Height
 }
 
-// beginHeight resets the state of the previous height. If the state loaded at startup is for this height, it is
-// restored.
+// beginHeight starts a height (the agreement on one checkpoint), and discards the state of the previous height. If the
+// voting state loaded at startup is for the new height, beginHeight restores it.
 func (m *Machine) beginHeight(height uint64) {
 	m.state = State{Height: height}
 	m.round, m.deadline, m.resendAt = 0, 0, 0
@@ -160,7 +164,7 @@ func (m *Machine) beginHeight(height uint64) {
 		m.round = s.Round
 		voted := s.Prepared != nil && s.Prepared.Round == s.Round || s.Committed != nil && s.Committed.Round == s.Round
 		if !voted && s.Round > 0 {
-			m.round-- // the round was only wished for, so keep wishing until q nations do
+			m.round-- // this nation had wished for s.Round but not voted in it, so it waits for q wishes again
 		}
 	}
 	m.statuses = map[treaty.Nation]treaty.Status{}
@@ -170,17 +174,18 @@ func (m *Machine) beginHeight(height uint64) {
 	m.nextHeight = map[treaty.Nation][]Message{}
 }
 
-// WantsCosignature reports whether a cosignature of this size is still needed, and so must be verified. Otherwise the
-// caller passes it to Late unverified: it only shows that its sender may lack cosignatures.
+// WantsCosignature reports whether a cosignature of a checkpoint of this size is still needed, and so must be verified.
+// If not, the caller passes the unverified cosignature to [Machine.Late], because its sender may lack the other
+// nations' cosignatures.
 func (m *Machine) WantsCosignature(size uint64) bool { return size > m.cosigned }
 
-// Height returns the height on which the nations are agreeing.
+// Height returns the sequence number of the checkpoint on which the nations are now agreeing.
 func (m *Machine) Height() uint64 { return m.state.Height }
 
 // Round returns the current round of the current height.
 func (m *Machine) Round() uint64 { return m.round }
 
-// Last returns the last settled certificate, or nil.
+// Last returns the last commit certificate that the caller has stored, or nil.
 func (m *Machine) Last() *treaty.Certificate { return m.last }
 
 // Deadline returns the time at which Tick must next be called. The second result is false if no timer runs.
@@ -202,10 +207,10 @@ func (m *Machine) Lead(now time.Duration, leader treaty.Nation) []Effect {
 	return m.takeEffects()
 }
 
-// Proposer returns the proposer of a round. In round 0 it is the Raft leader, which learns the order first, unless the
-// previous height took more than one round. Other rounds follow a permutation of the roster that depends only on accord
-// and height, so every nation gets a turn and none can choose when. A brief disagreement about the Raft leader costs
-// one round.
+// Proposer returns the nation that proposes the checkpoint in a round. In round 0 that is the Raft leader, which learns
+// the order first, unless the previous height took more than one round. All other rounds follow a permutation of the
+// roster that depends only on the accord and the height. So every nation gets a turn, and none can choose its turn. If
+// the nations briefly disagree about who leads Raft, one round fails.
 func (m *Machine) Proposer(height, round uint64) treaty.Nation {
 	if round == 0 && m.leader != "" && (m.last == nil || m.last.Round == 0) {
 		return m.leader
@@ -235,8 +240,8 @@ func (m *Machine) permutation(height uint64) []treaty.Nation {
 	return turns
 }
 
-// Wants reports whether a message at place p could still have an effect. It is cheap, so call it before verifying the
-// message's signature.
+// Wants reports whether a message with the type, height and round in p could still have an effect. The check is cheap,
+// so call it before verifying the message's signature.
 func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 	switch {
 	case p.Height < m.state.Height:

@@ -16,11 +16,12 @@ type Message struct {
 	Wish        *SignedWish
 	Certificate *treaty.Certificate
 	Cosignature *treaty.Cosignature
-	Cosigned    []*treaty.Cosignature // cosignatures of one checkpoint, gathered by a collector
+	Cosigned    []*treaty.Cosignature // cosignatures of one checkpoint, which one nation has gathered and forwarded
 }
 
-// repeats reports whether msg adds nothing to o, an earlier message of the same signer and height. Any peer can replay
-// signed messages. Two different votes of one step are not repeats, because they prove equivocation.
+// repeats reports whether msg duplicates o, an earlier message of the same signer and height. The check is needed
+// because any peer can replay signed messages. Two different votes of one step are not duplicates, because together
+// they prove equivocation.
 func (msg Message) repeats(o Message) bool {
 	switch {
 	case msg.Status != nil:
@@ -200,8 +201,8 @@ func (p *Proposal) open(net *treaty.Network) error {
 	return nil
 }
 
-// checkPrepared returns an error unless the wish's lock, if it has one, is a prepare certificate of the same height and
-// an earlier round. It does not verify signatures.
+// checkPrepared validates the certificate that a wish may carry. It must be a prepare certificate of the wish's height
+// and of an earlier round. checkPrepared does not verify signatures.
 func (w *SignedWish) checkPrepared() error {
 	c := w.Prepared
 	if c == nil {

@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// startHeight starts the height's first timer, once there are uncertified entries or this nation is past round 0.
+// startHeight starts the round timer for a new height, unless the timer is already running. It waits until there are
+// uncertified entries to agree on, or until this nation has moved beyond round 0.
 func (m *Machine) startHeight() {
 	if m.deadline != 0 {
 		return
@@ -22,7 +23,7 @@ func (m *Machine) startHeight() {
 // maximum must exceed a full exchange on the slowest supported link (see "Progress" in docs/developers/finality.md).
 func (m *Machine) roundTimeout(round uint64) time.Duration { return m.cfg.Timeout << min(round, 4) }
 
-// enterRound starts a round's timer. From round 1 on it also sends this nation's status to the proposer.
+// enterRound starts a round and its timer. From round 1 on it also reports this node's ledger size to the proposer.
 func (m *Machine) enterRound(round uint64) {
 	if round != m.round {
 		m.forgetProposal()
@@ -61,7 +62,8 @@ func (m *Machine) abandonRound() {
 	m.deadline = m.now + m.roundTimeout(m.state.Round)
 }
 
-// wishFor persists the promise not to vote in any round below r, and broadcasts the wish with this nation's lock (R3).
+// wishFor stores this nation's promise not to vote in any round below r, and broadcasts its wish for r. The wish
+// carries the prepare certificate on which the nation last committed, if any (rule R3 in docs/developers/finality.md).
 func (m *Machine) wishFor(r uint64) {
 	if r > m.state.Round {
 		m.state.Round = r
@@ -76,16 +78,18 @@ func (m *Machine) wishFor(r uint64) {
 	m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
 }
 
-// resendWish sends a wish for a round r that this nation has already entered or wished beyond, so that others can still
-// enter r. It leaves the state unchanged, so votes in rounds below state.Round remain forbidden.
+// resendWish sends a wish for round r, so that other nations can still enter r. This nation has already entered r, or
+// has wished for a later round. The voting state does not change, so this nation still votes in no round below
+// state.Round.
 func (m *Machine) resendWish(to treaty.Nation, r uint64) {
 	if lock := m.state.Lock; lock == nil || lock.Round < r {
 		m.send(Say{To: to, Wish: &treaty.Wish{Height: m.state.Height, Round: r, Prepared: lock}})
 	}
 }
 
-// answerLowerWishes sends a matching wish to each nation that wishes for a round between the current one and
-// state.Round. A round opens only with q wishes for exactly that round, so this nation's wish may be needed.
+// answerLowerWishes helps the nations that wish for a round above the current one but below the round that this nation
+// wishes for. It sends each of them a wish for that nation's round. A round opens only with q wishes for exactly that
+// round, so this nation's wish may be needed.
 func (m *Machine) answerLowerWishes() {
 	for _, n := range m.cfg.Net.Nations() {
 		if w, ok := m.wishes[n]; ok && n != m.cfg.Self && w.Round > m.round && w.Round < m.state.Round {
@@ -125,7 +129,7 @@ func (m *Machine) retransmit() {
 		p := m.proposal.Proposal
 		m.broadcast(Say{Proposal: &p})
 	}
-	m.collector = "" // the collector may be withholding votes, so send them to all
+	m.collector = "" // the nation that gathers the votes may be withholding them, so broadcast them
 	if p := m.state.Prepared; p != nil && p.Round == m.round {
 		m.sendVote(treaty.StepPrepare, p)
 	}
@@ -134,7 +138,8 @@ func (m *Machine) retransmit() {
 	}
 }
 
-// onWish counts a wish. This nation joins a round's wishers at f+1 wishes, and enters the round at q.
+// onWish counts a wish. Once f+1 nations wish for a later round, this nation wishes for that round too. Once q nations
+// wish for it, this nation enters the round.
 func (m *Machine) onWish(w SignedWish) {
 	if w.Height != m.state.Height || w.Round <= m.round {
 		return

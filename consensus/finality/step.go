@@ -40,8 +40,8 @@ func (m *Machine) Step(now time.Duration, msg Message) []Effect {
 }
 
 // Enquire notifies the machine that records have waited too long. If no round is in progress, the Raft leader may be
-// withholding entries from this node. The machine then broadcasts its status, and any nation at a later height replies
-// with its certificate.
+// withholding entries from this node. The machine then broadcasts how far it has got, and any nation that is further
+// ahead replies with its latest certificate.
 func (m *Machine) Enquire(now time.Duration) []Effect {
 	m.now = now
 	if m.deadline == 0 && m.pending == nil && !m.Muted() {
@@ -69,7 +69,7 @@ func heightOf(msg Message) uint64 {
 
 func (m *Machine) dispatch(msg Message) {
 	switch h := heightOf(msg); {
-	case h == m.state.Height+1: // the sender settled the current height first, so buffer its message
+	case h == m.state.Height+1: // the sender is one checkpoint ahead, so keep its message for later
 		if kept := m.nextHeight[msg.From]; len(kept) < maxNextHeight && !slices.ContainsFunc(kept, msg.repeats) {
 			m.nextHeight[msg.From] = append(kept, msg)
 		}
@@ -119,7 +119,7 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 	m.roots[c.Checkpoint.Size] = c.Checkpoint.Root
 	early := m.nextHeight
 	next := c.Height == m.state.Height
-	var to treaty.Nation // the collector of the cosignatures; empty for all nations
+	var to treaty.Nation // the nation that gathers the cosignatures; if empty, they are broadcast
 	if next && c.Round == 0 {
 		if to = m.collector; m.proposed {
 			m.collectingSize = c.Checkpoint.Size
@@ -148,8 +148,8 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 	return m.takeEffects()
 }
 
-// CosignedLate supplies this nation's cosignature of the last certified checkpoint, if the signing key was unavailable
-// when Settled was called.
+// CosignedLate supplies this nation's cosignature of the last certified checkpoint. The caller uses it if the signing
+// key was unavailable when it called [Machine.Settled].
 func (m *Machine) CosignedLate(now time.Duration, mine *treaty.Cosignature) []Effect {
 	m.now = now
 	if m.last == nil || mine.Size != m.last.Checkpoint.Size {
@@ -184,14 +184,15 @@ func (m *Machine) sendVote(step treaty.Step, c *Cast) {
 	}})
 }
 
-// onStatus records a nation's status for the current height.
+// onStatus stores a nation's report of its ledger size, if the report is for the current height.
 func (m *Machine) onStatus(from treaty.Nation, s treaty.Status) {
 	if s.Height == m.state.Height {
 		m.statuses[from] = s
 	}
 }
 
-// allowCatchUpReply limits the rate of replies to a nation that is behind. It counts a reply if it returns true.
+// allowCatchUpReply limits the rate of replies to a nation that is behind. It reports whether a reply may be sent now,
+// and if so records the time.
 func (m *Machine) allowCatchUpReply(to treaty.Nation) bool {
 	if at, ok := m.lastCatchUpReply[to]; ok && m.now-at < m.cfg.Timeout/4 {
 		return false
@@ -200,7 +201,8 @@ func (m *Machine) allowCatchUpReply(to treaty.Nation) bool {
 	return true
 }
 
-// sendCertificate sends the last certificate and its cosignatures to a nation that is still at a settled height.
+// sendCertificate sends the last certificate and its cosignatures to a nation that is still voting on an already
+// certified checkpoint.
 func (m *Machine) sendCertificate(from treaty.Nation) {
 	if !m.allowCatchUpReply(from) || m.last == nil {
 		return
@@ -214,8 +216,9 @@ func (m *Machine) sendCertificate(from treaty.Nation) {
 	}
 }
 
-// onLaterHeight records that a nation is at least two heights ahead. Once f+1 nations are, one of them is honest, so
-// this nation sends its status to request the missing certificate.
+// onLaterHeight records that a nation is at least two heights (certified checkpoints) ahead of this one. Once f+1
+// nations are that far ahead, at least one of them is honest. This nation then reports its own height, so that the peer
+// replies with the missing certificate.
 func (m *Machine) onLaterHeight(from treaty.Nation, height uint64) {
 	if height <= m.heightSeen[from] {
 		return
@@ -240,7 +243,7 @@ func (m *Machine) leftBehind() bool {
 	return ahead > m.cfg.Net.F
 }
 
-// onProposal stores the current round's proposal if it comes from the proposer and is justified.
+// onProposal stores the current round's proposal if it comes from the round's proposer and passes Machine.justified.
 func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 	if p.Height != m.state.Height {
 		return
@@ -257,8 +260,10 @@ func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 	}
 }
 
-// justified reports whether a proposal extends the certified ledger and satisfies R4. After round 0 it must carry q
-// wishes for its round, and name the checkpoint of the highest lock among them, if there is one.
+// justified reports whether a proposal extends the certified ledger and satisfies rule R4 in
+// docs/developers/finality.md. After round 0, that rule requires the proposal to enclose q wishes for its round. If any
+// of those wishes carry prepare certificates, the proposal must name the checkpoint of the certificate with the highest
+// round.
 func (m *Machine) justified(p *Proposal) bool {
 	if p.Checkpoint.Size <= m.certifiedSize() {
 		return false
@@ -322,7 +327,8 @@ func (m *Machine) onPrepared(c *treaty.Certificate) {
 	}
 }
 
-// onCertificate accepts a verified commit certificate from any sender. It overrides this node's tentative order.
+// onCertificate accepts a verified commit certificate from any sender. The certified checkpoint overrides this node's
+// tentative order.
 func (m *Machine) onCertificate(c *treaty.Certificate) {
 	if c.Step != treaty.StepCommit || c.Height < m.state.Height || m.pending != nil && m.pending.Height >= c.Height {
 		return

@@ -6,13 +6,15 @@ import (
 	"truceline/treaty"
 )
 
-// unansweredCosignature tracks this nation's cosignatures that no FINAL checkpoint covers yet. Its timer runs across
-// heights. Otherwise a collector could withhold the cosignatures for ever by starting a new height every half round.
+// unansweredCosignature tracks this nation's cosignatures of checkpoints that are not FINAL yet, so that they can be
+// broadcast after a timeout. The timer does not restart with a new checkpoint. If it did, the nation that gathers the
+// cosignatures could withhold them for ever, by getting a new checkpoint certified before each timeout.
 type unansweredCosignature struct {
-	oldest   *treaty.Cosignature // nil if there is none
+	oldest   *treaty.Cosignature // the oldest own cosignature that lacks a quorum, or nil
 	repeatAt time.Duration
-	// overdue is true once oldest has waited half a round. New cosignatures then go to all nations instead of the
-	// collector, because a quorum must cosign the same size and the nations' timers expire at different heights.
+	// overdue is true once the oldest cosignature has waited for half of Config.Timeout. New cosignatures are then
+	// broadcast too, instead of being sent to the nation that gathers them. A quorum must cosign the same checkpoint,
+	// and each nation's timer may expire at a different checkpoint.
 	overdue bool
 	// latestAt is when the latest cosignature was made.
 	latestAt time.Duration
@@ -24,7 +26,8 @@ func (m *Machine) noteOwnCosignature(mine *treaty.Cosignature) {
 	m.updateUnanswered()
 }
 
-// updateUnanswered starts the timer for the latest cosignature, unless it still runs for an earlier one.
+// updateUnanswered starts the retransmission timer for this nation's latest cosignature, unless the timer is still
+// running for an earlier cosignature.
 func (m *Machine) updateUnanswered() {
 	u := &m.unanswered
 	if u.oldest != nil && u.oldest.Size > m.cosigned {
@@ -36,7 +39,8 @@ func (m *Machine) updateUnanswered() {
 	}
 }
 
-// repeatCosignature sends overdue cosignatures to all nations, every half round.
+// repeatCosignature broadcasts this nation's oldest and latest cosignatures that still lack a quorum. It does so at
+// intervals of half of Config.Timeout.
 func (m *Machine) repeatCosignature() {
 	u := &m.unanswered
 	if u.oldest == nil || m.now < u.repeatAt {

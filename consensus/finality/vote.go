@@ -8,8 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// propose broadcasts a proposal if this nation is the round's proposer. It proposes the checkpoint of the highest lock
-// in the opening wishes, or else the result of chooseCheckpoint.
+// propose broadcasts a proposal if this nation is the round's proposer. If the wishes that opened the round carry
+// prepare certificates, it must propose the checkpoint of the one with the highest round. Otherwise chooseCheckpoint
+// selects the checkpoint.
 func (m *Machine) propose() {
 	if m.proposed || m.wishing() || m.deadline == 0 || m.proposer() != m.cfg.Self {
 		return
@@ -40,10 +41,10 @@ func (m *Machine) propose() {
 	m.broadcast(Say{Proposal: &p})
 }
 
-// chooseCheckpoint returns the checkpoint to propose in a round that no lock binds. Round 0 optimistically proposes all
-// applied entries, which the others also have unless the Raft log has forked. Later rounds consider only the boundaries
-// that q statuses reach, and halve that range with each round, because q nations share only a shorter prefix of a
-// forked log.
+// chooseCheckpoint returns the checkpoint to propose when no earlier prepare certificate dictates one. Round 0
+// optimistically proposes all applied entries, which the other nations also have unless the Raft log has forked. Later
+// rounds consider only the checkpoints up to the ledger size that q nations have reported. Each round halves that
+// range, because after a fork q nations share only a shorter prefix of the log.
 func (m *Machine) chooseCheckpoint() (treaty.Checkpoint, bool) {
 	reach := m.cfg.View.Frontier().Size
 	if m.round > 0 {
@@ -66,8 +67,8 @@ func (m *Machine) chooseCheckpoint() (treaty.Checkpoint, bool) {
 	return bs[(n-1)>>min(m.round, 32)], true
 }
 
-// reachedByQuorum returns the largest ledger size that q nations report in their statuses. The second result is false
-// with fewer than q statuses.
+// reachedByQuorum returns the largest ledger size that at least q nations report having reached. The second result is
+// false if fewer than q nations have reported.
 func (m *Machine) reachedByQuorum() (uint64, bool) {
 	m.sendStatus(m.cfg.Self)
 	var sizes []uint64
@@ -81,11 +82,13 @@ func (m *Machine) reachedByQuorum() (uint64, bool) {
 	return sizes[m.cfg.Net.Q-1], true
 }
 
-// prepare votes for the round's proposal if this node has applied exactly that prefix and has no objection to it.
+// prepare votes for the round's proposal if this node has applied exactly the proposed entries and has no objection to
+// them.
 //
-// Both conditions are waived if a lock binds the proposal. At least f+1 honest nations hold its entries, and it may be
-// the only checkpoint that can still be certified. Without the waiver, a lock on entries from a forked log, or on a
-// checkpoint that nations object to later, would halt finality for ever.
+// Both conditions are waived if the proposal encloses a prepare certificate from an earlier round. At least f+1 honest
+// nations then hold the entries, and that checkpoint may be the only one that can still be certified. Without the
+// waiver, finality would halt for ever if those entries came from a forked log, or if nations later objected to the
+// checkpoint.
 func (m *Machine) prepare() {
 	p := m.proposal
 	if p == nil || m.wishing() {
@@ -103,8 +106,8 @@ func (m *Machine) prepare() {
 	m.sendVote(treaty.StepPrepare, m.state.Prepared)
 }
 
-// commit locks the round's prepare certificate and votes to commit, once q nations have prepared (R2). It does nothing
-// after this nation has wished for a later round (R3).
+// commit stores the round's prepare certificate and votes to commit, once q nations have voted to prepare. It does
+// nothing after this nation has wished for a later round. These are rules R2 and R3 in docs/developers/finality.md.
 func (m *Machine) commit() {
 	if m.wishing() {
 		return
@@ -145,7 +148,8 @@ func (m *Machine) certify() {
 	}
 }
 
-// forwardCollected broadcasts a certificate if this nation built it as the collector of round 0.
+// forwardCollected broadcasts a certificate of round 0 if this nation is that round's proposer. In round 0 the others
+// send their votes only to the proposer.
 func (m *Machine) forwardCollected(c *treaty.Certificate) {
 	if c.Round == 0 && m.round == 0 && m.proposed {
 		m.broadcast(Say{Certificate: c})
@@ -178,12 +182,12 @@ func (m *Machine) certificateOf(k voteKey) *treaty.Certificate {
 	return nil
 }
 
-// maxKeptSizes bounds the cosignatures stored per nation, and the number of certified roots. Several are needed because
-// nations settle at different times.
+// maxKeptSizes bounds the cosignatures stored per nation, and the number of stored roots of certified checkpoints.
+// Several must be kept, because the nations finish each checkpoint at different times.
 const maxKeptSizes = 64
 
-// onCosignature collects a cosignature. It stores one for a size that this node has not yet certified, up to
-// maxKeptSizes per nation. It drops one whose root differs from the certified root.
+// onCosignature stores a cosignature, up to maxKeptSizes per nation, even if this node has not yet certified its
+// checkpoint. It drops a cosignature whose root differs from the certified root for the same size.
 func (m *Machine) onCosignature(c *treaty.Cosignature) {
 	if c.Size <= m.cosigned {
 		m.onLateCosignature(c.Nation, c.Size)
@@ -205,8 +209,9 @@ func (m *Machine) onCosignature(c *treaty.Cosignature) {
 	m.tryCosigned(c.Size)
 }
 
-// evictCosignature drops nation n's smallest cosignature if n has reached maxKeptSizes. The limit is per nation, so
-// that a flood of invented sizes cannot evict the cosignatures of others.
+// evictCosignature drops nation n's cosignature of the smallest checkpoint, if maxKeptSizes of n's cosignatures are
+// stored. The limit is per nation, so that a nation that cosigns many invented checkpoints cannot evict the
+// cosignatures of others.
 func (m *Machine) evictCosignature(n treaty.Nation) {
 	held := map[uint64]bool{}
 	for size, byNation := range m.cosigs {
@@ -223,15 +228,16 @@ func (m *Machine) evictCosignature(n treaty.Nation) {
 	}
 }
 
-// Late reports an unverified cosignature that WantsCosignature has declined. Its sender may need help to catch up.
+// Late notifies the machine of an unverified cosignature for which [Machine.WantsCosignature] returned false. The
+// sender may need help to catch up.
 func (m *Machine) Late(now time.Duration, from treaty.Nation, size uint64) []Effect {
 	m.now = now
 	m.onLateCosignature(from, size)
 	return m.takeEffects()
 }
 
-// onLateCosignature replies to a nation that repeats an unneeded cosignature, which shows that it lacks a quorum of
-// them.
+// onLateCosignature handles a cosignature that this node no longer needs. A nation that sends such a cosignature twice
+// still lacks a quorum of cosignatures, so this node replies with those that it has.
 func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	if from == m.cfg.Self || m.ownCosignature == nil {
 		return
@@ -242,7 +248,8 @@ func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	case !repeated:
 	case m.ownCosignature.Size <= m.cosigned:
 		m.sendCertificate(from)
-	// The collector can keep this node one height behind for ever, so send the latest quorum that it has.
+	// This node's own latest cosignature has no quorum yet. A hostile proposer can keep it so for ever, so do not wait:
+	// send the last complete quorum of cosignatures.
 	case len(m.latestCosigned) > 0 && m.allowCatchUpReply(from):
 		m.send(Say{To: from, Cosigned: m.latestCosigned})
 	}
@@ -295,8 +302,8 @@ func (m *Machine) pruneCosignatures() {
 	}
 }
 
-// tryCosignedLatest retries the latest certified size, because its cosignatures may have arrived before its
-// certificate.
+// tryCosignedLatest checks again whether the latest certified checkpoint has q cosignatures, because they may have
+// arrived before the certificate.
 func (m *Machine) tryCosignedLatest() {
 	if s := m.last.Checkpoint.Size; s > m.cosigned && len(m.cosigs[s]) > 0 {
 		m.tryCosigned(s)

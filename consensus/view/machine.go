@@ -21,13 +21,15 @@ type Config struct {
 	Nations []treaty.Nation
 	Self    treaty.Nation
 	F, Q    int
-	// Record and Finality are how long a record may wait under one leader to be ordered, and to become FINAL.
+	// Record is how long a record may wait under one leader to be ordered. Finality is how long it may wait under one
+	// leader to become FINAL.
 	Record, Finality time.Duration
-	// Silence is how long a leader may stay silent. A disconnected leader gets a quarter of it.
+	// Silence is how long a leader may stay silent. A disconnected leader gets a quarter of that time.
 	Silence time.Duration
 	// Tenure is the maximum duration of a view.
 	Tenure time.Duration
-	// Repeat is the interval between repetitions of a change, and between proofs sent to the same nation.
+	// Repeat is the interval at which this nation resends its vote for a view change. It is also the least time between
+	// two proofs of the current view that are sent to the same nation.
 	Repeat time.Duration
 }
 
@@ -42,7 +44,7 @@ type Look struct {
 	Final     uint64
 	Unsettled bool
 	Idle      bool
-	// Backlog is the time since the latest moment whose orderable records are all FINAL.
+	// Backlog is the age of the latest moment up to which every record that this node could order has become FINAL.
 	Backlog time.Duration
 	// Silent is the time since the leader's last message. Gone is true if there is no connection to the leader.
 	Silent time.Duration
@@ -106,7 +108,7 @@ type Entry struct {
 	Leader treaty.Nation
 	// Why is this nation's reason for the change, or Joined if it only followed the others.
 	Why Reason
-	// Proof holds the changes of q nations to this view or a later one.
+	// Proof holds the signed votes of q nations for this view or a later one.
 	Proof []Change
 }
 
@@ -121,11 +123,11 @@ type Machine struct {
 	signed      uint64 // the highest view that this nation has signed for
 	why         Reason
 	lastSentAt  time.Duration
-	changes     map[treaty.Nation]Change // the highest change of each nation, including this one
+	changes     map[treaty.Nation]Change // each nation's vote for the highest view, including this nation's
 	proofSentAt map[treaty.Nation]time.Duration
 
 	oldest      treaty.Hash
-	oldestWait  time.Duration // how long the record oldest has waited under this leader
+	oldestWait  time.Duration // how long the oldest waiting record has waited under this leader
 	final       uint64        // Look.Final at the last Step
 	stalledFor  time.Duration // how long finality has made no progress under this leader
 	backlog     time.Duration // the part of Look.Backlog that has passed under this leader
@@ -135,8 +137,8 @@ type Machine struct {
 	nextResignAt time.Duration // the earliest time at which this nation may resign as leader again
 }
 
-// maxDoubling bounds how often the timeouts double. maxStep caps the time charged to the leader between two calls of
-// Step, so that a pause of this node is not blamed on the leader.
+// maxDoubling bounds how often the timeouts double. maxStep caps how far the leader's timers advance between two calls
+// of Step, so that a pause of this node is not blamed on the leader.
 const (
 	maxDoubling = 5
 	maxStep     = time.Second
@@ -167,13 +169,14 @@ func (m *Machine) Why() Reason {
 	return ""
 }
 
-// News reports whether view is higher than nation k's highest known change. If not, the change need not be verified.
+// News reports whether the given view is higher than any that nation k is known to have voted for. If not, k's vote
+// need not be verified.
 func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.changes[k].View }
 
 // Led returns the time since this node entered the current view.
 func (m *Machine) Led() time.Duration { return m.now - m.enteredAt }
 
-// Backlog returns the part of the last Look.Backlog that is charged to the current leader.
+// Backlog returns how much of the last reported Look.Backlog has passed under the current leader.
 func (m *Machine) Backlog() time.Duration { return m.backlog }
 
 // Wanting returns the nations that have signed a change to a view after the current one.
@@ -186,7 +189,7 @@ func (m *Machine) Wanting() (ks []treaty.Nation) {
 	return ks
 }
 
-// Proof returns the changes of q nations that prove the current view.
+// Proof returns the signed votes of q nations that establish the current view.
 func (m *Machine) Proof() []Change { return m.proofOf(m.view) }
 
 // Step checks observation l against the timeouts, and returns the effects. Call it several times per Config.Repeat.
@@ -208,7 +211,8 @@ func (m *Machine) Step(now time.Duration, l Look) (es []Effect) {
 	return es
 }
 
-// Hear processes a verified change. from is the sender, which is either the signer or a nation that forwards it.
+// Hear processes a verified vote for a view change. from is the sender, which is either the signer or a nation that
+// forwards the vote.
 func (m *Machine) Hear(now time.Duration, from treaty.Nation, c Change) (es []Effect) {
 	m.now = max(now, m.now)
 	old := m.changes[c.Nation]
@@ -240,8 +244,8 @@ func (m *Machine) Help(now time.Duration, to treaty.Nation) []Effect {
 	return []Effect{{Help: to}}
 }
 
-// sign returns the effect that signs a change to view, unless this nation has already signed for it or a later one. The
-// caller passes the signed change back to Hear.
+// sign returns the effect that signs a vote for the given view, unless this nation has already voted for that view or a
+// later one. The caller passes the signed vote back to [Machine.Hear].
 func (m *Machine) sign(view uint64, why Reason) []Effect {
 	if view <= m.signed || view > treaty.MaxView {
 		return nil
@@ -253,7 +257,7 @@ func (m *Machine) sign(view uint64, why Reason) []Effect {
 	return []Effect{{Sign: &ViewChange{View: view, Why: why}}}
 }
 
-// enter moves to a view, and resets the time charged to the leader.
+// enter moves to a view, and resets the timers that measure the leader's delays.
 func (m *Machine) enter(view uint64) Effect {
 	if m.failedViews++; m.progressed || m.view == 0 {
 		m.failedViews = 0
@@ -290,7 +294,8 @@ func (m *Machine) proofOf(view uint64) (proof []Change) {
 	return proof
 }
 
-// chargeLeader adds the elapsed time to the leader's timers. It adds none while this node is cut off or behind.
+// chargeLeader adds the elapsed time to the timers that measure the leader's delays. It adds nothing while this node
+// lacks a quorum of connections or lags behind its peers.
 func (m *Machine) chargeLeader(passed time.Duration, l Look) {
 	if l.Cut || l.Behind {
 		passed = 0
@@ -300,7 +305,8 @@ func (m *Machine) chargeLeader(passed time.Duration, l Look) {
 	if m.stalledFor += passed; l.Final != m.final || !l.Unsettled {
 		m.final, m.stalledFor = l.Final, 0
 	}
-	// A new oldest record keeps the time for which it has already waited behind the previous one.
+	// When another record becomes the oldest, the timer does not restart: it keeps the time that this record has
+	// already waited under the current leader.
 	if m.oldestWait += passed; l.Oldest != m.oldest {
 		m.oldest, m.oldestWait = l.Oldest, min(m.oldestWait, l.Waited)
 	}
@@ -334,8 +340,8 @@ func (m *Machine) reason(l Look) Reason {
 	return ""
 }
 
-// withBackoff returns timeout d, doubled for every f+1 consecutive views without progress. One of f+1 leaders is
-// honest, so the network must be slow.
+// withBackoff returns timeout d, doubled for every f+1 consecutive views without progress. At least one of any f+1
+// leaders is honest, so if all of them failed, the network must be too slow for the timeout.
 func (m *Machine) withBackoff(d time.Duration) time.Duration {
 	return d << min(m.failedViews/(m.cfg.F+1), maxDoubling)
 }
