@@ -9,11 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// anchorVotes holds each nation's latest anchor (the size and root of the log) of one earlier accord.
+// anchorVotes holds each nation's latest anchor for one earlier accord. An anchor is a nation's statement of the final
+// size and Merkle root of that accord's log.
 type anchorVotes struct {
 	Epoch uint32          `cbor:"1,keyasint"`
 	Filed []treaty.Anchor `cbor:"2,keyasint"` // in roster order; zero if the nation has filed none
-	// Agreed is the size of the last anchor that a quorum filed.
+	// Agreed is the log size that a quorum has most recently stated.
 	Agreed uint64 `cbor:"3,keyasint"`
 }
 
@@ -23,10 +24,12 @@ func (s *State) findAnchors(epoch uint32) (int, bool) {
 	})
 }
 
-// maxAnchored is the number of most recent earlier accords that can be anchored. It bounds the state for any epoch.
+// maxAnchored is the number of preceding accords whose logs the nations can anchor (confirm by size and root). It
+// bounds the state, however many accords came before.
 const maxAnchored = 256
 
-// takeAnchor counts a nation's anchor, and derives an entry when a quorum agrees on a larger tree than before.
+// takeAnchor counts nation i's statement of the size and root of an earlier accord's log. It derives a ledger entry
+// when a quorum agrees on a larger log than before.
 func (s *State) takeAnchor(i int, a *treaty.Anchor, now treaty.Time, res *Result) {
 	if s.net.Accord.Epoch-a.Earlier.Epoch > maxAnchored {
 		res.Rejected = RejectedQuota
@@ -57,7 +60,8 @@ func (s *State) takeAnchor(i int, a *treaty.Anchor, now treaty.Time, res *Result
 	}
 }
 
-// FiledAnchor returns a nation's latest anchor of the earlier accord with an epoch, or the zero value.
+// FiledAnchor returns nation k's latest statement of the size and root of an earlier accord's log, or the zero value.
+// epoch is the number of that accord.
 func (s *State) FiledAnchor(k treaty.Nation, epoch uint32) treaty.Anchor {
 	if at, found := s.findAnchors(epoch); found && s.net.Index(k) >= 0 {
 		return s.anchors[at].Filed[s.net.Index(k)]
@@ -73,7 +77,7 @@ func cloneAnchors(all []anchorVotes) []anchorVotes {
 	return all
 }
 
-// checkAnchors validates the anchors of a decoded state.
+// checkAnchors validates the statements about earlier accords' logs in a decoded state.
 func (s *State) checkAnchors(all []anchorVotes) error {
 	for i, v := range all {
 		switch {

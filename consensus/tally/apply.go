@@ -12,15 +12,15 @@ type Result struct {
 	Taken bool
 	// Duplicate is true if the record's sequence number was already used. The record is ignored.
 	Duplicate bool
-	// Refused is the reason why a record that is not a duplicate does not become a leaf. After RefusedGap the record
-	// may be applied again later.
+	// Refused is the reason why the record does not enter the ledger. It is empty for a duplicate. After RefusedGap the
+	// record may be applied again later.
 	Refused string
-	// Rejected is the reason why a taken record has no effect, or "". A rejected record still advances its author's
-	// sequence number, time and chain of seals.
+	// Rejected is the reason why a record that enters the ledger has no effect, or "". A rejected record still advances
+	// its author's sequence number, time and chain of seals.
 	Rejected string
 	// About identifies the cause of a rejection:
 	//  - for RejectedSameEvent, the incident to attest to instead;
-	//  - for RejectedOtherEvent, the first incident of the case;
+	//  - for RejectedOtherEvent, the original incident to which the amendment belongs;
 	//  - for RejectedSecondBreach, the incident on which the nation has already attested a BREACH;
 	//  - for a repeated misbehaviour or notice, the first record that reported it.
 	About treaty.Hash
@@ -41,7 +41,7 @@ const (
 const (
 	RejectedSealOrder    = "SEAL_ORDER"    // the window is not later than that of the author's last seal
 	RejectedSealEarly    = "SEAL_EARLY"    // the seal was signed before its window ended
-	RejectedSealChain    = "SEAL_CHAIN"    // Prev is not the author's last seal
+	RejectedSealChain    = "SEAL_CHAIN"    // Seal.Prev does not name the author's last seal
 	RejectedSealAhead    = "SEAL_AHEAD"    // the window ends too far beyond ledger time: check the clock
 	RejectedUnknownSeal  = "UNKNOWN_SEAL"  // a cited seal is unknown, empty or beyond the horizon
 	RejectedUnknownIndex = "UNKNOWN_INDEX" // a cited detection is not in its seal
@@ -50,21 +50,24 @@ const (
 	// RejectedUnknownIncident means that the attested or amended incident is unknown or beyond the horizon.
 	RejectedUnknownIncident = "UNKNOWN_INCIDENT"
 	RejectedNotDecided      = "NOT_DECIDED" // the amended incident has no verdict yet
-	RejectedOtherEvent      = "OTHER_EVENT" // the amendment is about another event than its case
-	RejectedQuota           = "QUOTA"       // the author has used up a quota of memory or remarks
+	RejectedOtherEvent      = "OTHER_EVENT" // the amendment is about another event than the original
+	RejectedQuota           = "QUOTA"       // the author has used up its quota of memory or of remarks
 	// RejectedRepeated means that the record repeats an earlier one, such as an attestation, notice or misbehaviour.
 	RejectedRepeated      = "REPEATED"
-	RejectedContradiction = "CONTRADICTION"  // a second, different attestation to the same incident
-	RejectedSecondBreach  = "SECOND_BREACH"  // the detections back the nation's BREACH in another case
+	RejectedContradiction = "CONTRADICTION" // a second, different attestation to the same incident
+	// RejectedSecondBreach means that the nation has already attested a BREACH on these detections in another case,
+	// which has a finding. A case is an incident together with its amendments.
+	RejectedSecondBreach  = "SECOND_BREACH"
 	RejectedUnproven      = "UNPROVEN"       // the statements do not prove the misbehaviour
 	RejectedUnknownParty  = "UNKNOWN_PARTY"  // the accused is not a party to the accord
 	RejectedUnknownClause = "UNKNOWN_CLAUSE" // the clause is not in force at the time of the act
-	// RejectedNoticeOver means that the notice ended beyond the horizon, so it covers no act that can still be judged.
+	// RejectedNoticeOver means that the notice's period ended longer ago than the horizon, so it covers no act that can
+	// still be judged.
 	RejectedNoticeOver = "NOTICE_OVER"
 )
 
-// Apply applies the next ordered record, whose signature the caller has verified for this network. A record that is not
-// taken leaves the state unchanged.
+// Apply applies the next ordered record, whose signature the caller has verified for this network. A record that does
+// not enter the ledger leaves the state unchanged.
 func (s *State) Apply(r *treaty.Record) Result {
 	switch err := s.net.Admit(r); {
 	case errors.Is(err, treaty.ErrWrongAccord), errors.Is(err, treaty.ErrUnknownNation):
@@ -88,7 +91,8 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.startLedgerTime(now)
 	}
 	res := Result{Taken: true}
-	// From rules 1 on deadlines apply before the record, so an answer that moves ledger time past a deadline is late.
+	// From rules 1 on, the deadlines of consultations are applied before the record. So a government's answer is late
+	// if its own record moves ledger time past the deadline.
 	deadlinesFirst := s.net.Accord.Policy.RoundsBind()
 	if deadlinesFirst {
 		s.advanceConsultations(before, now, &res)
@@ -155,8 +159,9 @@ func (s *State) decideExpired(now treaty.Time, res *Result) {
 	}
 }
 
-// prune drops the state that is beyond the horizon. Seals and notices age from their end, cases from their last
-// verdict, and passages from the end of their possible flight.
+// prune drops the state that is older than the horizon. The age of a seal or notice is measured from the end of its
+// period, and that of an incident and its amendments from their last verdict. The age of a passage is measured from the
+// latest time at which the object could still be flying.
 func (s *State) prune(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for i := range s.nations {

@@ -7,13 +7,13 @@ import (
 	"truceline/treaty"
 )
 
-// attestation is the part of a nation's attestation that the tally counts. It is immutable: withdrawing it stores a
-// changed copy.
+// attestation is the part of a nation's attestation that the tally counts. It is immutable: to withdraw the vote, the
+// tally replaces it with a changed copy.
 type attestation struct {
 	Nation   treaty.Nation `cbor:"1,keyasint"`
 	Record   treaty.Hash   `cbor:"2,keyasint"`
 	Content  treaty.Hash   `cbor:"3,keyasint"` // hash of the assessment, to detect a contradiction
-	At       treaty.Time   `cbor:"4,keyasint"` // ledger time when it was taken
+	At       treaty.Time   `cbor:"4,keyasint"` // ledger time when it entered the ledger
 	Reviewed bool          `cbor:"5,keyasint,omitempty"`
 
 	Finding    treaty.Finding    `cbor:"6,keyasint"`
@@ -27,12 +27,15 @@ type attestation struct {
 	Resilience uint32            `cbor:"14,keyasint"`
 	Modalities set               `cbor:"15,keyasint"`
 	Reasons    set               `cbor:"16,keyasint"`
-	// Sealed is the set of nations from whose timely seals the attestation cites a detection. Such evidence cannot have
-	// been copied. The set is stored because the seals are pruned before the incident.
+	// Sealed is the set of nations whose detections the attestation cites, counting only detections that were sealed
+	// before their window could be revealed. Such evidence cannot have been copied. The set is stored because the seals
+	// are pruned before the incident.
 	Sealed set `cbor:"17,keyasint"`
-	// Cited is the number of cited detections. The record lists them, and for a BREACH so does seal.citations.
+	// Cited is the number of cited detections. The list itself is in the attestation's record, and for a BREACH also in
+	// seal.citations.
 	Cited uint32 `cbor:"18,keyasint"`
-	// Withdrawn is true if the nation has since attested the BREACH in another case, so this vote no longer counts.
+	// Withdrawn is true if this BREACH vote no longer counts, because the nation has moved it to a separate incident on
+	// the same detections.
 	Withdrawn bool `cbor:"19,keyasint,omitempty"`
 	// Flight describes a passage or strike. It is absent before rules 2.
 	Flight *treaty.Flight `cbor:"20,keyasint,omitempty"`
@@ -42,8 +45,9 @@ type attestation struct {
 	Ground treaty.Party `cbor:"22,keyasint,omitempty"`
 }
 
-// storedCitations returns the number of citations that the attestation charges to its author's quota. Only a BREACH is
-// charged: the citations of other findings are not stored, and the incident's proposer chose them.
+// storedCitations returns the number of cited detections that count against the quota of the attestation's author. It
+// is zero unless the attestation is a BREACH, because the tally does not store the citations of other attestations, and
+// the incident's proposer chose them.
 func (a *attestation) storedCitations() int {
 	if a.Finding != treaty.Breach {
 		return 0
@@ -51,9 +55,9 @@ func (a *attestation) storedCitations() int {
 	return int(a.Cited)
 }
 
-// takeAttestation counts nation i's attestation, and derives a verdict if one follows. A finding on an amendment must
-// be about the event of the case. Otherwise an amendment that also cites a second event could replace the case's
-// verdict with that event's.
+// takeAttestation counts nation i's attestation, and derives a verdict if one follows. If the incident is an amendment,
+// a BREACH or NO_BREACH must cite the event of the original incident. Otherwise an amendment that also cites a second
+// event could replace the first event's verdict with the second's.
 func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *Result) {
 	n, b := &s.nations[i], r.Attestation
 	a := &b.Assessment

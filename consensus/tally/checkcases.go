@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// checkCases validates the cases of a decoded state. It checks the invariants on which rebuildIndexes and Apply rely.
+// checkCases validates the cases (incidents grouped with their amendments) of a decoded state. It checks the invariants
+// on which rebuildIndexes and Apply rely.
 func (s *State) checkCases() error {
 	var all []*incident
 	caseOf := map[treaty.Hash]*eventCase{}

@@ -26,11 +26,11 @@ type seal struct {
 type citation struct {
 	incident *incident
 	proposed bool // the incident itself cites the detection
-	breachBy set  // the nations whose counted BREACH on the incident cites the detection
+	breachBy set  // the nations whose BREACH attestation to the incident cites the detection and still counts
 }
 
-// citationBy returns the citation of a detection by incident c, and creates it if necessary. Creating one also removes
-// the citations of pruned incidents, which bounds the list.
+// citationBy returns incident c's citation of the detection at the given index, and creates the citation if necessary.
+// When it creates one, it also removes the citations of pruned incidents, so that the list stays bounded.
 func (e *seal) citationBy(index uint32, c *incident) *citation {
 	if e.citations == nil {
 		e.citations = map[uint32][]citation{}
@@ -56,8 +56,9 @@ func (e *seal) citedIndexes() []uint32 {
 	return slices.Sorted(maps.Keys(e.citations))
 }
 
-// citedTooOften reports whether a nation already has MaxUses incidents that cite one of the detections, or MaxUses
-// incidents in the amended case.
+// citedTooOften reports whether a new proposal would exceed the nation's limit of MaxUses incidents. The limit applies
+// to its incidents that cite any one detection. For an amendment it also applies to the nation's incidents among the
+// original incident and its amendments.
 func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *incident) bool {
 	for r := range cites.All() {
 		k := 0
@@ -82,16 +83,18 @@ func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *inci
 	return k >= MaxUses
 }
 
-// sameEvent returns the earliest incident that blocks a proposal of cites because the event would be judged twice, or
-// nil. An incident of another case blocks it under these conditions:
+// sameEvent returns the earliest incident that blocks a new proposal because its event would be judged twice, or nil.
+// cites holds the detections of the proposal. A case is an incident together with its amendments. An incident of
+// another case blocks the proposal if all of these conditions hold:
 //
-//   - It is the first of its case. The first incident defines the event, whereas an amendment may cite anything else.
-//   - cites contains more than half of its detections. So an incident blocks at most one event, and a Byzantine nation
-//     cannot block many events with one incident that cites detections of each.
-//   - If a BREACH stands in its case, cites shares that BREACH's evidence. So a proposal that is too different to amend
-//     a case can open a new one.
-//   - If the proposal is an amendment, the blocking case has a finding. So either of two cases with split votes can be
-//     reopened, and a new incident cannot pre-empt that.
+//   - The incident is the first of its case. The first incident defines the event, whereas an amendment may also cite
+//     anything else.
+//   - The proposal cites more than half of the incident's detections. So an incident blocks at most one event, and a
+//     Byzantine nation cannot block many events with one incident that cites detections of each.
+//   - If the case's current verdict is a BREACH, the proposal shares that BREACH's evidence. So a proposal that is too
+//     different to amend the case can open a new case.
+//   - If the proposal is an amendment, the blocking case has a finding. So when the votes on one event were split over
+//     two cases, either case can be amended, and a new incident cannot prevent that.
 func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident) {
 	shared := map[*incident]int{}
 	for r := range cites.All() {
@@ -106,7 +109,7 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 				continue
 			}
 			shared[c]++
-			// found is the minimum of all candidates, so the order of iteration does not matter.
+			// The loop keeps the earliest of all blocking incidents, so the order of iteration does not matter.
 			if shared[c] == sameshot.Majority(c.Body.Cites.Len()) && (found == nil || c.Order < found.Order) &&
 				s.sharesGrounds(c.inCase, cites) {
 				found = c
@@ -116,16 +119,21 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 	return found
 }
 
-// binds reports whether a BREACH attested to c bars its author from attesting one on the same detections in another
-// case. That is so once c's case has a finding, and under rules 2 also after the finding's withdrawal. Until then a
-// nation may move its vote. Otherwise Byzantine nations could suppress an event by splitting the votes over two cases.
+// binds reports whether a nation that has attested a BREACH to c is barred from attesting a BREACH on the same
+// detections in another case (another incident and its amendments). The bar applies once c's case has a finding. From
+// rules 2 on it remains after that finding is withdrawn.
+//
+// Before there is a finding, a nation may move its vote. If it could not, Byzantine nations could suppress an event by
+// splitting the votes over two cases.
 func (c *incident) binds() bool {
 	k := c.inCase
 	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
 }
 
-// findBindingBreach returns an incident of another case on which the nation has a binding BREACH that cites one of the
-// detections, or nil. Within c's own case the nation may repeat its BREACH, because only one verdict stands there.
+// findBindingBreach returns an incident whose BREACH vote bars the nation from attesting a BREACH to c, or nil. Such a
+// vote is the nation's own, cites one of the given detections, and is in another case that has reached a finding (see
+// incident.binds). Within c's own case (the original incident and its amendments) the nation may repeat its BREACH,
+// because a case has only one current verdict.
 func (s *State) findBindingBreach(nation int, c *incident, cites treaty.Cites) *incident {
 	for r := range cites.All() {
 		for _, cit := range s.seals[r.Seal].citations[r.Index] {
@@ -137,9 +145,11 @@ func (s *State) findBindingBreach(nation int, c *incident, cites treaty.Cites) *
 	return nil
 }
 
-// withdrawOtherBreaches withdraws the nation's BREACH on these detections from all cases but c's. The caller has
-// checked that none of them is binding. A BREACH thus counts in one case at a time, and two cases both reach a quorum
-// only if an honest nation found two events. Unused citations are deleted, so moving a vote repeatedly costs no memory.
+// withdrawOtherBreaches cancels the nation's BREACH votes on the given detections, except in c's own case (the original
+// incident and its amendments). The caller has checked with findBindingBreach that these votes may still move.
+//
+// A nation's BREACH thus counts in one case at a time, and two cases can both reach a quorum only if an honest nation
+// found two events. Unused citations are deleted, so moving a vote repeatedly costs no memory.
 func (s *State) withdrawOtherBreaches(nation int, c *incident, cites treaty.Cites) {
 	for r := range cites.All() {
 		e := s.seals[r.Seal]
@@ -179,8 +189,9 @@ func (s *State) addCitations(c *incident) {
 	}
 }
 
-// dropCase removes a case and releases its quotas. Its incidents are marked as pruned, and their citations remain until
-// the detection is cited again or its seal is dropped.
+// dropCase removes an incident and its amendments, and releases the quotas that they used. The incidents are only
+// marked as pruned in the seals' lists of citations. Each such citation is deleted when its detection is cited again or
+// its seal is dropped.
 func (s *State) dropCase(k *eventCase) {
 	for _, c := range k.Incidents {
 		n := &s.nations[s.net.Index(c.Proposer)]

@@ -81,8 +81,8 @@ func (s *State) RefusesAnswer(nation treaty.Nation, a *treaty.Answer, spare bool
 	return RejectedUnknownConsultation
 }
 
-// LastAnswer returns the number of a government's latest answer in a consultation, or 0. stands is false if the
-// consultation is closed or unknown.
+// LastAnswer returns the sequence number of a government's latest answer in a consultation, or 0. The second result is
+// false if the consultation is closed or unknown.
 func (s *State) LastAnswer(consultation treaty.Hash, nation treaty.Nation) (number uint64, stands bool) {
 	if i := s.net.Index(nation); s.consult != nil && i >= 0 {
 		return s.consult.LastAnswer(consultation, i)

@@ -10,28 +10,28 @@ import (
 
 // outcome is the result of counting the attestations to one incident.
 type outcome struct {
-	// finding is the finding that carries, or zero if none does yet.
+	// finding is the result that has a quorum and meets all other conditions for a verdict, or zero if none does yet.
 	finding treaty.Finding
-	// quorum is true if q nations attest the same finding and party, even if the finding does not carry.
+	// quorum is true if q nations attest the same finding and party, even if another condition for a verdict fails.
 	quorum bool
 	// agreeing holds the attestations of that quorum, if there is one.
 	agreeing []*attestation
 	party    treaty.Party
 	clause   treaty.ClauseID
 	support
-	// failed is the set of treaty.Reason values for which a quorum's BREACH does not carry.
+	// failed is the set of treaty.Reason values that explain why a quorum's BREACH does not become a verdict.
 	failed set
 }
 
 // support summarizes the evidence behind a group of attestations.
 type support struct {
-	// independent is the set of nations whose timely seals are cited by at least f+1 of the group. At least one honest
-	// nation thus accepted their evidence, which was sealed before it could be copied. If the accord names watchers,
-	// only the watchers and their neighbours can be independent.
+	// independent is the set of nations that contribute independent evidence. Such evidence was sealed before it could
+	// be copied. At least f+1 of the attestations must cite a nation's evidence, so that an honest nation has accepted
+	// it. If the accord names watchers for the place, only they and their neighbours can be in the set.
 	independent set
-	// modalities is the set of sensor modalities that at least f+1 of the group name.
+	// modalities is the set of sensor kinds, such as acoustic or radar, that at least f+1 of the attestations name.
 	modalities set
-	// resilience is e: the finding must stay the same without any e contributors.
+	// resilience is the local fault bound e: the finding must stay the same if any e nations' evidence is left out.
 	resilience int
 }
 
@@ -50,12 +50,12 @@ func (s *State) countVotes(all []*attestation) outcome {
 	return outcome{}
 }
 
-// countBreach counts a quorum g that attests a BREACH by party p. The BREACH carries if:
+// countBreach evaluates a quorum g of attestations to a BREACH by party p. The BREACH becomes a verdict if:
 //
-//   - at least e+1 nations, and never fewer than 2, contribute independent evidence;
-//   - the evidence has at least 2 modalities, or comes from Policy.OneModalityNations nations;
-//   - at least q of the group tested that their finding stays the same without any e contributors;
-//   - at least q of the group name one clause or its subclauses.
+//   - at least e+1 nations, and never fewer than 2, contribute evidence that was sealed before it could be copied;
+//   - the evidence comes from at least 2 kinds of sensor, or from Policy.OneModalityNations nations;
+//   - at least q attesters have tested that their finding stays the same if any e nations' evidence is left out;
+//   - at least q attesters name the same clause, or subclauses of it.
 func (s *State) countBreach(g []*attestation, p treaty.Party) outcome {
 	c := outcome{quorum: true, agreeing: g, party: p, support: s.supportOf(g)}
 	nations, modalities := bits.OnesCount64(uint64(c.independent)), bits.OnesCount64(uint64(c.modalities))
@@ -109,8 +109,8 @@ func (s *State) supportOf(g []*attestation) support {
 	return e
 }
 
-// watchOf returns the watch (the watchers and their fault bound) at a group's median place and time, which its verdict
-// also uses.
+// watchOf returns the watchers and their fault bound at the median place and time of the attestations. The verdict
+// reports the same medians.
 func (s *State) watchOf(g []*attestation) treaty.Watch {
 	if len(g) == 0 || !s.net.Watches.Any() {
 		return treaty.Watch{}
@@ -118,8 +118,9 @@ func (s *State) watchOf(g []*attestation) treaty.Watch {
 	return s.net.Watches.At(medianPosition(g), medianTime(g))
 }
 
-// commonClause returns the deepest clause that q attestations name, directly or through a subclause, or "". Clauses of
-// equal depth share no votes, so at most one of them has q.
+// commonClause returns the most specific clause on which q attestations agree, or "". An attestation that names a
+// subclause also counts for its parent clauses. It counts for only one clause at each level of nesting, so at most one
+// clause per level can have q votes.
 func (s *State) commonClause(g []*attestation) (best treaty.ClauseID) {
 	votes, depth := map[treaty.ClauseID]int{}, -1
 	for _, a := range g {

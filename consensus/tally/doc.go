@@ -15,6 +15,7 @@
 //   - A finding carries if it has a quorum and meets the conditions in count.go.
 //   - A window is closed once its batches may be revealed. A seal is timely if it was ordered before that, and late
 //     otherwise.
+//   - A remark is a nation's free-text statement in the ledger.
 //   - "Under rules N" includes all later rules.
 //
 // # Guarantees
@@ -26,26 +27,27 @@
 //   - Ledger time, and the place, time and likelihood of a verdict with a quorum, lie within the honest nations' values
 //     (internal/verdicts).
 //   - Only a finding of q nations on the same event supersedes a finding (verdict.go, attestations.go).
-//   - No nation can evict another's seals or notices, or use its quota. Omitting records for less than Policy.SealWait
-//     makes no seal late (seals.go, notices.go).
+//   - No nation can evict another's seals or notices, or use up another's quota. A leader that omits records for less
+//     than Policy.SealWait makes no seal late (seals.go, notices.go).
 //   - A nation's BREACH on a detection counts in one case at a time, and each case has one standing verdict
 //     (citations.go).
 //   - Late evidence is never excluded: it reopens an INCONCLUSIVE, or amends a finding (verdict.go).
 //   - Only a nation's own signatures convict it of misbehaviour (misbehaviour.go).
-//   - Under rules 2, only a place's watchers and their neighbours count as independent (count.go), a withdrawal is
-//     final (withdrawals.go), and remarks have a quota (remarks.go).
-//   - Under rules 2, a strike is a BREACH only by the party of its passage, and each passage has one strike
-//     (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it came.
+//   - Under rules 2, only a place's watchers and their neighbours count as independent (count.go), the withdrawal of a
+//     finding is final (withdrawals.go), and remarks have a quota (remarks.go).
+//   - Under rules 2, a strike can be a BREACH only by the party that is blamed for its passage, and each passage has
+//     one strike (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it
+//     came.
 //   - Under rules 3, f nations can neither open, block nor decide an inquiry, and one nation's files cannot prove a
 //     breach (package inquiry).
-//   - With a public log, no derived entry has an exact ledger time, a sequence number or a witness's name, and entries
-//     are released at whole minutes (publication.go).
+//   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
+//     supplied evidence, and entries are released at whole minutes (publication.go).
 //
 // # Limits
 //
 // The caller verifies each record's signature. The tally never sees detections, so the attesting nations must judge
-// whether a cited one is plausible. In particular it cannot recognize a copied detection that was sealed on time in a
-// later window (docs/governments/trust.md#independent-evidence).
+// whether a cited detection is plausible. In particular the tally cannot recognize a copied detection that was sealed
+// on time in a later window (docs/governments/trust.md#independent-evidence).
 //
 // The state is bounded. With horizon H and window W, each nation has at most (H + heartbeat + 1 min)/W + 2 seals of
 // about 200 bytes, MaxProposals incidents with n attestations of about 250 bytes each, MaxCited citations of about 60

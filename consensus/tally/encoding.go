@@ -24,7 +24,7 @@ type storedState struct {
 	Epoch   uint32         `cbor:"3,keyasint"`
 	Order   uint64         `cbor:"4,keyasint"`
 	Nations []storedNation `cbor:"5,keyasint"` // in roster order
-	Closed  uint64         `cbor:"6,keyasint"` // the first window that is not closed
+	Closed  uint64         `cbor:"6,keyasint"` // the first window that may not be revealed yet
 	// Consult is absent under an accord without consultations.
 	Consult *consult.State `cbor:"7,keyasint,omitempty"`
 	// Succession is absent while no nation supports a successor accord.
@@ -35,7 +35,7 @@ type storedState struct {
 	Withdrawals []withdrawal `cbor:"10,keyasint,omitempty"`
 	// Passages is absent before rules 2.
 	Passages treaty.Passages `cbor:"11,keyasint,omitempty"`
-	// Anchors is absent while no nation has filed an anchor.
+	// Anchors is absent until a nation has stated the size and root of an earlier accord's log.
 	Anchors []anchorVotes `cbor:"12,keyasint,omitempty"`
 	// Public is absent under an accord without a public log.
 	Public *publication `cbor:"13,keyasint,omitempty"`
@@ -67,8 +67,9 @@ type storedNation struct {
 }
 
 const (
-	// stateVersion is the version of the state under rules 0. Versions 1 and 2 are refused: they had other rules for
-	// binding and superseding a BREACH, so their state would differ from a replay of the ledger.
+	// stateVersion is the version of the stored state under rules 0. Versions 1 and 2 are refused, because their state
+	// would differ from a replay of the ledger. They had other rules for when a nation may move its BREACH vote, and
+	// for when a BREACH is superseded.
 	stateVersion = 3
 	// sealSize is the size of a packed seal: id (32 bytes), digest (32), window (8), count (4), ledger time (8), late
 	// (1).
@@ -229,8 +230,8 @@ func (s *State) restoreNations(stored []storedNation) error {
 	return nil
 }
 
-// restoreNation adopts the state of nation i. It validates everything but the cases and BREACH citations, which refer
-// to other nations.
+// restoreNation validates and adopts the decoded state of nation i. The nation's incidents and the BREACH citations of
+// its seals refer to other nations, so restoreNations validates those later.
 func (s *State) restoreNation(i int, m *storedNation) error {
 	p := &s.net.Accord.Policy
 	switch {

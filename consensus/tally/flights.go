@@ -14,8 +14,9 @@ import (
 // Under rules 2 a verdict can describe a passage or a strike. The tally stores each passage for as long as it can
 // affect another verdict, so that all nations consider the same passages, also after a restart.
 
-// flightOf returns the flight that a group of attestations describes, or nil. More than f of them must agree on its
-// act, direction and passage, so at least one honest nation has found it.
+// flightOf returns the flight that a group of attestations describes, or nil. More than f attestations must agree on
+// the flight's act (passage or strike), its direction and its linked passage, so that at least one honest nation has
+// found the flight.
 func (s *State) flightOf(group []*attestation) *treaty.Flight {
 	var agreeing []*attestation
 	for _, a := range group {
@@ -72,7 +73,8 @@ func (s *State) pathOf(group []*attestation) (path []treaty.Position) {
 	return path
 }
 
-// candidatesOf returns the candidate passages that more than f attestations name.
+// candidatesOf returns the ids of possibly related passages (treaty.Flight.Candidates) that more than f attestations
+// name.
 func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	var named []treaty.Hash
 	for _, a := range group {
@@ -88,12 +90,13 @@ func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	return candidates[:min(len(candidates), treaty.MaxCitedPassages)]
 }
 
-// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage does not support. A passage
-// supports only one strike. The tally must enforce this, because nations can assess two blasts before either has a
-// verdict.
+// strikeLacksPassage reports whether a quorum's BREACH is about a strike that cannot be attributed through its passage.
+// One passage can account for only one strike. The tally must enforce this, because nations can assess two blasts
+// before either has a verdict.
 //
-// A measured strike needs a passage that is a breach by the same party. A presumed strike needs no verdict on its
-// passage, but must come from the party's ground and break a clause with `by: origin`.
+// If the verdict's basis is measurement, the passage must be a BREACH by the accused party. If the basis is
+// presumption, the passage needs no verdict. The object must then have come from the accused party's ground, and the
+// clause must blame the place of origin (`by: origin`).
 func (s *State) strikeLacksPassage(k *eventCase, count *outcome) bool {
 	if verdicts.FindClause(s.net, count.clause).Act != treaty.ActStrike {
 		return false
@@ -134,8 +137,8 @@ func (s *State) passageLife(k treaty.FlightKind) time.Duration {
 	return s.net.Accord.Endurance(k)
 }
 
-// maxPassageLead is the furthest that a passage may be dated beyond ledger time. Honest nations never exceed it, and
-// without it a falsely dated passage would never expire.
+// maxPassageLead is the furthest that a passage may be dated beyond ledger time. Honest nations never exceed this
+// limit. Without the limit, a passage with a false date in the far future would never expire.
 const maxPassageLead = treaty.LongestFlight
 
 // Passages returns the stored passages that could belong to a strike at time t.

@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// hourlyCounter holds the running counts of derived entries, which the tally writes to the ledger once an hour.
+// hourlyCounter counts the ledger entries that the tally has derived, such as verdicts. The tally writes the running
+// counts to the ledger once an hour.
 type hourlyCounter struct {
 	Verdicts treaty.RunningCount `cbor:"1,keyasint"`
 	Others   treaty.RunningCount `cbor:"2,keyasint"`
@@ -38,8 +39,8 @@ func (h *hourlyCounter) check(p treaty.Policy) error {
 	return errors.Join(h.Verdicts.Check(), h.Others.Check())
 }
 
-// countDerived counts the entries that a record has derived. If the record starts a new hour of ledger time, it also
-// appends the hourly count and resets the hourly quotas.
+// countDerived counts the ledger entries that a record has caused. If the record starts a new hour of ledger time,
+// countDerived also appends an entry with the running counts, and resets the hourly quotas.
 func (s *State) countDerived(now treaty.Time, res *Result) {
 	h := s.hourly
 	if h == nil {
@@ -50,7 +51,7 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 		switch {
 		case treaty.IsVerdict(e):
 			h.Verdicts = h.Verdicts.Add(id)
-		case !treaty.IsStatement(e): // a statement only mirrors a record, and records are not counted
+		case !treaty.IsStatement(e): // a statement is only the public copy of a record, and records are not counted
 			h.Others = h.Others.Add(id)
 		}
 	}

@@ -25,21 +25,21 @@ type incident struct {
 
 	inCase *eventCase
 	amends *incident // nil when Body.Amends is zero
-	pruned bool      // the case is beyond the horizon, so its citations no longer count
+	pruned bool      // the incident and its amendments have expired, so their citations no longer count
 }
 
 func (c *incident) decided() bool { return c.Outcome != 0 }
 
-// eventCase is a case: the first incident about an event, the incidents that amend it, and the standing verdict.
+// eventCase is a case: the first incident about an event, the incidents that amend it, and their current verdict.
 type eventCase struct {
 	Incidents []*incident `cbor:"1,keyasint"` // in ledger order
-	// Current and Outcome are the id and outcome of the case's standing verdict.
+	// Current and Outcome are the id and outcome of the verdict that is now in force for these incidents.
 	Current treaty.Hash    `cbor:"2,keyasint,omitzero"`
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
-	// LastAt is the ledger time of the case's last verdict.
+	// LastAt is the ledger time of the latest verdict on any of these incidents.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
-	// Closed is true if Current is a withdrawal or an inquiry's verdict, which no incident can supersede. It is never
-	// set before rules 2.
+	// Closed is true if the verdict Current withdraws a finding or comes from an inquiry. No incident can supersede
+	// such a verdict. Closed is never set before rules 2.
 	Closed bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -53,18 +53,23 @@ func (k *eventCase) pending() (n int) {
 	return n
 }
 
-// aboutSameEvent reports whether cites describe the event of case k. They must contain more than half of the detections
-// of its first incident, so that a chain of amendments cannot drift to another event. Once a BREACH stands they must
-// also share its evidence, because one nation chose the first detections, and may have chosen a vague report that fits
-// any event within minutes.
+// aboutSameEvent reports whether the cited detections describe the same event as case k (an incident and its
+// amendments). They must include more than half of the detections of k's first incident, so that a chain of amendments
+// cannot drift to another event.
+//
+// If k's current verdict is a BREACH, they must also share that BREACH's evidence. A single nation chose the first
+// incident's detections, and may have chosen a vague report that fits any event within minutes.
 func (s *State) aboutSameEvent(k *eventCase, cites treaty.Cites) bool {
 	return k.sharesFirstCites(cites) && s.sharesGrounds(k, cites)
 }
 
-// sharesGrounds reports whether cites share the evidence of the BREACH that stands in case k. It is true if no BREACH
-// stands. cites must contain detections of more than half of the BREACH's independent nations, each cited by f+1
-// accusers. Counting nations rather than detections defeats Byzantine nations with many reports that fit two events:
-// they are a minority, because a finding holds without any e nations.
+// sharesGrounds reports whether the cited detections share the evidence of case k's current BREACH. It returns true if
+// k's current verdict is not a BREACH.
+//
+// The detections must cover more than half of the nations that gave independent evidence for the BREACH. A detection
+// counts only if f+1 of the BREACH's attesters cited it. Nations are counted instead of detections, because a Byzantine
+// nation can seal many reports that fit two events. Byzantine nations are a minority of the contributors, since a
+// finding holds without any e nations.
 func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	if k.Outcome != treaty.Breach {
 		return true
@@ -88,7 +93,8 @@ func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	return 2*bits.OnesCount64(uint64(shared)) > bits.OnesCount64(uint64(grounds))
 }
 
-// sharesFirstCites reports whether cites contain more than half of the detections of the case's first incident.
+// sharesFirstCites reports whether the cited detections include more than half of those of the original incident, which
+// the other incidents in k amend.
 func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
 	first := k.Incidents[0].Body.Cites
 	shared := 0

@@ -21,7 +21,7 @@ type (
 	Exhibit = inquiry.Exhibit
 	// Sources lists the independent origins of the evidence for a finding.
 	Sources = inquiry.Sources
-	// Discount is the reason why an exhibit does not count as a source.
+	// Discount is the reason why an exhibit does not count as an independent source of evidence.
 	Discount = inquiry.Discount
 )
 
@@ -35,7 +35,8 @@ const (
 	DiscountRetracted  = inquiry.DiscountRetracted
 )
 
-// WeighSources returns the sources of a group of agreeing determinations. See inquiry.WeighSources.
+// WeighSources returns the independent sources of evidence behind a group of agreeing determinations. See
+// inquiry.WeighSources.
 func WeighSources(
 	p treaty.Policy, f int, exhibits []Exhibit, subject *treaty.Verdict, group []*treaty.Determination,
 ) Sources {
@@ -63,8 +64,8 @@ func (s *State) RefusesDetermination(nation treaty.Nation, d *treaty.Determinati
 	return s.inquiries.RefusesDetermination(inquiryTally{s}, nation, d)
 }
 
-// ClosedVerdicts returns the verdicts on acts that no node may judge again: the withdrawn findings, and the subjects
-// and findings of recent inquiries.
+// ClosedVerdicts returns the ids of the verdicts on acts that no node may judge again. These are the withdrawn
+// findings, the findings of recent inquiries, and the verdicts that those inquiries superseded.
 func (s *State) ClosedVerdicts() []treaty.Hash {
 	return append(s.Withdrawn(), s.inquiries.ClosedVerdicts()...)
 }

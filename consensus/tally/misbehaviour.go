@@ -20,7 +20,7 @@ type Misbehaviour struct {
 	About  treaty.Hash             `cbor:"2,keyasint"` // the subject of the contradiction (treaty.Proven.About)
 	Record treaty.Hash             `cbor:"3,keyasint"` // the record that contains the conflicting statements
 	By     treaty.Nation           `cbor:"4,keyasint"` // the reporting nation, which need not be trusted
-	At     treaty.Time             `cbor:"5,keyasint"` // ledger time when it was taken
+	At     treaty.Time             `cbor:"5,keyasint"` // ledger time when the proof entered the ledger
 }
 
 // takeMisbehaviour verifies and stores a proof of misbehaviour. It checks the signatures of the enclosed statements,

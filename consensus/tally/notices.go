@@ -12,11 +12,12 @@ import (
 // filing is a notice that one nation has filed. It is immutable once ledger time has begun.
 type filing struct {
 	Record treaty.Hash   `cbor:"1,keyasint"`
-	At     treaty.Time   `cbor:"2,keyasint"` // ledger time when it was taken
+	At     treaty.Time   `cbor:"2,keyasint"` // ledger time when the notice entered the ledger
 	Notice treaty.Notice `cbor:"3,keyasint"`
 }
 
-// takeNotice stores nation i's notice. treaty.Docket decides its effect, and requires the same notice from f+1 nations.
+// takeNotice stores nation i's notice. The notice has an effect only once f+1 nations have filed it, which
+// treaty.Docket checks later.
 func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected string, about treaty.Hash) {
 	n, b := &s.nations[i], r.Notice
 	if b.Until < s.oldestNoticeEnd(now) {
@@ -35,12 +36,12 @@ func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected s
 	return "", treaty.Hash{}
 }
 
-// maxActToSeal exceeds the longest time between an act and the last seal that nodes search for its evidence
-// (node/judging/search).
+// maxActToSeal is an upper bound on the time from an act to the last seal in which nodes search for evidence of that
+// act (see node/judging/search).
 const maxActToSeal = 10 * time.Minute
 
-// oldestNoticeEnd returns the earliest end time of a notice that is still stored. It is also the time of the oldest act
-// that can still be judged, because seals can be cited for one horizon.
+// oldestNoticeEnd returns the cut-off for stored notices: a notice that ended before it is dropped. No act before the
+// cut-off can still be judged, because its seals are older than the horizon and can no longer be cited.
 func (s *State) oldestNoticeEnd(now treaty.Time) treaty.Time {
 	return now.Add(-s.net.Accord.Policy.Horizon() - maxActToSeal)
 }
@@ -54,8 +55,8 @@ func (n *nation) dropNotices(from treaty.Time) {
 	n.notices = n.notices[k:]
 }
 
-// Docket returns the stored notices that were filed up to ledger time through. No filing is added to the result once
-// ledger time has passed through.
+// Docket returns the stored notices that were filed at or before the given ledger time. Once the ledger has passed that
+// time, later calls return no additional notices.
 func (s *State) Docket(through treaty.Time) *treaty.Docket {
 	d := &treaty.Docket{Through: through}
 	for i := range s.nations {

@@ -10,12 +10,14 @@ import (
 	"truceline/treaty"
 )
 
-// publication is the state of the public log, which consists of all derived entries (treaty.Publish).
+// publication is the state of the public log. That log consists of all entries that the tally derives, such as verdicts
+// (see treaty.Publish).
 type publication struct {
 	Entries uint64 `cbor:"1,keyasint"`
 	// Published is the number of entries that were derived before the current minute of ledger time.
 	Published uint64 `cbor:"2,keyasint"`
-	// Statements counts each nation's statements since the last hourly count, in roster order.
+	// Statements counts, for each nation in roster order, the public copies of its records that have entered the public
+	// log in the current hour.
 	Statements []uint32 `cbor:"3,keyasint"`
 }
 
@@ -50,7 +52,8 @@ func (p *publication) check(net *treaty.Network) error {
 	return nil
 }
 
-// Published returns the size of the public log that nations cosign; 0 under an accord without one.
+// Published returns the number of entries of the public log that are released for the nations to cosign. It returns 0
+// if the accord has no public log.
 func (s *State) Published() uint64 {
 	if s.public == nil {
 		return 0
@@ -58,9 +61,10 @@ func (s *State) Published() uint64 {
 	return s.public.Published
 }
 
-// deriveStatement inserts the statement (the public form) of an accepted record before the entries that the record
-// derived. Each nation is limited to treaty.MaxRemarks statements an hour, so that it cannot flood the public log.
-// Answers and determinations are exempt, because the entries of consultations and inquiries refer to them.
+// deriveStatement adds a statement, which is the public copy of an accepted record, ahead of the other entries that the
+// record has caused. Each nation is limited to treaty.MaxRemarks statements an hour, so that it cannot flood the public
+// log. Governments' answers and determinations are exempt, because the entries of consultations and inquiries refer to
+// them.
 func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
 	p, limited := s.public, r.Delivery == nil && r.Determination == nil
 	if p == nil || res.Rejected != "" || limited && p.Statements[i] >= treaty.MaxRemarks {
@@ -87,9 +91,9 @@ func (s *State) publish(before, now treaty.Time, res *Result) {
 	p.Entries += uint64(len(res.Derived))
 }
 
-// anonymize prepares a verdict for the public log, if the accord has one. It replaces the names of the independent
-// nations by their number. It adds the uncertainty and the case, because readers of that log cannot see incidents and
-// attestations.
+// anonymize prepares a verdict for the public log, if the accord has one. It replaces the list of nations that gave
+// independent evidence by their count. It also adds the uncertainty of the position and, for an amendment, the id of
+// the original incident. Readers of the public log need both, because they cannot see incidents and attestations.
 func (s *State) anonymize(v *treaty.Verdict, c *incident, group []*attestation) {
 	if s.public == nil {
 		return

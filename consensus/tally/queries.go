@@ -16,8 +16,8 @@ type SealView struct {
 	Window treaty.Window
 	Count  uint32
 	Digest treaty.Hash
-	// Late is true if the seal was ordered after its window had closed. Its detections are evidence, but not
-	// independent.
+	// Late is true if the seal was ordered after the batches of its window could be revealed. Its detections may then
+	// be copies, so they count as evidence but not as independent evidence.
 	Late bool
 	// OrderedAt is the ledger time just before the seal was applied.
 	OrderedAt treaty.Time
@@ -46,8 +46,9 @@ func (s *State) LastSeal(k treaty.Nation) (id treaty.Hash, w treaty.Window, ok b
 	return treaty.Hash{}, 0, false
 }
 
-// Closed returns the first window that is not closed. It never decreases, and a new seal for an earlier window is late.
-// A node reveals a batch only when the FINAL state contains its seal and has closed its window.
+// Closed returns the first window whose batches may not be revealed yet. All earlier windows are closed, and a new seal
+// for one of them is late. The result never decreases. A node reveals a batch only when the FINAL state contains the
+// batch's seal and has closed its window.
 func (s *State) Closed() treaty.Window { return s.closedBefore }
 
 // SealAt returns the id of a nation's seal for window w, if that seal can be cited.
@@ -109,9 +110,10 @@ type AttestationView struct {
 	Likelihood treaty.PPM
 	Confidence treaty.Confidence
 	Resilience uint32
-	// Sealed lists the nations from whose timely seals the attestation cites a detection.
+	// Sealed lists the nations whose detections the attestation cites, counting only detections that were sealed before
+	// their window could be revealed.
 	Sealed []treaty.Nation
-	// Withdrawn is true if the nation has since attested the BREACH in another case.
+	// Withdrawn is true if the nation has since moved this BREACH vote to a separate incident on the same detections.
 	Withdrawn bool
 }
 
@@ -127,12 +129,12 @@ type IncidentView struct {
 	// Verdict and Outcome describe the incident's latest verdict. They are zero while it is open.
 	Verdict treaty.Hash
 	Outcome treaty.Finding
-	// First is the first incident of the case, which may be this one. Current and CurrentOutcome describe the case's
-	// standing verdict.
+	// First is the id of the original incident, which is this one unless it is an amendment. Current and CurrentOutcome
+	// describe the verdict that is now in force for the original incident and its amendments.
 	First          treaty.Hash
 	Current        treaty.Hash
 	CurrentOutcome treaty.Finding
-	// Undecided is the number of incidents in the case that have no verdict yet.
+	// Undecided counts the incidents without a verdict among the original incident and its amendments.
 	Undecided int
 }
 
@@ -184,8 +186,8 @@ func (s *State) Attested(incident treaty.Hash, k treaty.Nation) bool {
 	return c != nil && slices.ContainsFunc(c.Attestations, func(a *attestation) bool { return a.Nation == k })
 }
 
-// SameEvent returns the earliest incident that would cause a proposal of cites to be rejected with RejectedSameEvent.
-// amends is the incident that the proposal amends, or zero.
+// SameEvent returns the earliest incident because of which a proposal with the given citations would be rejected with
+// RejectedSameEvent. amends is the incident that the proposal amends, or zero.
 func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident treaty.Hash, ok bool) {
 	if c := s.sameEvent(cites, s.incidents[amends]); c != nil {
 		return c.ID, true
@@ -196,20 +198,22 @@ func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident trea
 // Knows reports whether an incident is within the horizon.
 func (s *State) Knows(incident treaty.Hash) bool { return s.incidents[incident] != nil }
 
-// Binds reports whether a BREACH attested to an incident bars its author from attesting one on the same detections in
-// another case. It returns false for an unknown incident.
+// Binds reports whether a nation that has attested a BREACH to the incident is barred from attesting a BREACH on the
+// same detections in another case (another incident and its amendments). It returns false for an unknown incident.
 func (s *State) Binds(incident treaty.Hash) bool {
 	c := s.incidents[incident]
 	return c != nil && c.binds()
 }
 
-// Concerns reports whether cites describe the same event as the incident amended, as a finding on an amendment must.
+// Concerns reports whether the cited detections describe the same event as the given incident. The tally requires this
+// of every BREACH or NO_BREACH on an amendment to that incident.
 func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites) bool {
 	c := s.incidents[amended]
 	return c != nil && s.aboutSameEvent(c.inCase, cites)
 }
 
-// Accusers returns the number of nations that have attested a BREACH on any of the detections, in any case.
+// Accusers returns the number of nations that have attested a BREACH on any of the given detections, across all
+// incidents.
 func (s *State) Accusers(cites treaty.Cites) int {
 	var all set
 	for r := range cites.All() {

@@ -2,8 +2,9 @@ package tally
 
 import "truceline/treaty"
 
-// takeRemark charges a remark other than a withdrawal to nation i's quota. The quota resets at each hourly count, so
-// that a reader of the ledger can identify the excess remarks without running a tally.
+// takeRemark counts a remark (a free-text record) against nation i's quota. Remarks that withdraw a finding are exempt.
+// The quota resets at each hourly count entry in the ledger, so a reader can identify the excess remarks without
+// running a tally.
 func (s *State) takeRemark(i int) (rejected string) {
 	if !s.net.Accord.Policy.LimitsRemarks() {
 		return ""
@@ -15,7 +16,7 @@ func (s *State) takeRemark(i int) (rejected string) {
 	return ""
 }
 
-// MayRemark reports whether a nation's next remark is within its quota.
+// MayRemark reports whether a nation's hourly quota allows another remark (a free-text record).
 func (s *State) MayRemark(k treaty.Nation) bool {
 	i := s.net.Index(k)
 	return i >= 0 && s.nations[i].remarks < treaty.MaxRemarks

@@ -5,14 +5,14 @@ import (
 	"truceline/treaty"
 )
 
-// takeSeal applies nation i's seal, or returns a rejection reason. The seal is late if its window is already closed,
-// because other nations may have revealed their batches by then.
+// takeSeal applies nation i's seal, or returns a rejection reason. It marks the seal as late if other nations may
+// already have revealed their batches of its window.
 //
-// Prev may name either the nation's last accepted seal or its last ordered one. So a node that keeps sealing before it
-// learns of a rejection loses only the rejected seal.
+// Seal.Prev may name either the nation's last accepted seal or its last ordered seal, even a rejected one. So a node
+// that keeps sealing before it learns of a rejection loses only the rejected seal.
 func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (rejected string) {
 	n, b, p := &s.nations[i], r.Seal, &s.net.Accord.Policy
-	if waited := min(b.Waited, now); waited > n.waited { // a nation cannot have seen a FINAL time later than now
+	if waited := min(b.Waited, now); waited > n.waited { // cap the claim: no nation can have waited beyond ledger time
 		replaceTime(s.waited, n.waited, waited)
 		n.waited = waited
 	}
@@ -41,7 +41,8 @@ func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (reje
 	n.seals = append(n.seals, e)
 	s.seals[e.id] = e
 	if len(n.seals) > s.maxSeals() {
-		s.dropSeals(n, 1) // the oldest seal is beyond the horizon, or ledger time has not begun
+		// The list overflows only if the oldest seal is older than the horizon, or if ledger time has not begun.
+		s.dropSeals(n, 1)
 	}
 	return ""
 }
@@ -49,13 +50,14 @@ func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (reje
 // closeWindows advances closedBefore. The batches of a closed window may be revealed, and any further seal for it is
 // late. A window closes when either:
 //
-//   - ledger time has passed its end plus the grace period, and every listening nation has sealed it or a later window;
+//   - ledger time has passed its end plus Policy.Grace, and every nation that has sealed recently (see isListening) has
+//     sealed this window or a later one;
 //   - or ledger time has passed its end plus Policy.SealWait.
 //
 // So a leader cannot make a seal late by delaying it for less than SealWait, and a silent nation delays the others by
 // at most SealWait. A closed window stays closed, even if a silent nation returns.
 //
-// Under rules 4, SealWait and isListening use waitedUntil instead of ledger time.
+// Under rules 4, the second condition and isListening use the result of waitedUntil instead of ledger time.
 func (s *State) closeWindows(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	closed := s.firstWindowOpenAt(now.Add(-p.Grace()))
@@ -68,9 +70,10 @@ func (s *State) closeWindows(now treaty.Time) {
 	s.closedBefore = max(s.closedBefore, closed, s.firstWindowOpenAt(waited.Add(-p.SealWait())))
 }
 
-// waitedUntil returns the time against which missing seals time out. Before rules 4 that is ledger time, which jumps
-// when a backlog is ordered and can overtake the backlog's last seals. Under rules 4 it is the median of Seal.Waited,
-// so a majority must report that it has really waited and holds no older record.
+// waitedUntil returns the clock reading by which the wait for missing seals times out. Before rules 4 it is ledger
+// time. Ledger time jumps when a backlog of records is ordered, so the wait can time out while seals are still in the
+// backlog. Under rules 4 it is the median of the nations' Seal.Waited. A majority must then report that they have
+// really waited, and that they hold no older record.
 func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	if !s.net.Accord.Policy.SealsReportWait() {
 		return now
@@ -78,8 +81,8 @@ func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	return verdicts.LowerMedian(s.waited)
 }
 
-// isListening reports whether nation i's last sealed window ended at most a heartbeat plus SealWait before now. Windows
-// do not wait for a nation that has been silent for longer.
+// isListening reports whether nation i has sealed recently: its last sealed window ended at most Policy.Heartbeat plus
+// Policy.SealWait before now. The reveal of a window does not wait for a nation that has been silent for longer.
 func (s *State) isListening(i int, now treaty.Time) bool {
 	n, p := &s.nations[i], &s.net.Accord.Policy
 	return !n.lastSeal.IsZero() && n.lastWindow.End(p.Window()).Add(p.Heartbeat()+p.SealWait()) >= now
@@ -99,15 +102,16 @@ func (s *State) dropSeals(n *nation, k int) {
 	n.seals = n.seals[k:]
 }
 
-// startLedgerTime runs once, when ledger time first becomes nonzero. It starts the deadlines of earlier incidents,
-// dates earlier notices, and drops the seals that are too far ahead. So a nation whose clock was wrong at the founding
-// loses those seals, but can soon seal again.
+// startLedgerTime runs once, when ledger time first becomes nonzero. It starts the deadlines of the incidents ordered
+// so far, and sets the filing time of the notices ordered so far. It also drops the seals that are dated too far in the
+// future. So a nation whose clock was wrong at the founding loses those seals, but can soon seal again.
 func (s *State) startLedgerTime(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for _, c := range s.open {
 		c.Deadline = now.Add(p.Deadline())
 	}
-	// last is never before the current window, because a heartbeat is at least one window long.
+	// last is the latest window that a seal may have. It is never before the current window, because SealAhead is at
+	// least one window long.
 	last := s.firstWindowOpenAt(now.Add(p.SealAhead()+1)) - 1
 	for i := range s.nations {
 		n := &s.nations[i]

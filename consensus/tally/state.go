@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Quotas on the memory that one nation can occupy in every node. Records beyond a quota enter the ledger without
-// effect.
+// These quotas limit the memory that one nation can occupy in every node. Records beyond a quota enter the ledger
+// without effect.
 const (
 	// MaxProposals is the number of incidents that are stored per proposer. With a horizon of 2 hours it allows each
 	// nation one incident every 1.8 seconds.
@@ -32,41 +32,41 @@ type State struct {
 	net            *treaty.Network
 	nations        []nation      // in roster order
 	times          []treaty.Time // the nations' latest times, sorted
-	waited         []treaty.Time // the nations' latest Seal.Waited, sorted
+	waited         []treaty.Time // the time until which each nation reports waiting for seals, sorted
 	incidentsTaken uint64
 	seals          map[treaty.Hash]*seal
-	closedBefore   treaty.Window  // the first window that is not closed (see closeWindows)
+	closedBefore   treaty.Window  // the first window that may not be revealed yet (see closeWindows)
 	consult        *consult.State // nil under an accord without consultations
 	succession     *succession.State
-	hourly         *hourlyCounter // nil under rules without hourly counts
+	hourly         *hourlyCounter // nil if the accord's rules write no hourly count of entries
 	withdrawals    []withdrawal   // sorted by verdict id
 	passages       treaty.Passages
-	anchors        []anchorVotes // sorted by epoch
+	anchors        []anchorVotes // statements about earlier accords' logs, sorted by the accord's number
 	public         *publication  // nil under an accord without a public log
 	inquiries      *inquiry.State
 
 	// The remaining fields are not stored. rebuildIndexes derives them from the fields above.
 	incidents  map[treaty.Hash]*incident
 	open       []*incident   // sorted by deadline; a decided incident is removed when it reaches the front
-	pruneQueue []decidedCase // cases in the order of their verdicts, for pruning
+	pruneQueue []decidedCase // decided incidents with their amendments, in the order of their verdicts
 }
 
 // nation is the tally's state for one member of the roster.
 type nation struct {
 	lastSeq         uint64
 	lastTime        treaty.Time
-	waited          treaty.Time // the highest Seal.Waited; 0 before rules 4
+	waited          treaty.Time // the latest time until which it reports waiting for seals; 0 before rules 4
 	lastSeal        treaty.Hash // the last accepted seal, or zero
 	lastWindow      treaty.Window
 	lastOrderedSeal treaty.Hash  // the last seal in the ledger, whether accepted or rejected
 	seals           []*seal      // the seals that can be cited, sorted by window
-	cases           []*eventCase // the cases that this nation opened, in ledger order
-	// contradictions counts the nation's attestations that contradicted its earlier one to the same incident.
+	cases           []*eventCase // the incidents that this nation opened, with their amendments, in ledger order
+	// contradictions counts how often the nation has sent a second, different attestation to the same incident.
 	contradictions    uint64
 	lastContradiction Contradiction
 	misbehaviour      []Misbehaviour // proofs against this nation, in ledger order
 	notices           []filing       // sorted by end time, then in ledger order
-	remarks           uint32         // number since the last hourly count; 0 before rules 2
+	remarks           uint32         // number of free-text records in the current hour; 0 before rules 2
 
 	proposals int // number of stored incidents that this nation proposed
 	cited     int // number of detections that its stored incidents and BREACH attestations cite
@@ -133,7 +133,7 @@ func (s *State) rebuildIndexes() {
 // It never decreases, because no nation's time does.
 func (s *State) LedgerTime() treaty.Time { return verdicts.LowerMedian(s.times) }
 
-// LastSeq returns the sequence number of a nation's last taken record, or 0 if it has none or is not a member.
+// LastSeq returns the sequence number of a nation's last record in the ledger, or 0 if it has none or is not a member.
 func (s *State) LastSeq(k treaty.Nation) uint64 {
 	if i := s.net.Index(k); i >= 0 {
 		return s.nations[i].lastSeq
@@ -152,8 +152,8 @@ func (s *State) advanceTime(i int, t treaty.Time) {
 	replaceTime(s.times, was, t)
 }
 
-// maxSeals returns the number of seals that are stored per nation: one for each window from the horizon to
-// Policy.SealAhead beyond ledger time.
+// maxSeals returns the number of seals that are stored per nation. There is room for one seal per window, from one
+// horizon before ledger time to Policy.SealAhead after it.
 func (s *State) maxSeals() int {
 	p := s.net.Accord.Policy
 	return int((p.Horizon()+p.SealAhead())/p.Window()) + 2

@@ -18,7 +18,7 @@ func (s *State) takeSupport(i int, r *treaty.Record, now treaty.Time, res *Resul
 	}
 }
 
-// Succession returns a copy of the nations' supports for a successor accord, and of the decision.
+// Succession returns a copy of the nations' votes for a successor accord, and of the decision.
 func (s *State) Succession() *succession.State { return s.succession.Clone() }
 
 // Successor returns the decided successor accord and its start time, or zero if none is decided.

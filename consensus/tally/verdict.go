@@ -10,17 +10,18 @@ import (
 // decide counts the attestations to incident c, and derives a verdict if one follows. expired is true if the incident's
 // deadline has passed.
 //
-// A case has one standing verdict, and each new one names the verdict that it supersedes:
+// A case (an incident and its amendments) has one verdict in force. Each new verdict names the one that it supersedes:
 //
-//   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest it to every incident that they
-//     cannot confirm, so one nation could otherwise undo a BREACH by an unconfirmable amendment, or after the evidence
-//     has expired. The verdict is still recorded, and its summary names the standing one.
-//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum, each member of which
-//     cites the case's event (see takeAttestation).
-//   - Attestations that arrive after an INCONCLUSIVE can still carry a BREACH or NO_BREACH that supersedes it, unless
+//   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest INCONCLUSIVE to every incident that
+//     they cannot confirm. One nation could otherwise undo a BREACH with an amendment that nobody can confirm, for
+//     example after the evidence has expired. The INCONCLUSIVE is still recorded, and its summary names the verdict in
+//     force.
+//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum of attestations that all
+//     cite the case's event (see takeAttestation).
+//   - Attestations that arrive after an INCONCLUSIVE can still produce a BREACH or NO_BREACH that supersedes it, unless
 //     an amendment has reached a finding by then.
 //   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
-//   - Under rules 2 no incident supersedes a withdrawal, or the verdict of an inquiry.
+//   - From rules 2 on, no incident supersedes the withdrawal of a finding, or the verdict of an inquiry.
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
 	inCase, count := c.inCase, s.countVotes(c.Attestations)
 	if count.finding == treaty.Breach && s.strikeLacksPassage(inCase, &count) {
@@ -28,7 +29,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 		count.failed.add(int(treaty.ReasonOwnerUnknown))
 	}
 	if inCase.Closed && s.net.Accord.Inquiries != nil && count.finding != treaty.Inconclusive {
-		count.finding = 0 // the attestations predate the closing of the case
+		count.finding = 0 // a withdrawal or an inquiry has since made the verdict final, so these votes are outdated
 	}
 	carried := count.finding != 0
 	if c.decided() {
@@ -45,7 +46,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	v := s.buildVerdict(c, count, now, carried, expired)
 	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 ||
 		inCase.Outcome == treaty.Inconclusive && !inCase.Closed
-	other := treaty.Hash{} // the earlier verdict, if it remains the standing one
+	other := treaty.Hash{} // the earlier verdict, if v does not supersede it
 	if stands {
 		v.Amends = inCase.Current
 		s.dropWithdrawal(inCase.Current)
@@ -68,8 +69,8 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	}
 }
 
-// buildVerdict returns the verdict for a count, without Amends and Summary. carried is true if a quorum decided it, and
-// expired is true if the deadline has passed.
+// buildVerdict returns the verdict for a count of attestations, without the fields Amends and Summary. carried is true
+// if a quorum decided the verdict, and expired is true if the deadline has passed.
 func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carried, expired bool) *treaty.Verdict {
 	all := c.Attestations
 	v := &treaty.Verdict{

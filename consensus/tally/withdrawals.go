@@ -10,15 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// A wrong finding can be withdrawn at any later time, once a quorum has signed a withdrawal. The signed remark contains
-// the whole verdict, because the tally prunes a case after the horizon. A quorum includes an honest nation, which has
-// checked that the verdict is in the ledger.
+// A wrong finding can be withdrawn at any later time, if a quorum of nations sign a withdrawal. Each withdrawal is a
+// treaty.Remark that contains the whole verdict, because the tally forgets verdicts after the horizon. The tally can
+// trust that copy: a quorum includes an honest nation, which has checked that the verdict is in the ledger.
 
-// MaxWithdrawals is the number of withdrawals without a quorum that one nation may have at a time.
+// MaxWithdrawals limits how many votes to withdraw a finding one nation may have pending, that is, without a quorum.
 const MaxWithdrawals = 256
 
-// withdrawal records the nations that have withdrawn a finding. It is kept for ever once they are a quorum, so that no
-// finding is withdrawn twice.
+// withdrawal records which nations have voted to withdraw a finding. Once they are a quorum it is kept for ever, so
+// that no finding is withdrawn twice.
 type withdrawal struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	By      set         `cbor:"2,keyasint"`
@@ -30,23 +30,25 @@ func (w withdrawal) nations() int { return bits.OnesCount64(uint64(w.By)) }
 
 // Rejection reasons for a withdrawal.
 const (
-	RejectedOtherVerdict = "OTHER_VERDICT" // the enclosed verdict does not have the id that the remark names
-	RejectedSuperseded   = "SUPERSEDED"    // another verdict has already superseded it
+	RejectedOtherVerdict = "OTHER_VERDICT" // the enclosed verdict does not have the id that the withdrawal names
+	RejectedSuperseded   = "SUPERSEDED"    // another verdict has already superseded the finding
 )
 
-// RejectedWithdrawn is the rejection reason, under rules 2, for an incident or finding about an act whose verdict was
-// withdrawn, or that an inquiry has decided.
+// RejectedWithdrawn is the rejection reason for an incident or attestation about an act that may not be judged again.
+// From rules 2 on, that is an act whose finding was withdrawn or that an inquiry has decided.
 const RejectedWithdrawn = "WITHDRAWN"
 
-// actClosed reports whether a withdrawal or an inquiry has closed the act at time t and position p. Acts are matched by
-// time and place, because late evidence can bring other detections and cases are pruned after the horizon.
+// actClosed reports whether the act at time t and position p may not be judged again, because its finding was withdrawn
+// or an inquiry has decided it. Acts are matched by time and place, not by detections: late evidence can bring other
+// detections, and the tally forgets an incident's detections after the horizon.
 func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
 	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.Matches(t, p) }) ||
 		s.inquiries.ClosesAct(t, p)
 }
 
-// concernsClosedAct reports whether assessment a on incident c would count toward a verdict on a closed act. It tests
-// the medians that the verdict would have, because a Byzantine nation that completes a quorum can name any place.
+// concernsClosedAct reports whether an assessment of incident c would count toward a verdict on an act that may not be
+// judged again (see actClosed). It tests the median time and place that the verdict would have. Testing the
+// assessment's own values would not suffice, because a Byzantine nation that completes a quorum can name any place.
 func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
 	if len(s.withdrawals) == 0 && len(s.inquiries.Ended) == 0 {
 		return false
@@ -56,7 +58,8 @@ func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
 		s.actClosed(medianTime(g), medianPosition(g))
 }
 
-// takeWithdrawal counts nation i's withdrawal of a finding. At q withdrawals it derives the superseding verdict.
+// takeWithdrawal counts nation i's vote to withdraw a finding. At q votes it derives the verdict that supersedes the
+// finding.
 func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Result) {
 	old, id := r.Remark.Withdraws, r.Remark.About
 	if s.net.WithdrawnID(r.Remark) != id {
@@ -67,7 +70,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 		res.Rejected, res.About = RejectedSuperseded, by
 		return
 	}
-	var k *eventCase // nil if the case was pruned, or belongs to an earlier accord
+	var k *eventCase // nil if the incident has expired, or belongs to an earlier accord
 	if c := s.incidents[old.Incident]; c != nil {
 		if k = c.inCase; k.Current != id {
 			res.Rejected, res.About = RejectedSuperseded, k.Current
@@ -104,8 +107,8 @@ func (s *State) pendingWithdrawals(nation int) (n int) {
 	return n
 }
 
-// withdrawFinding supersedes a finding that a quorum has withdrawn with an INCONCLUSIVE verdict. k is the finding's
-// case, or nil if it is not stored.
+// withdrawFinding derives the INCONCLUSIVE verdict that supersedes a finding which a quorum has withdrawn. k holds the
+// finding's incident and its amendments, or is nil if they are not stored.
 func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, now treaty.Time, res *Result) {
 	old, by, final := r.Withdraws, s.nationsOf(w.By), s.net.Accord.Policy.WithdrawalsAreFinal()
 	v := &treaty.Verdict{
@@ -155,14 +158,15 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 		verdicts.PositionText(old.Position), verdicts.TimeText(old.Time))
 }
 
-// dropWithdrawal discards the withdrawals of a superseded verdict, unless they have a quorum.
+// dropWithdrawal discards the votes to withdraw a verdict that has been superseded, unless they have a quorum.
 func (s *State) dropWithdrawal(verdict treaty.Hash) {
 	s.withdrawals = slices.DeleteFunc(s.withdrawals, func(w withdrawal) bool {
 		return w.Verdict == verdict && w.nations() < s.net.Q
 	})
 }
 
-// Withdrawal lists the nations that have withdrawn a finding. The finding stands until they are a quorum.
+// Withdrawal lists the nations that have voted to withdraw a finding. The finding stays in force until they are a
+// quorum.
 type Withdrawal struct {
 	Verdict treaty.Hash     `json:"verdict"`
 	By      []treaty.Nation `json:"by"`
@@ -188,7 +192,8 @@ func (s *State) Withdrawn() (ids []treaty.Hash) {
 	return ids
 }
 
-// CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other finding has replaced it.
+// CaseWithdrawn reports whether a finding on the given incident, or on its original or another amendment, was withdrawn
+// and has not been replaced by another finding.
 func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	c := s.incidents[id]
 	if c == nil || c.inCase.Outcome == treaty.Breach || c.inCase.Outcome == treaty.NoBreach {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// breach is a standing BREACH verdict that counts for at least one trigger.
+// breach is a BREACH verdict that has not been superseded, and that counts for at least one trigger.
 type breach struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	Time    treaty.Time `cbor:"2,keyasint"`
@@ -20,9 +20,9 @@ type breach struct {
 	Triggers uint32 `cbor:"5,keyasint"`
 	// Settled is true once no incident can supersede the verdict.
 	Settled bool `cbor:"6,keyasint"`
-	// Under rules 4, Proven is the time at which an inquiry found the breach. Late is the bit mask of the triggers
-	// whose party.CountsFrom had already passed the act by then. A bit is cleared once the breach has counted for its
-	// trigger.
+	// Proven and Late are set only under rules 4, for a breach that an inquiry has found. Proven is the time of that
+	// finding. Late is the bit mask of the triggers that by then counted only later acts (see party.CountsFrom). The
+	// breach still counts once for each of these triggers, and the trigger's bit is then cleared.
 	Proven treaty.Time `cbor:"7,keyasint,omitempty"`
 	Late   uint32      `cbor:"8,keyasint,omitempty"`
 }
@@ -36,7 +36,7 @@ func quarterOf(t treaty.Time) int64 { return int64(t) / int64(treaty.Quarter) }
 
 func startOf(quarter int64) treaty.Time { return treaty.Time(quarter * int64(treaty.Quarter)) }
 
-// Judged records a new standing verdict, which replaces the verdict that it amends. It returns the resulting entries.
+// Judged records a new verdict, in place of the verdict that it amends. It returns the resulting ledger entries.
 func (s *State) Judged(now treaty.Time, id treaty.Hash, v *treaty.Verdict) (entries [][]byte) {
 	undone := s.remove(v.Amends)
 	breached, undo := s.recordBreach, s.retractBreach
@@ -74,8 +74,8 @@ func (s *State) remove(verdict treaty.Hash) (party int) {
 	return party
 }
 
-// insert stores and returns a breach by party i. Its stretch is taken from the contact line as it ran at time line. A
-// breach that counts for no trigger is returned but not stored.
+// insert stores and returns a breach by party i. The argument line is the time whose version of the contact line
+// determines the breach's stretch. A breach that counts for no trigger is returned but not stored.
 func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Time) breach {
 	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.triggerMask(v.Clause)}
 	if b.Triggers != 0 {
@@ -143,8 +143,8 @@ func (c *breachCounter) meets(t *treaty.Trigger) bool {
 	return c.quarters >= int(t.Quarters) && c.stretches >= int(t.Stretches)
 }
 
-// findGrounds returns the earliest span of party i's breaches that contains the given quarter-hour and meets trigger t,
-// or nil.
+// findGrounds returns the earliest group of party i's breaches that meets trigger t within a period that contains the
+// given quarter-hour. It returns nil if there is none.
 func (s *State) findGrounds(i, t int, quarter int64) *treaty.Grounds {
 	trigger := &s.net.Accord.Triggers[t]
 	span := int64(trigger.Within() / treaty.Quarter)
@@ -154,7 +154,7 @@ func (s *State) findGrounds(i, t int, quarter int64) *treaty.Grounds {
 		c.add(b)
 	}
 	if !c.meets(trigger) {
-		return nil // no shorter span can meet the trigger either
+		return nil // all nearby breaches together miss the trigger, so no subset can meet it
 	}
 	bs, end := slices.Collect(near), 0
 	c = newBreachCounter(quarter-span+1, quarter+span)
@@ -203,8 +203,8 @@ func Digest(ids []treaty.Hash) treaty.Hash {
 	return treaty.Hash(h.Sum(nil))
 }
 
-// firstSpan returns the index of the first breach that starts a span which meets trigger t, or -1. bs is sorted by
-// time.
+// firstSpan returns the index of the first breach in bs that starts a period in which the breaches meet trigger t, or
+// -1. bs is sorted by time.
 func firstSpan(t *treaty.Trigger, bs []*breach) int {
 	if len(bs) == 0 {
 		return -1
@@ -223,8 +223,8 @@ func firstSpan(t *treaty.Trigger, bs []*breach) int {
 	return -1
 }
 
-// stillMet reports whether party i's standing breaches still meet the trigger of g. If settled is true, it counts only
-// the breaches that no incident can supersede.
+// stillMet reports whether party i's breaches in the period of g still meet g's trigger, now that some may have been
+// superseded. If settled is true, it counts only the breaches that no incident can supersede any more.
 func (s *State) stillMet(i int, g ground, settled bool) bool {
 	bs := slices.Collect(s.breachesBy(i, int(g.Trigger), g.From, g.Until))
 	if settled {
@@ -242,7 +242,8 @@ func (s *State) oldestRelevant(now treaty.Time) treaty.Time {
 	return now.Add(-within - treaty.Quarter)
 }
 
-// prune drops the settled breaches that can no longer count for a trigger, and that no consultation depends on.
+// prune drops the breaches that can no longer count for a trigger. It keeps those that an incident can still supersede,
+// and those on which a consultation depends.
 func (s *State) prune(now treaty.Time) {
 	old := s.oldestRelevant(now).Add(-s.inquiryMemory())
 	for i := range s.Parties {
@@ -253,8 +254,9 @@ func (s *State) prune(now treaty.Time) {
 		if m == nil || m.Firm {
 			continue
 		}
-		// From rules 1 on a breach can be withdrawn at any time, so a ground becomes firm only when it is old enough to
-		// be pruned.
+		// Mark the consultation as Firm (unable to become void) once breaches that no incident can supersede meet one
+		// of its triggers. From rules 1 on a breach can be withdrawn at any time, so these breaches must also be old
+		// enough to be pruned.
 		if slices.ContainsFunc(m.Grounds, func(g ground) bool {
 			return (s.isRules0() || g.From < old) && s.stillMet(i, g, true)
 		}) {

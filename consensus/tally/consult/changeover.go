@@ -7,10 +7,10 @@ import (
 	"truceline/treaty"
 )
 
-// MetAcross returns the id of a trigger that a party's breaches meet only across a change of accord, or "". Neither
-// accord's ledger counts all of those breaches. verdicts yields the verdicts of the predecessor and of net's accord, in
-// the order in which they became FINAL. Acts before since are ignored, and an act that both ledgers have judged counts
-// once.
+// MetAcross returns the id of a trigger that a party's breaches meet only if those before and after a change of accord
+// are added up, or "". Neither accord's own ledger detects such a trigger. The argument verdicts yields the verdicts of
+// the predecessor and of net's accord, in the order in which they became FINAL. Acts before the time since are ignored,
+// and an act that both ledgers have judged counts once.
 func MetAcross(
 	net *treaty.Network, about treaty.Party, since treaty.Time, verdicts iter.Seq2[treaty.Hash, *treaty.Verdict],
 ) (trigger string) {
@@ -20,7 +20,8 @@ func MetAcross(
 		*treaty.Verdict
 	}
 	var stand []standing
-	// late marks the verdicts on acts before the founding that only an inquiry under this accord has proven.
+	// late marks each verdict by which an inquiry under this accord first proved an act from before the accord's
+	// founding.
 	late := map[treaty.Hash]bool{}
 	for id, v := range verdicts {
 		confirms := slices.ContainsFunc(stand, func(x standing) bool { return x.id == v.Amends && !late[x.id] })
@@ -33,7 +34,8 @@ func MetAcross(
 	}
 	for k, v := range stand {
 		if !slices.ContainsFunc(stand[:k], func(x standing) bool { return x.SameAct(v.Verdict) }) {
-			// the accord may define no contact line before its founding
+			// Look up the stretch no earlier than at the founding, because the accord may define no contact line before
+			// it.
 			s.insert(i, v.id, v.Verdict, max(v.Time, founded))
 		}
 	}

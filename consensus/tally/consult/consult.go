@@ -10,27 +10,30 @@
 //	                     LAPSED, VOID ◄───────┘             any ── enough close ──► (nothing)
 //	                     (VOID: its breaches were superseded)
 //
-// A government affirms if it answers that the guarantee applies. A mandate is its parliament's consent. The grounds of
-// a round are the breaches that met its trigger. In the code, i is the index of a party in the accord, t that of a
-// trigger, and nation that of a nation in the roster.
+// A round is a period in which the governments are asked to answer. A government affirms if it answers that the
+// guarantee applies. A mandate is its parliament's consent. The grounds of a round are the breaches that met its
+// trigger. In the code, i is the index of a party in the accord, t is the index of a trigger, and nation is an index in
+// the roster.
 //
 // From rules 1 on (rounds.go):
 //
-//   - A round of answers has a first and a full deadline, and its outcome is fixed at the full one. Later answers are
+//   - A round has two deadlines, called first and full. Its outcome is fixed at the full deadline. Later answers are
 //     stored and marked late.
-//   - A trigger or a request during a round starts the next round when this one ends.
-//   - Each round needs new answers. If it starts within the first deadline's length after the last round, late answers
-//     count and affirmations carry over. The affirmations of an affirmed consultation always carry over.
-//   - An affirmation counts while its mandate is given, or if it needs none.
-//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for a
-//     grace period of the first deadline's length, so that the guarantee cannot be ended during an attack.
-//   - The quiet period runs from the last breach.
+//   - If a trigger is met or a consultation is requested during a round, the next round starts when this one ends.
+//   - Each round needs new answers, with two exceptions. If the pause since the last round is no longer than the time
+//     to the first deadline, late answers count and affirmations carry over. In an affirmed consultation the
+//     affirmations always carry over.
+//   - An affirmation counts while its mandate is valid, or if it needs no mandate.
+//   - A government can vote to close, or retract its affirmation, outside a round. In an affirmed consultation a
+//     retracted affirmation still counts for a grace period, so that the guarantee cannot be ended during an attack.
+//     The grace period equals the time to the first deadline.
+//   - The quiet period, after which an affirmed consultation stands down, runs from the last breach.
 //
 // Under rules 0 (rules0.go) answers count even after the deadlines.
 //
 // Up to f nations and governments can neither open, block, affirm nor close a consultation. Time in which the ledger
-// was stalled does not count. An answer cannot be forged or replayed. The thief of a government's key cannot exhaust
-// its answer numbers, and is locked out once the spare key has answered.
+// was stalled does not count. An answer cannot be forged or replayed. A thief who has a government's key cannot use up
+// the sequence numbers of its answers, and is locked out once the government has answered with its spare key.
 package consult
 
 import (
@@ -45,10 +48,10 @@ import (
 // concurrent use.
 type State struct {
 	net *treaty.Network
-	// Elapsed is the clock for deadlines: the ledger time that has passed, without stalls of the ledger. One step of
-	// ledger time adds at most treaty.Policy.SealAhead.
+	// Elapsed is the clock for deadlines. It is the ledger time that has passed, except that one jump of ledger time
+	// adds at most treaty.Policy.SealAhead. So the time in which the ledger was stalled does not count.
 	Elapsed time.Duration `cbor:"1,keyasint"`
-	// Breaches holds the standing breaches, sorted by time and then by verdict id.
+	// Breaches holds the breaches that have not been superseded, sorted by time and then by verdict id.
 	Breaches []breach `cbor:"2,keyasint"`
 	Parties  []party  `cbor:"3,keyasint"` // in the order of Accord.Parties
 	// SpareKeyUsers is the bit mask, by roster index, of the governments that have answered with their spare key. Their
@@ -58,13 +61,15 @@ type State struct {
 
 // party is the consultation state of one party to the ceasefire.
 type party struct {
-	// CountsFrom holds, for each trigger, the time from which acts count toward its next round. So each act counts
-	// once.
+	// CountsFrom holds, for each trigger, the time from which acts count toward meeting that trigger again. Earlier
+	// acts are excluded, so that each act counts only once.
 	CountsFrom []treaty.Time `cbor:"1,keyasint"`
-	// LastRoundAt holds, for each trigger and lastly for requests, Elapsed+1 at the start of the latest round that it
-	// caused, or 0 if there was none. Only rules 0 use it.
+	// LastRoundAt records when each cause last started a round of answers. It has one element per trigger, and a final
+	// one for the nations' requests. Each is State.Elapsed+1 at that moment, so that 0 can mean never. Only rules 0 use
+	// it.
 	LastRoundAt []time.Duration `cbor:"2,keyasint"`
-	// RequestedAt holds, for each nation, Elapsed+1 at its latest request for a consultation, or 0.
+	// RequestedAt records when each nation last requested a consultation. Each element is State.Elapsed+1 at that
+	// moment, so that 0 can mean never.
 	RequestedAt []time.Duration `cbor:"3,keyasint"`
 	Current     *consultation   `cbor:"4,keyasint,omitempty"` // nil if there is no consultation about the party
 }
@@ -77,16 +82,18 @@ type consultation struct {
 	RoundStart time.Duration            `cbor:"4,keyasint"` // a value of State.Elapsed
 	Phase      phase                    `cbor:"5,keyasint"`
 	Quiet      time.Duration            `cbor:"6,keyasint"` // time without a breach so far
-	// Firm is true once the consultation cannot become void: nations requested it, its grounds can no longer be
-	// superseded, or (under rules 0) enough governments have affirmed.
+	// Firm is true once the consultation can no longer become void through the loss of its breaches. That is so if
+	// nations requested it, if the breaches that met its trigger can no longer be superseded, or (under rules 0) if
+	// enough governments have affirmed the guarantee.
 	Firm    bool     `cbor:"7,keyasint"`
 	Grounds []ground `cbor:"8,keyasint"` // the triggers that were met; empty once Firm
 	Answers []answer `cbor:"9,keyasint"` // in roster order
-	// The remaining fields are set from rules 1 on. RoundEnd is State.Elapsed at the end of the last round. Breaches
-	// from KeepFrom on are not pruned during a round, so that they can count for the next.
+	// The remaining fields are set from rules 1 on. RoundEnd is State.Elapsed at the end of the last round of answers.
+	// During a round, the breaches dated KeepFrom or later are not pruned, so that they can count toward the next
+	// round.
 	RoundEnd time.Duration       `cbor:"10,keyasint,omitempty"`
 	KeepFrom treaty.Time         `cbor:"11,keyasint,omitempty"`
-	Answered treaty.RunningCount `cbor:"12,keyasint,omitzero"` // as in treaty.Consultation
+	Answered treaty.RunningCount `cbor:"12,keyasint,omitzero"` // counts the answers so far
 }
 
 // phase is the progress of a consultation's latest round. Its values are stored.
@@ -111,12 +118,13 @@ type answer struct {
 	Stance treaty.Stance `cbor:"2,keyasint"`
 	Record treaty.Hash   `cbor:"3,keyasint"`
 	At     time.Duration `cbor:"4,keyasint"` // a value of State.Elapsed; set only under rules 0
-	// The remaining fields are set from rules 1 on. Under those rules a new round can clear all fields but Number.
+	// The remaining fields are set from rules 1 on. Under those rules a new round of answers can clear every field of
+	// this struct except Number.
 	Mandate treaty.Mandate `cbor:"5,keyasint,omitempty"`
 	Until   treaty.Time    `cbor:"6,keyasint,omitempty"`
 	Late    bool           `cbor:"7,keyasint,omitempty"`
-	// If the answer retracts an affirmation, that affirmation still counts until State.Elapsed reaches GraceEnd, or
-	// until its mandate expires at GraceMandateEnd.
+	// If this answer retracts the government's earlier yes, that yes still counts for a grace period. The period ends
+	// when State.Elapsed reaches GraceEnd, or earlier if the parliament's mandate expires at GraceMandateEnd.
 	GraceEnd        time.Duration `cbor:"8,keyasint,omitempty"`
 	GraceMandateEnd treaty.Time   `cbor:"9,keyasint,omitempty"`
 }
@@ -140,8 +148,8 @@ func New(net *treaty.Network) *State {
 // isRules0 reports whether the accord has rules 0, under which answers count even after the deadlines.
 func (s *State) isRules0() bool { return !s.net.Accord.Policy.RoundsBind() }
 
-// Advance applies the step of ledger time from before to now, and returns the resulting ledger entries. listening
-// returns the number of nations that have sealed recently; it is called only when needed.
+// Advance moves ledger time from before to now, and returns the resulting ledger entries. The function listening
+// returns the number of nations that have sealed recently. It is called only when needed.
 func (s *State) Advance(before, now treaty.Time, listening func() int) (entries [][]byte) {
 	if before == 0 { // ledger time has just begun
 		for i := range s.Parties {
@@ -168,8 +176,9 @@ func (s *State) Advance(before, now treaty.Time, listening func() int) (entries 
 	return entries
 }
 
-// Ask records a nation's request for a consultation about a party, and returns the resulting entries. A round begins
-// once f+1 nations have requests that are younger than the first deadline.
+// Ask records a nation's request for a consultation about a party, and returns the resulting entries. A round of
+// answers begins once f+1 nations have recent requests. A request stays recent for as long as governments have until a
+// round's first deadline.
 func (s *State) Ask(now treaty.Time, nation int, about treaty.Party) (entries [][]byte) {
 	i := s.net.Accord.Party(about)
 	if i < 0 {
@@ -221,7 +230,8 @@ func (s *State) Answer(
 	return s.answer(i, now, nation, a, record), ""
 }
 
-// Refuses returns the index of the party that an answer is about, and the reason why it would be rejected, or "".
+// Refuses checks a government's answer without applying it. It returns the index of the party that the answer is about,
+// and the rejection reason or "".
 func (s *State) Refuses(now treaty.Time, nation int, a *treaty.Answer, spare bool) (about int, why string) {
 	i := slices.IndexFunc(s.Parties, func(p party) bool {
 		return p.Current != nil && p.Current.Opened == a.Consultation
@@ -239,8 +249,8 @@ func (s *State) Refuses(now treaty.Time, nation int, a *treaty.Answer, spare boo
 	return i, ""
 }
 
-// MaxNumber returns the highest valid answer number: the Unix time, in seconds, of one day after now. An exercise has
-// no limit, because it may run on its own clock.
+// MaxNumber returns the highest sequence number that a government's answer may have: the Unix time, in seconds, of one
+// day after now. An exercise has no limit, because it may run on its own clock.
 func (s *State) MaxNumber(now treaty.Time) uint64 {
 	if s.net.Accord.Exercise {
 		return math.MaxUint64
@@ -271,8 +281,8 @@ func (s *State) Standing(about treaty.Party) (opened treaty.Hash, ok bool) {
 	return treaty.Hash{}, false
 }
 
-// LastAnswer returns the number of a nation's latest answer in a consultation, or 0. stands is false if the
-// consultation is closed or unknown.
+// LastAnswer returns the sequence number of a nation's latest answer in a consultation, or 0. The second result is
+// false if the consultation is closed or unknown.
 func (s *State) LastAnswer(consultation treaty.Hash, nation int) (number uint64, stands bool) {
 	for i := range s.Parties {
 		if m := s.Parties[i].Current; m != nil && m.Opened == consultation {

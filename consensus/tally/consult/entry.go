@@ -9,12 +9,12 @@ import (
 
 // Counted is the number of governments with each position in a consultation.
 type Counted struct {
-	Affirm      int `json:"affirm"`      // governments whose affirmation counts
-	Leaving     int `json:"leaving"`     // those in Affirm that have retracted, and are in their grace period
-	Pending     int `json:"pending"`     // affirmations that await a parliament's decision
-	Conditional int `json:"conditional"` // affirmations whose conditions are not yet met
-	Without     int `json:"without"`     // affirmations whose mandate was refused or has expired
-	Late        int `json:"late"`        // affirmations that came after the round had ended
+	Affirm      int `json:"affirm"`      // governments whose yes to the guarantee counts
+	Leaving     int `json:"leaving"`     // the part of Affirm that is retracted, but counts for a grace period
+	Pending     int `json:"pending"`     // yes answers that await a parliament's decision
+	Conditional int `json:"conditional"` // yes answers whose conditions are not yet met
+	Without     int `json:"without"`     // yes answers whose parliamentary mandate was refused or has expired
+	Late        int `json:"late"`        // yes answers that came after the round's last deadline
 	Close       int `json:"close"`       // governments that want to close the consultation
 }
 
@@ -37,14 +37,15 @@ func Count(stances []treaty.GovernmentStance, now treaty.Time) (n Counted) {
 			n.Conditional++
 		case a.Mandate == treaty.MandateRefused, a.Until != 0 && a.Until <= now:
 			n.Without++
-		default: // the mandate is given or not needed; rules 0 have no mandates
+		default: // the parliament has consented or need not; rules 0 never require its consent
 			n.Affirm++
 		}
 	}
 	return n
 }
 
-// Words returns the count as an English sentence, with the thresholds for affirming and closing. The text is signed.
+// Words returns the counts as an English sentence, with the numbers of governments needed to affirm the guarantee and
+// to close the consultation. The text is signed.
 func (n Counted) Words(toAffirm, toClose int) string {
 	some := func(n int, one, many string) string {
 		if n == 1 {
@@ -86,7 +87,8 @@ func (s *State) stances(m *consultation, now treaty.Time) []treaty.GovernmentSta
 	return out
 }
 
-// stance returns one government's answer in the form of a ledger entry. Its Stance is zero if there is no answer.
+// stance returns one government's answer as a ledger entry lists it. The field Stance is zero if the government has not
+// answered.
 func (s *State) stance(m *consultation, nation int, now treaty.Time) treaty.GovernmentStance {
 	a := &m.Answers[nation]
 	g := treaty.GovernmentStance{
@@ -101,8 +103,8 @@ func (s *State) stance(m *consultation, nation int, now treaty.Time) treaty.Gove
 	return g
 }
 
-// entry returns the ledger entry for an event in party i's consultation. The caller sets the event and its details in
-// c, and entry adds the consultation's state.
+// entry returns the ledger entry for a change in party i's consultation. The caller sets c.Event and its details, and
+// this method adds the consultation's current state.
 func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 	m := s.Parties[i].Current
 	c.Opened, c.Party, c.State, c.Round = m.Opened, s.net.Accord.Parties[i].Code, m.State, m.Round
@@ -131,7 +133,8 @@ func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 	return s.net.ConsultationEntry(&c)
 }
 
-// summary describes an entry's event and the count of answers. The text is signed: rewording it changes the rules.
+// summary returns the text that describes a consultation entry and its count of answers. The text is signed, so
+// rewording it requires a new version of the rules.
 func (s *State) summary(c *treaty.Consultation) string {
 	name, silent := s.partyName(c.Party), "All governments have answered."
 	if n := len(c.Silent); n > 0 {

@@ -10,8 +10,8 @@ import (
 // Counts reports whether a breach of a clause counts for any trigger.
 func (s *State) Counts(c treaty.ClauseID) bool { return s.triggerMask(c) != 0 }
 
-// Determined records the verdict of an inquiry. subject is the verdict that it supersedes, or nil. counted is the
-// verdict by which the same breach was already counted, or zero.
+// Determined records v, the verdict of an inquiry. subject is the verdict that v supersedes, or nil. If the same breach
+// has already counted toward a trigger, counted is the id of that earlier verdict. Otherwise it is zero.
 func (s *State) Determined(
 	now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash,
 ) (entries [][]byte) {
@@ -35,14 +35,16 @@ func (s *State) Determined(
 	}
 	b.Proven, b.Late = now, late&b.Triggers
 	i := int(b.Party)
-	if m := s.Parties[i].Current; m == nil || !m.inRound() { // otherwise beginNextRound counts it when the round ends
+	// If a round of answers is in progress, beginNextRound counts the breach when that round ends.
+	if m := s.Parties[i].Current; m == nil || !m.inRound() {
 		entries = slices.Concat(entries, s.beginNextRound(i, now), s.updateAffirmed(i, now))
 	}
 	return entries
 }
 
-// passedTriggers returns the bit mask of the triggers whose CountsFrom is already past the act of breach v. An inquiry
-// takes days, so without this mask a round on a later act would hide the breach from the governments.
+// passedTriggers returns the bit mask of the triggers that now count only acts later than that of breach v (see
+// party.CountsFrom). An inquiry takes days, and meanwhile a later act may have met a trigger. The mask lets v count
+// nevertheless, so that the governments are still asked about it.
 func (s *State) passedTriggers(v *treaty.Verdict) (triggers uint32) {
 	if i := s.net.Accord.Party(v.Party); i >= 0 {
 		for t, since := range s.Parties[i].CountsFrom {
@@ -62,8 +64,9 @@ func (s *State) find(verdict treaty.Hash) *breach {
 	return nil
 }
 
-// inquiryMemory returns how much longer breaches are kept, so that they meet a trigger together with one that an
-// inquiry proves later. It allows one term to request the inquiry, and one to decide it.
+// inquiryMemory returns the extra time for which breaches are kept, so that they can still meet a trigger together with
+// a breach that an inquiry proves later. It is twice the accord's time limit for an inquiry: once to request the
+// inquiry, and once to decide it.
 func (s *State) inquiryMemory() time.Duration {
 	if terms := s.net.Accord.Inquiries; terms != nil && s.net.Accord.Policy.CountsActTimes() {
 		return 2 * terms.Within()

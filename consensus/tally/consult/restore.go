@@ -38,7 +38,7 @@ func (s *State) Restore(net *treaty.Network) error {
 	return nil
 }
 
-// maxGroundsEnd is the latest possible end of the quarter-hour of a breach.
+// maxGroundsEnd is the latest time at which a quarter-hour that contains a breach can end.
 const maxGroundsEnd = maxTime + treaty.Time(treaty.Quarter)
 
 func (s *State) check() error {
@@ -160,7 +160,8 @@ func (s *State) checkAnswer(a answer) error {
 		return fmt.Errorf("stance %d is unknown", a.Stance)
 	case a.Stance != 0 && a.Number == 0:
 		return errors.New("it has a stance but no number")
-	case a.Stance == 0 && a.Number != 0 && s.isRules0(): // under later rules a new round clears the stance
+	// From rules 1 on this combination is valid, because a new round clears the stance and keeps the number.
+	case a.Stance == 0 && a.Number != 0 && s.isRules0():
 		return fmt.Errorf("it has number %d but no stance", a.Number)
 	case a.At < 0 || a.At > s.Elapsed:
 		return fmt.Errorf("time %s is negative or in the future", a.At)

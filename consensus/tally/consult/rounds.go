@@ -7,12 +7,13 @@ import (
 	"truceline/treaty"
 )
 
-// This file implements rounds of answers from rules 1 on. The package comment lists their rules.
+// This file implements, for rules 1 and later, the rounds in which governments answer a consultation. The package
+// comment describes how rounds work.
 
 // inRound reports whether a round is in progress.
 func (m *consultation) inRound() bool { return m.Phase != roundOver }
 
-// affirmed reports whether enough governments have affirmed, and still do.
+// affirmed reports whether enough governments currently answer that the guarantee applies.
 func (m *consultation) affirmed() bool {
 	return m.State == treaty.ConsultationAffirmed || m.State == treaty.ConsultationStandingDown
 }
@@ -27,7 +28,8 @@ func (s *State) endRound(m *consultation, state treaty.ConsultationState) {
 	}
 }
 
-// advance applies the deadlines and the quiet period to party i's consultation, after ledger time has advanced by step.
+// advance updates party i's consultation after ledger time has advanced by step. It applies the deadlines for answers.
+// If the guarantee is affirmed and there has been no breach for long enough, the state becomes STANDING_DOWN.
 func (s *State) advance(i int, now treaty.Time, step time.Duration, listening func() int) (entries [][]byte) {
 	m, terms := s.Parties[i].Current, s.net.Accord.Answers
 	if m.Phase == beforeFirstDeadline && s.Elapsed-m.RoundStart >= terms.First() {
@@ -39,7 +41,7 @@ func (s *State) advance(i int, now treaty.Time, step time.Duration, listening fu
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventFull}))
 		entries = append(entries, s.beginNextRound(i, now)...)
 	}
-	// Time counts as quiet only while enough nations are listening to establish a breach.
+	// Time without a breach counts only while enough nations are sealing evidence for a breach to be provable.
 	if quiet := s.net.Accord.Quiet(); m.Quiet < quiet && listening() >= int(s.net.Accord.Policy.OneModalityNations) {
 		m.Quiet = min(m.Quiet+step, quiet)
 	}
@@ -72,7 +74,8 @@ func (s *State) updateAffirmed(i int, now treaty.Time) [][]byte {
 	return [][]byte{s.entry(i, now, treaty.Consultation{Event: e})}
 }
 
-// beginRound starts a round of answers about party i, and returns its entry. c holds the event that caused it.
+// beginRound starts a round of answers about party i, and returns the round's ledger entry. c describes the cause of
+// the round.
 func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte {
 	p := &s.Parties[i]
 	if p.Current == nil {
@@ -86,7 +89,8 @@ func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte
 		switch {
 		case soon && (affirms || a.Late):
 			a.Late = false
-		case m.affirmed() && affirms && !a.Late, s.Elapsed < a.GraceEnd: // the affirmed state depends on this answer
+		// Keep this answer, because the consultation's affirmed state depends on it.
+		case m.affirmed() && affirms && !a.Late, s.Elapsed < a.GraceEnd:
 		default:
 			*a = answer{Number: a.Number}
 		}
@@ -108,7 +112,7 @@ func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte
 	return entry
 }
 
-// beginTriggeredRound starts a round about party i because grounds g meet trigger t.
+// beginTriggeredRound starts a round of answers about party i, because the breaches that g describes meet trigger t.
 func (s *State) beginTriggeredRound(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
 	p.CountsFrom[t] = max(p.CountsFrom[t], g.Until)
@@ -122,8 +126,8 @@ func (s *State) beginTriggeredRound(i, t int, now treaty.Time, g *treaty.Grounds
 	return entry
 }
 
-// beginNextRound starts another round after one has ended, if a trigger was met in the meantime or enough nations have
-// requested one. The grounds include all later breaches too.
+// beginNextRound starts another round of answers after one has ended, if a trigger was met in the meantime or enough
+// nations have requested a round. The new round covers the breaches that met the trigger, and all later breaches too.
 func (s *State) beginNextRound(i int, now treaty.Time) (entries [][]byte) {
 	for t := range s.net.Accord.Triggers {
 		if g := s.metByUncounted(i, t); g != nil {
@@ -136,7 +140,8 @@ func (s *State) beginNextRound(i int, now treaty.Time) (entries [][]byte) {
 	return s.beginRequestedRound(i, now)
 }
 
-// metByUncounted returns the grounds on which the breaches that no round has counted meet a trigger, or nil.
+// metByUncounted checks trigger t against those breaches of party i that have not yet led to a round of answers. If
+// they meet the trigger, it returns their description. Otherwise it returns nil.
 func (s *State) metByUncounted(i, t int) *treaty.Grounds {
 	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].CountsFrom[t]
 	bs := slices.DeleteFunc(slices.Collect(s.breachesBy(i, t, 0, maxTime+1)),
@@ -146,7 +151,8 @@ func (s *State) metByUncounted(i, t int) *treaty.Grounds {
 		return nil
 	}
 	from, before := quarterOf(bs[first].Time), quarterOf(bs[len(bs)-1].Time)+1
-	// Readers find the grounds by their period, so these include the counted breaches between late ones.
+	// Readers of the ledger identify a round's breaches by their period alone. So include every breach in the period,
+	// even one that an earlier round has counted.
 	bs = slices.Collect(s.breachesBy(i, t, bs[first].Time, startOf(before)))
 	c := newBreachCounter(from, before)
 	for _, b := range bs {
@@ -182,7 +188,8 @@ func (s *State) recordBreach(i int, now treaty.Time, id treaty.Hash, v *treaty.V
 				continue
 			}
 			g := s.findGrounds(i, t, quarterOf(b.Time))
-			if g == nil && s.inquiryMemory() > 0 { // a breach that an inquiry proved late may complete the trigger
+			// The trigger may be met together with an older breach that an inquiry has since proved.
+			if g == nil && s.inquiryMemory() > 0 {
 				g = s.metByUncounted(i, t)
 			}
 			if g != nil {
@@ -197,9 +204,10 @@ func (s *State) recordBreach(i int, now treaty.Time, id treaty.Hash, v *treaty.V
 	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// retractBreach runs after a breach by party i was superseded. It removes the grounds that are no longer met, so that
-// their remaining breaches can count again. A consultation without grounds becomes void, unless it is affirmed: then
-// the governments decide whether it continues.
+// retractBreach runs after a breach by party i was superseded. It removes from the consultation the triggers that are
+// no longer met, so that their remaining breaches can count again. If no trigger is left, the consultation becomes
+// void. The exception is a consultation in which the guarantee is already affirmed: the governments decide whether that
+// one continues.
 func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 	p := &s.Parties[i]
 	m := p.Current
@@ -228,8 +236,9 @@ func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// Withdrawn records that verdict v, with the given id, withdraws the finding old. If old is a breach by a party with a
-// consultation, an entry informs the governments, even if that breach is not among the grounds.
+// Withdrawn records that verdict v, with the given id, withdraws the earlier finding old. If old is a breach by a party
+// that is under consultation, a ledger entry informs the governments, even if that breach did not help to open the
+// consultation.
 func (s *State) Withdrawn(now treaty.Time, id treaty.Hash, v, old *treaty.Verdict) (entries [][]byte) {
 	i := s.net.Accord.Party(old.Party)
 	if old.Outcome == treaty.Breach && i >= 0 && s.Parties[i].Current != nil {
@@ -247,7 +256,7 @@ func (s *State) answer(i int, now treaty.Time, nation int, a *treaty.Answer, rec
 	old, affirmed := m.Answers[nation], affirms()
 	m.Answers[nation] = answer{
 		Number: a.Number, Stance: a.Stance, Record: record, Mandate: a.Mandate, Until: a.Until,
-		Late: !m.inRound() && !affirmed, // a government whose affirmation already counts is never late
+		Late: !m.inRound() && !affirmed, // an answer is never late if the government's earlier yes still counts
 	}
 	if m.affirmed() && affirmed && !affirms() {
 		latest := &m.Answers[nation]

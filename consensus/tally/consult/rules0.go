@@ -9,12 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// This file implements consultations under rules 0. A lapsed consultation is affirmed as soon as enough governments
-// affirm, regardless of deadlines and mandates. The behaviour must not change, because every node must derive the same
-// bytes from existing ledgers.
+// This file implements consultations under rules 0. There the guarantee is affirmed as soon as enough governments
+// answer yes, even after the deadlines and without their parliaments' consent. The behaviour must not change, because
+// every node must derive the same bytes from existing ledgers.
 
-// advance0 applies the deadlines and the quiet period to party i's consultation, after ledger time has advanced by
-// step.
+// advance0 updates party i's consultation after ledger time has advanced by step. It applies the deadlines for answers.
+// If the guarantee is affirmed and there has been no breach for long enough, the state becomes STANDING_DOWN.
 func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening func() int) (entries [][]byte) {
 	m, terms := s.Parties[i].Current, s.net.Accord.Answers
 	if m.Phase == beforeFirstDeadline && s.Elapsed-m.RoundStart >= terms.First() {
@@ -28,7 +28,7 @@ func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening f
 		}
 		entries = append(entries, s.entry0(i, now, treaty.EventFull, nil))
 	}
-	// Time counts as quiet only while enough nations are listening to establish a breach.
+	// Time without a breach counts only while enough nations are sealing evidence for a breach to be provable.
 	if m.State == treaty.ConsultationAffirmed && listening() >= int(s.net.Accord.Policy.OneModalityNations) {
 		if m.Quiet += step; m.Quiet >= s.net.Accord.Quiet() {
 			m.State = treaty.ConsultationStandingDown
@@ -38,8 +38,8 @@ func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening f
 	return entries
 }
 
-// beginRound0 starts a round of answers, and returns its entry. cause indexes party.LastRoundAt: it is the index of the
-// trigger, or the number of triggers for a request.
+// beginRound0 starts a round of answers, and returns its ledger entry. cause is an index into party.LastRoundAt. It is
+// the index of the trigger that was met, or len(Accord.Triggers) if nations requested the round.
 func (s *State) beginRound0(i, cause int, now treaty.Time, e treaty.ConsultationEvent, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
 	if p.Current == nil {
@@ -62,8 +62,9 @@ func (s *State) beginRound0(i, cause int, now treaty.Time, e treaty.Consultation
 	return entry
 }
 
-// hasRecentRound0 reports whether the same cause started a round less than the first deadline ago. That cause must not
-// start another round yet, or a party that breaches every hour could postpone the deadlines for ever.
+// hasRecentRound0 reports whether the same cause (a trigger, or the nations' requests) started a round so recently that
+// the round's first deadline has not passed. That cause must not start another round yet. Otherwise a party that
+// breaches every hour could postpone the deadlines for ever.
 func (s *State) hasRecentRound0(p *party, cause int) bool {
 	return p.LastRoundAt[cause] > 0 && s.Elapsed-(p.LastRoundAt[cause]-1) < s.net.Accord.Answers.First()
 }
@@ -97,8 +98,8 @@ func (s *State) answer0(i int, now treaty.Time, nation int, a *treaty.Answer, re
 	return entries
 }
 
-// recordBreach0 stores a breach by party i, and restarts the quiet period. isNew is false if the verdict supersedes a
-// breach by the same party.
+// recordBreach0 stores a breach by party i, and resets the consultation's time without a breach. isNew is false if the
+// verdict supersedes a breach by the same party.
 func (s *State) recordBreach0(
 	i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, isNew bool,
 ) (entries [][]byte) {
@@ -135,8 +136,9 @@ func (s *State) add0(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict) 
 	return entries
 }
 
-// retractBreach0 runs after a breach by party i was superseded. It removes the grounds that are no longer met, so that
-// their remaining breaches can count again. A consultation without grounds becomes void.
+// retractBreach0 runs after a breach by party i was superseded. It removes from the consultation the triggers that are
+// no longer met, so that their remaining breaches can count again. If no trigger is left, the consultation becomes
+// void.
 func (s *State) retractBreach0(i int, now treaty.Time) (entries [][]byte) {
 	p := &s.Parties[i]
 	m := p.Current
@@ -159,7 +161,7 @@ func (s *State) retractBreach0(i int, now treaty.Time) (entries [][]byte) {
 	return [][]byte{s.entry0(i, now, treaty.EventUndone, nil)}
 }
 
-// entry0 returns the ledger entry for event e in party i's consultation.
+// entry0 returns the ledger entry for the change e in party i's consultation.
 func (s *State) entry0(i int, now treaty.Time, e treaty.ConsultationEvent, g *treaty.Grounds) []byte {
 	m := s.Parties[i].Current
 	c := &treaty.Consultation{
@@ -191,7 +193,8 @@ func (s *State) entry0(i int, now treaty.Time, e treaty.ConsultationEvent, g *tr
 	return s.net.ConsultationEntry(c)
 }
 
-// summary0 describes an entry's event. The text is signed: rewording it changes the rules.
+// summary0 returns the text that describes a consultation entry. The text is signed, so rewording it requires a new
+// version of the rules.
 func (s *State) summary0(c *treaty.Consultation, m *consultation) string {
 	name := s.partyName(c.Party)
 	silent := plural(len(c.Silent), "government")

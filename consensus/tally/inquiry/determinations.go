@@ -13,7 +13,9 @@ type vote struct {
 	Nation treaty.Nation        `cbor:"1,keyasint"`
 	Record treaty.Hash          `cbor:"2,keyasint"`
 	Body   treaty.Determination `cbor:"3,keyasint"`
-	Number uint32               `cbor:"4,keyasint"` // counts the nation's votes since the last lapse, from 1
+	// Number counts the nation's determinations in this inquiry, from 1. It restarts if the votes are voided because
+	// the verdict under inquiry was superseded.
+	Number uint32 `cbor:"4,keyasint"`
 }
 
 func (v *vote) agrees(o *vote) bool {
@@ -70,7 +72,8 @@ func (s *State) TakeDetermination(t Tally, now treaty.Time, r *treaty.Record) (e
 	return append(entries, s.decide(t, q, now)...), ""
 }
 
-// largestAgreement returns the largest group of agreeing votes. A tie goes to the group with the first nation.
+// largestAgreement returns the largest group of agreeing votes. In a tie it returns the group whose first nation sorts
+// first.
 func (q *Pending) largestAgreement() (largest []*vote) {
 	for i := range q.Votes {
 		var group []*vote
@@ -86,8 +89,9 @@ func (q *Pending) largestAgreement() (largest []*vote) {
 	return largest
 }
 
-// decide ends an inquiry if its votes carry a verdict, and returns the resulting entries. Otherwise it returns nil. A
-// verdict needs q agreeing votes. A BREACH also needs a completed hearing and enough sources.
+// decide ends an inquiry if its votes suffice for a verdict, and returns the resulting entries. Otherwise it returns
+// nil. A verdict needs q agreeing votes. A BREACH also needs a completed hearing and enough independent sources of
+// evidence.
 func (s *State) decide(t Tally, q *Pending, now treaty.Time) (entries [][]byte) {
 	group := q.largestAgreement()
 	if len(group) < s.net.Q {

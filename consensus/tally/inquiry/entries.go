@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// The texts in this file are signed: rewording them changes the rules.
+// The texts in this file are signed, so rewording them requires a new version of the rules.
 
 func (s *State) openingText(q *Pending) string {
 	e := s.describe(q)
@@ -20,7 +20,8 @@ func (s *State) openingText(q *Pending) string {
 		verdicts.TimeText(e.HearingEnds), verdicts.TimeText(e.Deadline))
 }
 
-// openEntry returns the ledger entry for an event in an open inquiry. It lists no votes, because they can still change.
+// openEntry returns the ledger entry that announces a development in an open inquiry. The entry lists no votes, because
+// they can still change.
 func (s *State) openEntry(q *Pending, now treaty.Time, event string) []byte {
 	e := s.describe(q)
 	e.Votes = []treaty.InquiryVote{}

@@ -14,8 +14,8 @@ type hearing struct {
 	Since treaty.Time  `cbor:"2,keyasint"`
 }
 
-// hearings returns the hearings that have started, oldest first. Under rules 3 those of both parties start with the
-// inquiry.
+// hearings returns the hearings that have started, oldest first. Before rules 4, the hearings of both parties start
+// when the inquiry opens.
 func (s *State) hearings(q *Pending) []hearing {
 	if s.net.Accord.Policy.HearsNamedParty() {
 		return q.Hearings
@@ -49,7 +49,7 @@ func (s *State) startHearing(q *Pending, party treaty.Party, now treaty.Time) (e
 	if naming <= s.net.F {
 		return nil
 	}
-	// The hearing starts when the accused can read the entry.
+	// The hearing starts when its ledger entry is published, so that the accused party can read it.
 	h := hearing{party, min(s.net.Accord.Policy.EntryTime(now), maxTime)}
 	q.Hearings = append(slices.Clip(q.Hearings), h)
 	return [][]byte{s.openEntry(q, now, fmt.Sprintf(
@@ -57,8 +57,8 @@ func (s *State) startHearing(q *Pending, party treaty.Party, now treaty.Time) (e
 		verdicts.PartyText(s.net, party), naming, verdicts.TimeText(s.hearingEnd(h))))}
 }
 
-// deadline returns the time at which an undecided inquiry lapses. A hearing that has started within the
-// accord's term runs to its end.
+// deadline returns the time at which an undecided inquiry lapses. That is normally the accord's time limit for
+// inquiries. If a hearing started within that limit, the inquiry lasts at least until the hearing ends.
 func (s *State) deadline(q *Pending) treaty.Time {
 	term := q.Since.Add(s.net.Accord.Inquiries.Within())
 	latest := term

@@ -14,7 +14,7 @@ const (
 	RejectedUnknownInquiry = "UNKNOWN_INQUIRY" // the inquiry was never requested, or has ended
 	RejectedInquiryEnded   = "INQUIRY_ENDED"   // the same request has already led to an inquiry
 	RejectedNotInForce     = "NOT_IN_FORCE"    // ledger time has not begun, or the next accord has taken over
-	RejectedNotOpen        = "NOT_OPEN"        // at most f nations have joined
+	RejectedNotOpen        = "NOT_OPEN"        // fewer than f+1 nations have requested the inquiry
 	RejectedUnknownExhibit = "UNKNOWN_EXHIBIT" // the inquiry has no such exhibit
 	RejectedRepeated       = "REPEATED"        // the nation has already filed the same request, file or determination
 	RejectedQuota          = "QUOTA"           // the nation has used up one of its quotas
@@ -25,7 +25,8 @@ const (
 type Tally interface {
 	// TakesOver returns the time at which the successor accord takes over, or zero if none is decided.
 	TakesOver() treaty.Time
-	// StandingVerdict returns the verdict that stands in an incident's case. ok is false for an unknown incident.
+	// StandingVerdict returns the verdict that is now in force for an incident and its amendments. ok is false for an
+	// unknown incident.
 	StandingVerdict(incident treaty.Hash) (verdict treaty.Hash, ok bool)
 	// Withdrawn returns the ids of the findings that a quorum has withdrawn.
 	Withdrawn() []treaty.Hash
@@ -33,9 +34,9 @@ type Tally interface {
 	CheckAccusation(d *treaty.Determination) (rejected string)
 	// CountsForTrigger reports whether v is a BREACH that counts toward a consultation.
 	CountsForTrigger(v *treaty.Verdict) bool
-	// Adopt makes an inquiry's verdict v the final one of its case, and returns the consultation entries that follow.
-	// subject is the superseded verdict, or nil. counted is the verdict by which the same breach has already counted
-	// toward a consultation, or zero.
+	// Adopt makes the inquiry's verdict v final for the incident concerned and its amendments. It returns the
+	// consultation entries that follow. subject is the verdict that v supersedes, or nil. If the same breach has
+	// already counted toward a consultation, counted is the id of that earlier verdict. Otherwise it is zero.
 	Adopt(now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash) (entries [][]byte)
 }
 
@@ -55,27 +56,29 @@ const maxTime = treaty.Time(1 << 62)
 // Pending is a requested or open inquiry. Its exported fields are stored.
 type Pending struct {
 	Request treaty.InquiryRequest `cbor:"1,keyasint"`
-	// Subject is the ledger entry of the verdict under inquiry: the requested one, or the latest that superseded it.
+	// Subject is the ledger entry of the verdict under inquiry. That is the verdict named in the request or, if it has
+	// been superseded, its latest replacement.
 	Subject []byte    `cbor:"2,keyasint,omitempty"`
 	Joined  nationSet `cbor:"3,keyasint"`
-	// Since is the ledger time at which the inquiry opened. Until then it is the time of the first request.
+	// Since is the ledger time at which the inquiry opened. Before it opens, Since is the time of the first request.
 	Since    treaty.Time `cbor:"4,keyasint"`
 	Open     bool        `cbor:"5,keyasint,omitempty"`
 	Exhibits []Exhibit   `cbor:"6,keyasint"` // in ledger order
 	Votes    []vote      `cbor:"7,keyasint"` // sorted by nation
-	// Hearings and Lapsed are set only under rules 4. Lapsed is the set of nations that have not voted again since a
-	// change of subject voided their votes.
+	// Hearings and Lapsed are set only under rules 4. When the verdict under inquiry is superseded, all votes become
+	// void. Lapsed is the set of nations that lost their vote in this way and have not voted again.
 	Hearings []hearing `cbor:"8,keyasint,omitempty"`
 	Lapsed   nationSet `cbor:"9,keyasint,omitempty"`
 
 	id, subjectID treaty.Hash
 }
 
-// endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the life of any
-// request that was pending at the end. After that, honest nations consult the ledger before they sign.
+// endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the lifetime of any
+// request that was pending when the inquiry ended. After the tally has forgotten an inquiry, honest nations look it up
+// in the ledger before they sign.
 const endedMemory = 3 * treaty.LongestInquiry
 
-// Ended is the immutable record of an inquiry that has ended. Only ID and At are set if it had no verdict.
+// Ended is an immutable summary of an inquiry that has ended. Only ID and At are set if the inquiry had no verdict.
 type Ended struct {
 	ID      treaty.Hash         `cbor:"1,keyasint"`
 	At      treaty.Time         `cbor:"2,keyasint"`
@@ -96,7 +99,8 @@ func (q *Pending) setSubject(entry []byte) {
 	}
 }
 
-// subject returns the verdict that the inquiry would supersede and its accord, or nil for an area.
+// subject returns the verdict that the inquiry would supersede, and the fingerprint of that verdict's accord. The
+// verdict is nil if the inquiry is about an area instead of a verdict.
 func (q *Pending) subject() (*treaty.Verdict, treaty.Hash) {
 	v, accord, _, _ := treaty.PeekVerdict(q.Subject)
 	return v, accord
@@ -152,7 +156,7 @@ func (s *State) TakeRequest(t Tally, now treaty.Time, r *treaty.Record) (entries
 	}
 	q.Joined.add(s.net.Index(r.Nation))
 	if !q.Open && q.Joined.count() > s.net.F {
-		// The deadlines run from the entry's publication, when the parties can first read it.
+		// The deadlines run from the publication of the opening entry, when the parties can first read it.
 		q.Open, q.Since = true, min(s.net.Accord.Policy.EntryTime(now), maxTime)
 		entries = append(entries, s.openEntry(q, now, s.openingText(q)))
 	}
@@ -187,8 +191,9 @@ func (s *State) RefusesExhibit(nation treaty.Nation, b *treaty.InquiryExhibit) s
 	return ""
 }
 
-// TakeExhibit stores the exhibit in record r, or returns a rejection reason. It accepts a file that another nation has
-// already filed. Otherwise a Raft leader could order its own copy of every exhibit first, and be the only source.
+// TakeExhibit stores the exhibit in record r, or returns a rejection reason. It accepts a file even if another nation
+// has already filed it. Otherwise a Raft leader could order its own copy of every exhibit first, and so make itself the
+// only source of evidence.
 func (s *State) TakeExhibit(r *treaty.Record) (rejected string) {
 	b := r.InquiryExhibit
 	if why := s.RefusesExhibit(r.Nation, b); why != "" {
@@ -201,9 +206,9 @@ func (s *State) TakeExhibit(r *treaty.Record) (rejected string) {
 	return ""
 }
 
-// Advance applies the ends of hearings, the deadlines and the change of accord as ledger time moves from before to now.
-// It returns the resulting ledger entries. Inquiries end with the accord so that their votes are never split between
-// two ledgers.
+// Advance moves ledger time from before to now, and returns the resulting ledger entries. It decides or ends the
+// inquiries whose hearing or deadline has passed. It also ends all inquiries when the successor accord takes over, so
+// that their votes are never split between two ledgers.
 func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
 	if now == before {
 		return nil
@@ -229,7 +234,8 @@ func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
 	return entries
 }
 
-// end moves an inquiry to s.Ended, and returns its closing entry. A request that never opened is dropped without one.
+// end moves an inquiry to s.Ended, and returns its closing ledger entry. An inquiry that was requested but never opened
+// is dropped without an entry.
 func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.Time) (entries [][]byte) {
 	s.Pending = slices.DeleteFunc(s.Pending, func(o *Pending) bool { return o == q })
 	if !q.Open {
@@ -240,9 +246,10 @@ func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.T
 	return [][]byte{s.closingEntry(q, state, e.Verdict, now)}
 }
 
-// ReplaceSubject makes the verdict in entry the subject of every inquiry into the verdict that it has superseded, so
-// that a case never has two standing verdicts. Under rules 4 the votes of those inquiries lapse, because the officers
-// have not seen the new verdict. It returns the entries that announce the lapses.
+// ReplaceSubject runs when the new verdict in entry supersedes an older verdict. Every inquiry into the older verdict
+// becomes an inquiry into the new one, so that an incident never has two verdicts in force. Under rules 4 the votes in
+// those inquiries become void, because the officers have not seen the new verdict. ReplaceSubject returns the ledger
+// entries that announce the voided votes.
 func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
 	for _, q := range s.Pending {
 		if superseded.IsZero() || q.subjectID != superseded {
@@ -263,8 +270,8 @@ func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []
 	return entries
 }
 
-// successorOf returns the value that a determination must have in its Successor field. Under rules 4 that is the id of
-// the current subject if it has superseded the requested one. Otherwise it is zero.
+// successorOf returns the value that a determination must have in its Successor field. Under rules 4, if the verdict
+// named in the request has been superseded, the value is the id of its latest replacement. Otherwise it is zero.
 func (s *State) successorOf(q *Pending) treaty.Hash {
 	if !s.net.Accord.Policy.BindsDeterminations() || bytes.Equal(q.Subject, q.Request.Verdict) {
 		return treaty.Hash{}
@@ -280,7 +287,7 @@ func (s *State) superseded(t Tally, verdict, incident treaty.Hash) bool {
 	return !s.SupersededBy(verdict).IsZero() || slices.Contains(t.Withdrawn(), verdict)
 }
 
-// SupersededBy returns the id of the recent inquiry's verdict that superseded the given verdict, or zero.
+// SupersededBy returns the id of the verdict by which a recent inquiry superseded the given verdict, or zero.
 func (s *State) SupersededBy(verdict treaty.Hash) treaty.Hash {
 	if i := slices.IndexFunc(s.Ended, func(e Ended) bool { return e.Subject == verdict }); i >= 0 {
 		return s.Ended[i].Verdict

@@ -18,15 +18,18 @@ type Exhibit struct {
 	Retracted bool `cbor:"6,keyasint,omitempty"`
 }
 
-// Discount is the reason why an exhibit does not count as a source. It is empty for an exhibit that counts.
+// Discount is the reason why an exhibit does not count as an independent source of evidence. It is empty for an exhibit
+// that counts.
 type Discount string
 
 // The reasons why an exhibit does not count as a source.
 const (
-	DiscountUnrelied   Discount = "unrelied"   // at most f of the agreeing nations rely on the exhibit
-	DiscountDerived    Discount = "derived"    // it was made from other exhibits, and would repeat a forgery
-	DiscountCopy       Discount = "copy"       // an earlier exhibit has the same file
-	DiscountDisputed   Discount = "disputed"   // under rules 3, a later exhibit calls the same file derived
+	DiscountUnrelied Discount = "unrelied" // at most f of the agreeing nations rely on the exhibit
+	DiscountDerived  Discount = "derived"  // made from other exhibits, so it would repeat any forgery in them
+	DiscountCopy     Discount = "copy"     // an earlier exhibit has the same file
+	// DiscountDisputed means that a later exhibit declares the same file to be made from other exhibits. It applies
+	// only before rules 4.
+	DiscountDisputed   Discount = "disputed"
 	DiscountSubmission Discount = "submission" // the exhibit is a party's own statement
 	DiscountRetracted  Discount = "retracted"  // the nation that filed the exhibit has retracted it
 )
@@ -34,7 +37,7 @@ const (
 // Sources lists the independent origins of the evidence for a finding.
 type Sources struct {
 	Nations []treaty.Nation // in ascending order
-	// Subject is true if the sensors' verdict under inquiry counts as a source.
+	// Subject is true if the verdict under inquiry, which rests on sensors, itself counts as a source of evidence.
 	Subject bool
 	// Discounts holds the Discount of each exhibit, in ledger order.
 	Discounts []Discount
@@ -48,9 +51,9 @@ func (s Sources) Count() int {
 	return len(s.Nations)
 }
 
-// WeighSources returns the sources of a group of agreeing determinations. The exhibits are in ledger order, and subject
-// is nil for an area. An exhibit counts only if more than f of the group rely on it: otherwise a Byzantine nation in
-// the quorum could add a source.
+// WeighSources returns the independent sources of evidence behind a group of agreeing determinations. The exhibits are
+// in ledger order. subject is the verdict under inquiry, or nil if the inquiry is about an area. An exhibit counts only
+// if more than f of the determinations rely on it. Otherwise a Byzantine nation in the quorum could add a source.
 func WeighSources(
 	p treaty.Policy, f int, exhibits []Exhibit, subject *treaty.Verdict, group []*treaty.Determination,
 ) Sources {
@@ -96,7 +99,8 @@ func WeighSources(
 }
 
 func subjectIsSource(p treaty.Policy, v *treaty.Verdict, accused treaty.Party) bool {
-	// One nation can cause an INCONCLUSIVE with invented detections, so the sensors of one nation are not a source.
+	// A single nation can cause an INCONCLUSIVE verdict with invented detections. So a verdict counts as a source of
+	// evidence only if it rests on the sensors of at least two nations.
 	if v == nil || v.Basis == treaty.BasisInquiry || v.IndependentNations() < 2 {
 		return false
 	}
@@ -112,7 +116,8 @@ func (s *State) sourcesOf(q *Pending, group []*vote) Sources {
 	return WeighSources(s.net.Accord.Policy, s.net.F, q.Exhibits, subject, bodies)
 }
 
-// TakeRetraction applies a remark by which a nation retracts its exhibit, and ignores any other remark.
+// TakeRetraction applies a remark (a nation's free-text record) if it retracts one of that nation's exhibits. It
+// ignores any other remark.
 func (s *State) TakeRetraction(r *treaty.Record) {
 	note, ok := treaty.ReadExhibitNote(r.Remark)
 	if !ok || !note.Retracts || !s.net.Accord.Policy.WeighsSources() {

@@ -46,8 +46,8 @@ func (s *State) buildVerdict(q *Pending, quorum []*vote, sources nationSet, now 
 	return v
 }
 
-// conclude ends an inquiry with verdict v, and hands v to the tally. It returns the verdict's entry, followed by the
-// entries that it causes.
+// conclude ends an inquiry with verdict v, and hands v to the tally. It returns the verdict's ledger entry, followed by
+// the entries that the verdict causes.
 func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time) (entries [][]byte) {
 	subject, _ := q.subject()
 	counted, countedAt := s.alreadyCounted(t, v, subject)
@@ -76,8 +76,9 @@ func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time
 	return append(entries, t.Adopt(now, id, v, subject, counted)...)
 }
 
-// alreadyCounted returns the earlier verdict by which the breach in v has already counted toward a consultation, and
-// the time for which it counted. That is the subject or another inquiry's verdict. Both results are zero if none has.
+// alreadyCounted checks whether the breach in v has already counted toward a consultation through an earlier verdict:
+// either the verdict under inquiry, or that of another inquiry. It returns that verdict's id, and the time at which the
+// breach was counted as occurring. Otherwise both results are zero.
 func (s *State) alreadyCounted(t Tally, v, subject *treaty.Verdict) (treaty.Hash, treaty.Time) {
 	if subject != nil && subject.Party == v.Party && t.CountsForTrigger(subject) {
 		return v.Amends, subject.TriggerTime()
@@ -91,7 +92,8 @@ func (s *State) alreadyCounted(t Tally, v, subject *treaty.Verdict) (treaty.Hash
 	return treaty.Hash{}, 0
 }
 
-// verdictSummary returns the summary of an inquiry's verdict. The text is signed: rewording it changes the rules.
+// verdictSummary returns the summary of an inquiry's verdict. The text is signed, so rewording it requires a new
+// version of the rules.
 func (s *State) verdictSummary(v, subject *treaty.Verdict) string {
 	var b strings.Builder
 	if v.Exercise {

@@ -10,16 +10,19 @@ import (
 type View struct {
 	ID treaty.Hash
 	treaty.Inquiry
-	// Subject is the verdict that a decision would supersede; zero for an area.
+	// Subject is the id of the verdict under inquiry. It is zero if the inquiry is about an area instead of a verdict.
 	Subject treaty.Hash
 	// Exhibits are the ids of the exhibits' records, in ledger order.
 	Exhibits []treaty.Hash
-	// Agreeing is the largest group of nations that agree, and Sources the number of sources on which it relies.
+	// Agreeing is the largest group of nations whose determinations agree. Sources is the number of independent sources
+	// of evidence on which that group relies.
 	Agreeing []treaty.Nation
 	Sources  int
-	// HeardAt is the end of the hearing of the party that Agreeing accuses, or zero if that hearing has not started.
+	// HeardAt is the time at which the hearing ends for the party that the nations in Agreeing accuse. It is zero if
+	// that hearing has not started.
 	HeardAt treaty.Time
-	// Lapsed lists, under rules 4, the nations that have not voted again since a change of subject voided their votes.
+	// Lapsed lists the nations whose votes became void when the verdict under inquiry was superseded, and that have not
+	// voted again. It is set only under rules 4.
 	Lapsed []treaty.Nation
 }
 
@@ -76,12 +79,14 @@ func (s *State) describe(q *Pending) treaty.Inquiry {
 	return e
 }
 
-// ClosesAct reports whether a recent inquiry has closed the act at time t and position p, so that no node may judge it.
+// ClosesAct reports whether a recent inquiry has finally decided the act at time t and position p, so that no node may
+// judge that act again.
 func (s *State) ClosesAct(t treaty.Time, p treaty.Position) bool {
 	return slices.ContainsFunc(s.Ended, func(e Ended) bool { return e.Act.Matches(t, p) || e.SubjectAct.Matches(t, p) })
 }
 
-// ClosedVerdicts returns the ids of the subjects and findings of recently decided inquiries.
+// ClosedVerdicts returns the ids of the findings of recently decided inquiries, and of the verdicts that those
+// inquiries superseded.
 func (s *State) ClosedVerdicts() (ids []treaty.Hash) {
 	for _, e := range s.Ended {
 		if e.SubjectAct != nil {

@@ -1,10 +1,11 @@
 // Package succession decides which accord follows the one in force. It is part of the tally, and equally pure.
 //
-// Only a nation's latest support counts. The first accord that a quorum supports at the same time, at least a day
-// before it starts, becomes the successor. That decision is final.
+// A support is a nation's vote for a successor accord and its start time. Only a nation's latest support counts. The
+// first accord that a quorum supports simultaneously, at least a day before it starts, becomes the successor. That
+// decision is final.
 //
-// An honest supporter has checked the members' signatures and treaty.Accord.CheckFollows, and a quorum includes f+1
-// honest nations. So f nations can neither choose a successor nor revive an abandoned draft.
+// Before an honest nation supports an accord, it checks the members' signatures and calls treaty.Accord.CheckFollows. A
+// quorum includes f+1 honest nations. So f nations can neither choose a successor nor revive an abandoned draft.
 package succession
 
 import (
@@ -15,14 +16,15 @@ import (
 	"truceline/treaty"
 )
 
-// State holds the nations' supports for a successor, and the decision. Its exported fields are stored. It is not safe
-// for concurrent use.
+// State holds the nations' votes for a successor accord, and the decision. Its exported fields are stored. It is not
+// safe for concurrent use.
 type State struct {
 	net *treaty.Network
-	// Supports holds each nation's latest support in roster order, or zero if the nation supports no accord.
+	// Supports holds each nation's latest vote for a successor, in roster order. An element is zero if the nation
+	// supports no accord.
 	Supports []treaty.Support `cbor:"1,keyasint"`
-	// Successor is the decided accord, and Entry is the id of the ledger entry that announces it. Both are zero until
-	// then.
+	// Successor is the decided accord, and Entry is the id of the ledger entry that announces it. Both are zero until a
+	// successor is decided.
 	Successor treaty.Support `cbor:"2,keyasint"`
 	Entry     treaty.Hash    `cbor:"3,keyasint,omitzero"`
 }
@@ -75,14 +77,15 @@ func (s *State) check() error {
 	return nil
 }
 
-// Rejection reasons for a support.
+// Rejection reasons for a vote for a successor accord.
 const (
 	RejectedRepeated = "REPEATED"  // the nation already supports this accord and start time
 	RejectedDecided  = "SUCCEEDED" // a successor is already decided
 	RejectedTooSoon  = "TOO_SOON"  // the accord would take over less than a day from now
 )
 
-// Take applies a nation's support. If that decides the successor, Take returns the ledger entry that announces it.
+// Take applies a nation's vote for a successor accord. If the vote decides the successor, Take returns the ledger entry
+// that announces the decision.
 func (s *State) Take(now treaty.Time, nation int, b *treaty.Support) (entry []byte, rejected string) {
 	switch {
 	case !s.Entry.IsZero():
@@ -111,7 +114,7 @@ func (s *State) Take(now treaty.Time, nation int, b *treaty.Support) (entry []by
 	return entry, ""
 }
 
-// Supporters returns the nations whose latest support equals text, in roster order.
+// Supporters returns the nations whose latest vote is for the given accord and start time, in roster order.
 func (s *State) Supporters(text treaty.Support) (by []treaty.Nation) {
 	for i, m := range s.net.Members() {
 		if s.Supports[i] == text {

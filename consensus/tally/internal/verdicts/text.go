@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// The texts in this file are signed: rewording them changes the rules.
+// The texts in this file are signed, so rewording them requires a new version of the rules.
 
 // PartyText returns a party's name, followed by its code in parentheses.
 func PartyText(net *treaty.Network, p treaty.Party) string {

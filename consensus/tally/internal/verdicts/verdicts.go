@@ -1,6 +1,6 @@
-// Package verdicts holds the helpers with which packages tally and inquiry both build verdicts: the medians of the
-// nations' estimates, the wording of signed summaries, and the identity of a closed act. It is pure, and uses only
-// integers.
+// Package verdicts holds the helpers that packages tally and inquiry both use to build verdicts. They compute the
+// medians of the nations' estimates, word the signed summaries, and identify acts that may not be judged again. The
+// package is pure, and uses only integers.
 package verdicts
 
 import (
@@ -11,8 +11,8 @@ import (
 )
 
 // LowerMedian returns the middle element of a sorted list, or the lower of the two middle ones. It returns zero for an
-// empty list. If at most (m-1)/2 of m values are Byzantine, the result lies within the range of the honest values. That
-// holds for a roster (m >= 3f+1) and for a quorum (m >= 2f+1).
+// empty list. If fewer than half of the values are Byzantine, the result lies within the range of the honest values.
+// That holds for the values of all nations (at least 3f+1), and for those of a quorum (at least 2f+1).
 func LowerMedian[T any](sorted []T) (m T) {
 	if len(sorted) == 0 {
 		return m
@@ -68,8 +68,8 @@ type ClosedAct struct {
 // ActOf returns the act that v judges.
 func ActOf(v *treaty.Verdict) *ClosedAct { return &ClosedAct{v.Time, v.Position} }
 
-// Matches reports whether an act at time t and position p is the same as a (treaty.Verdict.SameAct). A nil a matches
-// no act.
+// Matches reports whether an act at time t and position p is the same as the receiver's act, by treaty.Verdict.SameAct.
+// A nil receiver matches no act.
 func (a *ClosedAct) Matches(t treaty.Time, p treaty.Position) bool {
 	return a != nil &&
 		(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: a.Time, Position: a.Position})
