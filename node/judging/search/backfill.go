@@ -32,11 +32,12 @@ func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backf
 	return b
 }
 
-// Load returns the backfill's snapshot, and the measurements that exceed their nation's share. stored yields the
-// batches of the windows First to Last. late yields later batches that may hold detections from the period.
+// Load returns the snapshot of evidence for the past period, and the measurements that were left out because they
+// exceed their nation's quota. The argument stored yields the batches of the windows b.First to b.Last. The argument
+// late yields later batches that may hold detections from the period.
 //
-// Load omits sensor statuses sealed after the period's last sound could arrive. The live search did not have them, and
-// both searches must find the same events.
+// Load omits the sensor statuses that were sealed after the period's last sound could arrive. The first search of the
+// period did not have them, and both searches must find the same events.
 func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []attribution.Evidence) {
 	w := newEvidenceBuffer(b.net)
 	w.forget(b.from.Add(-Lead))
@@ -56,8 +57,8 @@ func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []a
 	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
 }
 
-// withLate adds to ev the late detections that may belong to the period, up to one share for each nation. They are
-// marked as not independent, because they were sealed after other nations' reveals and could be copies.
+// withLate adds to ev the detections that were sealed late but may belong to the period, up to each nation's quota. It
+// marks them as not independent, because they were sealed after other nations' reveals and could be copies.
 func (b *Backfill) withLate(
 	ev []attribution.Evidence, late iter.Seq[Batch], share func(treaty.Nation) int,
 ) (all, overShare []attribution.Evidence) {
@@ -91,8 +92,8 @@ func TimeUncertainty(d *treaty.Detection) time.Duration {
 	return time.Duration(2 * min(d.Time.SigmaNs, int64(24*time.Hour)))
 }
 
-// IsLate reports whether a measurement was sealed more than treaty.MaxBehind after it was made, so that the regular
-// searches of its time miss it. end is the end of the window that holds it.
+// IsLate reports whether a measurement was sealed more than treaty.MaxBehind after it was made. The regular searches of
+// the measurement's time miss such a measurement. end is the end of the window in which it was sealed.
 func IsLate(d *treaty.Detection, end treaty.Time) bool {
 	return d.Status == nil && d.Time.Value.Add(TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
 }

@@ -11,36 +11,38 @@ import (
 	"truceline/treaty"
 )
 
-// evidenceBuffer holds the measurements of the last minutes, and the latest status of every sensor, however old.
+// buffer holds the measurements of the last minutes, and the latest status of every sensor, however old.
 //
-// The cost of a search grows with its evidence, so each nation has a quota, its share. In each span of 20 s only its
-// first shareOf measurements count. They are ranked by window, and within a window round-robin by sensor. The ranking
-// depends only on the nation's own batches and not on their order of arrival. It is therefore the same at all nodes,
-// and no nation's noise displaces another's evidence. Measurements over the share remain on disk and in the ledger.
+// The cost of a search grows with its evidence, so each nation has a quota, called its share. In each span of 20 s,
+// only as many of its measurements count as shareOf allows. They are ranked by window, and within a window round-robin
+// by sensor. The ranking depends only on the nation's own batches, and not on the order in which they arrive. It is
+// therefore the same at all nodes, and no nation's noise displaces another's evidence. Measurements over the share
+// remain on disk and in the ledger.
 type buffer struct {
 	length   time.Duration // the duration of a sealing window
-	maxShare int           // the share of a nation without declared microphones
-	// airShare is the share of airborne detections, in plots. It is 0 unless the accord forbids passages; the ordinary
-	// share then applies.
+	maxShare int           // the quota of measurements per 20 s for a nation that declares no microphones
+	// airShare is each nation's quota of radar plots (positions of airborne objects) per 20 s. It is 0 unless the
+	// accord forbids passages or strikes. If it is 0, the ordinary quota applies to plots too.
 	airShare int
-	// sensors is the default number of a nation's sensors whose status is kept. Measurements of further sensors still
-	// count.
+	// sensors is the default limit on how many of a nation's sensors have their status stored. Measurements of further
+	// sensors still count.
 	sensors  int
 	declared map[treaty.Nation]int // the number of microphones in the areas that each nation watches
-	// strict marks every late detection as not independent. It is off under older rules, where a network cannot seal
-	// its backlog in time after an outage. There a late detection counts in full if a search loads its window.
+	// strict is true if every detection that was sealed late is marked as not independent. It is false before rules 4,
+	// because under those rules a network cannot seal its backlog in time after an outage. A late detection then counts
+	// in full, provided that a search loads its window.
 	strict bool
 	since  treaty.Time
 	shares map[shareKey][]countedDetection // each sorted by window and ordinal
 	status map[treaty.Nation]map[treaty.SensorID]sensorStatus
-	// omitted holds one sample for each sensor whose plots or sightings did not fit into a share.
+	// omitted holds one sample for each sensor whose radar plots or ground sightings exceeded its nation's quota.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
 	// filter, if set, selects the detections to keep.
 	filter func(*treaty.Detection) bool
 }
 
-// sensorStatus holds a sensor's last two status reports. The previous one applies to searches that end before the
-// window of the latest.
+// sensorStatus holds a sensor's last two status reports. A search uses the previous report if it ends before the window
+// in which the latest report was sealed.
 type sensorStatus struct {
 	latest, previous countedDetection
 	first            treaty.Window // the window of the earliest known status
@@ -58,8 +60,9 @@ func (s *sensorStatus) add(d countedDetection) {
 	}
 }
 
-// through returns the sensor's latest status sealed up to the window last. If both stored statuses are newer, it
-// returns the older as a substitute. It returns false if the sensor had sent no status by then.
+// through returns the sensor's latest status that was sealed in or before the given window. If both stored statuses are
+// newer, it returns the older of them as a substitute. It returns false if the sensor had sent no status by that
+// window.
 func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) {
 	for _, d := range [...]*countedDetection{&s.latest, &s.previous} {
 		if d.Detection != nil && d.window <= last {
@@ -69,14 +72,16 @@ func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) 
 	return s.previous.Evidence, s.previous.Detection != nil && s.first <= last
 }
 
-// shareKey identifies a share: one nation's ground or airborne measurements in one span of 20 s.
+// shareKey identifies the measurements to which one quota applies: one nation's ground or airborne measurements in one
+// span of 20 s.
 type shareKey struct {
 	nation treaty.Nation
 	span   treaty.Window
 	air    bool
 }
 
-// from returns the time of the earliest measurement in this share that a search starting at begin needs.
+// from returns how far back a search that starts at the given time needs measurements of this kind. Airborne
+// measurements are needed from earlier than ground ones.
 func (k shareKey) from(begin treaty.Time) treaty.Time {
 	if k.air {
 		return begin.Add(-airLead)
@@ -84,33 +89,36 @@ func (k shareKey) from(begin treaty.Time) treaty.Time {
 	return begin
 }
 
-// countedDetection is a detection within its nation's share, with the keys by which it is ranked.
+// countedDetection is a detection that fits into its nation's quota, with the keys that rank it within the quota.
 type countedDetection struct {
 	window  treaty.Window
 	ordinal int // its position among its sensor's detections in the batch
 	attribution.Evidence
 }
 
-// These limits bound the noise that f flooding nations can add to a live search: their shares of 12 spans, and one
-// status for each sensor. Such a search takes some seconds (see BenchmarkFlood), and delays verdicts by as much. A
-// smaller share would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a share
-// for seconds instead of minutes.
+// These limits bound the noise that f flooding nations can add to one search of recent evidence. They can add at most
+// their quotas for 12 spans of 20 s, and one status for each sensor. Such a search takes some seconds (see
+// BenchmarkFlood), and delays verdicts by as much. A smaller quota would drop shots of a real barrage, which is worse.
+// Spans are short, so that a barrage exhausts a quota for seconds instead of minutes.
 const (
 	shareSpan = 20 * time.Second
-	// floodShare is the number of measurements in a span that f nations have between them.
+	// floodShare is the combined quota of f nations: the number of their measurements that count in one span of 20 s.
 	floodShare = 700
-	// floodPlots is like floodShare for radar plots, which cost far less to search. maxPlots caps one nation's part.
+	// floodPlots is the combined quota of f nations for radar plots, which cost far less to search than other
+	// measurements. maxPlots caps one nation's part of that quota.
 	floodPlots, maxPlots = 24_000, 6_000
 	// maxSensors is the number of sensors whose status is kept, divided equally among the nations. It is twice the
-	// number on the longest line. Without a status a sensor's range is unknown, and its arrivals may be assigned to the
-	// wrong shot.
+	// number of sensors on the longest contact line. Without its status a sensor's range is unknown, and its detections
+	// may be assigned to the wrong shot.
 	maxSensors = 20_000
-	// perMicrophone is the allowance for each declared microphone: of measurements in a span, and of sensor statuses.
+	// perMicrophone scales a nation's quotas to the microphones that the accord declares for it. Each microphone allows
+	// this many measurements per 20 s, and this many stored sensor statuses.
 	perMicrophone = 2
 )
 
-// airLead is how much longer radar plots are kept than other measurements. Even the oldest event of a search then has
-// every track that could excuse it: attribution.Lookback, plus 30 s for the start of the track.
+// airLead is how much longer radar plots are kept than other measurements. It ensures that even the oldest event of a
+// search has every radar track that could excuse it. Such a track may lie attribution.Lookback before the event, and 30
+// s are added for the start of the track.
 const airLead = attribution.Lookback + 30*time.Second - Lead
 
 func newEvidenceBuffer(net *treaty.Network) *buffer {
@@ -130,8 +138,9 @@ func newEvidenceBuffer(net *treaty.Network) *buffer {
 	}
 }
 
-// shareOf returns the number of a nation's measurements that count in one span. The accord does not state how an area's
-// microphones are divided among its watchers, so each watcher has room for all of them, up to floodShare.
+// shareOf returns a nation's quota: the number of its measurements that count in one span of 20 s. The accord does not
+// state how an area's microphones are divided among its watchers. So each watcher's quota allows for all of the area's
+// microphones, up to floodShare.
 func (w *buffer) shareOf(k treaty.Nation) int {
 	return max(w.maxShare, min(floodShare, perMicrophone*w.declared[k]))
 }
@@ -141,7 +150,7 @@ func (w *buffer) sensorsOf(k treaty.Nation) int {
 	return max(w.sensors, perMicrophone*w.declared[k])
 }
 
-// compareEvidence orders evidence by time, and then by reference.
+// compareEvidence orders evidence by time, and then by seal id and index (treaty.Ref).
 func compareEvidence(a, b attribution.Evidence) int {
 	if by := cmp.Compare(a.Detection.Time.Value, b.Detection.Time.Value); by != 0 {
 		return by
@@ -149,11 +158,11 @@ func compareEvidence(a, b attribution.Evidence) int {
 	return a.Ref.Compare(b.Ref)
 }
 
-// perSpan returns the number of windows in one span.
+// perSpan returns the number of windows in shareSpan, the period to which a quota applies.
 func (w *buffer) perSpan() treaty.Window { return treaty.Window(max(1, shareSpan/w.length)) }
 
-// add adds a batch. It returns the nation's measurements that exceed its share, and how many of its statuses exceed its
-// limit of sensors.
+// add adds a nation's batch. It returns the measurements that exceed the nation's quota. It also returns the number of
+// status reports that were dropped because the nation has too many sensors.
 func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 	latest := b.Window.End(w.length).Add(MaxAhead)
 	if latest < w.since.Add(-airLead) {
@@ -193,7 +202,7 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 	return append(over, w.addToShare(shareKey{b.Nation, span, true}, air)...), statuses
 }
 
-// addToShare adds measurements to a share, and returns those that do not fit.
+// addToShare adds measurements to the quota that key identifies, and returns those that do not fit.
 func (w *buffer) addToShare(key shareKey, added []countedDetection) (over []attribution.Evidence) {
 	if len(added) == 0 {
 		return nil
@@ -217,8 +226,8 @@ func (w *buffer) addToShare(key shareKey, added []countedDetection) (over []attr
 	return over
 }
 
-// fitPlots returns the length of the longest prefix of list that holds at most the given number of plots. Each point of
-// a trajectory counts as one plot.
+// fitPlots returns the length of the longest prefix of list that holds at most the given number of plots (radar
+// positions). Each point of a trajectory counts as one plot.
 func fitPlots(list []countedDetection, plots int) int {
 	for i := range list {
 		if t := list[i].Detection.Trajectory; t != nil {
@@ -232,7 +241,7 @@ func fitPlots(list []countedDetection, plots int) int {
 	return len(list)
 }
 
-// noteOmitted records which sensors have measurements that did not fit into a share.
+// noteOmitted records which sensors have measurements that exceeded their nation's quota.
 func (w *buffer) noteOmitted(key shareKey, over []countedDetection) {
 	for _, c := range over {
 		if w.omitted[key] == nil {
@@ -244,7 +253,8 @@ func (w *buffer) noteOmitted(key shareKey, over []countedDetection) {
 	}
 }
 
-// allOmitted returns the samples of omitted measurements for attribution.Context.Omitted, sorted by compareEvidence.
+// allOmitted returns the samples of the measurements that exceeded a quota, sorted by compareEvidence. They become
+// attribution.Context.Omitted.
 func (w *buffer) allOmitted() (all []attribution.Evidence) {
 	for _, sensors := range w.omitted {
 		all = slices.AppendSeq(all, maps.Values(sensors))
@@ -269,8 +279,8 @@ func (w *buffer) keepStatus(d countedDetection) bool {
 	return true
 }
 
-// forget expires the measurements before t. Expired measurements keep occupying their share until its whole span has
-// expired.
+// forget expires the measurements before t. An expired measurement still counts against its nation's quota, until the
+// whole 20 s span to which it belongs has expired.
 func (w *buffer) forget(t treaty.Time) {
 	w.since = max(w.since, t)
 	for m := range w.shares {
@@ -281,7 +291,7 @@ func (w *buffer) forget(t treaty.Time) {
 	}
 }
 
-// statuses returns each sensor's latest status as of the window last, sorted by compareEvidence.
+// statuses returns each sensor's latest status as of the given window, sorted by compareEvidence.
 func (w *buffer) statuses(last treaty.Window) (out []attribution.Evidence) {
 	for _, sensors := range w.status {
 		for _, s := range sensors {
@@ -294,8 +304,9 @@ func (w *buffer) statuses(last treaty.Window) (out []attribution.Evidence) {
 	return out
 }
 
-// begin returns the time at which the evidence starts for a search up to the window last. It depends on last alone, so
-// all nodes agree, unless this node's search lags by over a minute and some evidence has expired.
+// begin returns the time at which the evidence starts for a search that ends with the given window. The result depends
+// only on that window, so all nodes agree on it. The exception is a node whose search lags by over a minute, so that
+// some of the evidence has expired.
 func (w *buffer) begin(last treaty.Window) treaty.Time {
 	if last == allWindows {
 		return w.since
@@ -309,7 +320,7 @@ const allWindows = treaty.Window(math.MaxUint64)
 // all returns the evidence of all windows, sorted by compareEvidence.
 func (w *buffer) all() []attribution.Evidence { return w.through(allWindows) }
 
-// through returns the evidence of the windows up to last, sorted by compareEvidence.
+// through returns the evidence up to and including the given window, sorted by compareEvidence.
 func (w *buffer) through(last treaty.Window) []attribution.Evidence {
 	statuses, since := w.statuses(last), w.begin(last)
 	size := len(statuses)

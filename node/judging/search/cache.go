@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Cache returns the result of compute, or that of an earlier call with the same key. Callers must not modify it.
+// Cache returns the result of compute, or the result of an earlier call with the same key. Callers must not modify the
+// result.
 type Cache func(key treaty.Hash, compute func() any) any
 
 // assessmentInputs holds the inputs of an assessment other than the evidence. It is part of the cache key.

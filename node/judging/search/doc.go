@@ -1,5 +1,5 @@
-// Package search turns evidence into assessments. Nodes, truceline why, truceline evaluate and truceline accord plan
-// all use it, so the published accuracy is that of the nodes.
+// Package search turns evidence into assessments. The nodes use it, and so do the commands `truceline why`, `truceline
+// evaluate` and `truceline accord plan`. The published accuracy is therefore measured with the code that the nodes run.
 //
 //	batches ──► Store ──Live, Backfill──► Snapshot ──Searcher.Find──► events ──Searcher.Assess──► Assessment
 //

@@ -11,15 +11,15 @@ import (
 type Grounds struct {
 	Docket *treaty.Docket
 
-	// NearChange is true if the act is so near a change of accord that the adjacent accord must confirm a BREACH.
-	// Adjacent is nil while that accord is unknown.
+	// NearChange is true if the act is so near a change of accord that the predecessor or successor must confirm a
+	// BREACH. Adjacent judges by that other accord, and is nil while the accord is unknown.
 	NearChange     bool
 	Adjacent       *attribution.Judge
 	AdjacentDocket *treaty.Docket
 }
 
-// Confirm returns an assessment unchanged, unless it is a BREACH near a change of accord that the adjacent accord does
-// not confirm.
+// Confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
+// if the predecessor or successor accord also finds a BREACH by the same party.
 func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *attribution.Event) treaty.Assessment {
 	if !g.NearChange || a.Finding != treaty.Breach {
 		return a
@@ -37,7 +37,8 @@ func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *att
 	return a
 }
 
-// Unconfirmed downgrades a BREACH to INCONCLUSIVE, for example because the adjacent accord has not confirmed it.
+// Unconfirmed downgrades a BREACH to INCONCLUSIVE, for example because the predecessor or successor accord has not
+// confirmed it.
 func Unconfirmed(a treaty.Assessment) treaty.Assessment {
 	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 	a.Reasons = WithReason(a.Reasons, treaty.ReasonNearThreshold)

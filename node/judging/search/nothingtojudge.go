@@ -10,8 +10,9 @@ import (
 // Any event that may be weapons fire is proposed, whatever the finding, because an undecided or permitted shot is also
 // of public interest. Thunder and noise are not proposed unless they gain evidence.
 
-// nothingToJudge reports whether an assessed event needs no verdict. At the last look this must also hold with each
-// nation left out in turn, so that one Byzantine nation cannot disguise a shot as thunder.
+// nothingToJudge reports whether an assessed event needs no verdict. In the event's final assessment (phase LastLook)
+// the answer must also hold with each nation's evidence left out in turn, so that one Byzantine nation cannot disguise
+// a shot as thunder.
 func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
 	if e.MayBeNoise { // forged evidence can make a shot look like noise, so a BREACH is always judged
 		return a.Finding != treaty.Breach
@@ -24,9 +25,9 @@ func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *t
 		}))
 }
 
-// mayBeFire reports whether an event may have been weapons fire. That is so if it sounds like a weapon, at any place,
-// since a shell lands away from its gun. It is also so if a breach is more likely than not, given the party that most
-// probably holds the place.
+// mayBeFire reports whether an event may have been weapons fire. An event that sounds like a weapon qualifies wherever
+// it happened, since a shell lands far from its gun. An event also qualifies if a breach is more likely than not,
+// assuming that the place belongs to the party that most probably holds it.
 func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 	for _, r := range a.Reasons {
 		if r == treaty.ReasonNotFire || r == treaty.ReasonNotConfirmed || r == treaty.ReasonExcluded {
@@ -37,7 +38,8 @@ func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 	if a.Finding == treaty.Inconclusive && slices.Equal(a.Modalities, []treaty.Modality{treaty.ModalityRadar}) {
 		return false
 	}
-	// Radars cannot detect an explosion. With radars alone, this class only means that tracks begin at one place.
+	// Radars cannot detect an explosion. If radars are the only evidence, ClassExplosion merely means that several
+	// tracks begin at one place.
 	if a.Class == treaty.ClassExplosion && len(a.Modalities) > 0 && !slices.ContainsFunc(a.Modalities, isNonRadar) {
 		return false
 	}

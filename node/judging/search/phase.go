@@ -8,25 +8,29 @@ import (
 	"truceline/treaty"
 )
 
-// Durations of a search, on the sensors' clock.
+// These durations govern a search. They are measured in the time of the detections, not in real time.
 const (
 	// SoundTravel is the longest travel time of a sound: a blast is heard up to 15 km away, which takes 45 s.
 	SoundTravel = 50 * time.Second
-	// MaxAhead is how far beyond the end of its window a detection may be dated and still be searched. A sensor's clock
-	// may be off, but a detection from the far future would never be forgotten.
+	// MaxAhead is how far beyond the end of its window a detection may be dated and still be searched. Some margin is
+	// needed because a sensor's clock may be off. A limit is needed because a detection dated in the far future would
+	// never expire.
 	MaxAhead = time.Minute
-	// LastLookAge is the age at which an event enters LastLook. It exceeds attribution.LandingWait.
+	// LastLookAge is the age at which an event enters the phase LastLook and gets its final assessment. It exceeds
+	// attribution.LandingWait, the longest time until a shot's impact is heard.
 	LastLookAge = 130 * time.Second
-	// LiveDepth is the age of the oldest event that the live search finds. It lets live searches begin up to 100 s
-	// apart without leaving a gap that needs a backfill.
+	// LiveDepth is the age of the oldest event that a live search (the periodic search of recent evidence) finds. With
+	// this value, two live searches may begin up to 100 s apart without leaving a gap that must be searched again from
+	// disk.
 	LiveDepth = 210 * time.Second
-	// Lead is how far a search's evidence reaches back before its oldest event. It covers SoundTravel, and the flight
-	// time of an earlier round that could explain an impact.
+	// Lead is how much earlier than its oldest event a search's evidence begins. It covers SoundTravel, and the flight
+	// time of an earlier shell that could explain an impact.
 	Lead = time.Minute
-	// EvidenceDepth is the age up to which the live search holds evidence.
+	// EvidenceDepth is the age of the oldest evidence that the periodic search of recent evidence uses.
 	EvidenceDepth = LiveDepth + Lead
-	// Interval is the time between two live searches in a large network. A search costs about the same for one new
-	// window as for ten. On average the wait delays a verdict by half the interval.
+	// Interval is the time between two searches of recent evidence in a large network. Searching more often would be
+	// wasteful, because a search costs about the same for one new window as for ten. On average the wait delays a
+	// verdict by half the interval.
 	Interval = 20 * time.Second
 )
 
@@ -35,12 +39,12 @@ type Phase uint8
 
 // The phases of an event.
 const (
-	Growing  Phase = iota // its sound may still reach more sensors
-	Complete              // its sound has passed all sensors in range
-	LastLook              // it is about to leave the live search, and is assessed a final time
+	Growing  Phase = iota // the event's sound may still reach more sensors
+	Complete              // the event's sound has passed all sensors in range
+	LastLook              // the event will soon be too old for the periodic search, and is assessed a final time
 )
 
-// PhaseAt returns the phase of e, given that all evidence up to the time searched has been searched.
+// PhaseAt returns the phase of e. The argument searched is the time up to which all evidence has been searched.
 func PhaseAt(e *attribution.Event, searched treaty.Time) Phase {
 	switch {
 	case e.LatestArrival > searched:
@@ -52,15 +56,17 @@ func PhaseAt(e *attribution.Event, searched treaty.Time) Phase {
 }
 
 const (
-	// vagueVarianceMm2 is the variance of a position, (500 m)², above which a BREACH waits for the last look.
+	// vagueVarianceMm2 is a position variance of (500 m)². A BREACH with a larger variance is not signed before the
+	// event's final assessment (phase LastLook).
 	vagueVarianceMm2 = 500_000 * 500_000
-	// maxEarlySigma is the largest standard deviation of its time with which a growing event can be settled. It equals
-	// about 170 m of sound travel. A verdict fixes its time and place, so a less certain event waits for more arrivals.
+	// maxEarlySigma is the largest standard deviation of an event's time that allows signing while the event's sound
+	// may still reach more sensors. It equals about 170 m of sound travel. A verdict fixes the time and place for good,
+	// so a less certain event waits for more detections.
 	maxEarlySigma = sameshot.SplinterWindow
 )
 
-// WorthAssessing reports whether an assessment of e in the given phase could be settled. It is a cheap test that avoids
-// useless assessments. Thunder and noise are assessed only at their last look.
+// WorthAssessing reports whether an assessment of e in the given phase could be final enough to sign (see [Settled]).
+// It is a cheap test that avoids useless assessments. Thunder and noise are assessed only in the phase LastLook.
 func WorthAssessing(net *treaty.Network, e *attribution.Event, phase Phase) bool {
 	if e.MayBeNoise {
 		return phase == LastLook
@@ -72,11 +78,11 @@ func WorthAssessing(net *treaty.Network, e *attribution.Event, phase Phase) bool
 	return phase == LastLook || e.ClassGuess != treaty.ClassOther
 }
 
-// Settled reports whether the assessment a is final enough to sign, without waiting for more arrivals of e.
+// Settled reports whether the assessment is final enough to sign, without waiting for more detections of e.
 //
-// A BREACH with an uncertain position waits for the last look. Together with a stray or forged sound, a shot's first
-// arrivals can fit a phantom shot that is earlier and kilometres away. The phantom would be Complete while the sound of
-// the real shot is still travelling.
+// A BREACH with an uncertain position waits for the phase LastLook. A shot's first detections, together with one stray
+// or forged sound, can fit a phantom shot that is earlier and kilometres away. That phantom would reach the phase
+// Complete while the sound of the real shot is still travelling.
 func Settled(net *treaty.Network, e *attribution.Event, a *Assessment, phase Phase) bool {
 	switch {
 	case a.AwaitsPassage() || a.AwaitsLanding:
@@ -99,9 +105,10 @@ func soundsLikeWeapon(e *attribution.Event) bool {
 	return e.ClassGuess != treaty.ClassUndetermined && e.ClassGuess != treaty.ClassOther
 }
 
-// Overturns reports whether the assessment a justifies amending a verdict with the given outcome and party. An
-// INCONCLUSIVE assessment never does, because a single nation that has seen all evidence can forge doubt. Byzantine
-// nations cannot forge a finding, which holds with any e nations left out.
+// Overturns reports whether an assessment justifies amending a verdict with the given outcome and party. An
+// INCONCLUSIVE assessment never does, because a single nation that has seen all evidence can forge detections that
+// create doubt. Byzantine nations cannot forge a BREACH or NO_BREACH, because such a finding must hold with any e
+// nations left out.
 func Overturns(a *treaty.Assessment, outcome treaty.Finding, party treaty.Party) bool {
 	if outcome == treaty.Inconclusive {
 		return a.Finding == treaty.Breach

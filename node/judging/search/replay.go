@@ -10,11 +10,12 @@ import (
 	"truceline/treaty"
 )
 
-// Replay returns the last assessment that one honest node would sign for each event, in time order, and the evidence
-// that was dropped because of a limit. batches must be ordered by window. notices apply to all events.
+// Replay returns the last assessment that one honest node would sign for each event, in time order. It also returns the
+// evidence that was dropped because of a limit. The batches must be ordered by window. The notices apply to all events.
 //
-// Replay runs a live search every Interval, and treats each settled assessment as the verdict, as if all nations
-// agreed. It does not simulate lost messages, voting, or evidence that arrives too late for the live search.
+// Replay searches the recent evidence once per Interval. It treats each assessment that is ready to sign as the
+// verdict, as if all nations agreed. It does not simulate lost messages, voting, or evidence that arrives too late for
+// those searches.
 func Replay(
 	net *treaty.Network, judge *attribution.Judge, batches iter.Seq[Batch], notices *treaty.Docket,
 ) (findings []treaty.Assessment, dropped []attribution.Evidence) {
@@ -67,11 +68,12 @@ type replay struct {
 // finding is the assessment that a replay treats as the verdict on an event.
 type finding struct {
 	treaty.Assessment
-	members treaty.Cites // the event's arrivals at the time of its first verdict
+	members treaty.Cites // the event's detections at the time of its first verdict
 	last    Look
 }
 
-// passedOver is an event whose assessment was not settled, or had nothing to judge.
+// passedOver is an event that got no verdict, because its assessment was not ready to sign or showed that it needs
+// none.
 type passedOver struct {
 	event *attribution.Event
 	Look
@@ -84,7 +86,7 @@ func (r *replay) drop(ev []attribution.Evidence) {
 	}
 }
 
-// search runs the live search up to the given window, and judges or reassesses each event that it finds.
+// search searches the recent evidence up to the given window, and judges or reassesses each event that it finds.
 func (r *replay) search(through treaty.Window) {
 	searched := through.End(r.net.Accord.Policy.Window())
 	r.store.Forget(searched)
@@ -105,7 +107,7 @@ func (r *replay) search(through treaty.Window) {
 	}
 }
 
-// findingOn returns the earlier finding whose arrivals overlap those of e, or nil.
+// findingOn returns the earlier finding whose detections overlap those of e, or nil.
 func (r *replay) findingOn(e *attribution.Event) *finding {
 	for _, ref := range e.Members {
 		if f := r.byMember[ref]; f != nil && Overlaps(e, f.members) {
@@ -125,7 +127,7 @@ func (r *replay) assess(e *attribution.Event, phase Phase) Assessment {
 	return r.searcher.Assess(&r.snapshot, r.found.All, e, Grounds{Docket: &r.docket}, phase)
 }
 
-// conclude records the first finding on e, if its assessment is settled and it needs a verdict.
+// conclude records the first finding on e, if e needs a verdict and its assessment is ready to sign.
 func (r *replay) conclude(e *attribution.Event, look Look) {
 	p, known := r.passed[Key(e)]
 	if known && p.Phase == look.Phase && !Changed(p.event, e, p.Look) || !WorthAssessing(r.net, e, look.Phase) {
@@ -147,8 +149,8 @@ func (r *replay) conclude(e *attribution.Event, look Look) {
 	r.decide(f, a.Assessment)
 }
 
-// repeats reports whether a is a BREACH that duplicates a finding other than f: it relies on that finding's detections,
-// or is a fragment of the same shot.
+// repeats reports whether the assessment is a BREACH that duplicates a finding other than f. A duplicate either relies
+// on the other finding's detections, or describes the same shot from leftover detections (see [Splinter]).
 func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	if a.Finding != treaty.Breach {
 		return false
@@ -166,8 +168,8 @@ func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	return Spent(e, &a.Assessment, treaty.NewCites(free))
 }
 
-// amend reassesses e if it has gained arrivals, or if f is INCONCLUSIVE and e has reached its last look. It replaces
-// the finding f if the new assessment overturns it.
+// amend reassesses e if it has gained detections, or if its finding f is INCONCLUSIVE and e has reached the phase
+// LastLook. It replaces f if the new assessment overturns it.
 func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
 	lastLookDue := f.Finding == treaty.Inconclusive && f.last.Phase != LastLook && look.Phase == LastLook
 	if look.Arrivals <= f.last.Arrivals && !lastLookDue {
@@ -179,7 +181,8 @@ func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
 	}
 }
 
-// decide makes a the verdict of f. If a is about a passage, the strikes that awaited such a verdict are assessed again.
+// decide stores the assessment as the verdict in f. If the assessment is about a passage, the strikes that awaited a
+// verdict on a passage are assessed again.
 func (r *replay) decide(f *finding, a treaty.Assessment) {
 	f.Assessment = a
 	if a.Flight == nil || a.Flight.Act != treaty.ActPassage {

@@ -8,17 +8,18 @@ import (
 	"truceline/treaty"
 )
 
-// Key returns an identifier of e that is stable across searches: the smallest reference among its arrivals.
+// Key returns an identifier of e that is stable across searches: the smallest treaty.Ref among its detections.
 func Key(e *attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, treaty.Ref.Compare) }
 
-// Look records an event's phase and number of arrivals at the moment when it was considered.
+// Look records an event's phase and its number of detections at the moment when the event was last examined.
 type Look struct {
 	Phase    Phase
 	Arrivals int
 }
 
-// Changed reports whether the evidence of e differs from that of old, the same event in an earlier search. A growing
-// event gains arrivals with every search, so it counts as changed only once it has 25 % more than at last.
+// Changed reports whether the evidence of e differs from that of old, the same event in an earlier search. An event in
+// the phase Growing gains detections with every search. It therefore counts as changed only once it has 25 % more
+// detections than when it was last examined.
 func Changed(old, e *attribution.Event, last Look) bool {
 	if last.Phase == Growing && 4*len(e.Members) < 5*last.Arrivals {
 		return false
@@ -27,12 +28,13 @@ func Changed(old, e *attribution.Event, last Look) bool {
 		!slices.Equal(old.Tracks, e.Tracks)
 }
 
-// Overlaps reports whether cites share enough arrivals with e to be the same event, as found by another search.
+// Overlaps reports whether the cited detections and those of e overlap enough to be the same event, as found by two
+// searches.
 func Overlaps(e *attribution.Event, cites treaty.Cites) bool {
 	return sameshot.Overlaps(CountCited(e, cites), len(e.Members), cites.Len())
 }
 
-// CountCited returns how many arrivals of e are among cites.
+// CountCited returns how many of the detections that located e are cited.
 func CountCited(e *attribution.Event, cites treaty.Cites) (n int) {
 	for _, r := range e.Members {
 		if cites.Has(r) {
@@ -43,19 +45,22 @@ func CountCited(e *attribution.Event, cites treaty.Cites) (n int) {
 }
 
 // Continues reports whether e is the same act as an earlier breach: a weapon that has not moved, or the same shot found
-// from other arrivals. A passage never continues a breach, because a second drone at one place is a new act.
+// from other detections. A passage is never the same act as an earlier breach, because a second drone at the same place
+// is a new act.
 func Continues(j *attribution.Judge, e *attribution.Event, breach *treaty.Assessment) bool {
 	sameShot := e.Act == 0 && sameshot.Shot(origin(e.Time, e.Position), origin(breach.Time, breach.Position))
 	return sameShot || e.Act != treaty.ActPassage && j.StillThere(e, breach)
 }
 
-// Splinter reports whether the blast e, assessed as a, is a fragment of the shot behind another breach.
+// Splinter reports whether the blast e is only a fragment of the shot behind another breach. That is so if the
+// assessment has moved e's time and place away from the search's estimate, and onto those of the other shot.
 func Splinter(e *attribution.Event, a, breach *treaty.Assessment) bool {
 	return e.Act == 0 && sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(breach.Time, breach.Position))
 }
 
-// Spent reports whether other breaches have used up too many of the detections that a cites. free holds the citations
-// that remain. Only arrivals are counted, because many reports in a barrage fit several shots.
+// Spent reports whether other breaches have already cited too many of the detections that the assessment cites. free
+// holds the citations that no other breach has used. Only the detections that located e are counted, because in a
+// barrage many of the corroborating reports fit several shots.
 func Spent(e *attribution.Event, a *treaty.Assessment, free treaty.Cites) bool {
 	arrivals := CountCited(e, a.Cites)
 	return free.Len() == 0 || arrivals > 0 && CountCited(e, free) < sameshot.Majority(arrivals)

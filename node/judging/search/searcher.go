@@ -12,7 +12,8 @@ import (
 // not safe for concurrent use.
 type Searcher struct {
 	Judge *attribution.Judge
-	// Sightings returns the sightings that precede an event, as Sightings.Before does. If it is nil, there are none.
+	// Sightings returns the sightings of people and vehicles that precede an event, as the method Sightings.Before
+	// does. If the field is nil, there are no sightings.
 	Sightings func(*attribution.Event) attribution.Context
 	// Cache, unless nil, shares results with other searchers under the same accord.
 	Cache Cache
@@ -25,7 +26,8 @@ type Searcher struct {
 
 // Result is the outcome of a search.
 type Result struct {
-	// Events lists the events within the snapshot's period, in time order. All also includes those outside it.
+	// Events lists the events within the snapshot's period, in time order. The field All also includes the events
+	// outside that period.
 	Events, All []attribution.Event
 	Unjudged    attribution.Unjudged
 }
@@ -35,7 +37,7 @@ type Assessment struct {
 	treaty.Assessment
 	// NothingToJudge marks an event that needs no verdict, such as thunder.
 	NothingToJudge bool
-	// AwaitsLanding marks a finding that depends on whether the round's impact is detected.
+	// AwaitsLanding marks a finding that depends on whether the projectile's impact is detected.
 	AwaitsLanding bool
 	// Phase is the event's phase at the time of the assessment.
 	Phase Phase
@@ -49,8 +51,8 @@ func (a *Assessment) AwaitsPassage() bool {
 	return f != nil && f.Act == treaty.ActStrike && f.Towards != "" && f.Passage.IsZero()
 }
 
-// Find searches a snapshot for events. previous holds the Events of the last live search, and only speeds up this one.
-// It is nil for a backfill.
+// Find searches a snapshot for events. previous holds the Result.Events of the preceding search of recent evidence, and
+// serves only to speed up this search. It is nil when a past period is searched again.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	s.use(in)
 	r := cached(s, nil, func() (r Result) {
@@ -76,8 +78,8 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 		a.NothingToJudge = s.nothingToJudge(e, &a, g.Docket)
 		return a
 	})
-	// Loading sightings can take seconds. They are needed only for a BREACH that an intruder from the other side could
-	// have committed.
+	// Loading the sightings of people and vehicles can take seconds. They are needed only for a BREACH that an intruder
+	// from the other side could have committed.
 	if s.Sightings != nil && a.Finding == treaty.Breach && a.Flight == nil && (e.Act == 0 || e.Act == treaty.ActPresence) {
 		if c := s.Sightings(e); len(c.Sightings) > 0 || len(c.Omitted) > 0 || c.SightingsMissing {
 			a.Assessment, a.AwaitsLanding = examine(c)
@@ -87,8 +89,8 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	return a
 }
 
-// use selects the evidence of a snapshot, and invalidates the cached preprocessing unless it is the same slice as
-// before.
+// use makes a snapshot's evidence the searcher's current evidence. It invalidates the cached preprocessing, unless the
+// snapshot has the same slice of evidence as before.
 func (s *Searcher) use(in *Snapshot) {
 	if n := len(in.Evidence); n != len(s.evidence) || n > 0 && &in.Evidence[0] != &s.evidence[0] {
 		s.evidence, s.stale, s.hash = in.Evidence, true, treaty.Hash{}

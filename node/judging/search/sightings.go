@@ -8,11 +8,13 @@ import (
 	"truceline/treaty"
 )
 
-// KeepSightings is how long sightings are retained. It includes a margin for shots that are found some minutes late.
+// KeepSightings is how long sightings of people and vehicles are retained. It includes a margin for shots that are
+// found some minutes late.
 const KeepSightings = attribution.SightingLookback + 15*time.Minute
 
-// Sightings holds the sightings of people and vehicles, limited to the same share for each nation as in a Store. They
-// outlive other evidence, because an intruder may fire long after crossing the line. It is not safe for concurrent use.
+// Sightings holds the sightings of people and vehicles, with the same quota for each nation as a Store. They are kept
+// longer than other evidence, because an intruder may fire long after crossing the line. A Sightings is not safe for
+// concurrent use.
 type Sightings struct{ buffer *buffer }
 
 // NewSightings returns an empty set.

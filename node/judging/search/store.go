@@ -22,7 +22,7 @@ func (b Batch) evidence(i int) attribution.Evidence {
 	}
 }
 
-// Store holds the evidence of the live search. It is not safe for concurrent use.
+// Store holds the last minutes of evidence, for the periodic search. It is not safe for concurrent use.
 type Store struct {
 	net        *treaty.Network
 	buffer     *buffer
@@ -37,12 +37,13 @@ func NewStore(net *treaty.Network) *Store {
 
 // Intake is the result of Store.Add.
 type Intake struct {
-	// OverShare lists the nation's measurements that are not searched, because its share is full.
+	// OverShare lists the nation's measurements that are not searched, because they exceed its quota.
 	OverShare []attribution.Evidence
-	// Uncounted is len(OverShare) plus the number of statuses from sensors beyond the nation's limit.
+	// Uncounted is len(OverShare) plus the number of status reports that were dropped because the nation has too many
+	// sensors.
 	Uncounted int
-	// Revisit lists the times to search again, because the batch's reports of a stationary weapon may complete an event
-	// there.
+	// Revisit lists the past times to search again. The batch reports a stationary weapon, and together with other
+	// reports from those times it may now form an event.
 	Revisit []treaty.Time
 }
 
@@ -59,25 +60,26 @@ func (s *Store) Forget(final treaty.Time) {
 	s.weapons.forget(final)
 }
 
-// HasNews reports whether any window up to last holds a measurement that was in no live snapshot yet.
+// HasNews reports whether any window up to the given one holds a measurement that [Store.Live] has not returned yet.
 func (s *Store) HasNews(last treaty.Window) bool { return s.unsearched.any(last) }
 
-// Evidence returns all evidence within the nations' shares, sorted by time and reference.
+// Evidence returns all evidence that fits into the nations' quotas, sorted by time and then by treaty.Ref.
 func (s *Store) Evidence() []attribution.Evidence { return s.buffer.all() }
 
 // Snapshot is the evidence of one search. It is immutable.
 type Snapshot struct {
-	Evidence []attribution.Evidence // sorted by time and reference
-	Omitted  []attribution.Evidence // see attribution.Context
+	Evidence []attribution.Evidence // sorted by time and then by treaty.Ref
+	Omitted  []attribution.Evidence // samples of the measurements that exceeded a quota
 	// From and Until delimit the times of the events to report: [From, Until). The evidence extends beyond both ends,
-	// so that the stray arrivals of a neighbouring event are not mistaken for a new event.
+	// so that the stray detections of a neighbouring event are not mistaken for a new event.
 	From, Until treaty.Time
-	// NewSince is the time of the earliest measurement that the previous live snapshot lacked.
+	// NewSince is the time of the earliest measurement that the previous result of [Store.Live] lacked.
 	NewSince treaty.Time
 }
 
-// Live returns the snapshot for a live search: the last minutes of evidence, up to the window through. That window must
-// be complete, or nations would hold different batches of it and find different events.
+// Live returns the snapshot for the periodic search: the last minutes of evidence, up to and including the given
+// window. That window must be complete. Otherwise nations would hold different batches of it, and find different
+// events.
 func (s *Store) Live(through treaty.Window) Snapshot {
 	return Snapshot{
 		Evidence: withReports(s.buffer.through(through), s.weapons.through(through)), Omitted: s.buffer.allOmitted(),
@@ -88,7 +90,7 @@ func (s *Store) Live(through treaty.Window) Snapshot {
 // never is later than any real time.
 const never = treaty.Time(math.MaxInt64)
 
-// unsearched maps each window to the time of its earliest measurement that was in no live snapshot yet.
+// unsearched maps each window to the time of its earliest measurement that Store.Live has not returned yet.
 type unsearched map[treaty.Window]treaty.Time
 
 func (u unsearched) add(b *treaty.Batch) {
@@ -113,7 +115,8 @@ func (u unsearched) any(last treaty.Window) bool {
 	return false
 }
 
-// take removes the windows up to last, and returns the time of their earliest measurement, or never.
+// take removes the windows up to and including last, and returns the time of their earliest measurement. It returns the
+// constant never if there is none.
 func (u unsearched) take(last treaty.Window) (earliest treaty.Time) {
 	earliest = never
 	for w, first := range u {

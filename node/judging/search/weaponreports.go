@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// keepReports is how long a report is retained. It allows for a phone that sends its report an hour late.
+	// keepReports is how long a report of a weapon is retained. It allows for a patrol's phone that sends its report an
+	// hour late.
 	keepReports = 2 * sameshot.ReportWindow
 	// maxReports bounds the retained reports of one nation. The oldest are dropped first.
 	maxReports = 64
@@ -19,7 +20,8 @@ const (
 // weapon up to an hour apart, but a search spans only minutes. So these reports are added to every search.
 type weaponReports struct{ list []countedDetection } // sorted by compareEvidence
 
-// add stores the reports in a revealed batch. It returns the times at which they may complete an event.
+// add stores the weapon reports of a revealed batch. It returns the times to search again: those of the new reports,
+// and of later reports nearby with which they may form an event.
 func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 	for i := range b.Detections {
 		if !b.Detections[i].NotFiring {
@@ -46,7 +48,7 @@ func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 	return slices.Compact(times)
 }
 
-// limit drops a nation's oldest report if it has too many.
+// limit drops a nation's oldest report if the nation has more than maxReports.
 func (w *weaponReports) limit(k treaty.Nation) {
 	n := 0
 	for i := range slices.Backward(w.list) {

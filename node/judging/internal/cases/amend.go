@@ -10,18 +10,18 @@ import (
 	"truceline/treaty"
 )
 
-// maxAmendments bounds the amendments that this node proposes for one event under rules M2 and M3. The first gives all
-// nations the evidence that only some had. Byzantine nations can withhold more, but each further amendment costs every
-// nation an attestation.
+// maxAmendments bounds the amendments that this node proposes for one event (rules M2 and M3 in doc.go). The first
+// amendment gives all nations the evidence that only some of them had. Byzantine nations can keep releasing withheld
+// evidence, but each further amendment costs every nation an attestation.
 const maxAmendments = 2
 
-// reconsider proposes the amendments that are due (rules M1 to M6). It iterates over events, not incidents, so that an
-// incident about another event cannot block an amendment.
+// reconsider proposes the amendments that are due (rules M1 to M6 in doc.go). It iterates over events, not incidents,
+// so that an incident about another event cannot block an amendment.
 func (m *Machine) reconsider() {
 	recent := m.recent()
 	m.view.Tally(func(s *tally.State) {
 		for _, c := range recent {
-			if c.state != Proposed && c.state != Refused && !s.Knows(c.id) { // a rollback has removed it
+			if c.state != Proposed && c.state != Refused && !s.Knows(c.id) { // a Raft rollback has removed the incident
 				c.state, c.seenAt = Refused, m.now
 			}
 		}
@@ -50,15 +50,18 @@ func (m *Machine) reconsider() {
 			if c.verdict != nil {
 				c.eventTime = 0
 			}
-			if c.state == Amendable { // another nation amended first: reassess before the next attempt
+			if c.state == Amendable { // another nation amended first, so reassess before trying again
 				c.state = Decided
 			}
 		}
 	}
 }
 
-// recent returns the incidents that reconsider must visit: those recent enough to be about an event of the live search,
-// or to have been decided since their event left it, and those about older events that a backfill has found.
+// recent returns the incidents that reconsider must visit. There are three kinds:
+//
+//   - incidents recent enough to be about an event in the last minutes of evidence;
+//   - slightly older incidents, which may have got their verdict after their event left that period;
+//   - incidents about old events that a repeated search of stored evidence has found.
 func (m *Machine) recent() []*incident {
 	from := m.view.FinalTime().Add(-search.EvidenceDepth)
 	recent := slices.Clip(m.incidents.since(from.Add(-2*m.cfg.Net.Accord.Policy.Deadline() - citedAhead)))
@@ -135,7 +138,7 @@ func (m *Machine) incidentToAmend(e *event, about []*incident) *incident {
 	return c
 }
 
-// hasFinding reports whether any incident that this node has answered with an assessment of e ended in BREACH or
+// hasFinding reports whether this node has attested its assessment of e to an incident that ended in BREACH or
 // NO_BREACH.
 func (m *Machine) hasFinding(e *event) bool {
 	return slices.ContainsFunc(m.answeredWith(e), func(c *incident) bool {
@@ -143,8 +146,9 @@ func (m *Machine) hasFinding(e *event) bool {
 	})
 }
 
-// inconclusiveToAmend returns the INCONCLUSIVE incident about e that is due for reassessment (rules M1, M2 and M4), or
-// nil. Among several cases it prefers the one that cites the arrivals of the most nations, and then the earliest.
+// inconclusiveToAmend returns the INCONCLUSIVE incident about e that is due for reassessment (rules M1, M2 and M4 in
+// doc.go), or nil. If there are several, it prefers the one that cites the detections of the most nations, and then the
+// earliest.
 func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts int) (best *incident) {
 	knownArrivals, accused := 0, false
 	for _, c := range answered {
@@ -153,15 +157,16 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 			_, _, decided = s.Verdict(c.id)
 			hasFinding, counted = s.Binds(c.id), s.Attested(c.id, m.cfg.Nation)
 		})
-		decided = decided && c.state != Answered // the tally may have a verdict that is not yet reported here
+		decided = decided && c.state != Answered // ignore a verdict that the machine has not been given yet
 		knownArrivals = max(knownArrivals, c.reconsidered.Arrivals)
 		if hasFinding || !decided && c.finding() != treaty.Inconclusive {
 			return nil
 		}
-		if !decided { // undecided, and this node expects it to end INCONCLUSIVE
+		if !decided { // the incident has no verdict yet, and this node expects it to end INCONCLUSIVE
 			continue
 		}
-		// An answer that was signed but rolled back is ignored, because it must be given again in an amendment.
+		// Ignore an attestation that this node signed but that a Raft rollback removed, because the node must attest
+		// again in an amendment.
 		if counted || !m.view.Signed(c.id) {
 			knownArrivals, accused = max(knownArrivals, c.answer.arrivals), accused || c.finding() == treaty.Breach
 		}
@@ -176,8 +181,8 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 	if best == nil {
 		return nil
 	}
-	// When several guns fire, a finding also depends on the other events' arrivals. So an event is reassessed at its
-	// last look even if it has gained no arrivals itself.
+	// When several guns fire, a finding also depends on the detections of the other events. So an event is assessed
+	// once more when it reaches the phase LastLook, even if it has gained no detections itself.
 	lastLookDue := best.reconsidered.Phase != search.LastLook && m.phase(e) == search.LastLook
 	splitVote := accused && best.state != Upheld
 	if len(e.Members) <= knownArrivals && !lastLookDue && !splitVote {
@@ -189,14 +194,15 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 	return best
 }
 
-// accusers returns the number of nations that have attested a BREACH citing any arrival of e, across all cases.
+// accusers returns the number of nations that have attested a BREACH that cites any detection of e, across all
+// incidents.
 func (m *Machine) accusers(e *event) (n int) {
 	m.view.Tally(func(s *tally.State) { n = s.Accusers(treaty.NewCites(e.Members)) })
 	return n
 }
 
 // findingToAmend returns the incident about e whose BREACH or NO_BREACH is due for reassessment because e has gained
-// arrivals (rules M3 and M4), or nil.
+// detections (rules M3 and M4 in doc.go), or nil.
 func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (found *incident) {
 	knownArrivals := 0
 	for _, c := range answered {
@@ -209,7 +215,9 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		return nil
 	}
 	for _, c := range answered {
-		if search.CountCited(e, c.answer.cites) == len(e.Members) { // after a restart answer.arrivals is unknown
+		// Stop if the attestation already cites every detection of e. The count in answer.arrivals is lost in a
+		// restart, so the check above does not suffice.
+		if search.CountCited(e, c.answer.cites) == len(e.Members) {
 			return nil
 		}
 		if m.verdictStands(c) {
@@ -222,7 +230,7 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 	return found
 }
 
-// worthAmending reports whether the assessment a of e justifies an amendment to the verdict on c.
+// worthAmending reports whether the new assessment of event e justifies an amendment to the verdict on incident c.
 func (m *Machine) worthAmending(c *incident, e *event, a *treaty.Assessment) bool {
 	if a.Finding == treaty.Breach {
 		if cites, _ := m.unspentCites(c, e, a); cites == nil {
@@ -232,8 +240,8 @@ func (m *Machine) worthAmending(c *incident, e *event, a *treaty.Assessment) boo
 	return search.Overturns(a, c.verdict.Outcome, c.verdict.Party)
 }
 
-// reassessInconclusive schedules the reassessment of all incidents that this node has answered INCONCLUSIVE. It runs
-// when the notices of the preceding accord arrive.
+// reassessInconclusive schedules the reassessment of all incidents to which this node has attested INCONCLUSIVE. It
+// runs when the notices of the preceding accord arrive.
 func (m *Machine) reassessInconclusive() {
 	for _, c := range m.incidents.byTime {
 		if c.finding() == treaty.Inconclusive && !c.hasFinding() {

@@ -11,9 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// answerOrder returns the Open incidents in the order in which to answer them (rule A1): first those about a known
-// event, each group in ledger order. Thus all nations answer the earlier of two incidents on one event, and a flood of
-// invented incidents does not delay a real one.
+// answerOrder returns the incidents that await this node's attestation, in the order in which to attest to them (rule
+// A1 in doc.go). Incidents about an event that this node has found come first, so a flood of invented incidents does
+// not delay a real one. Within each group the order is that of the ledger, so all nations attest first to the earlier
+// of two incidents on one event.
 func (m *Machine) answerOrder() []*incident {
 	var withEvent, rest []*incident
 	for _, c := range m.incidents.openIncidents() {
@@ -28,7 +29,8 @@ func (m *Machine) answerOrder() []*incident {
 	return append(withEvent, rest...)
 }
 
-// answerNext takes incidents from m.toAnswer until it finds one whose answer is ready, and attests that one.
+// answerNext takes incidents from m.toAnswer until it finds one whose assessment is ready to sign, and attests to that
+// incident.
 func (m *Machine) answerNext() {
 	for len(m.toAnswer) > 0 {
 		c := m.toAnswer[0]
@@ -51,7 +53,8 @@ func (m *Machine) inTally(c *incident) (known bool) {
 	return known
 }
 
-// attest records a as this node's answer to c, and emits an Attest effect. e is the event that was assessed, or nil.
+// attest stores the assessment a as this node's vote on incident c, and emits an Attest effect. e is the event that was
+// assessed, or nil.
 func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	given := &answer{finding: a.Finding}
 	effect := Attest{Attestation: &treaty.Attestation{Incident: c.id, Assessment: a}}
@@ -71,8 +74,9 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	m.emit(effect)
 }
 
-// decideAnswer returns the answer to c, the event that the answer assesses, and whether the answer is ready to be
-// signed (rules A2 to A7). The event is nil if the answer is NotConfirmed.
+// decideAnswer chooses this node's attestation to incident c (rules A2 to A7 in doc.go). It returns the assessed event,
+// the assessment, and whether the assessment is ready to be signed. The event is nil if the assessment is the
+// INCONCLUSIVE result of [NotConfirmed].
 func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, ready bool) {
 	e, overdue, unconfirmed := m.subject(c), m.overdue(c), NotConfirmed(c.Incident)
 	if e == nil {
@@ -84,14 +88,16 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 			return nil, unconfirmed, false
 		}
 	}
-	// If e already has an INCONCLUSIVE case, answeredElsewhere needs the assessment to decide whether that case must be
-	// amended instead.
+	// If an earlier incident about e ended INCONCLUSIVE, assess e first. answeredElsewhere needs the assessment to
+	// decide whether that earlier incident must be amended instead of attesting to c.
 	if !overdue && slices.ContainsFunc(m.answeredWith(e), (*incident).inconclusive) {
 		if _, ok := m.assess(e); !ok {
 			return nil, unconfirmed, false
 		}
 	}
-	if m.answeredElsewhere(c, e) { // wait for the other verdict: rule A5 may yet move the vote to c
+	// This node has voted on e in another incident. If that vote is an undecided BREACH, wait for its verdict, because
+	// the vote may still move to c (rule A5 in doc.go).
+	if m.answeredElsewhere(c, e) {
 		return nil, unconfirmed, overdue || !m.accusesElsewhere(c, e)
 	}
 	assessed, ok := m.assess(e)
@@ -105,7 +111,9 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	a := assessed.Assessment
 	pending, decided := m.sameFindingInCase(c, &a)
 	switch {
-	case decided: // a repeat would only supersede an equal verdict, and could be requested without end
+	// The verdict in force already has this finding. Attesting it again would only replace that verdict with an equal
+	// one, and a hostile nation could request that without end.
+	case decided:
 		return nil, unconfirmed, true
 	case pending && !overdue:
 		return nil, unconfirmed, false
@@ -124,7 +132,8 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	return e, a, true
 }
 
-// settledEarly reports whether the assessment of an event that is still growing is already settled (rule S2).
+// settledEarly reports whether the assessment of e is already certain enough to sign, although e's sound may still
+// reach more sensors (rule S2 in doc.go).
 func (m *Machine) settledEarly(e *event) bool {
 	if !search.WorthAssessing(m.cfg.Net, e, search.Growing) {
 		return false
@@ -133,12 +142,14 @@ func (m *Machine) settledEarly(e *event) bool {
 	return ok && m.settled(e, &a)
 }
 
-// Grace returns the extra wait that rule A3 allows after half the deadline, in ledger time. It is needed because on a
-// quiet line ledger time jumps by a minute, and an incident's evidence is revealed and searched only after the jump.
-// The driver converts the result to real time.
+// Grace returns how long a node may still wait for evidence after half of an incident's deadline has passed (rule A3 in
+// doc.go). The wait is needed because ledger time advances in jumps of a minute when there is little activity, and an
+// incident's evidence is revealed and searched only after the jump. The result is in ledger time, which the caller
+// converts to real time.
 func Grace(p treaty.Policy) time.Duration { return p.Deadline() / 24 }
 
-// overdue reports whether c can wait no longer, and must be answered from the evidence at hand (rule A3).
+// overdue reports whether this node must attest to c now, with the evidence at hand, because the deadline is near (rule
+// A3 in doc.go).
 func (m *Machine) overdue(c *incident) bool {
 	if m.ledgerTime() <= c.orderedAt.Add(m.cfg.Net.Accord.Policy.Deadline()/2) {
 		return false

@@ -12,8 +12,9 @@ import (
 // Assessment is the result of an Assess effect.
 type Assessment = search.Assessment
 
-// onAssessed caches the assessment of e, unless a new verdict on a passage has made it stale. It also invalidates the
-// cached subjects of the incidents about e, which depend on the assessment (see tallyAcceptsBreach).
+// onAssessed caches the assessment of e, unless a new verdict on a passage has made it stale. It also clears the cached
+// links from incidents to e, because whether an incident counts as being about e depends on the assessment (see
+// tallyAcceptsBreach).
 func (m *Machine) onAssessed(e *event, a Assessment) {
 	for _, c := range m.incidentsAbout(e) {
 		delete(m.subjects, c)
@@ -26,8 +27,9 @@ func (m *Machine) onAssessed(e *event, a Assessment) {
 // strikeAfter is the longest time between a passage and the strike in which it ends. The tally has the same bound.
 const strikeAfter = 10 * time.Minute
 
-// reassessStrikes handles a new verdict on a passage (rule M6). It discards the cached assessments that awaited such a
-// verdict, and schedules the reassessment of the strikes that this node answered INCONCLUSIVE without it.
+// reassessStrikes handles a new verdict on a passage (rule M6 in doc.go). It discards the cached assessments that
+// awaited such a verdict. It also schedules the reassessment of the strikes to which this node attested INCONCLUSIVE
+// while that verdict was missing.
 func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	m.newPassage = true
 	for _, c := range m.incidents.since(passage.Time) {
@@ -41,8 +43,9 @@ func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.awaitsPassage })
 }
 
-// assess returns the cached assessment of e, after applying withdrawals and the accord's term (rules S1, S3 to S5). If
-// the assessment is missing or stale, it requests a new one and returns false. It also returns false for a failed one.
+// assess returns the cached assessment of e. It makes the result INCONCLUSIVE if a finding on the act was withdrawn, or
+// if the accord was not in force at the time (rules S1 and S3 to S5 in doc.go). If the assessment is missing or stale,
+// assess requests a new one and returns false. It also returns false if the assessment failed.
 func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	a, ok = m.events.assessments[e]
 	switch {
@@ -57,7 +60,8 @@ func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	return m.view.Term().restrict(a, e), true
 }
 
-// requestAssessment emits an Assess effect for e, if the driver allows one and the grounds for judging e are complete.
+// requestAssessment emits an Assess effect for e, if the caller of Step allows one and all notices and accords that
+// apply to e are known.
 func (m *Machine) requestAssessment(e *event) {
 	if !m.canAssess {
 		return
@@ -68,14 +72,15 @@ func (m *Machine) requestAssessment(e *event) {
 	}
 }
 
-// dismissed returns a with its finding replaced by NotConfirmed, and marked so that e is not proposed.
+// dismissed returns a copy of the assessment that is INCONCLUSIVE (see [NotConfirmed]) and marked as needing no
+// verdict, so that e is not proposed.
 func dismissed(a Assessment, e *event) Assessment {
 	a.Assessment = NotConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
 	a.NothingToJudge = true
 	return a
 }
 
-// NotConfirmed returns the INCONCLUSIVE assessment with which a nation answers an incident that it cannot confirm.
+// NotConfirmed returns the INCONCLUSIVE assessment that a nation attests to an incident which it cannot confirm.
 func NotConfirmed(in *treaty.Incident) treaty.Assessment {
 	const unknownMm2 = 1_000_000_000_000 // a variance of (1 km)²
 	return treaty.Assessment{
@@ -86,7 +91,8 @@ func NotConfirmed(in *treaty.Incident) treaty.Assessment {
 	}
 }
 
-// settled reports whether a is final enough to sign, without waiting for more arrivals of e (rules S2, S6 and S7).
+// settled reports whether the assessment is final enough to sign, without waiting for more detections of e (rules S2,
+// S6 and S7 in doc.go).
 func (m *Machine) settled(e *event, a *Assessment) bool {
 	return search.Settled(m.cfg.Net, e, a, m.phase(e))
 }

@@ -20,25 +20,29 @@
 // Incidents are forgotten at the accord's horizon.
 //
 // An event is growing while its sound may still reach more sensors, and then complete. 130 s after its origin it gets
-// a last look: a final assessment before it leaves the live search. An assessment is settled when it may be signed.
+// a last look: a final assessment before it leaves the live search, which covers the last minutes of evidence. An
+// assessment is settled when it may be signed.
 //
 // # Assessing
 //
 //	S1  An event is assessed once the notices that can excuse it are final, so all nations weigh the same notices.
-//	S2  An assessment is settled when its event is complete. A BREACH is settled earlier if it is dated to 0.5 s and
-//	    withstands as many liars as any finding must; if its place is vaguer than 500 m, only at the last look.
-//	S3  An accord judges the acts of its term. Within 10 s of a change of accord, a BREACH needs both accords.
+//	S2  An assessment is settled when its event is complete. A BREACH is settled earlier if its time is known to
+//	    0.5 s and it already tolerates the required number of lying nations. A BREACH whose place is uncertain by
+//	    more than 500 m is settled only at the last look.
+//	S3  An accord judges the acts committed while it is in force. Within 10 s of a change of accord, both accords
+//	    must find the BREACH.
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
 //	S5  An assessment that failed leads to no record until the next search.
 //	S6  A strike cites the verdict on its passage. Without one it is settled only at the last look.
-//	S7  Heavy fire that is a BREACH only if its round is heard to land is settled only at the last look.
+//	S7  Heavy fire that is a BREACH only if its projectile is heard to land is settled only at the last look.
 //
 // # Proposing
 //
-//	P1  A settled event without an incident is proposed, highest score first. Nations take turns by a keyed rank.
+//	P1  A settled event without an incident is proposed, highest score first. Nations take turns, in a
+//	    pseudorandom order.
 //	P2  An event with nothing to judge, such as thunder or noise, is passed over until it gains evidence or changes phase.
-//	P3  An incident is about the event that holds most of its citations, if a finding on that event can still come
-//	    of it. An event is not proposed if its incident would be about another event.
+//	P3  An incident is about the event that holds most of its citations, if the incident can still lead to a
+//	    finding on that event. An event is not proposed if its incident would be about another event.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
 //	P5  A Refused incident blocks a new proposal of its event for one minute. Then the event is proposed again.
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
@@ -53,8 +57,9 @@
 //	    cited evidence and the following minute have been searched. The proposer's own date is not trusted.
 //	A3  After half the deadline and a short grace, an incident is answered with whatever is known.
 //	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE.
-//	A5  Until there is a verdict, this node's vote may move to another incident of the same event: one that cites
-//	    the evidence of over f more nations, or has more accusers and over f. A tie goes to the earlier incident.
+//	A5  Until there is a verdict, this node's vote may move to another incident of the same event. That incident
+//	    must cite the evidence of more than f additional nations, or have more accusers than the first and more than
+//	    f. A tie goes to the earlier incident.
 //	A6  Within a case, a finding is not repeated while an earlier answer is undecided, nor once it is the verdict.
 //	A7  A BREACH cites no detection that another BREACH of this node cites. If that leaves half of its arrivals or
 //	    fewer, or if it is a fragment of the other shot, the answer is INCONCLUSIVE.
@@ -69,7 +74,7 @@
 //	M3  A finding is amended, at most twice, if more arrivals give another finding or party and the tally would count
 //	    it. An INCONCLUSIVE assessment amends nothing, because a single liar can cause one.
 //	M4  Nothing is amended while an incident of the event can still lead to a finding. Nations take turns as in P1.
-//	M5  If an event leaves the live search before its INCONCLUSIVE verdict, its minute is searched again.
+//	M5  If an event leaves the live search before its INCONCLUSIVE verdict, the minute around it is searched again.
 //	M6  An INCONCLUSIVE strike is reassessed when an earlier passage gets a verdict. In a backlog the strike can be
 //	    judged first.
 package cases

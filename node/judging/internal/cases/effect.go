@@ -6,7 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// Effect is an action that the machine asks its driver to perform. The types in this file implement it.
+// Effect is an action that the machine asks its driver (the caller of Machine.Step) to perform. The types in this file
+// implement it.
 type Effect interface{ effect() }
 
 // Assess asks the driver to assess an event. The driver delivers the result as EventAssessed, at any later time.
@@ -23,17 +24,19 @@ type Propose struct{ Incident *treaty.Incident }
 // Attest asks the driver to sign and submit an attestation, or to queue it for the duty officer's review.
 type Attest struct {
 	Attestation *treaty.Attestation
-	// Replaces lists the incidents of other cases from which this BREACH moves the nation's vote (rule A5). The driver
-	// must remove their attestations from the review queue, or a later approval would move the vote back.
+	// Replaces lists other incidents about the same event, from which this BREACH takes away the nation's vote (rule A5
+	// in doc.go). The caller must remove the attestations to those incidents from the duty officer's review queue.
+	// Otherwise a later approval would move the vote back.
 	Replaces []treaty.Hash
 }
 
-// Search asks the driver to search the evidence around Time again. The search uses up a turn of the nation For.
+// Search asks the caller to search the evidence around the given time again. Nations take turns with such searches, and
+// the field For names the nation whose turn this search uses.
 type Search struct {
 	Time treaty.Time
 	For  treaty.Nation
-	// Seq is a result of View.SearchSeq. Only the periods that were not searched in all evidence up to Seq are
-	// requested. Zero requests the whole minute.
+	// Seq is a result of View.SearchSeq, and stands for the evidence that had arrived by then. Periods that have
+	// already been searched with all of that evidence are skipped. If Seq is zero, the whole minute is searched.
 	Seq uint64
 }
 

@@ -12,17 +12,18 @@ import (
 
 type event = attribution.Event
 
-// passedOver records the state in which an event was found unfit to propose, and the changes that could make it fit.
+// passedOver describes an event that was found unfit to propose: its state at that moment, and the changes that could
+// make it fit.
 type passedOver struct {
 	search.Look
-	awaitsPhase   bool // the event may be proposed in its next phase
+	awaitsPhase   bool // the event may become fit to propose in its next search.Phase
 	awaitsPassage bool // the event may be proposed once a passage has a verdict
 }
 
 // events holds the result of the last search. A pointer into list identifies an event until the next search.
 type events struct {
 	list        []event              // sorted by time
-	byMember    map[treaty.Ref][]int // indexes into list
+	byMember    map[treaty.Ref][]int // maps a detection to the indexes in list of the events that contain it
 	assessments map[*event]Assessment
 	passed      map[*event]passedOver
 	settledAt   map[treaty.Ref]time.Time // when each event first became fit to propose, by search.Key
@@ -32,7 +33,7 @@ func newEvents() *events {
 	return &events{assessments: map[*event]Assessment{}, settledAt: map[treaty.Ref]time.Time{}}
 }
 
-// onEvents stores the result of a search, omitting the events outside this accord's term.
+// onEvents stores the result of a search, omitting the events outside the period that this accord judges.
 func (m *Machine) onEvents(found []event) {
 	term := m.view.Term()
 	m.events.replace(slices.DeleteFunc(slices.Clone(found), func(e event) bool { return !term.judges(e.Time) }))
@@ -41,8 +42,8 @@ func (m *Machine) onEvents(found []event) {
 	m.waits.Reconsider = true
 }
 
-// replace installs the events of a new search, and discards all cached assessments. An event that was passed over
-// remains so unless its evidence has changed.
+// replace installs the events of a new search, and discards all cached assessments. An event that was found unfit to
+// propose keeps that mark, unless its evidence has changed.
 func (es *events) replace(list []event) {
 	wasPassed := map[treaty.Ref]*event{}
 	for i := range es.list {

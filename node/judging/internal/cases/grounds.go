@@ -11,36 +11,37 @@ import (
 	"truceline/treaty"
 )
 
-// Notices cross a change of accord: an exercise announced under one accord continues under its successor, and both
-// accords judge the acts near the change. Neither ledger refers to the other, so each nation combines the notices of
-// both when it assesses an event (rules S1 and S3).
+// Notices stay valid across a change of accord: an exercise announced under one accord continues under its successor,
+// and both accords judge the acts near the change. Neither ledger refers to the other, so each nation combines the
+// notices of both when it assesses an event (rules S1 and S3 in doc.go).
 
 // LongestNotice is the longest period that a notice can cover.
 const LongestNotice = 30 * 24 * time.Hour
 
-// Adjacent is the predecessor or successor of an accord, with the notices that count in its ledger at the change.
+// Adjacent is the predecessor or successor of this accord, with the notices that are valid in its ledger at the time of
+// the change.
 type Adjacent struct {
 	Accord  *treaty.Accord
 	Notices []treaty.CountedNotice
 }
 
-// NoticesThrough returns the ledger time up to which notices filed under a also count for the adjacent accord. It is
-// the filing deadline for the last act that both accords judge.
+// NoticesThrough returns the last ledger time at which a notice filed under the given accord also counts for its
+// predecessor or successor. That time is the filing deadline for the last act that both accords judge.
 func NoticesThrough(a *treaty.Accord, change treaty.Time) treaty.Time {
 	through, _ := a.NoticesUntil(change.Add(NearChange))
 	return through
 }
 
-// adjacentJudge is an adjacent accord with a Judge that applies its lines and clauses.
+// adjacentJudge is the predecessor or successor accord, with a Judge that applies that accord's lines and clauses.
 type adjacentJudge struct {
 	*Adjacent
 	judge   *attribution.Judge
-	through treaty.Time            // the ledger time up to which its notices are complete
-	carried []treaty.CountedNotice // its notices, converted to apply under this accord
+	through treaty.Time            // the ledger time up to which the other accord's notices are complete
+	carried []treaty.CountedNotice // the other accord's notices, converted to apply under this accord
 }
 
-// grounds returns the notices, passages and adjacent accord by which an act at t is judged. ok is false while some of
-// them may still arrive.
+// grounds returns the context in which an act at time t is judged: the notices, the earlier passages and, near a change
+// of accord, the predecessor or successor. ok is false while some of these may still arrive.
 func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	g.Docket, ok = m.docket(t)
 	if !ok {
@@ -48,8 +49,9 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	}
 	var passages treaty.Passages
 	m.view.Tally(func(s *tally.State) { passages = s.Passages(t) })
-	// patience bounds the wait for the adjacent accord. Ledger time on a quiet line advances only once a minute, so the
-	// wait is nearly as long as the act stays in the live search.
+	// patience bounds the wait for the predecessor's or successor's notices. It is nearly as long as the search of
+	// recent evidence keeps finding the act, because ledger time advances only once a minute when there is little
+	// activity.
 	const patience = search.LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
 	_, usesNotices := own.NoticesUntil(t)
@@ -67,7 +69,9 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 		case m.view.FinalTime() <= t.Add(patience):
 			m.waits.LedgerTime = true
 			return g, false
-		default: // timed out: with an empty docket, no act that a notice could excuse is a BREACH
+		// The wait has timed out. An empty Docket means that any notice may still arrive, so no act that a notice could
+		// excuse is a BREACH.
+		default:
 			g.Docket = new(treaty.Docket)
 		}
 		g.NearChange = g.NearChange || near
@@ -102,8 +106,9 @@ func (m *Machine) docket(t treaty.Time) (d *treaty.Docket, ok bool) {
 	return d, true
 }
 
-// adjacentAt returns the accord on the other side of a change, or nil while it is unknown. Its judge takes the members
-// and the policy from this accord, since the witnesses are this accord's.
+// adjacentAt returns the accord on the other side of a change, or nil while it is unknown. The returned judge uses that
+// accord's lines and clauses. It uses this accord's members and policy, because the evidence comes from this accord's
+// nations.
 func (m *Machine) adjacentAt(change Change) *adjacentJudge {
 	if known := m.adjacent[change.Time]; known != nil {
 		return known

@@ -15,19 +15,19 @@ type State uint8
 // The states of an incident.
 const (
 	Proposed  State = iota + 1 // signed by this node and not ordered yet
-	Refused                    // rejected by the tally, or removed by a rollback
-	Open                       // ordered and not answered by this node
-	Answered                   // answered, without a verdict
-	Decided                    // answered, with a verdict
-	Amendable                  // reassessed with another result; awaits this nation's turn to amend
-	Upheld                     // reassessed without a reason to amend
+	Refused                    // rejected by the tally, or removed by a rollback of the Raft log
+	Open                       // ordered, and awaiting this node's attestation
+	Answered                   // this node has attested, and there is no verdict yet
+	Decided                    // this node has attested, and there is a verdict
+	Amendable                  // a new assessment contradicts the verdict; awaits this nation's turn to amend
+	Upheld                     // a new assessment gave no reason to amend the verdict
 )
 
 func (s State) String() string {
 	return [...]string{"unknown", "Proposed", "Refused", "Open", "Answered", "Decided", "Amendable", "Upheld"}[s]
 }
 
-// incident is a proposed incident with this node's state for it: its answer, its verdict and its timers.
+// incident is a proposed incident together with this node's attestation to it, its verdict and its timers.
 type incident struct {
 	*treaty.Incident
 	id       treaty.Hash
@@ -35,21 +35,21 @@ type incident struct {
 	state    State
 
 	index     uint64      // its position in the ledger, once ordered
-	caseID    treaty.Hash // the id of the first incident of its case, once ordered
+	caseID    treaty.Hash // the original incident that this one amends, or its own id; set once ordered
 	orderedAt treaty.Time
 	sortTime  treaty.Time // the later of orderedAt and the end of the last cited window
 
-	answer  *answer         // nil until this node has answered
+	answer  *answer         // this node's attestation; nil until it has attested
 	verdict *treaty.Verdict // the latest verdict, or nil
 
 	searchSeq    uint64      // View.SearchSeq at the moment when all cited batches had arrived, or zero
-	reconsidered search.Look // the state of its event when this node last considered an amendment
+	reconsidered search.Look // the event's phase and size when this node last considered an amendment
 	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
 	// awaitsPassage is true if this node last assessed the event as a strike whose passage had no verdict yet.
 	awaitsPassage bool
 
 	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
-	retryAt     time.Time // the earliest time to answer again after a full review queue (rule A8)
+	retryAt     time.Time // when to attest again after the officer's review queue was full (rule A8 in doc.go)
 	halfTimeAt  time.Time // when this node first saw that half the deadline had passed
 	amendableAt time.Time // when it became Amendable
 }
@@ -57,8 +57,8 @@ type incident struct {
 // answer summarizes this node's attestation on an incident. After a restart, the fields that are unknown are zero.
 type answer struct {
 	finding  treaty.Finding
-	cites    treaty.Cites       // the arrivals of the event that was assessed; empty if there was none
-	arrivals int                // the number of those arrivals
+	cites    treaty.Cites       // the detections of the assessed event; empty if no event was found
+	arrivals int                // the number of detections of the assessed event
 	breach   *treaty.Assessment // the assessment, if it is a BREACH
 }
 
@@ -97,7 +97,7 @@ func (c *incident) breachStands() bool {
 	return c.breach() != nil && (c.verdict == nil || c.verdict.Outcome == treaty.Breach)
 }
 
-// advance moves an ordered incident to the state that its answer and verdict imply.
+// advance moves an ordered incident to the state that follows from this node's attestation and the verdict.
 func (c *incident) advance() {
 	switch {
 	case c.answer == nil:
@@ -131,8 +131,8 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 		Incident: r.Incident, id: r.ID, proposer: r.Nation, index: index, caseID: view.First, orderedAt: now,
 		seenAt: m.now,
 	}
-	// After a restart, treat a decided incident as answered if its evidence has left the live search: this node could
-	// no longer check the verdict.
+	// After a restart, do not attest to an incident that already has a verdict and is older than the evidence held in
+	// memory. This node could no longer check that verdict.
 	if attested || !view.Open() && c.Time < now.Add(-search.EvidenceDepth) {
 		c.answer = &answer{}
 	}
@@ -140,7 +140,8 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 	m.track(c)
 }
 
-// reorder updates this node's own proposal, or an incident that is ordered again after a rollback.
+// reorder updates an incident that was already tracked when it was ordered. That is either this node's own proposal, or
+// an incident that is ordered again after a Raft rollback.
 func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, accepted bool) {
 	c.index = index
 	m.incidents.setCase(c, view.First)
@@ -153,7 +154,7 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 	}
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		amended.reconsidered.Arrivals = 0 // a refused amendment is not an attempt
+		amended.reconsidered.Arrivals = 0 // the tally rejected the amendment, so allow another attempt
 	}
 }
 
@@ -174,12 +175,13 @@ func (m *Machine) onVerdict(v *treaty.Verdict) {
 	if c.state == Answered {
 		c.state = Decided
 	}
-	for _, other := range m.incidents.byCase[c.caseID] { // a verdict can change what the case is about
+	// A verdict can change which event these incidents are matched to, so clear the cached matches.
+	for _, other := range m.incidents.byCase[c.caseID] {
 		delete(m.subjects, other)
 	}
 }
 
-// onRestored recovers an answer that this node gave before a restart from its attestation.
+// onRestored restores this node's vote on an incident from an attestation that it made before a restart.
 func (m *Machine) onRestored(a *treaty.Attestation) {
 	c, attested := m.incidents.byID[a.Incident], a.Assessment
 	if c == nil || c.finding() != 0 {
@@ -196,7 +198,8 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	m.incidents.setAnswer(c, restored)
 }
 
-// reviewRetry is the real time after which a full review queue is tried again.
+// reviewRetry is how long, in real time, the machine waits to attest again after the duty officer's review queue was
+// full.
 const reviewRetry = 10 * time.Second
 
 func (m *Machine) onQueueFull(id treaty.Hash) {

@@ -12,12 +12,12 @@ import (
 // leaves thousands of incidents, too many to scan for each query.
 type index struct {
 	byID     map[treaty.Hash]*incident
-	byCase   map[treaty.Hash][]*incident // by incident.caseID
+	byCase   map[treaty.Hash][]*incident // by the id of the original incident (incident.caseID)
 	byTime   []*incident                 // sorted by incident.sortTime
 	byCite   byDetection                 // by each detection that the incident cites
-	byAnswer byDetection                 // by each arrival that this node's answer cites
-	breaches []*incident                 // the incidents that this node answered BREACH, sorted by the act's time
-	open     map[*incident]bool          // all Open incidents; openIncidents removes those that no longer are
+	byAnswer byDetection                 // by each detection of the event that this node assessed for the incident
+	breaches []*incident                 // the incidents to which this node attested BREACH, sorted by the act's time
+	open     map[*incident]bool          // the incidents in state Open; openIncidents removes stale entries
 }
 
 func newIndex() *index {
@@ -87,7 +87,7 @@ func (x *index) setCase(c *incident, first treaty.Hash) {
 	x.byCase[first] = append(x.byCase[first], c)
 }
 
-// advance is like incident.advance, and keeps the set of Open incidents complete.
+// advance calls incident.advance, and adds c to x.open if its new state is Open.
 func (x *index) advance(c *incident) {
 	c.advance()
 	if c.state == Open {
@@ -95,7 +95,8 @@ func (x *index) advance(c *incident) {
 	}
 }
 
-// setAnswer replaces this node's answer to an incident. A nil answer makes the incident Open again.
+// setAnswer replaces this node's stored attestation to an incident. If the attestation is nil, the incident returns to
+// the state Open.
 func (x *index) setAnswer(c *incident, a *answer) {
 	x.byAnswer.remove(c, c.answerCites())
 	if c.breach() != nil {

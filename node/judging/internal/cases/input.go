@@ -21,8 +21,8 @@ type IncidentOrdered struct {
 // VerdictOrdered reports a verdict in the ledger.
 type VerdictOrdered struct{ Verdict *treaty.Verdict }
 
-// AnswerRestored reports one of this nation's attestations, from the ledger or the review queue. It lets the machine
-// recover its earlier answers after a restart.
+// AnswerRestored reports one of this nation's attestations, from the ledger or from the duty officer's review queue. It
+// lets the machine recover its earlier votes after a restart.
 type AnswerRestored struct{ Attestation *treaty.Attestation }
 
 // EventsFound replaces the known events with the result of a search, sorted by time. The driver must not send it
@@ -51,7 +51,7 @@ type PredecessorKnown struct{}
 // HorizonMoved reports that the tally has forgotten the incidents that were ordered before Horizon.
 type HorizonMoved struct{ Horizon treaty.Time }
 
-// Tick makes the machine propose the events that are due, and answer the first incident that is ready.
+// Tick makes the machine propose the events that are due, and attest to the first incident whose assessment is ready.
 type Tick struct {
 	// CanAssess permits the machine to emit at most one Assess effect.
 	CanAssess bool
@@ -59,12 +59,13 @@ type Tick struct {
 	Grace time.Duration
 }
 
-// NextAnswer makes the machine answer one more incident. Each answer is a synced write, and one nation may propose
-// thousands of incidents, so the driver requests answers singly and stops when it must seal a window.
+// NextAnswer makes the machine attest to one more incident. Each attestation costs a synced disk write, and one nation
+// may propose thousands of incidents. So the caller requests attestations one at a time, and pauses when it must seal a
+// window.
 type NextAnswer struct{}
 
-// Reconsider makes the machine propose the amendments that are due. This visits every event, so the driver sends it
-// less often than Tick.
+// Reconsider makes the machine propose the amendments that are due. The machine visits every event for it, so the
+// caller sends Reconsider less often than Tick.
 type Reconsider struct{ CanAssess bool }
 
 func (IncidentOrdered) input()  {}

@@ -15,14 +15,14 @@ type Config struct {
 	Nation treaty.Nation
 	Judge  *attribution.Judge // used only to compare events; the driver runs the assessments
 	View   View
-	// Stagger is the real time between the turns of two proposers.
+	// Stagger is the real time between the turns of two nations to propose the same event.
 	Stagger time.Duration
 }
 
 // View is the machine's read-only access to the ledger, the evidence and this nation's signed records. No method
 // changes anything. The ledger may advance between two calls.
 type View interface {
-	// Tally calls read with the tally of all ordered records. read must not call the View.
+	// Tally calls the given function with the tally of all ordered records. That function must not call the View.
 	Tally(read func(*tally.State))
 	// FinalTime returns the ledger time of the last certificate.
 	FinalTime() treaty.Time
@@ -43,13 +43,14 @@ type View interface {
 	Searched() treaty.Time
 	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
-	// Covers reports whether the period around t has been searched in all evidence that had arrived when SearchSeq
-	// returned seq.
+	// Covers reports whether the period around t has been searched with all the evidence that had arrived when
+	// SearchSeq returned seq.
 	Covers(t treaty.Time, seq uint64) bool
 
-	// Signed reports whether this nation has signed an answer to an incident.
+	// Signed reports whether this nation has signed an attestation to an incident.
 	Signed(incident treaty.Hash) bool
-	// Unspent returns cites without the detections that this nation has cited for a BREACH in another case.
+	// Unspent returns the given detections, except those that this nation has already cited for a BREACH in another
+	// case (another incident and its amendments).
 	Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error)
 }
 
@@ -64,7 +65,7 @@ type Seal struct {
 type Waits struct {
 	Soon       bool // a Tick is due shortly, in real time
 	LedgerTime bool // progress needs ledger time to advance, so the node must keep sealing
-	NextAnswer bool // more incidents may be ready for an answer
+	NextAnswer bool // more incidents may be ready for this node's attestation
 	Reconsider bool // events, verdicts or the searched time have changed since the last Reconsider
 }
 
@@ -75,11 +76,11 @@ type Machine struct {
 
 	incidents *index
 	events    *events
-	subjects  map[*incident]*event           // caches Machine.subject; a nil value means no event
+	subjects  map[*incident]*event           // caches the event that each incident is about; nil means no event
 	proposals map[*event]*incident           // caches the incident that isProposed has found
-	adjacent  map[treaty.Time]*adjacentJudge // by the time of the change
+	adjacent  map[treaty.Time]*adjacentJudge // the predecessor and successor, by the time of the change of accord
 
-	toAnswer       []*incident // the Open incidents that the last Tick has not examined yet
+	toAnswer       []*incident // the incidents awaiting attestation that the last Tick has not examined yet
 	reconsideredAt treaty.Time // View.Searched at the last Reconsider
 	horizon        treaty.Time // the Horizon of the last HorizonMoved input
 	newPassage     bool        // a verdict on a passage has arrived since the last Assess effect
@@ -148,7 +149,8 @@ func (m *Machine) emit(e Effect) { m.effects = append(m.effects, e) }
 func (m *Machine) Waits() Waits {
 	w := m.waits
 	w.NextAnswer = len(m.toAnswer) > 0
-	w.Reconsider = w.Reconsider || m.reconsideredAt != m.view.Searched() // an event may have reached its last look
+	// The search has advanced, so an event may be due for its final assessment.
+	w.Reconsider = w.Reconsider || m.reconsideredAt != m.view.Searched()
 	return w
 }
 
@@ -160,7 +162,8 @@ func (m *Machine) State(id treaty.Hash) State {
 	return 0
 }
 
-// Case returns the ids of the incidents in the case of an ordered incident, including its own.
+// Case returns the ids of all incidents that belong with the given ordered incident: the original and its amendments.
+// The result includes the given id.
 func (m *Machine) Case(id treaty.Hash) (ids []treaty.Hash) {
 	if c := m.incidents.byID[id]; c != nil {
 		for _, other := range m.incidents.byCase[c.caseID] {

@@ -9,11 +9,13 @@ import (
 	"truceline/treaty"
 )
 
-// This file ensures that a nation casts only one vote on each event, however proposers divide its detections among
-// incidents (rules A4 to A7).
+// This file ensures that a nation casts only one vote on each event, however proposers divide the event's detections
+// among incidents (rules A4 to A7 in doc.go).
 
-// answeredElsewhere reports whether assessing e for c would violate rule A4: either this node has answered e in another
-// case, or c amends a case in which this node has made a finding on a different event.
+// answeredElsewhere reports whether attesting to incident c with an assessment of e would break the rule of one finding
+// per event and one event per case (A4 in doc.go). A case is an incident and its amendments. The rule is broken if this
+// node has already voted on e in another case, or if c amends a case in which this node has attested a finding on a
+// different event.
 func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	same := m.answeredWith(e)
 	if c.isAmendment() {
@@ -28,7 +30,7 @@ func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 		switch {
 		case other == c || other.state == Refused || c.isAmendment() && other.caseID == c.caseID:
 			return false
-		case other.inconclusive(): // e must be reopened by amending other, not by a new incident
+		case other.inconclusive(): // e must be judged again by amending the earlier incident, not in a new one
 			return !c.isAmendment() && m.canDecide(other, e)
 		case other.verdict == nil:
 			return !m.voteMoves(other, c, e)
@@ -37,10 +39,16 @@ func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	})
 }
 
-// voteMoves reports whether this node should move its vote on e from one undecided incident to another (rule A5). The
-// target must lead by the accusers or the cited evidence of more than f nations. These include an honest nation, so f
-// Byzantine nations cannot separate this node from the rest by showing it alone their evidence. A tie goes to the
-// earlier incident; otherwise two halves of the nations could swap their votes.
+// voteMoves reports whether this node should move its vote on e from one undecided incident to another (rule A5 in
+// doc.go). The vote moves in either of two situations:
+//
+//   - The vote is a BREACH, and the target has more BREACH votes than the current incident, and more than f.
+//   - The target cites the evidence of more than f nations that the current incident lacks, and gains more nations than
+//     it loses.
+//
+// More than f nations include an honest one, so Byzantine nations cannot separate this node from the rest by showing
+// their evidence to it alone. A tie goes to the earlier incident. Otherwise two halves of the nations could swap their
+// votes.
 func (m *Machine) voteMoves(from, to *incident, e *event) bool {
 	leads := func(there, here int) bool {
 		return there > m.cfg.Net.F && (there > here || there == here && to.index < from.index)
@@ -52,7 +60,7 @@ func (m *Machine) voteMoves(from, to *incident, e *event) bool {
 	return leads(countMissing(there, here), countMissing(here, there))
 }
 
-// countMissing returns how many nations of a are not in b.
+// countMissing returns how many nations in list a are not in list b.
 func countMissing(a, b []treaty.Nation) (n int) {
 	for _, k := range a {
 		if !slices.Contains(b, k) {
@@ -75,7 +83,8 @@ func (m *Machine) otherAccusers(c *incident) (n int) {
 	return n
 }
 
-// accusesElsewhere reports whether this node has attested a BREACH on e in an undecided case other than that of c.
+// accusesElsewhere reports whether this node has attested a BREACH on e to another incident that has no verdict yet. It
+// ignores incidents that have the same original incident as c.
 func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 	return slices.ContainsFunc(m.nearInTime(e), func(other *incident) bool {
 		return other.state == Answered && other.caseID != c.caseID && other.finding() == treaty.Breach &&
@@ -83,9 +92,9 @@ func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 	})
 }
 
-// sameFindingInCase checks the finding of a against the rest of the case of c (rule A6). pending reports that this node
-// has attested the same finding on an earlier incident that is undecided. decided reports that the finding is already
-// the verdict of the case.
+// sameFindingInCase reports whether the assessment would repeat a finding within c's case, that is, the original
+// incident and its amendments (rule A6 in doc.go). pending is true if this node has attested the same finding to an
+// earlier incident of the case that has no verdict yet. decided is true if the finding is already the case's verdict.
 func (m *Machine) sameFindingInCase(c *incident, a *treaty.Assessment) (pending, decided bool) {
 	if a.Finding == treaty.Inconclusive || !c.isAmendment() {
 		return false, false
@@ -102,7 +111,7 @@ func (m *Machine) sameFindingInCase(c *incident, a *treaty.Assessment) (pending,
 	return pending, decided
 }
 
-// verdictStands reports whether an incident's finding is the current verdict of its case.
+// verdictStands reports whether an incident's verdict is a BREACH or NO_BREACH that has not been superseded.
 func (m *Machine) verdictStands(c *incident) (yes bool) {
 	if !c.hasFinding() {
 		return false
@@ -114,9 +123,12 @@ func (m *Machine) verdictStands(c *incident) (yes bool) {
 	return yes
 }
 
-// unspentCites returns the detections that the BREACH a on e may cite in the case of c, or nil if this node must not
-// attest that BREACH (rule A7). A detection can fit two shots, as a report of artillery does. It counts only for the
-// first, whatever its verdict, because citing it again would cancel the first vote.
+// unspentCites returns the detections that this node may cite when it attests the given BREACH on e to incident c. It
+// leaves out the detections that the node has cited for another BREACH, and returns nil if the node must not attest
+// this BREACH at all (rule A7 in doc.go).
+//
+// One detection, such as a report of artillery fire, can fit two shots. It counts only for the first shot, whatever
+// that shot's verdict, because citing it again would make the tally cancel the first vote.
 func (m *Machine) unspentCites(c *incident, e *event, a *treaty.Assessment) (treaty.Cites, error) {
 	cites, err := m.view.Unspent(c.id, a.Cites)
 	if err != nil {

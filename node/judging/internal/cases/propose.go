@@ -13,12 +13,12 @@ import (
 	"truceline/treaty"
 )
 
-// refusalPause is the real time after its proposal for which a Refused incident keeps its event from being proposed
-// again (rule P5).
+// refusalPause is how long, in real time, an event is not proposed again after a proposal that the tally rejected or a
+// Raft rollback removed (rule P5 in doc.go).
 const refusalPause = time.Minute
 
-// propose proposes the settled events that have no incident (rules P1 to P8). Events with the highest score come first,
-// so that noise does not delay a real shot.
+// propose proposes the events that have no incident and whose assessment is ready to sign (rules P1 to P8 in doc.go).
+// Events with the highest score come first, so that noise does not delay a real shot.
 func (m *Machine) propose() {
 	var due []*event
 	for i := range m.events.list {
@@ -42,8 +42,8 @@ func (m *Machine) propose() {
 			continue
 		}
 		in := m.proposal(e, treaty.Hash{})
-		// Searches of adjacent minutes can assign the same arrivals to two events. An incident that cites them would be
-		// about the earlier event, so the later one is not proposed.
+		// Searches of adjacent minutes can assign the same detections to two events. An incident that cites those
+		// detections would be matched to the earlier event, so the later event is not proposed.
 		if m.events.match(in.Cites) != e {
 			m.passOver(e, false)
 			continue
@@ -52,7 +52,8 @@ func (m *Machine) propose() {
 	}
 }
 
-// worthProposing reports whether e is settled and needs a verdict. If not, it records when to consider e again.
+// worthProposing reports whether e needs a verdict and its assessment is ready to sign. If not, it records when to
+// consider e again.
 func (m *Machine) worthProposing(e *event) bool {
 	if phase := m.phase(e); !search.WorthAssessing(m.cfg.Net, e, phase) {
 		m.passOver(e, phase == search.Growing)
@@ -74,7 +75,7 @@ func (m *Machine) worthProposing(e *event) bool {
 	return false
 }
 
-// passOver excludes e from proposals until its evidence changes or it enters its next phase.
+// passOver excludes e from proposals until e's evidence changes or e enters its next search.Phase.
 func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	a := m.events.assessments[e]
 	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.AwaitsPassage()}
@@ -90,8 +91,9 @@ func (m *Machine) settledSince(e *event) time.Time {
 	return m.events.settledAt[key]
 }
 
-// isProposed reports whether e already has an incident. A Refused incident counts only for refusalPause, because the
-// seals that it cites may have been rolled back and ordered again since.
+// isProposed reports whether e already has an incident. An incident that was rejected or rolled back counts only for
+// the duration refusalPause. After that a new proposal may succeed, because the cited seals may have been rolled back
+// and ordered again in the meantime.
 func (m *Machine) isProposed(e *event) bool {
 	stands := func(c *incident) bool { return c.state != Refused || m.now.Sub(c.seenAt) <= refusalPause }
 	if c := m.proposals[e]; c != nil && stands(c) && m.subject(c) == e {
@@ -106,14 +108,15 @@ func (m *Machine) isProposed(e *event) bool {
 	return slices.ContainsFunc(m.continuedBy(e), stands)
 }
 
-// isOwnTurn reports whether this nation may propose e: each nation ranked before it has had one Stagger to do so. Thus
-// usually only one incident appears, yet no nation can suppress it. A node that is catching up never has the turn,
-// since it may have missed another nation's proposal (rule P7).
+// isOwnTurn reports whether it is this nation's turn to propose e. The turn comes after each nation ranked before this
+// one has had Config.Stagger to propose. So usually only one incident appears, yet no nation can suppress the event. A
+// node that is catching up never has the turn, since it may have missed another nation's proposal (rule P7 in doc.go).
 func (m *Machine) isOwnTurn(e *event, since time.Time) bool {
 	return !m.view.Behind() && m.now.Sub(since) >= time.Duration(m.rank(e))*m.cfg.Stagger
 }
 
-// rank returns this nation's index in a permutation of the roster that is keyed by the event's time.
+// rank returns this nation's place in the order in which the nations may propose e. The order is a pseudorandom
+// permutation of the roster, seeded by the event's time.
 func (m *Machine) rank(e *event) (rank int) {
 	slot := int64(e.Time) / int64(10*time.Second)
 	key := func(n treaty.Nation) treaty.Hash {
@@ -134,9 +137,10 @@ func (m *Machine) proposal(e *event, amends treaty.Hash) *treaty.Incident {
 	}
 }
 
-// citations returns the arrivals that an incident on e should cite (rule P4). It omits those for which the tally would
-// refuse the incident as a duplicate: one arrival can fit two events, and a Byzantine nation can propose each arrival
-// separately. If fewer than a majority would remain, it returns all arrivals.
+// citations returns the detections that an incident on e should cite (rule P4 in doc.go). It omits the detections
+// because of which the tally would reject the incident as a duplicate of another. That can happen because one detection
+// can fit two events, and because a Byzantine nation can propose each detection as a separate incident. If less than a
+// majority of e's detections would remain, it returns them all.
 func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 	left := slices.Clone(e.Members)
 	for len(left) >= sameshot.Majority(len(e.Members)) {

@@ -10,10 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// This file determines the subject of an incident: the event that it is about (rules P3 and P6). Proposing and
-// answering use the same relation, so each event is either judged under an existing incident or proposed as a new one.
+// This file determines the subject of an incident: the event that it is about (rules P3 and P6 in doc.go). Proposing
+// and attesting use the same relation, so each event is either judged under an existing incident or proposed as a new
+// one.
 
-// citedAhead bounds how long after an incident's last cited window an event that relates to it can be dated.
+// citedAhead is the longest time by which an event can be dated after the last window that an incident about it cites.
 const citedAhead = search.MaxAhead + search.SoundTravel + 10*time.Second
 
 // subject returns the event that an incident is about, or nil.
@@ -30,9 +31,12 @@ func (m *Machine) subject(c *incident) *event {
 	return e
 }
 
-// match returns the event that contains a majority of cites, as in the tally's SAME_EVENT rule. Failing that, it
-// returns an event of whose arrivals a majority is cited, if no other event shares more than half as many. Citations
-// scattered over several events match none; otherwise one incident could keep all those events from being proposed.
+// match returns the event that contains a majority of the cited detections, as in the tally's SAME_EVENT rule. Failing
+// that, it takes the event that contains the most of them. It returns that event if a majority of the event's own
+// detections are cited, and no other event contains more than half as many of the citations.
+//
+// Citations that are scattered over several events match no event. Otherwise one incident could keep all those events
+// from being proposed.
 func (es *events) match(cites treaty.Cites) *event {
 	counts := make([]int, len(es.list))
 	for r := range cites.All() {
@@ -57,8 +61,9 @@ func (es *events) match(cites treaty.Cites) *event {
 	return nil
 }
 
-// canDecide reports whether the incident c can still lead to a finding on e. It cannot if this node has answered c with
-// another event, or if c needs an amendment that the tally would refuse. The tally then accepts a new incident on e.
+// canDecide reports whether incident c can still lead to a finding on e. It cannot if this node has attested to c with
+// the assessment of another event. Nor can it if the finding needs an amendment that the tally would reject, in which
+// case the tally accepts a new incident on e instead.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
 	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
@@ -71,9 +76,9 @@ func (m *Machine) canDecide(c *incident, e *event) bool {
 	return true
 }
 
-// tallyAcceptsBreach reports whether the tally would count this node's BREACH on e in the case of c. It is true unless
-// e is assessed as a BREACH. A BREACH cites only the arrivals that the judge kept and that no other BREACH has used, so
-// it can overlap the case too little even if the whole event overlaps enough.
+// tallyAcceptsBreach reports whether the tally would count this node's BREACH on e in an amendment to c. It returns
+// true if e is not assessed as a BREACH. A BREACH cites only the detections that the assessment kept and that no other
+// BREACH has used. So the BREACH can share too few detections with c, even if the whole event shares enough.
 func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	a := m.events.assessments[e]
 	if a.Failed || a.Finding != treaty.Breach {
@@ -86,13 +91,13 @@ func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	return takes
 }
 
-// concernsCase reports whether the tally would count a finding on e in the case of the incident id.
+// concernsCase reports whether the tally would count a finding on e in an amendment to the incident with the given id.
 func (m *Machine) concernsCase(id treaty.Hash, e *event) (yes bool) {
 	m.view.Tally(func(s *tally.State) { yes = s.Concerns(id, treaty.NewCites(e.Members)) })
 	return yes
 }
 
-// incidentsAbout returns the incidents whose subject is e.
+// incidentsAbout returns the incidents that are about event e, according to Machine.subject.
 func (m *Machine) incidentsAbout(e *event) (found []*incident) {
 	for _, r := range e.Members {
 		for _, c := range m.incidents.byCite[r] {
@@ -113,8 +118,8 @@ func (m *Machine) nearInTime(e *event) []*incident {
 	return m.incidents.since(e.Time.Add(-citedAhead))
 }
 
-// answeredWith returns the incidents that this node has answered with an assessment of e, or with a BREACH that e
-// continues.
+// answeredWith returns the incidents on which this node has already voted about e. The vote was either an assessment of
+// e itself, or a BREACH for the same act, such as a weapon that has not moved since.
 func (m *Machine) answeredWith(e *event) []*incident {
 	var found []*incident
 	shared := map[*incident]int{}
@@ -137,7 +142,8 @@ func (m *Machine) answeredWith(e *event) []*incident {
 	return found
 }
 
-// continuedBy returns the incidents whose standing BREACH is the same act as e (see search.Continues).
+// continuedBy returns the incidents in which this node has attested a BREACH for the same act as e (see
+// search.Continues). It omits those whose verdict is not a BREACH.
 func (m *Machine) continuedBy(e *event) (found []*incident) {
 	candidates := m.incidents.breaches
 	switch e.Act {
@@ -154,8 +160,9 @@ func (m *Machine) continuedBy(e *event) (found []*incident) {
 	return found
 }
 
-// wellCited returns the nations for which c cites a majority of their arrivals in e. Callers count nations instead of
-// arrivals, because one nation can seal any number of arrivals.
+// wellCited returns the nations whose evidence of e incident c mostly cites: a nation is included if c cites a majority
+// of that nation's detections of e. Callers count nations instead of detections, because one nation can seal any number
+// of detections.
 func (m *Machine) wellCited(c *incident, e *event) (nations []treaty.Nation) {
 	cited, all := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for _, r := range e.Members {

@@ -14,7 +14,8 @@ const NearChange = 10 * time.Second
 // Term is the period in which an accord is in force.
 type Term struct{ Begin, End Change }
 
-// Change is a change of accord. It is zero at the beginning of a first accord, and while no successor is decided.
+// Change is the moment at which one accord replaces another. Term.Begin is the zero Change for a first accord, and
+// Term.End is zero while no successor is decided.
 type Change struct {
 	Time   treaty.Time
 	Accord treaty.Hash // the predecessor or successor
@@ -24,23 +25,25 @@ func (c Change) isNear(at treaty.Time) bool {
 	return c.Time != 0 && at >= c.Time.Add(-NearChange) && at < c.Time.Add(NearChange)
 }
 
-// judges reports whether the accord judges an act at the given time: within its term, extended by NearChange at both
-// ends.
+// judges reports whether the accord judges an act at the given time. It does so while it is in force, and for the
+// duration NearChange before and after.
 func (t Term) judges(at treaty.Time) bool {
 	return at >= t.Begin.Time.Add(-NearChange) && (t.End.Time == 0 || at < t.End.Time.Add(NearChange))
 }
 
-// nearChange reports whether an adjacent accord also judges an act at a time.
+// nearChange reports whether the predecessor or successor accord also judges an act at the given time.
 func (t Term) nearChange(at treaty.Time) bool { return t.Begin.isNear(at) || t.End.isNear(at) }
 
-// restrict checks the time in the assessment a against the term. The event e was admitted by the time that the search
-// estimated, but the assessment fits the origin again, and with few arrivals that can move by many seconds. An act
-// outside the term is dismissed, and a BREACH that has moved near a change of accord becomes INCONCLUSIVE.
+// restrict checks the assessed time of an act against the period in which the accord is in force. The event e has
+// already passed this check with the time that the search estimated. But the assessment estimates the time again, and
+// with few detections the result can differ by many seconds. An act that is now outside the period is dismissed. A
+// BREACH that is now near a change of accord becomes INCONCLUSIVE.
 func (t Term) restrict(a Assessment, e *event) Assessment {
 	switch {
 	case !t.judges(a.Time):
 		return dismissed(a, e)
-	// The grounds were chosen for e.Time, so the adjacent accord has not confirmed this BREACH.
+	// A BREACH near a change of accord needs the other accord's confirmation. That was not sought, because e.Time is
+	// not near the change.
 	case a.Finding == treaty.Breach && t.nearChange(a.Time) && !t.nearChange(e.Time):
 		a.Assessment = search.Unconfirmed(a.Assessment)
 	}

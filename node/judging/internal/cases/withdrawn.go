@@ -7,18 +7,21 @@ import (
 	"truceline/treaty"
 )
 
-// Nodes never judge a withdrawn act again (rule S4), nor one that an inquiry has decided. They must enforce this
-// themselves: the evidence for the first finding still exists, and under rules 0 and 1 the tally would count a new one.
+// Nodes never judge an act again after its finding was withdrawn (rule S4 in doc.go), or after an inquiry has decided
+// it. The nodes must enforce this themselves, because the evidence for the first finding still exists, and under rules
+// 0 and 1 the tally would count a new finding.
 
-// isWithdrawn reports whether a finding on e was withdrawn. Late evidence can move an event or replace its detections,
-// so a match of either suffices: an incident's detections, or the finding's time and place.
+// isWithdrawn reports whether a finding on e was withdrawn. Late evidence can change an event's time and place, or
+// replace its detections. So e matches a withdrawn finding if it has either the same detections, or the same time and
+// place.
 func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
 	if m.hasWithdrawnIncident(e) {
 		return true
 	}
 	horizon := m.cfg.Net.Accord.Policy.Horizon()
 	return slices.ContainsFunc(m.withdrawnNear(e), func(v *treaty.Verdict) bool {
-		// As with a standing breach, a weapon that is still in place after the horizon is a new act.
+		// A weapon that has not moved is the same act only until the horizon has passed. After that it is a new act, as
+		// it would be if the finding had not been withdrawn.
 		was := treaty.Assessment{Clause: v.Clause, Class: v.Class, Time: v.Time, Position: v.Position}
 		return SameAct(v, a) || e.Time <= v.Time.Add(horizon) && m.cfg.Judge.StillThere(e, &was)
 	})
@@ -46,8 +49,9 @@ func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	return yes
 }
 
-// withdrawnNear returns the withdrawn findings that e must be compared with: all of this accord's, and an adjacent
-// accord's if e is near the change or is a weapon that may have stayed in place across it.
+// withdrawnNear returns the withdrawn findings that e must be compared with. It always includes those of this accord.
+// It adds those of the predecessor or successor if e is near the change of accord, or if e is a weapon that may have
+// stayed in place since before the change.
 func (m *Machine) withdrawnNear(e *event) []*treaty.Verdict {
 	found, term := slices.Clip(m.view.Withdrawn()), m.view.Term()
 	begin, end := term.Begin, term.End
