@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Beside is an adjacent accord, the predecessor or the successor, with the notices that count in its ledger at the
-// change.
+// Beside describes an adjacent accord (the predecessor or the successor). It holds that accord, and the notices that
+// count in its ledger at the time of the change of accord.
 type Beside struct {
 	Accord  *treaty.Accord         `cbor:"1,keyasint"`
 	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
@@ -27,8 +27,9 @@ func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
 	return c.Beside(accord, change)
 }
 
-// TellBeside returns this accord with its notices and withdrawals, for the node under an adjacent accord. It returns
-// nil until the notices that count at the change are final. It is safe for concurrent use.
+// TellBeside returns this accord with its notices and withdrawn findings, for this nation's node under the predecessor
+// or successor. change is the time of the change of accord. TellBeside returns nil until the notices that count at that
+// time are final. It is safe for concurrent use.
 func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	through := cases.NoticesThrough(p.cfg.Net.Accord, change)
 	var d *treaty.Docket
@@ -38,7 +39,7 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	case last != nil && !decided:
 		root, err := p.cfg.Ledger.RootAt(last.Size)
 		if err != nil || root != last.Root || p.cfg.Ledger.Missing().Len() > 0 {
-			return nil // this ledger is incomplete or diverges; another nation must answer
+			return nil // this ledger is incomplete or differs from the one handed over; another nation must answer
 		}
 		d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool {
 			at, _, ok := p.cfg.Ledger.Find(f.Record)
@@ -61,6 +62,7 @@ func (p *Pipeline) successorWaits() bool {
 	var until treaty.Time
 	p.cfg.Tally(func(s *tally.State) { until = s.TakesOver() })
 	now := p.cfg.Clock()
-	return until != 0 && now >= until && now < until.Add(changeoverGrace) && // later, this network may have stopped
+	// Stop after changeoverGrace: by then this network may have stopped, and more seals would not help.
+	return until != 0 && now >= until && now < until.Add(changeoverGrace) &&
 		p.cfg.Ledger.FinalLedgerTime() <= cases.NoticesThrough(p.cfg.Net.Accord, until)
 }

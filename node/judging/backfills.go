@@ -25,14 +25,15 @@ import (
 // or incidents request. So f nations that reveal old windows one by one delay each request of another nation by only f
 // backfills.
 
-// span is the number of a minute since 1970. Each backfill searches the origin times of one span.
+// span identifies one minute, counted from 1970. A backfill (a search of older evidence) looks for the events that
+// originated in one span.
 type span int64
 
 const (
 	spanLength = time.Minute
-	// maxBackfills bounds the backfills whose evidence is held in memory. backfillLife is the real time after its last
-	// use for which each is safe from eviction, so that its events can be proposed and answered. An evicted span can be
-	// requested again.
+	// maxBackfills bounds the number of backfills (searches of an older minute) whose evidence is held in memory. A
+	// backfill is not evicted within backfillLife, in real time, of its last use, so that its events can be proposed
+	// and attested. An evicted minute can be requested again.
 	maxBackfills = 12
 	backfillLife = 20 * time.Second
 )
@@ -48,32 +49,33 @@ func spanOf(t treaty.Time) span {
 func (s span) begins() treaty.Time { return treaty.Time(s) * treaty.Time(spanLength) }
 func (s span) ends() treaty.Time   { return (s + 1).begins() }
 
-// searchedEvidence is the snapshot of one search, with its events. It is immutable.
+// searchedEvidence holds the evidence that one search examined, and the events that it found. It is immutable.
 type searchedEvidence struct {
 	search.Snapshot
 	found []attribution.Event // all events found, including those outside the period (search.Result.All)
 }
 
-// backfill is the result of searching one span.
+// backfill is the result of searching one older minute (a span) for events.
 type backfill struct {
-	until            treaty.Time // the end of the searched origin times; the live search covered any rest
-	seq              uint64      // eventSearches.seq when the search began
+	// origin times up to here were searched; the live search covered the rest of the minute
+	until            treaty.Time
+	seq              uint64 // eventSearches.seq when the search began
 	events           []attribution.Event
 	searchedEvidence           // zero if there are no events
 	usedAt           time.Time // the real time of its last use, for eviction
 }
 
-// eventSearches tracks which periods have been searched for events, and which must be searched again. Searches and
-// requests are numbered by one counter, seq: a request is satisfied by a search that began after it. The pipeline's
-// goroutine owns it.
+// eventSearches tracks which periods have been searched for events, and which must be searched again. One counter, seq,
+// numbers both the searches and the requests for a search. A request is satisfied by a search that began after it. Only
+// the pipeline's goroutine uses eventSearches.
 type eventSearches struct {
-	liveFrom treaty.Time // the earliest origin time that the live search covers
+	liveFrom treaty.Time // start of the period of the live search, which covers the last few minutes
 	liveSeq  uint64      // seq when the last live search began
 	seq      uint64
-	// requested holds, for each span, the seq of each nation's latest request. A nation requests a span by revealing
-	// evidence in it, or by proposing an incident about it.
+	// requested holds, for each minute, the number (seq) of each nation's latest request to search it. A nation
+	// requests a search by revealing evidence from that minute, or by proposing an incident in it.
 	requested   map[span]map[treaty.Nation]uint64
-	lastTurn    map[treaty.Nation]uint64 // seq at a nation's last turn
+	lastTurn    map[treaty.Nation]uint64 // the value of seq when each nation's request was last served
 	backfills   map[span]*backfill
 	liveWasLast bool // the last search was the live one
 }
@@ -93,7 +95,7 @@ func (l *eventSearches) request(s span, by treaty.Nation) {
 	l.requested[s][by] = l.seq
 }
 
-// noteBatch requests a search of each span in which the batch's measurements may have their origin.
+// noteBatch requests a search of each minute in which the events that the batch measured may have happened.
 func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	first, last := end.Add(search.MaxAhead), end.Add(-treaty.MaxBehind)
 	for i := range b.Detections {
@@ -110,8 +112,9 @@ func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	}
 }
 
-// gaps reports whether the origin times around t have been searched in all evidence that had arrived by seq. It also
-// returns the spans that still need a backfill. The slack allows for another nation dating the event slightly
+// gaps checks whether the search for events around time t has seen all evidence that had arrived when the counter had
+// the value seq. It reports the result as covered, and also returns the minutes that still need a backfill (a search of
+// older evidence). It checks a few seconds to each side of t, because another nation may date the event slightly
 // differently.
 func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered bool) {
 	const slack = 5 * time.Second
@@ -120,8 +123,9 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 		s := spanOf(t)
 		if t >= l.liveFrom {
 			for _, at := range l.requested[s] {
-				// The last live search must have begun after the request, or after seq. Only a nation's latest request
-				// is stored, so one made after seq may hide an earlier one.
+				// A request is satisfied if the last live search began after it. A request made after seq need not be
+				// satisfied, but it may have overwritten an earlier request of the same nation. So the last live search
+				// must then have begun no earlier than seq.
 				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
 			}
 			continue
@@ -134,7 +138,8 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 	return spans, covered
 }
 
-// requestGaps requests a backfill of each span that gaps returns, unless the nation has already requested it.
+// requestGaps requests, on behalf of the given nation, a search of each minute that the method gaps returns. It skips
+// the minutes that the nation has already requested.
 func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64) {
 	spans, _ := l.gaps(t, seq)
 	for _, s := range spans {
@@ -144,8 +149,9 @@ func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64)
 	}
 }
 
-// nextBackfill returns the span to search next, and the nation whose turn that uses. It considers only spans whose
-// evidence is complete by t. ok is false if none is due, or if no held backfill may be evicted yet.
+// nextBackfill returns the older minute to search next, and the nation that requested it. Nations take turns. It
+// considers only minutes whose evidence is complete by t. ok is false if no search is due, or if the memory for
+// backfills is full and none may be evicted yet.
 func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, ok bool) {
 	for k, want := range l.requested {
 		until := min(k.ends(), l.liveFrom)
@@ -169,7 +175,8 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 	return s, by, ok
 }
 
-// leastRecentlyUsed returns the least recently used of the backfills that hold evidence, and their number.
+// leastRecentlyUsed considers the backfills that hold evidence in memory. It returns the span of the least recently
+// used one, and the number of such backfills.
 func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	for _, k := range slices.Sorted(maps.Keys(l.backfills)) {
 		if l.backfills[k].Evidence == nil {
@@ -183,15 +190,16 @@ func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	return s, full
 }
 
-// beginBackfill records that a backfill begins in a nation's turn, and returns the backfill's seq.
+// beginBackfill records that a backfill begins at the request of the given nation, which uses up that nation's turn. It
+// returns the backfill's number (seq).
 func (l *eventSearches) beginBackfill(by treaty.Nation) uint64 {
 	l.seq++
 	l.lastTurn[by] = l.seq
 	return l.seq
 }
 
-// keepBackfill stores the result of a span's search, evicting another if necessary, and drops the requests that it
-// satisfies.
+// keepBackfill stores the result of searching one minute, and drops the requests that this search satisfies. It evicts
+// the least recently used result if there are too many.
 func (l *eventSearches) keepBackfill(s span, o *backfill) {
 	if stalest, full := l.leastRecentlyUsed(); full >= maxBackfills {
 		delete(l.backfills, stalest)

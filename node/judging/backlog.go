@@ -7,21 +7,24 @@ import (
 	"truceline/treaty"
 )
 
-// A node that was down for minutes receives its sensors' backlog within seconds. If it sealed all of it in the current
-// window, the detections would exceed its share, and the oldest would not be independent. Under rules 4 their original
-// windows are still open if the whole network was down, so the node seals them there. Windows are sealed in order, so
-// it must first wait for the whole backlog. A node that was down alone finds those windows closed, and does not wait.
+// A node that was down for minutes receives its sensors' backlog within seconds. Sealing all of it in the current
+// window would exceed the nation's share (the number of detections that a search considers), and the oldest detections
+// would count as possible copies of revealed ones. If the whole network was down, version 4 of the rules keeps the
+// original windows open, so the node seals the detections there. Windows are sealed in order, so the node must first
+// wait for the whole backlog. A node that was down alone finds those windows closed, and does not wait.
 const (
-	// backlogSilence is the time without an old detection after which the backlog counts as complete.
+	// backlogSilence is how long no old detection must arrive before the sensors' backlog counts as complete.
 	backlogSilence = 5 * time.Second
-	// maxSilences bounds the whole wait, in multiples of backlogSilence. The result is below the default
-	// Policy.SealWait.
+	// maxSilences bounds the whole wait for the backlog, in multiples of backlogSilence. The bound is shorter than the
+	// default time for which other nodes wait for this nation's seals (Policy.SealWait).
 	maxSilences = 5
-	// maxBacklogStep caps the waiting time that one check adds, in case the node was suspended again meanwhile.
+	// maxBacklogStep caps the time between two checks that counts as waiting for the backlog. A longer gap means that
+	// the node was suspended, and could not receive any detections.
 	maxBacklogStep = time.Second
-	// maxHeldBacklog is below the number of unsealed detections at which the intake stops reading.
+	// maxHeldBacklog is the number of unsealed detections at which the node stops waiting and seals. It is below the
+	// number at which the intake stops reading from the sensors.
 	maxHeldBacklog = 2 * treaty.MaxDetections
-	// pollHeld is the interval at which a node that may not seal checks again.
+	// pollHeld is the interval at which a node that must not seal yet checks whether it may.
 	pollHeld = 100 * time.Millisecond
 )
 
@@ -55,9 +58,10 @@ func (w *ownWindows) resume(now treaty.Time) (wait bool) {
 		b.total, b.silence = b.total+ran, b.silence+ran
 	}
 	b.checkedAt = time.Now()
-	silence := min(backlogSilence, w.cfg.Until(w.cfg.Clock().Add(policy.Heartbeat()))) // less on a fast sensor clock
+	// Wait at most one heartbeat of the sensor clock, which is shorter than backlogSilence if that clock runs fast.
+	silence := min(backlogSilence, w.cfg.Until(w.cfg.Clock().Add(policy.Heartbeat())))
 	switch {
-	case w.sealer.Pending() >= maxHeldBacklog: // seal the oldest now, so that the intake can keep reading
+	case w.sealer.Pending() >= maxHeldBacklog: // seal the oldest detections now, so that the intake can keep reading
 		b.total, b.silence = 0, 0
 	case b.silence < silence && b.total < maxSilences*silence:
 		return true

@@ -12,7 +12,7 @@ import (
 
 // batchCollector collects the batches of all nations. It checks each revealed batch against its ordered seal, stores
 // it, fetches missing batches, and gives up on withheld ones. It thereby knows up to which window the evidence is
-// complete. The pipeline's goroutine owns it.
+// complete. Only the pipeline's goroutine uses it.
 type batchCollector struct {
 	cfg     *Config
 	arrived func(*orderedSeal, *treaty.Batch) // called for each batch that is accepted as evidence
@@ -24,7 +24,7 @@ type batchCollector struct {
 	through      treaty.Window                    // the last complete window; see completeThrough
 	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
-	fetched      chan arrivedBatch                // the results of those fetches, to be passed to take
+	fetched      chan arrivedBatch                // the results of those fetches, for the method take
 }
 
 // orderedSeal is a seal in the ledger, with the state of its batch.
@@ -37,7 +37,7 @@ type orderedSeal struct {
 	arrived      bool        // the batch has arrived and is stored
 	late         bool
 	missingSince time.Time     // when the batch was first found missing
-	askAfter     time.Duration // the time after missingSince at which to fetch it next
+	askAfter     time.Duration // when to fetch the batch next, counted from missingSince
 	givenUp      bool
 }
 
@@ -62,7 +62,7 @@ func newBatchCollector(cfg *Config) *batchCollector {
 	}
 }
 
-// knows reports whether expect has been called for a seal.
+// knows reports whether the method expect has registered the given seal.
 func (c *batchCollector) knows(seal treaty.Hash) bool { return c.seals[seal] != nil }
 
 // expect registers an ordered seal with detections, and delivers its batch if that has already arrived. late means that
@@ -113,8 +113,8 @@ func (c *batchCollector) take(b arrivedBatch) error {
 		return nil
 	}
 	if !slices.ContainsFunc(c.missing[digest], func(s *orderedSeal) bool { return s.matches(parsed) }) {
-		// The waiting seals have copied the digest of a batch that is not theirs. Hold the batch, because its real
-		// author's seal may still be ordered.
+		// The seals that wait for this digest do not belong to the batch: their authors have copied the digest. Keep
+		// the batch, because the seal of its real author may still be ordered.
 		c.orphans.keep(b.from, digest, b.raw)
 		c.orphans.noteOwner(digest, parsed)
 		c.deliver(digest, parsed)
@@ -127,8 +127,8 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	return nil
 }
 
-// deliver passes b on as evidence under the seal of the nation and window that b names, and gives up on all other seals
-// with its digest. A digest is public before its batch is, so any nation can seal a copy of it.
+// deliver passes b on as evidence, under the seal whose nation and window match b. It gives up on all other seals with
+// the same digest. Such seals are possible because a digest is public before its batch is, so any nation can copy it.
 func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 	for _, s := range c.missing[digest] {
 		if !s.matches(b) {
@@ -155,9 +155,9 @@ func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 	delete(c.missing, digest)
 }
 
-// findLocally looks for the batch of an ordered seal in the store and among the orphans. It does not read a batch that
-// is known to belong to another seal: a hostile nation could seal that digest in every window, and reading a batch
-// costs a thousand times as much as processing a seal.
+// findLocally looks for the batch of an ordered seal in the store, and among the batches that arrived before their
+// seal. It does not read a batch that is known to belong to another seal. A hostile nation could seal that digest in
+// every window, and reading a batch costs a thousand times as much as processing a seal.
 func (c *batchCollector) findLocally(s *orderedSeal) {
 	own, err := c.cfg.Store.HasOf(s.nation, s.window, s.digest)
 	own = own || err != nil              // after an error, read the batch to find out
@@ -197,9 +197,10 @@ func (c *batchCollector) forget(first, last treaty.Window) {
 
 // prune deletes the stored batches of windows before first, the oldest window that the tally remembers.
 //
-// No new incident can cite those batches. A batch that is already cited stays while its case may continue (see
-// retainCited): at most one horizon and one deadline longer. So one nation's batches occupy at most (2 horizons +
-// deadline) / window times 2 MiB, which is 14 GiB under the default policy, whatever it cites.
+// No new incident can cite those batches. A batch that is already cited stays while its incident may still be attested
+// or amended (see retainCited), which is at most one horizon plus one attestation deadline longer. One nation's batches
+// therefore span at most two horizons plus one deadline, with up to 2 MiB for each window. That is 14 GiB under the
+// default policy, whatever the nation cites.
 func (c *batchCollector) prune(first treaty.Window) {
 	if _, err := c.cfg.Store.Prune(first); err != nil {
 		c.cfg.Log.Error("old batches cannot be pruned; they only take up disk", slog.Any("error", err))
@@ -234,7 +235,7 @@ func (c *batchCollector) unseen(first, last treaty.Window) (seals []tally.SealVi
 	return slices.DeleteFunc(seals, func(s tally.SealView) bool { return c.knows(s.ID) })
 }
 
-// retainCited protects the cited batches from pruning until the horizon has passed the window until.
+// retainCited protects the cited batches from pruning until the given window has fallen behind the horizon.
 func (c *batchCollector) retainCited(cites treaty.Cites, until treaty.Window) {
 	for _, x := range cites {
 		s := c.seals[x.Seal]

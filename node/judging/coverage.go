@@ -18,8 +18,8 @@ import (
 // totals a day later. It reads the revealed batches from disk, so that a restart leaves no gap. It runs on its own
 // goroutine, so that it delays nothing else.
 //
-// A quarter-hour is read 15 minutes after its end, when its batches have arrived. It is decided 45 minutes later,
-// because a sensor's outage is reported only after the sensor has reconnected.
+// The batches of a quarter-hour are read 15 minutes after its end, when they have arrived. Its coverage is computed 45
+// minutes later still, because a sensor's outage is reported only after the sensor has reconnected.
 type coverage struct {
 	cfg       *Config
 	overloads *overloads
@@ -36,11 +36,11 @@ type coverage struct {
 
 const (
 	readAfter         = 15 * time.Minute
-	undecidedQuarters = 3 // how many later quarter-hours are read before one is decided
+	undecidedQuarters = 3 // how many later quarter-hours are read before one's coverage is computed
 	rememberHeard     = 24 * time.Hour
 )
 
-// Listening describes the microphones that were working in the last quarter-hour that was read.
+// Listening describes the microphones that were working in the last quarter-hour that was evaluated.
 type Listening struct {
 	Quarter treaty.Time    // the start of the quarter-hour, or 0 if none has been read
 	Hearing *cover.Hearing // the area that they covered; shared, so it must not be modified
@@ -73,7 +73,8 @@ func (c *coverage) run(ctx context.Context) {
 	}
 }
 
-// readNext reads the next quarter-hour if it is due, decides an older one, and reports whether it did so.
+// readNext reads the batches of the next quarter-hour, if that is due, and then computes the coverage of an older one.
+// It reports whether it has read a quarter-hour.
 func (c *coverage) readNext() bool {
 	final, policy := c.cfg.Ledger.FinalLedgerTime(), &c.cfg.Net.Accord.Policy
 	if final == 0 {
@@ -103,13 +104,15 @@ func (c *coverage) readNext() bool {
 
 func quarterOf(t treaty.Time) treaty.Time { return t - t%treaty.Time(cover.Quarter) }
 
-// read adds the revealed detections of the windows first to last to all undecided quarter-hours.
+// read adds the revealed detections of the windows first to last to all quarter-hours whose coverage is not computed
+// yet.
 func (c *coverage) read(first, last treaty.Window) {
 	var seals []tally.SealView
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
 	for _, s := range seals {
 		b, err := c.cfg.Store.Batch(s.Digest)
-		if err != nil || b.Nation != s.Nation || b.Window != s.Window { // withheld, or the seal copied another's digest
+		// Skip a batch that was withheld, or whose digest this seal has copied from another seal.
+		if err != nil || b.Nation != s.Nation || b.Window != s.Window {
 			continue
 		}
 		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(c.cfg.Net.Accord.Policy.Window())
@@ -124,8 +127,8 @@ func (c *coverage) read(first, last treaty.Window) {
 	}
 }
 
-// checkReach tests the microphones' claimed ranges against a quarter-hour's breaches, to find those that were in range
-// but detected nothing.
+// checkReach compares the microphones' claimed ranges with the breaches of a quarter-hour. It thus finds the
+// microphones that were in range of a shot but did not detect it.
 func (c *coverage) checkReach(r *cover.Roll) {
 	end := r.Begin().Add(cover.Quarter)
 	var shots []tally.AttestationView // one BREACH attestation for each breach
@@ -146,7 +149,8 @@ func (c *coverage) checkReach(r *cover.Roll) {
 	c.ears.Forget(end)
 }
 
-// reliableMicrophones returns the microphones that worked in a quarter-hour, except those found to be deaf.
+// reliableMicrophones returns the microphones that worked in a quarter-hour, except those that miss shots within their
+// claimed range.
 func (c *coverage) reliableMicrophones(r *cover.Roll) []cover.Microphone {
 	return slices.DeleteFunc(r.Microphones(), func(m cover.Microphone) bool { return c.ears.Deaf(m.Device) })
 }
@@ -185,7 +189,8 @@ func (c *coverage) listening() Listening {
 	return c.latest
 }
 
-// marks returns a quarter-hour's marks of unjudged evidence, with those that were stored before the last start.
+// marks returns the places and nations whose evidence could not be judged in a quarter-hour, including those that were
+// stored before the last start.
 func (c *coverage) marks(quarter treaty.Time) (quarterMarks, error) {
 	stored, err := c.cfg.Store.Overloads(quarter)
 	marks := c.overloads.of(quarter)
@@ -193,8 +198,8 @@ func (c *coverage) marks(quarter treaty.Time) (quarterMarks, error) {
 	return marks, err
 }
 
-// saveOverloads stores new marks of unjudged evidence. They must survive a restart, after which a quarter-hour may be
-// decided without being searched again.
+// saveOverloads stores the new places at which evidence could not be judged. They must survive a restart, because the
+// node may then compute a quarter-hour's coverage without searching it again.
 func (c *coverage) saveOverloads() (failed error) {
 	for _, quarter := range c.overloads.takeUnsaved() {
 		marks, err := c.marks(quarter)
@@ -235,7 +240,8 @@ func (c *coverage) decide(r *cover.Roll) error {
 	return c.cfg.Store.PutCoverage(r.Begin(), covered)
 }
 
-// fileDense files the number of hours of a day in which fire was too dense to judge, unless there were none.
+// fileDense submits a report of the hours of a day in which fire was too dense to judge. It submits nothing if there
+// were no such hours.
 func (c *coverage) fileDense(ctx context.Context, day treaty.Time) error {
 	a := c.cfg.Net.Accord
 	if !a.Policy.ReportsDenseFire() {
@@ -283,7 +289,7 @@ func (c *coverage) file(ctx context.Context) error {
 		for i, k := range cover.Kinds {
 			report.Class, report.Hours = k.Class, cover.Hours(i, km, &quarters)
 			if len(report.Hours) == 0 || slices.Max(report.Hours) == 0 {
-				continue // no report means no coverage
+				continue // a missing report already means that there was no coverage
 			}
 			if _, err := c.cfg.Submit(ctx, report.Remark()); err != nil {
 				return fmt.Errorf("%s of %s: %w", k.Class, day.Date(), err)

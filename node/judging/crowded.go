@@ -9,25 +9,27 @@ import (
 	"truceline/treaty"
 )
 
-// When shots follow each other closely, a search cannot tell which arrivals belong together, even within its limits.
-// The symptom is many neighbouring microphones with arrivals that no event explains. These thresholds distinguish it
-// from a single noisy microphone, and from a shot that too few microphones heard.
+// When shots follow each other closely, a search cannot tell which arrivals (sounds that a microphone detected) belong
+// to the same shot, even if it reaches none of its limits. The symptom is that many neighbouring microphones have
+// arrivals that no event explains. The following thresholds distinguish this situation from a single noisy microphone,
+// and from a shot that too few microphones heard.
 const (
-	// A microphone is crowded if it has crowdedArrivals unexplained arrivals within crowdedSpan.
+	// A microphone counts as crowded if, within crowdedSpan, it detects crowdedArrivals sounds that no event explains.
 	crowdedArrivals = 4
 	crowdedSpan     = 20 * time.Second
-	// crowdedMicrophones is the number of microphones that must be crowded at one time and place. An event needs as
-	// many.
+	// crowdedMicrophones is the number of neighbouring microphones that must be crowded at the same time. It equals the
+	// number of microphones that an event needs.
 	crowdedMicrophones = 4
 	// Microphones are neighbours within a block of 3 by 3 grid squares. A square has this size in 1e-7 degrees, which
 	// is 3.3 km from south to north.
 	squareLatE7, squareLonE7 = 300_000, 450_000
-	// explainWithin is how long an arrival may stay unexplained while its shot's sound reaches other microphones.
+	// explainWithin is how long a detected sound may wait for an event to explain it, while the same sound travels to
+	// other microphones.
 	explainWithin = 20 * time.Second
 )
 
-// crowded returns the unexplained arrivals in [from, until) that belong to a group of crowded, neighbouring
-// microphones. unexplained must be in time order.
+// crowded returns the sounds in [from, until) that no event explains and that were detected by a group of neighbouring
+// microphones, each with many such sounds. unexplained must be in time order.
 func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out []attribution.Evidence) {
 	type microphone struct {
 		nation treaty.Nation
@@ -70,8 +72,8 @@ func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out [
 	return out
 }
 
-// noteUnjudged marks the evidence that a search could not judge. It ignores arrivals before the searched period,
-// because their shots may precede the search's evidence.
+// noteUnjudged records the evidence that a search could not judge. It ignores sounds detected before the searched
+// period, because the search may not have seen all the evidence of their shots.
 func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	until := latestTime
 	if r.backfill {
@@ -87,8 +89,8 @@ func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	}))
 }
 
-// noteCrowded marks the crowded arrivals among those that the last live search left unexplained, once they are too old
-// for a later window to explain them.
+// noteCrowded examines the sounds that the last live search could not assign to an event. It records those from crowded
+// microphones as unjudged, once they are too old for a later window to explain them.
 func (f *eventFinder) noteCrowded() {
 	until := f.searchedTime().Add(-explainWithin)
 	f.overloads.note(Crowded, crowded(f.unexplained, 0, until))

@@ -6,8 +6,9 @@ import (
 )
 
 // deadlineOverdue reports whether a consultation's deadline has passed on this node's clock but not in ledger time. The
-// node then seals every window to advance ledger time: a quiet network signs only one record per heartbeat, and
-// meanwhile a late answer would count as timely. It gives up after one heartbeat, since more seals would not help.
+// node then seals every window, to advance ledger time. Otherwise a quiet network would seal only once per heartbeat
+// (the longest time between two seals), and a government's late answer would meanwhile count as timely. The function
+// returns false again one heartbeat after the deadline, since more seals would not help.
 func (p *Pipeline) deadlineOverdue() bool {
 	var deadline treaty.Time
 	p.cfg.Tally(func(s *tally.State) { deadline = s.AnswerDeadline() })

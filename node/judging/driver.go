@@ -14,7 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// caseDriver feeds the state machine of package cases and carries out its effects. The pipeline's goroutine owns it.
+// caseDriver feeds the state machine of package cases, which decides what to propose and attest, and carries out its
+// effects. Only the pipeline's goroutine uses it.
 type caseDriver struct {
 	*caseView
 	machine  *cases.Machine
@@ -26,7 +27,8 @@ type caseDriver struct {
 	postponed     bool  // a Reconsider is due as soon as that pause ends
 }
 
-// reconsiderEvery is the minimum real time between two checks for amendments, which are less urgent than answers.
+// reconsiderEvery is the minimum real time between two checks whether an incident needs an amendment. Amendments are
+// less urgent than attestations.
 const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
@@ -40,7 +42,7 @@ func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	}
 }
 
-// work proposes, answers and amends whatever is due.
+// work proposes, attests and amends the incidents for which that is due.
 func (d *caseDriver) work(ctx context.Context) error {
 	if d.finder.job == nil && d.predecessor.justArrived.Swap(false) {
 		d.notify(cases.PredecessorKnown{})
@@ -70,7 +72,7 @@ func (d *caseDriver) waits() bool {
 	return w.Soon || w.NextAnswer || d.postponed
 }
 
-// step applies an input that may lead to signed records.
+// step passes an input to the state machine and carries out the effects, which may include signing records.
 func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
 	for _, effect := range d.machine.Step(time.Now(), in) {
 		var err error
@@ -93,7 +95,7 @@ func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
 	return nil
 }
 
-// notify applies an input that cannot lead to a signed record.
+// notify is like step, for an input that cannot lead to a signed record.
 func (d *caseDriver) notify(in cases.Input) {
 	for _, effect := range d.machine.Step(time.Now(), in) {
 		d.apply(effect)
@@ -143,7 +145,7 @@ func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
 	return nil
 }
 
-// attest signs an answer. The store refuses a second one to the same incident, even after a restart.
+// attest signs an attestation. The store refuses a second attestation to the same incident, even after a restart.
 func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 	r, err := d.submitIfValid(ctx, a)
 	switch {
@@ -161,8 +163,8 @@ func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 	return nil
 }
 
-// submitIfValid submits a record body. For an invalid body it logs the error and returns nil, nil. Other nations'
-// incidents influence this node's records, and a crafted one must not stop the node.
+// submitIfValid submits a record body. For an invalid body it logs the error and returns nil, nil. The reason is that
+// other nations' incidents influence this node's records, and a crafted incident must not stop the node.
 func (d *caseDriver) submitIfValid(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	r, err := d.cfg.Submit(ctx, body)
 	switch {
@@ -177,7 +179,8 @@ func (d *caseDriver) submitIfValid(ctx context.Context, body treaty.Body) (*trea
 	return nil, err
 }
 
-// takeIncident passes an ordered incident to the machine, and keeps its cited batches until its case is over.
+// takeIncident passes an ordered incident to the state machine, and keeps the batches that it cites for as long as it
+// may be attested or amended.
 func (d *caseDriver) takeIncident(r *treaty.Record, index uint64) {
 	var view tally.IncidentView
 	var accepted bool
@@ -192,7 +195,7 @@ func (d *caseDriver) takeIncident(r *treaty.Record, index uint64) {
 	}
 }
 
-// takeDerived passes a derived entry to the machine if it is a verdict.
+// takeDerived handles a ledger entry that the tally has derived. If it is a verdict, it goes to the state machine.
 func (d *caseDriver) takeDerived(l ledger.Leaf) {
 	if v, err := d.cfg.Net.ParseVerdict(l.Entry); err == nil {
 		d.notify(cases.VerdictOrdered{Verdict: v})

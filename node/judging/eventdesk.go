@@ -15,16 +15,18 @@ import (
 )
 
 const (
-	// A duty officer's decision on an event also covers its later findings, for at most continueFor. It expires sooner
-	// if no finding is queued for continueIdle.
+	// A duty officer's decision on an event, such as a barrage, also covers later findings of that event, for at most
+	// continueFor. The decision expires sooner if no finding is queued for continueIdle.
 	continueFor, continueIdle = time.Hour, 10 * time.Minute
-	// maxRecent bounds the recent answers, which are grouped into events again whenever one is added.
+	// maxRecent bounds the list of recently queued attestations. The whole list is grouped into events again whenever
+	// an attestation is added.
 	maxRecent = 1000
 )
 
-// An EventDesk applies one decision of the duty officer to all queued answers of an event, such as a barrage. The
-// decision then continues: it also applies to answers that join the event later. Continuing decisions are held only in
-// memory, so after a restart the officer is asked again. It is safe for concurrent use.
+// An EventDesk applies one decision of the duty officer to all attestations of an event, such as a barrage, that wait
+// for review. The decision then continues: it also applies to attestations that join the event later. Continuing
+// decisions are held only in memory, so after a restart the officer is asked again. An EventDesk is safe for concurrent
+// use.
 type EventDesk struct {
 	officer     *officer
 	withdrawals *withdrawals
@@ -33,14 +35,16 @@ type EventDesk struct {
 	recent []recentAnswer // oldest first
 }
 
-// recentAnswer is a recently queued answer. decided is nil unless a continuing decision has covered it.
+// recentAnswer is an attestation that was recently queued for review. The field decided is nil unless the officer's
+// decision on a whole event has covered it.
 type recentAnswer struct {
 	*treaty.Attestation
 	at      treaty.Time
 	decided *eventDecision
 }
 
-// eventDecision is a decision with the claims that the officer saw. It never changes.
+// eventDecision is the duty officer's decision on a whole event, with the claims (finding, party and clause) that the
+// officer saw. It never changes.
 type eventDecision struct {
 	Decision
 	lead   treaty.Hash
@@ -49,7 +53,7 @@ type eventDecision struct {
 }
 
 // covers reports whether the decision applies to a later assessment of its event. A BREACH or NO_BREACH is covered only
-// if the officer has seen the same claim.
+// if the officer has seen the same finding, party and clause.
 func (d *eventDecision) covers(a *treaty.Assessment) bool {
 	return a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a))
 }
@@ -57,9 +61,9 @@ func (d *eventDecision) covers(a *treaty.Assessment) bool {
 // EventDesk returns the desk for decisions on events.
 func (p *Pipeline) EventDesk() *EventDesk { return p.cases.desk }
 
-// Decide applies a decision to the answers of one event, as they were shown to the officer, and returns the signed
-// records. The first answer is the lead, to which the stored decisions on the others refer. An answer that fails stays
-// queued, and the error reports it.
+// Decide applies a decision to the attestations of one event, as they were shown to the officer, and returns the signed
+// records. The stored decisions on all later attestations refer to the first one. An attestation that cannot be decided
+// stays in the review queue, and the error reports it.
 func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
 	decision := &eventDecision{Decision: d, made: e.officer.cfg.Clock()}
 	var records []*treaty.Record
@@ -110,7 +114,7 @@ func (e *EventDesk) decideOne(ctx context.Context, a *treaty.Attestation, d *eve
 	return e.officer.decide(ctx, a.Incident, one, d.lead)
 }
 
-// remember adds answers to e.recent, replacing any earlier answers to the same incidents.
+// remember adds the given attestations to e.recent, replacing any earlier ones to the same incidents.
 func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestation) {
 	now, replaced := e.officer.cfg.Clock(), map[treaty.Hash]bool{}
 	for _, a := range answers {
@@ -125,7 +129,7 @@ func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestat
 	e.recent = e.recent[max(0, len(e.recent)-maxRecent):]
 }
 
-// current prunes the recent answers, and returns a copy of the rest.
+// current removes the expired attestations from e.recent, and returns a copy of the rest.
 func (e *EventDesk) current() []recentAnswer {
 	now := e.officer.cfg.Clock()
 	e.mu.Lock()
@@ -136,7 +140,8 @@ func (e *EventDesk) current() []recentAnswer {
 	return slices.Clone(e.recent)
 }
 
-// continueDecisions applies the continuing decisions to the queued answers that have joined their events.
+// continueDecisions applies the officer's recent decisions on events to the queued attestations that have since joined
+// those events.
 func (e *EventDesk) continueDecisions(ctx context.Context) {
 	cfg, recent := e.officer.cfg, e.current()
 	var all []*treaty.Attestation
@@ -175,7 +180,7 @@ func (e *EventDesk) continueDecisions(ctx context.Context) {
 	}
 }
 
-// Continuing returns the number of decisions that still cover further findings.
+// Continuing returns the number of decisions on events that still apply to new findings of their event.
 func (e *EventDesk) Continuing() int {
 	decisions := map[*eventDecision]bool{}
 	for _, r := range e.current() {
@@ -186,7 +191,7 @@ func (e *EventDesk) Continuing() int {
 	return len(decisions)
 }
 
-// Stop ends the continuing decisions, and returns their number.
+// Stop ends all decisions on events that still apply to new findings, and returns their number.
 func (e *EventDesk) Stop() int {
 	n := e.Continuing()
 	e.mu.Lock()

@@ -16,22 +16,22 @@ import (
 )
 
 // eventFinder schedules the searches for events in the evidence of all nations, and the assessments of those events.
-// The pipeline's goroutine owns it. A worker goroutine does the computation (judgejobs.go).
+// Only the pipeline's goroutine uses it, and a worker goroutine does the computation (judgejobs.go).
 type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
 
-	store           *search.Store  // the evidence of the live search
+	store           *search.Store  // the evidence of the live search, which covers the last few minutes
 	sightings       *sightings     // older sightings of people and vehicles
 	evidenceChanged bool           // new evidence has arrived since the last live search began
 	windowCompleted bool           // a window has become complete since the last live search began
 	searches        *eventSearches // the periods that are searched or requested
-	live, backfill  pause          // the pauses between two searches of each kind
+	live, backfill  pause          // the pauses between two live searches, and between two searches of older minutes
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
 	overloads   *overloads             // where evidence was not judged
-	unexplained []attribution.Evidence // the arrivals that the last live search left unexplained
+	unexplained []attribution.Evidence // the sounds that the last live search assigned to no event
 
 	events          []attribution.Event            // the events of all searches, in time order
 	lastLive        searchedEvidence               // the evidence of the last live search
@@ -39,12 +39,12 @@ type eventFinder struct {
 	searchedThrough treaty.Window                  // the last window that has been searched
 	firstCompleted  treaty.Window                  // the first complete window since the node started
 	progress        atomic.Pointer[SearchProgress] // published for other goroutines
-	// assessed counts the assessments started since the last search ended.
+	// assessed counts the assessments that were started since the last search ended.
 	assessed int
 
 	job      *judgeJob        // the running job, or nil
 	jobs     chan judgeJob    // carries jobs to runJobs
-	results  chan judgeResult // carries results from runJobs, to be passed to finish
+	results  chan judgeResult // carries results from runJobs, for the method finish
 	runJob   func(judgeJob) judgeResult
 	searcher search.Searcher // only runJobs uses it
 
@@ -52,10 +52,12 @@ type eventFinder struct {
 	failureLoggedAt time.Time
 }
 
-// judgeEvery is the minimum real time between the starts of two searches, and between two passes over the cases.
+// judgeEvery is the minimum real time between the starts of two searches, and between two passes over the open
+// incidents.
 const judgeEvery = 40 * time.Millisecond
 
-// largeSearch is the number of detections, statuses included, from which live searches begin search.Interval apart.
+// largeSearch is the number of detections, including sensors' status reports, from which a live search counts as large.
+// Large searches begin at least search.Interval apart.
 const largeSearch = 8000
 
 // maxAssessments bounds the assessments that may run while a search is waiting. Thus a flood of incidents cannot starve
@@ -119,9 +121,9 @@ func (f *eventFinder) noteNewEvidence() {
 	f.evidenceChanged = f.evidenceChanged || f.store.HasNews(f.batches.completeThrough())
 }
 
-// nextThrough returns the last window for the next live search. Nodes that cannot search after every window should all
-// search up to the same windows, so that they find the same events. So it picks, from the newer half of the backlog, a
-// window whose number is a multiple of a large power of two.
+// nextThrough returns the last window that the next live search includes. Nodes that are too slow to search after every
+// window should all stop at the same windows, so that they find the same events. It therefore picks, from the newer
+// half of the unsearched windows, one whose number is a multiple of a large power of two.
 func (f *eventFinder) nextThrough() treaty.Window {
 	complete := f.batches.completeThrough()
 	if complete < f.searchedThrough+2 || f.searchedThrough == 0 {
@@ -158,7 +160,8 @@ func (f *eventFinder) untilSearch() time.Duration {
 // forever is longer than any real duration.
 const forever = time.Duration(math.MaxInt64)
 
-// startSearch starts a live search or a backfill, if one is due and no job is running. If both are due, they alternate.
+// startSearch starts a live search (of the last few minutes) or a backfill (of one older minute), if one is due and no
+// job is running. If both are due, they alternate.
 func (f *eventFinder) startSearch() {
 	if f.job != nil {
 		return
@@ -192,7 +195,7 @@ func (f *eventFinder) liveInterval(detections int) time.Duration {
 	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(search.Interval)))
 }
 
-// startBackfill starts the search for the events of a span.
+// startBackfill starts a search for the events of one older minute, at the request of the given nation.
 func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	job := judgeJob{backfill: true, span: s, seq: f.searches.beginBackfill(by), through: f.searchedThrough}
 	job.From, job.Until = s.begins(), min(s.ends(), f.searches.liveFrom)
@@ -233,7 +236,9 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		return true
 	}
 	f.live.end(longestPause)
-	if r.failure != nil { // known events stay; the next search starts from scratch, and backfills cover the gap
+	// The search panicked. Keep the known events. The next live search starts from scratch, and searches of older
+	// minutes cover any gap.
+	if r.failure != nil {
 		f.liveFound = nil
 		f.markSearched(r.through)
 		return false
@@ -246,7 +251,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	return true
 }
 
-// liveEvents returns the events in the period of the live search.
+// liveEvents returns the events of the last few minutes, which the live search covers.
 func (f *eventFinder) liveEvents() []attribution.Event {
 	i, _ := slices.BinarySearchFunc(f.events, f.searches.liveFrom, func(e attribution.Event, t treaty.Time) int {
 		return cmp.Compare(e.Time, t)
@@ -266,12 +271,12 @@ func (f *eventFinder) markSearched(through treaty.Window) {
 type SearchProgress struct {
 	Searched treaty.Time // all evidence sealed up to this time has been searched
 	Complete treaty.Time // all nations' evidence up to this time has arrived or been given up
-	// Backfilling means that an earlier period is being searched, or waits for that, as after an outage.
+	// Backfilling means that a search of an earlier period is running or waiting, for example after an outage.
 	Backfilling bool
 }
 
-// TooSlow reports whether the searches lag so far that this machine cannot keep up: the next live search may miss the
-// oldest unsearched evidence.
+// TooSlow reports whether this machine cannot keep up with the evidence. The searches then lag so far that the next
+// search of the last few minutes may miss the oldest unsearched evidence.
 func (p *SearchProgress) TooSlow() bool {
 	return p.Complete.Sub(p.Searched) > search.LiveDepth/2
 }

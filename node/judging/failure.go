@@ -10,7 +10,8 @@ import (
 // All nodes judge the same evidence with the same code, so a panic in attribution would stop the whole network, and
 // again after each restart. A job modifies nothing but its result, so the node can recover by discarding the job.
 
-// failureLogEvery is the least real time between two logged stack traces: a failing job is repeated with each window.
+// failureLogEvery is the minimum real time between two logged stack traces. Without a limit, a job that keeps failing
+// would log one for every window.
 const failureLogEvery = time.Minute
 
 // jobFailure is the panic of a search or an assessment.

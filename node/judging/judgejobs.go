@@ -23,7 +23,7 @@ import (
 type judgeJob struct {
 	searchedEvidence
 	through      treaty.Window // every batch up to this window is in the evidence, or was given up
-	cases.Assess               // its Event is nil in a search
+	cases.Assess               // the event to assess; its field Event is nil in a search
 
 	seq  uint64              // eventSearches.seq when a search began
 	last []attribution.Event // the events of the previous live search
@@ -33,7 +33,7 @@ type judgeJob struct {
 	unloaded *unloadedBackfill // set until a backfill's evidence has been read from disk
 }
 
-// unloadedBackfill lists the batches of a backfill.
+// unloadedBackfill lists the batches that a search of an older minute needs, before they are read from disk.
 type unloadedBackfill struct {
 	*search.Backfill
 	batches, late []batchRef
@@ -72,7 +72,7 @@ func (f *eventFinder) runJobs(ctx context.Context) {
 	}
 }
 
-// loadBatches reads the evidence of a backfill from the disk.
+// loadBatches reads from disk the evidence for a search of an older minute. It returns other jobs unchanged.
 func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	u := job.unloaded
 	if u == nil {
@@ -85,7 +85,8 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	return job
 }
 
-// stored yields batches from the disk. One that cannot be read has been pruned, or is reported by fsck.
+// stored yields batches from the disk. It skips an unreadable batch, which has either been pruned or is damaged and
+// will be reported by fsck.
 func (f *eventFinder) stored(refs []batchRef, seals []tally.SealView) iter.Seq[search.Batch] {
 	return func(yield func(search.Batch) bool) {
 		for _, r := range refs {

@@ -11,25 +11,27 @@ import (
 )
 
 // Late evidence is a measurement that is sealed long after it was made: for example by a sensor that buffered it, by a
-// node that was offline, or at a crater on the next day. It is considered as far back as the accord's horizon, by a
-// backfill of the minute that it concerns (backfills.go).
+// node that was offline, or at a crater on the next day. If it lies within the accord's horizon, the minute that it
+// concerns is searched again (backfills.go).
 //
-// Late evidence is not independent, because it could be a copy of other nations' revealed detections. Each nation has a
-// limit for each minute, so that its noise costs the others bounded time.
+// Late evidence is not independent, because it could be a copy of other nations' revealed detections. Each nation's
+// late evidence is limited for each minute, so that a nation that sends noise costs the others only a bounded time.
 
 const (
-	// maxLateBatches bounds the late batches of one nation that are read for one span. The first to arrive are kept.
+	// maxLateBatches bounds the batches with late evidence that are read from one nation for one minute. The first to
+	// arrive are kept.
 	maxLateBatches = 8
-	// A late detection is vague if its time is too uncertain to select a span. It triggers a backfill for at most
-	// maxNearCases known incidents, and at most maxVague such detections of a batch are considered.
+	// A late detection is vague if its time is too uncertain to tell which minute to search again. The minutes of the
+	// maxNearCases known incidents nearest to it in time are searched instead. At most maxVague such detections of a
+	// batch are considered.
 	maxNearCases, maxVague = 8, 16
 )
 
-// lateBatches indexes the batches with late detections by nation, and by each span whose events they may concern.
+// lateBatches indexes the batches with late detections, by each minute whose events they may concern and by nation.
 type lateBatches map[span]map[treaty.Nation][]batchRef
 
-// add indexes the late detections of a batch, and returns the spans to search again. cases returns the times of the
-// known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
+// add indexes the late detections of a batch, and returns the minutes to search again. The function cases returns the
+// times of the known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
 func (l lateBatches) add(
 	ref batchRef, b *treaty.Batch, end, horizon treaty.Time, cases func() []treaty.Time,
 ) (again []span, overLimit bool) {
@@ -78,8 +80,8 @@ func lateDetections(b *treaty.Batch, end treaty.Time) (late []attribution.Eviden
 	return late
 }
 
-// nearestTimes returns up to maxNearCases of the times ts within the uncertainty of d, the nearest first. It modifies
-// ts.
+// nearestTimes returns up to maxNearCases of the times ts that lie within the time uncertainty of the detection d, the
+// nearest first. It modifies ts.
 func nearestTimes(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 	off := func(t treaty.Time) time.Duration { return t.Sub(d.Time.Value).Abs() }
 	ts = slices.DeleteFunc(ts, func(t treaty.Time) bool { return off(t) > search.TimeUncertainty(d) })
@@ -87,7 +89,7 @@ func nearestTimes(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 	return ts[:min(len(ts), maxNearCases)]
 }
 
-// of returns the late batches that may concern a span.
+// of returns the batches with late detections that may concern the given minute.
 func (l lateBatches) of(s span) (refs []batchRef) {
 	for _, rs := range l[s] { // map order is harmless: the evidence is sorted later
 		refs = append(refs, rs...)
@@ -95,7 +97,7 @@ func (l lateBatches) of(s span) (refs []batchRef) {
 	return refs
 }
 
-// forget drops the spans before a time.
+// forget drops the minutes that ended before the given time.
 func (l lateBatches) forget(horizon treaty.Time) {
 	for s := range l {
 		if s.ends() < horizon {

@@ -41,13 +41,15 @@ func (c *batchCollector) waits() bool {
 	return false
 }
 
-// advance fetches missing batches, and moves c.through over the complete windows up to last. It reports whether any
-// window became complete. After a start or a long gap, it skips the windows before horizon.
+// advance fetches missing batches, and moves c.through forward over the windows that are complete, up to the window
+// last. It reports whether any window became complete. After a start or a long gap, it skips the windows before the
+// given horizon.
 func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Window) (completed bool) {
 	if c.through == 0 || last > c.through+1<<20 {
 		c.through = max(c.through, c.firstWindow(last), horizon)
 	}
-	// Time all missing batches concurrently, so that a nation that withholds in every window costs only one timeout.
+	// The timeouts of all missing batches run concurrently, so that a nation that withholds its batch in every window
+	// causes only one timeout of delay.
 	heldBack := c.heldBack(last)
 	for _, list := range c.missing {
 		for _, s := range list {
@@ -65,9 +67,10 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 	return completed
 }
 
-// heldBack reports whether honest nations appear to be delaying their reveals for an adjacent accord's network: more
-// than f responsive nations owe a batch. A nation that joins or leaves has no node in that network, so this is its only
-// sign of the delay.
+// heldBack reports whether honest nations appear to be delaying their reveals, as they do during a change of accord
+// until the other accord's network has closed the same windows. It assumes so if batches are missing from more than f
+// nations that normally respond. A nation that is joining or leaving has no node in the other network, so it cannot
+// observe the delay directly.
 func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
 	if len(c.missing) <= c.cfg.Net.F {
 		return false
@@ -96,9 +99,9 @@ func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 	return first
 }
 
-// fetchMissing fetches an overdue batch, and gives up on it after a timeout so that its window can complete. Even then
-// it retries, one batch of a nation at a time and with exponential backoff, because the fault may be this node's own
-// connection.
+// fetchMissing fetches an overdue batch. After a timeout it gives up waiting for the batch, so that the window can
+// count as complete. It keeps fetching even then, because the fault may be this node's own connection, but only one
+// batch of each nation at a time and with exponential backoff.
 func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldBack bool) {
 	if s.missingSince.IsZero() {
 		s.missingSince, s.askAfter = time.Now(), askAfter
@@ -110,7 +113,7 @@ func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldB
 		patience = maxAdjacentLag
 	}
 	if s.window <= c.through {
-		patience = giveUpLate // only an incident that cites the batch still waits for it
+		patience = giveUpLate // the window is complete: only incidents that cite the batch wait for it
 	}
 	if waited > patience && !s.givenUp {
 		s.givenUp, s.askAfter = true, 2*waited
@@ -140,7 +143,8 @@ func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldB
 	}()
 }
 
-// askAgain cancels the backoff of a nation's given-up batches, because the nation is revealing again.
+// askAgain ends the backoff for those batches of a nation that this node has given up on, because the nation is
+// revealing batches again.
 func (c *batchCollector) askAgain(n treaty.Nation) {
 	for _, list := range c.missing {
 		for _, s := range list {

@@ -39,18 +39,19 @@ func (v *Overload) add(nation treaty.Nation, m mark) {
 func (o *overloads) list(now treaty.Time) (out []Overload) {
 	for q := quarterOf(max(0, now.Add(-overloadShownFor))); q <= now; q = q.Add(cover.Quarter) {
 		marks := o.of(q)
-		// the next quarter lists it
+		// Drop the marks whose detections all lie in the next quarter-hour, which lists them itself.
 		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) })
 		out = append(out, marks.list(o.net, q)...)
 	}
 	return out
 }
 
-// list returns one Overload for each run of dense kilometres, and one for each nation that had detections dropped
-// elsewhere. Noise at one nation's microphones is left out, since all of it was examined.
+// list returns one Overload for each run of consecutive kilometres in which fire was too dense to judge. It adds one
+// for each nation whose detections were dropped elsewhere. Unexplained sounds at only one nation's microphones are not
+// listed, because the search has examined all of them.
 func (q quarterMarks) list(net *treaty.Network, quarter treaty.Time) (out []Overload) {
 	dense := q.dense(net, quarter)
-	runNear := map[int]int{} // maps a kilometre to the index in out of a dense run near it
+	runNear := map[int]int{} // maps a kilometre to the index in out of a nearby Overload that is TooDense
 	for km, is := range dense {
 		if !is {
 			continue

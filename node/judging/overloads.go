@@ -13,31 +13,33 @@ import (
 	"truceline/treaty"
 )
 
-// Evidence goes unjudged when a nation exceeds its share, when a search reaches a limit, or when sounds follow each
-// other too closely to be separated. For each such detection the node records a mark: its nation, its kilometre of the
-// line and its quarter-hour.
+// Evidence goes unjudged when a nation exceeds its share (the number of its detections that a search considers), when a
+// search reaches a limit, or when sounds follow each other too closely to be separated. For each such detection the
+// node records a mark: its nation, its kilometre of the line and its quarter-hour.
 //
 // A mark counts only against its own nation: coverage ignores that nation's microphones in that kilometre, as if they
-// were silent. A place is too dense to judge when more than e of its watchers have marks near it, or two nations if the
-// accord names no watchers. So flooding gains a nation no more than silence would, and the status names that nation.
+// were silent. A place is too dense to judge when more than e of its watchers have marks near it. If the accord names
+// no watchers, marks of two nations suffice. So flooding gains a nation no more than silence would, and the status
+// names that nation.
 
 // OverloadCause is the reason why evidence was not judged.
 type OverloadCause string
 
 // The causes of an overload.
 const (
-	OverShare   OverloadCause = "share"        // the nation sealed more than its share
+	OverShare   OverloadCause = "share"        // the nation sealed more detections than a search considers
 	SearchLimit OverloadCause = "search-limit" // a search reached one of its limits
 	Crowded     OverloadCause = "crowded"      // neighbouring microphones heard many sounds that fit no event
 )
 
 const (
-	// denseWithinKm is the distance along the line over which a mark affects a place: about the range at which a mortar
-	// is heard.
+	// denseWithinKm is the distance along the line within which unjudged evidence affects a place. It is about the
+	// range at which a mortar is heard.
 	denseWithinKm = 5
 	// offLineCm is the distance from the line, 50 km, beyond which a detection is not marked.
 	offLineCm = 5_000_000
-	// overloadShownFor is how long in ledger time the status lists a quarter-hour's marks after its end.
+	// overloadShownFor is how long after the end of a quarter-hour, in ledger time, the status still lists its unjudged
+	// evidence.
 	overloadShownFor = time.Hour
 )
 
@@ -51,10 +53,10 @@ type mark struct {
 	microphones bool // a microphone made one of the detections
 }
 
-// quarterMarks are the marks of one quarter-hour.
+// quarterMarks holds the unjudged detections of one quarter-hour, summarized by nation and kilometre.
 type quarterMarks map[markKey]mark
 
-// overloads holds the marks of the recent quarter-hours. It is safe for concurrent use.
+// overloads records where evidence was not judged in the recent quarter-hours. It is safe for concurrent use.
 type overloads struct {
 	net *treaty.Network
 
@@ -121,7 +123,8 @@ func (o *overloads) note(cause OverloadCause, evidence []attribution.Evidence) {
 	}
 }
 
-// mark adds a detection to its own quarter-hour, and to the one in which its shot may have been fired.
+// mark records an unjudged detection in the quarter-hour of its own time, and in the earlier one in which its shot may
+// have been fired.
 func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -148,7 +151,7 @@ func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 	}
 }
 
-// forget drops the quarter-hours before that of t.
+// forget drops the quarter-hours before the one that contains t.
 func (o *overloads) forget(t treaty.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -166,7 +169,8 @@ func (o *overloads) of(quarter treaty.Time) quarterMarks {
 	return out
 }
 
-// takeUnsaved returns the quarter-hours that have gained marks of microphones since the last call.
+// takeUnsaved returns the quarter-hours in which new places with unjudged microphone detections were recorded since the
+// last call.
 func (o *overloads) takeUnsaved() []treaty.Time {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -178,7 +182,8 @@ func (o *overloads) takeUnsaved() []treaty.Time {
 // markSize is the length of an encoded mark: one byte for the nation, four for the kilometre.
 const markSize = 5
 
-// encode serializes the marks that involve microphones. Coverage needs no others.
+// encode serializes the marks (unjudged detections by nation and kilometre) that involve microphones. The computation
+// of coverage needs no others.
 func (q quarterMarks) encode() (b []byte) {
 	for _, k := range q.keys() {
 		if q[k].microphones {
@@ -198,7 +203,7 @@ func (q quarterMarks) merge(b []byte) {
 	}
 }
 
-// keys returns the keys by nation and kilometre.
+// keys returns the keys of q, sorted by nation and kilometre.
 func (q quarterMarks) keys() []markKey {
 	return slices.SortedFunc(maps.Keys(q), func(a, b markKey) int {
 		return cmp.Or(cmp.Compare(a.nation, b.nation), cmp.Compare(a.km, b.km))
@@ -206,13 +211,13 @@ func (q quarterMarks) keys() []markKey {
 }
 
 // dense returns, for each kilometre of the line, whether fire there was too dense to judge in a quarter-hour. It
-// returns nil without marks.
+// returns nil if all evidence was judged.
 func (q quarterMarks) dense(net *treaty.Network, quarter treaty.Time) []bool {
 	if len(q) == 0 {
 		return nil
 	}
 	stops, roster := net.Accord.CoverageStops(treaty.DayOf(quarter)), net.Nations()
-	near := make([][]int, len(stops)) // the nations with a mark near each kilometre
+	near := make([][]int, len(stops)) // the nations with unjudged evidence near each kilometre
 	for k, m := range q {
 		for km := max(0, k.km-denseWithinKm); m.microphones && km <= min(k.km+denseWithinKm, len(stops)-1); km++ {
 			if !slices.Contains(near[km], k.nation) {

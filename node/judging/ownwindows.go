@@ -14,7 +14,7 @@ import (
 
 // ownWindows seals this nation's detections window by window, and reveals each window once it is closed for all
 // nations. If the tally refuses a seal, its detections are sealed again (refusedseals.go), so neither a wrong clock nor
-// a restart loses any. The pipeline's goroutine owns it.
+// a restart loses any. Only the pipeline's goroutine uses ownWindows.
 type ownWindows struct {
 	cfg        *Config
 	sealer     *seal.Sealer
@@ -29,7 +29,7 @@ type ownWindows struct {
 	clockAhead      bool        // this nation's clock is too far ahead of ledger time to seal
 	ledgerTime      treaty.Time // the tentative ledger time at the last check
 	ledgerMovedAt   time.Time   // the real time at which ledgerTime last changed
-	clockReportedAt time.Time   // the real time of the last remark that reported this node's clock
+	clockReportedAt time.Time   // the real time at which this node last submitted a record to report its clock
 }
 
 // ownWindow is a sealed window with its encoded batch.
@@ -38,8 +38,9 @@ type ownWindow struct {
 	digest treaty.Hash
 	seal   treaty.Hash // record id
 	raw    []byte
-	// urgent reports whether the batch holds more than statuses. Statuses alone are revealed whenever ledger time
-	// next passes their window, at the latest after a heartbeat.
+	// urgent reports whether the batch holds measurements, and not only sensors' status reports. A batch of status
+	// reports is revealed whenever ledger time next passes its window, at the latest after a heartbeat (the longest
+	// time between two seals).
 	urgent bool
 }
 
@@ -126,8 +127,9 @@ func (w *ownWindows) seal(ctx context.Context) error {
 	}
 }
 
-// waited returns the value of Seal.Waited for this nation's seal of a window. The value is capped so that it times out
-// no later window; otherwise overloaded nations would close windows that they have yet to seal themselves.
+// waited returns the value of Seal.Waited for this nation's seal of a window: the ledger time until which this node has
+// waited for other nations' seals. The tally times windows out by that value, so it is capped in order not to time out
+// any window after this one. Otherwise overloaded nations would close windows that they have yet to seal themselves.
 func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 	policy := &w.cfg.Net.Accord.Policy
 	if w.cfg.Waited == nil || !policy.SealsReportWait() {
@@ -136,9 +138,10 @@ func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 	return min(w.cfg.Waited(), window.End(policy.Window()).Add(policy.SealWait()))
 }
 
-// limitWindows keeps this nation, under rules 4, from signing a seal that the tally could reject as ahead of ledger
-// time. After an outage, a hostile leader could otherwise invalidate a nation's backlog by ordering it first. Under
-// rules 4 the delayed windows do not time out, because finality has not passed them. Under older rules they would.
+// limitWindows postpones the sealing of windows that lie so far ahead of ledger time that the tally could reject their
+// seals. Without the limit, a hostile leader could invalidate a nation's backlog after an outage by ordering it before
+// ledger time has caught up. The limit applies only under version 4 of the rules, where the postponed windows do not
+// time out because finality has not passed them. Under older rules they would time out.
 func (w *ownWindows) limitWindows() {
 	policy := &w.cfg.Net.Accord.Policy
 	if !policy.SealsReportWait() {
@@ -150,12 +153,12 @@ func (w *ownWindows) limitWindows() {
 }
 
 // clockTooFarAhead reports whether this nation's clock is so far ahead of ledger time that the tally would refuse its
-// seal. Sealing must then pause: each window is sealed only once, so a seal from a wrong clock would block this nation
-// until that time arrives.
+// seal. Sealing must then pause. Each window is sealed only once, so sealing a future window would block this nation
+// until that window's time arrives.
 //
-// After an outage of the whole network it is ledger time that lags. So the node submits a remark, whose signed time
-// helps ledger time to catch up. If ledger time has stopped altogether, the node keeps sealing, and its seals count
-// when the other nations return.
+// After an outage of the whole network, the clock is right and ledger time lags. So the node submits a remark (a
+// free-text record), whose signed time helps ledger time to catch up. If ledger time has stopped altogether, the node
+// keeps sealing, and its seals count when the other nations return.
 func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	now, policy := w.cfg.Ledger.TentativeLedgerTime(), w.cfg.Net.Accord.Policy
 	if now != w.ledgerTime || w.ledgerMovedAt.IsZero() {
@@ -163,9 +166,11 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	}
 	clock := w.cfg.Clock()
 	excess, stood := clock.Sub(now.Add(policy.SealAhead())), time.Since(w.ledgerMovedAt)
-	// If ledger time has stood still for as long as the excess, the clock was right when it last moved.
+	// excess is how far the clock is beyond the latest time that the tally accepts in a seal. If ledger time has stood
+	// still for at least that long, the clock was right when ledger time last moved, so the cause is an outage.
 	outage := excess > 0 && stood >= w.cfg.Until(clock.Add(excess))
-	// Before rules 4, a node that was itself down waits for ledger time to catch up, or its first seals are rejected.
+	// Before version 4 of the rules, a node that was itself down must wait for ledger time to catch up. Otherwise the
+	// tally would reject its first seals.
 	if !policy.SealsReportWait() && w.sealer.Last().End(policy.Window()).Add(policy.SealAhead()) < clock {
 		outage = false
 	}
@@ -187,7 +192,8 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 }
 
 // reveal sends this nation's batches to all nations. A batch is revealed only when its seal is final and the final
-// state has closed its window (tally.State.Closed), so that any seal of a copy would be late.
+// ledger has closed its window (tally.State.Closed). A nation that copies the detections can then seal them only as
+// late evidence.
 func (w *ownWindows) reveal() error {
 	closed := w.cfg.Ledger.FinalClosed()
 	for len(w.unrevealed) > 0 {
@@ -207,12 +213,12 @@ func (w *ownWindows) reveal() error {
 	return nil
 }
 
-// maxAdjacentLag is how far the adjacent accord's network may lag and still delay this network's reveals. A network
-// that lags more is assumed not to be running.
+// maxAdjacentLag is how far the network of the predecessor or successor may lag and still delay this network's reveals.
+// A network that lags more is assumed not to be running.
 const maxAdjacentLag = time.Minute
 
-// openInAdjacent reports whether a window is still open in the adjacent accord's network. If it were revealed here, a
-// nation could seal a copy there and count as an independent witness.
+// openInAdjacent reports whether a window is still open in the network of the predecessor or successor. If the window's
+// batch were revealed here, a nation could seal a copy there, and the copy would count as independent evidence.
 func (w *ownWindows) openInAdjacent(window treaty.Window) bool {
 	if w.cfg.ClosedBeside == nil {
 		return false
@@ -222,16 +228,17 @@ func (w *ownWindows) openInAdjacent(window treaty.Window) bool {
 }
 
 // keepSealing makes the sealer seal every window, even an empty one, while this nation has an unrevealed measurement or
-// otherwise needs ledger time to advance. The other nations answer each such seal with their own (see ordered). They do
-// not keep sealing for another nation's batch: it may hold only statuses, and each of their seals would carry new
-// statuses, without end.
+// otherwise needs ledger time to advance. The other nations answer each such seal with a seal of their own (see the
+// method ordered). An unrevealed batch of another nation is no reason to keep sealing. That batch may hold only
+// sensors' status reports, and each new seal would carry more of them, so the nations would never stop.
 func (w *ownWindows) keepSealing(elseWaits bool) {
 	urgent := slices.ContainsFunc(w.unrevealed, func(o *ownWindow) bool { return o.urgent })
 	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits() || w.holdsAdjacentStatuses())
 }
 
-// holdsAdjacentStatuses reports whether unsealed statuses may have come from this nation's node under an adjacent
-// accord. Those are not in this node's raw log, so they must be sealed promptly or a changeover would lose them.
+// holdsAdjacentStatuses reports whether the unsealed status reports of sensors may have come from this nation's node
+// under the predecessor or successor. Such reports are not in this node's raw log, so they must be sealed promptly, or
+// a changeover would lose them.
 func (w *ownWindows) holdsAdjacentStatuses() bool {
 	return w.sealer.Pending() > 0 && w.cfg.ClosedBeside != nil && w.cfg.ClosedBeside() != 0
 }
@@ -240,7 +247,8 @@ func (w *ownWindows) holdsAdjacentStatuses() bool {
 // of this nation that the tally accepted.
 func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	if r.ID == w.lastSeal && latest != r.ID {
-		// The tally refused this nation's latest seal, so the next must chain to the last accepted one.
+		// The tally refused this nation's latest seal, so the next seal must refer to the last accepted one as its
+		// predecessor.
 		w.cfg.Log.Error("own seal was refused by the tally; check this node's clock",
 			slog.Uint64("window", uint64(r.Seal.Window)))
 		w.lastSeal = latest

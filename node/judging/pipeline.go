@@ -73,25 +73,28 @@ type Config struct {
 	// Reveal sends a batch to all nations. Fetch requests a batch by its digest from one nation after another.
 	Reveal func([]byte)
 	Fetch  func(ctx context.Context, author treaty.Nation, digest treaty.Hash) ([]byte, error)
-	// ClosedBeside returns the time up to which the adjacent accord's network has closed its windows. It is nil if this
-	// nation has no node there.
+	// ClosedBeside returns the time up to which the network of the predecessor or successor has closed its windows. It
+	// is nil if this nation has no node in such a network.
 	ClosedBeside func() treaty.Time
-	// Beside returns the result of TellBeside at this nation's node under the given adjacent accord. It may be nil.
+	// Beside calls [Pipeline.TellBeside] on this nation's node under the given accord, which is the predecessor or a
+	// successor. It may be nil.
 	Beside func(accord treaty.Hash, change treaty.Time) *Beside
-	// HandedOver is nil unless the governments have handed over to another accord's network.
+	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *HandedOver
-	// Ask requests the data with a digest from one nation. The caller must verify the reply.
+	// Ask requests from one nation the data with the given digest. The caller must verify the reply.
 	Ask func(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error)
 	// Review queues assessments for the duty officer instead of attesting at once.
 	Review bool
-	// Stagger is the real time between the turns of two nations to propose one incident.
+	// Stagger is the real time between the turns of two nations to propose the same incident.
 	Stagger time.Duration
 	// BackupNodeWaits reports whether a nation in backup mode is waiting for a certificate. Every window is then
 	// sealed, because a quiet network may otherwise produce no certificate for a minute.
 	BackupNodeWaits func() bool
-	// Behind reports whether the ledger lacks entries that were final when this node started; nil means never.
+	// Behind reports whether the ledger lacks entries that were final when this node started. If the function is nil,
+	// the ledger never counts as behind.
 	Behind func() bool
-	// Waited returns the value for treaty.Seal.Waited. It may be nil.
+	// Waited returns the ledger time until which this node has waited for other nations' seals (treaty.Seal.Waited). It
+	// may be nil.
 	Waited func() treaty.Time
 	// LastSeal is the record id of this nation's latest seal, whether ordered or not. It is zero if there is none.
 	LastSeal   treaty.Hash
@@ -107,8 +110,8 @@ func (c *Config) horizon(final treaty.Time) treaty.Window {
 	return treaty.WindowOf(max(0, final.Add(-policy.Horizon())), policy.Window())
 }
 
-// New returns a Pipeline. It loads the stored predecessor, and queues for resealing any detections whose seal was
-// refused before the last shutdown.
+// New returns a Pipeline. It loads the stored notices of the preceding accord, and queues for resealing any detections
+// whose seal was refused before the last shutdown.
 func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
@@ -214,9 +217,9 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		case <-p.wakeups:
 		case <-timer.C:
 		}
-		// Drain the inputs before working on them. Peers can send batches without end, so those delay the work by at
-		// most judgeEvery. The ledger's leaves are drained fully, because after a start they include this nation's
-		// earlier attestations.
+		// Read all waiting inputs before working on them. Peers can send batches without end, so batches may delay the
+		// work by at most judgeEvery. The ledger's new entries are always read in full, because after a start they
+		// include this nation's earlier attestations.
 		if (len(p.cfg.Leaves) > 0 || len(p.arrivals) > 0 && time.Since(worked) < judgeEvery) && !p.own.due() {
 			continue
 		}
@@ -229,8 +232,8 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		p.own.keepSealing(p.cases.machine.Waits().LedgerTime || p.successorWaits() || p.deadlineOverdue())
 		p.completeWindows(ctx)
 		p.finder.skipEmptyWindows()
-		// Limit the rate of work on cases: in heavy fighting there are thousands, and this loop runs hundreds of times
-		// a second.
+		// Limit the rate of work on incidents: in heavy fighting there are thousands, and this loop runs hundreds of
+		// times a second.
 		rest := judgeEvery - time.Since(worked)
 		if judged || rest <= 0 {
 			if err := p.cases.work(ctx); err != nil {
@@ -280,8 +283,8 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	ask := func() {
 		p.cfg.Tally(func(s *tally.State) {
 			view, taken = s.Seal(r.ID)
-			// The tally stores only seals with detections, and the ID of each nation's latest seal. An empty seal
-			// that has a successor needs no action: following the successor also closes the earlier window.
+			// Of the seals without detections, the tally remembers only each nation's latest. An older one needs no
+			// action: when this node answers the newer seal with its own, that also closes the earlier window.
 			if r.Seal.Count == 0 {
 				authorLatest, _, _ := s.LastSeal(r.Nation)
 				taken = authorLatest == r.ID
@@ -316,8 +319,9 @@ func (p *Pipeline) completeWindows(ctx context.Context) {
 	if closed == 0 {
 		return
 	}
-	// All nations delay revealing the windows that are still open in an adjacent network, so those must not time out.
-	// Otherwise each nation would judge by its own batches alone, and propose its own fragment of the same shot.
+	// During a change of accord, all nations delay revealing the windows that are still open in the other accord's
+	// network, so the batches of those windows must not time out. Otherwise each nation would judge by its own batches
+	// alone, and propose its own fragment of the same shot.
 	last := closed - 1
 	for p.own.openInAdjacent(last) {
 		last--
@@ -337,7 +341,8 @@ func (p *Pipeline) prune(final treaty.Time) {
 	policy := p.cfg.Net.Accord.Policy
 	p.finder.forget(final)
 	old := p.cfg.horizon(final)
-	// Before ledger time began, any window could be sealed. The tally has since forgotten seals of the far future.
+	// Until the ledger had a time, the tally accepted seals of any window. It has since forgotten those that lie in the
+	// far future, so forget them here too.
 	ahead := treaty.WindowOf(max(final, p.cfg.Ledger.TentativeLedgerTime()).Add(policy.SealAhead()), policy.Window())
 	p.batches.forget(old, ahead)
 	p.cases.notify(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})

@@ -18,14 +18,15 @@ import (
 type predecessor struct {
 	cfg         *Config
 	known       atomic.Pointer[Beside]
-	justArrived atomic.Bool // known was set, and the case driver has not been notified yet
+	justArrived atomic.Bool // the notices have arrived, and the caseDriver has not been told yet
 }
 
-// askEvery is the real time between two attempts to obtain the predecessor. askLater replaces it once all of the
-// predecessor's notices have expired.
+// askEvery is the real time between two attempts to obtain the predecessor's notices. askLater applies instead once all
+// those notices have expired.
 const askEvery, askLater = 5 * time.Second, 10 * time.Minute
 
-// load reads the stored predecessor, if any. A corrupt value is logged and ignored, so that run fetches it again.
+// load reads the preceding accord and its notices from the store, if they are there. A corrupt value is logged and
+// ignored, so that the method run fetches it again.
 func (p *predecessor) load() error {
 	raw, err := p.cfg.Store.Before()
 	if err != nil || raw == nil {
@@ -40,7 +41,7 @@ func (p *predecessor) load() error {
 	return nil
 }
 
-// decode parses and validates an encoded predecessor from the disk or a peer.
+// decode parses and validates the preceding accord and its notices, as read from the disk or a peer.
 func (p *predecessor) decode(raw []byte) (*Beside, error) {
 	b := new(Beside)
 	if err := treaty.Decode(raw, treaty.MaxBatch, b); err != nil {
@@ -57,8 +58,8 @@ func (p *predecessor) decode(raw []byte) (*Beside, error) {
 	return b, nil
 }
 
-// run obtains and stores the predecessor, starting when this accord takes effect. It returns on success or when ctx
-// ends.
+// run obtains and stores the preceding accord and its notices, starting when this accord takes effect. It returns on
+// success or when ctx ends.
 func (p *predecessor) run(ctx context.Context) {
 	a := p.cfg.Net.Accord
 	tick := time.NewTicker(askEvery)
@@ -92,7 +93,8 @@ func (p *predecessor) run(ctx context.Context) {
 	}
 }
 
-// fromOthers asks the peers for the predecessor, and returns the reply on which f+1 of them agree, or nil.
+// fromOthers asks the peers for the preceding accord and its notices. It returns the reply on which f+1 peers agree, or
+// nil.
 func (p *predecessor) fromOthers(ctx context.Context) *Beside {
 	replies := map[treaty.Hash]int{}
 	for _, k := range p.cfg.Net.Nations() {

@@ -26,8 +26,8 @@ func (w *ownWindows) sealAgain(o *ownWindow) {
 	w.resealDetections(o.digest)
 }
 
-// unrevealedWindow returns the window of r, if r is this nation's seal of a stored batch that is not revealed yet, and
-// otherwise nil. It finds the windows that were sealed before a restart.
+// unrevealedWindow returns the window of r if r is this nation's seal and its batch is stored but not yet revealed.
+// Otherwise it returns nil. It reads the store, and so also finds windows that were sealed before a restart.
 func (w *ownWindows) unrevealedWindow(r *treaty.Record) *ownWindow {
 	if r.Nation != w.cfg.Nation || r.Seal.Count == 0 {
 		return nil
@@ -68,7 +68,8 @@ func (w *ownWindows) resealDetections(digest treaty.Hash) {
 	w.add(b.Detections)
 }
 
-// fullyResealed records that the detections of b are sealed, and returns the refused batches that this makes obsolete.
+// fullyResealed records that the detections of b are sealed. It returns the refused batches whose detections have now
+// all been sealed again, and which can therefore be deleted.
 func (w *ownWindows) fullyResealed(b *treaty.Batch) (done []*treaty.Batch) {
 	if len(w.refused) == 0 {
 		return nil

@@ -88,7 +88,7 @@ func past(c *Config, latest int, hidden []treaty.Window) (leaves []ledger.Leaf, 
 	})
 	var at []uint64
 	for _, id := range ids {
-		if i, final, ok := c.Ledger.Find(id); ok && final { // Raft delivers the tentative ones again
+		if i, final, ok := c.Ledger.Find(id); ok && final { // skip tentative entries, which Raft delivers again
 			at = append(at, i)
 		}
 	}

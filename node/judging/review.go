@@ -15,13 +15,14 @@ import (
 	"truceline/treaty"
 )
 
-// If a nation has review enabled, its answers wait in a queue until the duty officer decides on them.
+// If a nation has review enabled, its attestations wait unsigned in a queue until the duty officer decides on them.
 //
-// When a case is reopened with more evidence, the officer's decision carries over and is signed at once, unless this
-// node's finding has changed. In that case the officer is asked again, so the nation never makes an accusation that the
-// officer has not approved. A decision also applies to the other queued answers of its case. The deadline does not
-// force a signature: a nation answers each incident only once, and a late answer still counts. EventDesk extends a
-// decision to the other cases of an event.
+// A case is an incident with its amendments. When a case is reopened with more evidence, the officer's decision carries
+// over and the new attestation is signed at once, unless this node's finding has changed. If it has changed, the
+// officer is asked again, so the nation never makes an accusation that the officer has not approved. A decision also
+// applies to the other queued attestations of its case. The deadline does not force a signature, because a nation
+// attests to each incident only once, and a late attestation still counts. EventDesk extends a decision to the other
+// cases of an event.
 
 // Decision is the duty officer's decision about a queued incident.
 type Decision struct {
@@ -31,10 +32,11 @@ type Decision struct {
 	Finding treaty.Finding `json:"finding,omitzero"`
 	Why     string         `json:"why,omitempty"`
 	Officer string         `json:"officer,omitempty"`
-	// Seen is the SeenOf digest of the assessment that the officer saw. The decision applies only to that assessment,
-	// or to any if Seen is zero.
+	// Seen is the digest (see SeenOf) of the assessment that the officer saw. The decision applies only to that
+	// assessment. If Seen is zero, it applies to any assessment.
 	Seen treaty.Hash `json:"seen,omitzero"`
-	// OnlyWaiting keeps a decision on an event from covering the findings that join the event later.
+	// OnlyWaiting limits a decision on an event to the findings that are queued now. Findings that join the event later
+	// need a new decision.
 	OnlyWaiting bool `json:"only_waiting,omitempty"`
 }
 
@@ -47,10 +49,10 @@ type officer struct {
 	cfg *Config
 }
 
-// decide executes a decision on a queued answer: it signs the answer, or for "decline" removes it and returns no
-// record. The decision is stored first, so that after a crash it is executed when the incident is answered again. again
-// is the incident from which the decision was carried over, or zero. It returns evidence.ErrNotFound if no answer is
-// queued.
+// decide executes a decision on an attestation in the review queue. It signs the attestation or, for "decline", removes
+// it and returns no record. The decision is stored first, so that after a crash it is executed when the incident is
+// assessed again. The argument again is the incident from which the decision was carried over, or zero. decide returns
+// evidence.ErrNotFound if no attestation is queued.
 func (o *officer) decide(
 	ctx context.Context, incident treaty.Hash, d Decision, again treaty.Hash,
 ) (*treaty.Record, error) {
@@ -94,8 +96,9 @@ func (o *officer) decide(
 	return r, nil
 }
 
-// Decide executes the duty officer's decision on an incident, and on the other queued answers of its case. It returns
-// the attestation's record, or nil if the officer declined. It returns evidence.ErrNotFound if no answer is queued.
+// Decide executes the duty officer's decision on an incident, and on the other queued attestations of the same case (an
+// incident with its amendments). It returns the attestation's record, or nil if the officer declined. It returns
+// evidence.ErrNotFound if no attestation to the incident is queued.
 func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision) (*treaty.Record, error) {
 	if err := p.cases.withdrawals.checkDecision(incident, d); err != nil {
 		return nil, err
@@ -108,8 +111,8 @@ func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision)
 	return r, err
 }
 
-// decideRest applies the decision on an incident to the other queued answers of its case. Those with a different
-// finding stay queued.
+// decideRest applies the decision on an incident to the other queued attestations of the same case (an incident with
+// its amendments). Attestations with a different finding stay queued.
 func (o *officer) decideRest(ctx context.Context, incident treaty.Hash) {
 	made, err := o.cfg.Store.Decision(incident)
 	if err != nil {
@@ -145,7 +148,8 @@ func (o *officer) decideRest(ctx context.Context, incident treaty.Hash) {
 	}
 }
 
-// review queues an answer for the duty officer, or signs it if their decision on the same finding carries over.
+// review queues an attestation for the duty officer. If the officer has already decided on the same finding in this
+// case, it applies that decision instead of asking again.
 func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	id := e.Attestation.Incident
 	earlier, err := d.lastDecision(id)
@@ -182,9 +186,9 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	return nil
 }
 
-// restoreReview restores a queued answer after a restart, so that the officer sees the same finding even if its
-// evidence is gone. An answer that was decided but not signed is not restored: it is computed again, and the stored
-// decision is then executed.
+// restoreReview restores a queued attestation after a restart, so that the officer sees the same finding even if its
+// evidence is gone. An attestation that was decided but not signed is not restored. It is computed again, and the
+// stored decision is then executed.
 func (d *caseDriver) restoreReview(incident treaty.Hash) {
 	p, err := d.cfg.Store.Review(incident)
 	if _, undecided := d.cfg.Store.Decision(incident); err == nil && errors.Is(undecided, evidence.ErrNotFound) {
@@ -192,7 +196,8 @@ func (d *caseDriver) restoreReview(incident treaty.Hash) {
 	}
 }
 
-// originalIncident returns the incident on which the officer first made the decision d, or zero if that incident is on.
+// originalIncident returns the incident for which the officer first made the decision d. It returns zero if that is the
+// incident given as the second argument.
 func originalIncident(d *evidence.Decision, on treaty.Hash) treaty.Hash {
 	switch {
 	case !d.Again.IsZero():
@@ -203,7 +208,8 @@ func originalIncident(d *evidence.Decision, on treaty.Hash) treaty.Hash {
 	return treaty.Hash{}
 }
 
-// lastDecision returns the duty officer's latest decision in the case of an incident, or nil.
+// lastDecision returns the duty officer's latest decision on any incident of the same case (an incident with its
+// amendments), or nil.
 func (d *caseDriver) lastDecision(incident treaty.Hash) (last *evidence.Decision, err error) {
 	for _, id := range d.machine.Case(incident) {
 		decision, err := d.cfg.Store.Decision(id)
@@ -218,8 +224,9 @@ func (d *caseDriver) lastDecision(incident treaty.Hash) (last *evidence.Decision
 	return last, nil
 }
 
-// carryOver returns the decision that an earlier one implies for a new assessment. holds is false if the officer must
-// be asked again. If this node can no longer confirm an approved accusation, it signs its INCONCLUSIVE instead.
+// carryOver returns the decision that an earlier decision implies for a new assessment. holds is false if the officer
+// must be asked again. If the officer approved an accusation that this node can no longer confirm, the result approves
+// the node's new INCONCLUSIVE assessment instead.
 func carryOver(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, holds bool) {
 	d = Decision{Action: "approve", Officer: earlier.Officer, Why: earlier.Why}
 	found, unconfirmed := evidence.ClaimOf(a), slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)
@@ -235,7 +242,8 @@ func carryOver(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, ho
 	return d, true
 }
 
-// queueForReview queues an answer in place of those that it replaces. A full queue delays only this incident.
+// queueForReview adds an attestation to the review queue, and removes the queued ones that it replaces. A full queue
+// delays only this incident.
 func (d *caseDriver) queueForReview(e cases.Attest) error {
 	a := e.Attestation
 	for _, id := range e.Replaces {
@@ -246,7 +254,7 @@ func (d *caseDriver) queueForReview(e cases.Attest) error {
 	}
 	err := d.cfg.Store.PutReview(a, d.cfg.Clock())
 	switch {
-	case errors.Is(err, evidence.ErrAttested): // before a restart, or for another incident of the same event
+	case errors.Is(err, evidence.ErrAttested): // attested before a restart, or in another incident of the same event
 	case errors.Is(err, evidence.ErrFull):
 		d.notify(cases.ReviewQueueFull{Incident: a.Incident})
 		d.cfg.Log.Error("the review queue is full, so an incident must wait: decide the queued ones",
@@ -257,7 +265,8 @@ func (d *caseDriver) queueForReview(e cases.Attest) error {
 	return nil
 }
 
-// expireReviews removes the queued answers to incidents that the tally has forgotten, since they can no longer count.
+// expireReviews removes the queued attestations to incidents that the tally has forgotten, since they can no longer
+// count.
 func (d *caseDriver) expireReviews() {
 	now := d.cfg.Clock()
 	var gone []treaty.Hash

@@ -11,8 +11,8 @@ import (
 // SharedWork lets the nodes in one process, as in a demo, share the results of identical searches and assessments. A
 // real node has none, and computes everything itself.
 type SharedWork struct {
-	// LargeNetwork makes the nodes pace their live searches as with thousands of sensors, however few they have. In
-	// virtual time a search is instant, so they would otherwise search more often than a real machine can.
+	// LargeNetwork makes the nodes space their searches as if they had thousands of sensors, however few they have. In
+	// simulated time a search is instant, so they would otherwise search more often than a real machine can.
 	LargeNetwork bool
 
 	mu      sync.Mutex
@@ -23,7 +23,7 @@ type SharedWork struct {
 // sharedResults is the number of cached results. It covers the last few minutes of a network.
 const sharedResults = 256
 
-// cacheOf returns the cache for the nodes of one accord. Without SharedWork there is none.
+// cacheOf returns the cache for the nodes of one accord, or nil if s is nil.
 func (s *SharedWork) cacheOf(accord treaty.Hash) search.Cache {
 	if s == nil {
 		return nil
@@ -47,7 +47,7 @@ func (s *SharedWork) result(key treaty.Hash, compute func() any) func() any {
 		delete(s.results, s.order[0])
 		s.order = s.order[1:]
 	}
-	r := sync.OnceValue(compute) // repeats a panic for every node
+	r := sync.OnceValue(compute) // if compute panics, r panics for every node that calls it
 	s.results[key] = r
 	s.order = append(s.order, key)
 	return r

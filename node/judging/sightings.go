@@ -18,8 +18,8 @@ import (
 const (
 	// oldestSightings bounds the age of the sightings that are read from disk, however long the horizon is.
 	oldestSightings = 2 * time.Hour
-	// holdOldSightings is the ledger time for which sightings read from disk stay cached, since late shots come in
-	// groups.
+	// holdOldSightings is how long, in ledger time, sightings that were read from disk stay cached. Old shots that need
+	// them tend to be judged in groups.
 	holdOldSightings = 5 * time.Minute
 )
 
@@ -80,8 +80,9 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 	depth := min(policy.Horizon(), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// An accord with a horizon of minutes does not keep sightings for the whole lookback, but must still find breaches.
-	// So an event of the live search never counts as too old.
+	// Report the sightings as unknown if the event is so old that some have been pruned. An accord with a horizon of
+	// only minutes never keeps sightings for the whole lookback period, but must still find breaches. So an event of
+	// the last few minutes never counts as too old.
 	if s.final.Sub(t) > max(depth-attribution.SightingLookback, depth/2, search.EvidenceDepth) {
 		s.mu.Unlock()
 		return false

@@ -19,7 +19,8 @@ type withdrawals struct {
 	parsed map[treaty.Hash]*treaty.Verdict // by id; a final entry never changes
 }
 
-// findings returns the final verdicts on acts that a withdrawal or an inquiry has closed.
+// findings returns the final verdicts on acts that no node may judge again, because the finding was withdrawn or an
+// inquiry has decided the act.
 func (w *withdrawals) findings() (found []*treaty.Verdict) {
 	var ids []treaty.Hash
 	w.cfg.Tally(func(s *tally.State) { ids = s.ClosedVerdicts() })
@@ -55,8 +56,8 @@ func (w *withdrawals) read(id treaty.Hash) (v *treaty.Verdict) {
 	return v
 }
 
-// checkDecision refuses a duty officer's decision that would sign a finding on a withdrawn act. The assessment
-// may have waited for review since before the withdrawal.
+// checkDecision refuses a duty officer's decision that would sign a finding on an act whose earlier finding the nations
+// have withdrawn. This can happen if the assessment was queued for review before the withdrawal.
 func (w *withdrawals) checkDecision(incident treaty.Hash, d Decision) error {
 	pending, err := w.cfg.Store.Review(incident)
 	if err != nil {
