@@ -22,7 +22,7 @@ type reachRequest struct {
 
 // Fetched is the result of a fetch from a peer: a certificate and the entries that it covers.
 type Fetched struct {
-	snapshot *ledger.Snapshot // if set, the entries begin there
+	snapshot *ledger.Snapshot // if set, the entries follow this snapshot instead of the local ledger
 	cert     *treaty.Certificate
 	entries  [][]byte
 	err      error
@@ -47,7 +47,8 @@ func (f *Finalizer) Reach(ctx context.Context, cert *treaty.Certificate) error {
 	}
 }
 
-// settle stores a certificate and begins the next height. If the ledger lacks its entries, it becomes pending instead.
+// settle stores a certificate, and begins the vote on the next checkpoint. If the ledger lacks the certified entries,
+// settle keeps the certificate in f.pending instead.
 func (f *Finalizer) settle(cert *treaty.Certificate) ([]finality.Effect, error) {
 	if last := f.cfg.Ledger.Certified(); last != nil && cert.Height <= last.Height {
 		return nil, nil
@@ -119,8 +120,8 @@ func (f *Finalizer) commitCertificate(
 	return f.machine.Settled(f.now(), cert, cosig), nil
 }
 
-// cosignLate retries a cosignature for which the key was unavailable, since an idle network may not certify another
-// checkpoint for a minute. The cosignature is synced before it is sent.
+// cosignLate tries again to cosign the last certificate after the key was unavailable. Waiting for the next certificate
+// would be too slow, since an idle network may produce none for a minute. The cosignature is synced before it is sent.
 func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
 	f.cosignRetryAt = time.Now().Add(cosignRetryInterval)
 	cosig, err := f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, f.uncosigned.Checkpoint,
@@ -152,10 +153,12 @@ func (f *Finalizer) releaseReached() {
 	f.reachWaiters = keep
 }
 
-// maxRaftStart is the largest ledger for which an empty node waits for Raft. Beyond it, a snapshot may be faster.
+// maxRaftStart is the largest certified ledger size at which a node with an empty ledger waits for Raft to deliver the
+// entries. For a larger ledger it fetches from peers at once, because a snapshot may be faster.
 const maxRaftStart = 4096
 
-// tryPending settles the pending certificate if its entries have arrived, or else starts a fetch when one is due.
+// tryPending stores the certificate f.pending if its entries have arrived. Otherwise it starts to fetch them, if a
+// fetch is due.
 func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) error {
 	cert := f.pending
 	if f.cfg.Ledger.Holds(cert.Checkpoint) {
@@ -209,7 +212,8 @@ func (f *Finalizer) takeFetched(got Fetched) ([]finality.Effect, error) {
 	return f.graft(got)
 }
 
-// TakeCertified replaces the applied entries with certified ones. It must be called inside Alone.
+// TakeCertified replaces the applied entries with certified ones. It must be called from a function passed to
+// [Finalizer.Alone].
 func (f *Finalizer) TakeCertified(ctx context.Context, got Fetched) error {
 	effects, err := f.graft(got)
 	if err != nil {
@@ -267,8 +271,8 @@ func (f *Finalizer) storeCosigned(cosigs []*treaty.Cosignature) error {
 	if err != nil {
 		return fmt.Errorf("cosigned checkpoint: %w", err)
 	}
-	// No sync is needed yet, since the note can be rebuilt from the synced certificate. The next synced write or
-	// syncWhenIdle makes it durable.
+	// No sync is needed yet, since the cosigned checkpoint can be rebuilt from the synced certificate. The next synced
+	// write or syncWhenIdle makes it durable.
 	if err := b.Commit(pebble.NoSync); err != nil {
 		staged.Drop()
 		return fmt.Errorf("write the cosigned checkpoint: %w", err)
@@ -288,7 +292,7 @@ func (f *Finalizer) noteEquivocation(e finality.Equivocation) {
 	if slices.ContainsFunc(list, func(o finality.Equivocation) bool {
 		return o.Nation == e.Nation && o.A.Height == e.A.Height && o.A.Round == e.A.Round && o.A.Step == e.A.Step
 	}) {
-		return // a hostile nation may repeat the votes for ever
+		return // already noted: a hostile nation may repeat the same votes for ever
 	}
 	f.cfg.Log.Error("a nation has voted twice in one step", slog.String("nation", string(e.Nation)),
 		slog.Uint64("height", e.A.Height), slog.Uint64("round", e.A.Round), slog.String("step", e.A.Step.String()))

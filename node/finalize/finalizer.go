@@ -44,7 +44,8 @@ type Finalizer struct {
 	pendingSince time.Time
 	fetching     bool
 	fetchAfter   time.Time // the end of the backoff after a failed fetch; owned by Run
-	// voted is the vote state at startup. A state of an already certified height is irrelevant, and is not kept.
+	// voted is the vote state at startup. It is empty if the stored votes were for a checkpoint that is already
+	// certified, because such votes no longer matter.
 	voted         finality.State
 	uncosigned    *treaty.Certificate // the last certificate, if the key failed to cosign it; owned by Run
 	cosignRetryAt time.Time           // when to retry that cosignature
@@ -57,7 +58,7 @@ type Finalizer struct {
 	leader       atomic.Value // the Raft leader, a treaty.Nation
 	height       atomic.Uint64
 	round        atomic.Uint64
-	lags         atomic.Bool // whether a certificate is pending
+	lags         atomic.Bool // set while the ledger lacks the entries of a known certificate
 	equivocators atomic.Pointer[[]finality.Equivocation]
 }
 
@@ -74,17 +75,19 @@ type Config struct {
 	Send func(to treaty.Nation, msg []byte)
 	// Equivocated is called with a nation's two conflicting votes for one height, round and step.
 	Equivocated func(finality.Equivocation)
-	// Fetch downloads the entries between the size from and the verified certificate to. It may stop at an earlier
-	// certificate if to is far ahead, and returns the one that covers the entries.
+	// Fetch downloads the ledger entries from index from up to the given verified certificate. If that certificate is
+	// far ahead, Fetch may stop at an earlier one. It returns the certificate that covers the entries.
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
-	// FetchSnapshot, if set, returns a confirmed snapshot before a certificate, or nil if all entries are needed.
+	// FetchSnapshot, if set, returns a snapshot of the ledger that precedes the given certificate and that f+1 nations
+	// confirm. It returns nil if all entries must be fetched instead.
 	FetchSnapshot func(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot
-	// Aside reports whether the entries up to a checkpoint were saved during a rollback, so that Fetch needs no peer,
-	// and whether the Raft log has diverged from them.
+	// Aside looks up a checkpoint among the entries that this node saved during rollbacks. held reports whether they
+	// were saved, in which case Fetch needs no peer. diverged reports whether the Raft log now differs from them.
 	Aside func(treaty.Checkpoint) (held, diverged bool)
-	// Prepared is called for each checkpoint that this nation prepares, before the vote is sent.
+	// Prepared is called for each checkpoint for which this nation casts a prepare vote (the first of the two votes),
+	// before the vote is sent.
 	Prepared func(height uint64, c treaty.Checkpoint)
-	// Violation counts a breach of the protocol against a peer.
+	// Violation counts a protocol violation against a peer.
 	Violation func(from treaty.Nation, reason string)
 	// CaughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer.
 	// beyond reports whether this node had already applied later entries.
@@ -100,7 +103,7 @@ type Config struct {
 	// Published is called after every cosigned checkpoint of the public log.
 	Published func(size uint64)
 	Fatal     func(error)
-	// Heard is called with every verified status, proposal, vote and wish.
+	// Heard is called with every verified finality message: a status, a proposal, a vote or a wish.
 	Heard func(*finality.Opened)
 	// Connected reports whether there is a connection to a nation.
 	Connected func(treaty.Nation) bool
@@ -109,7 +112,8 @@ type Config struct {
 	Timeout    time.Duration
 	// Inclusion is how long a record may wait before this node objects to checkpoints that omit it.
 	Inclusion time.Duration
-	// CatchUp is how long a certificate may wait for Raft before its entries are fetched from a peer.
+	// CatchUp is how long the node waits for Raft to deliver the entries of a certificate, before it fetches them from
+	// a peer.
 	CatchUp time.Duration
 	Log     *slog.Logger
 }
@@ -157,7 +161,7 @@ func New(cfg Config) (*Finalizer, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.machine.Mute(true) // until the member has checked with its peers that its disk is not stale
+	f.machine.Mute(true) // sign nothing until the peers have confirmed that this node's disk is not stale
 	f.voted = finality.State{Height: f.machine.Height()}
 	if state != nil && state.Height >= f.voted.Height {
 		f.voted = *state
@@ -203,9 +207,9 @@ func (v ledgerView) Boundaries() []treaty.Checkpoint {
 }
 
 // Objection returns a reason not to vote for c, or "". It rejects a checkpoint that is too far ahead, because a lagging
-// node could not fetch it in one step. It rejects every checkpoint while a record is overdue, so a leader that censors
-// a nation finalizes nothing. That rule is waived while the tentative ledger is full, since no leader can order more
-// before the next certificate.
+// node could not fetch it in one step. It rejects every checkpoint while a record has waited too long to be ordered, so
+// that a leader that censors a nation finalizes nothing. The second rule is waived while the ledger has no room for
+// more tentative entries, since no leader can then order the record.
 func (v ledgerView) Objection(c treaty.Checkpoint) string {
 	switch {
 	case c.Size > v.Reach():
@@ -227,7 +231,8 @@ func (f *Finalizer) Advance() {
 	}
 }
 
-// Enquire asks the peers for a later certificate, unless a round is running. It never blocks.
+// Enquire asks the peers for certificates that this node has missed, unless a round of voting is in progress. It never
+// blocks.
 func (f *Finalizer) Enquire() {
 	select {
 	case f.enquire <- struct{}{}:
@@ -247,8 +252,8 @@ type task struct {
 	done chan error
 }
 
-// Alone runs fn on the finalizer's goroutine between two steps, when no certificate is staged and the ledger's final
-// state cannot change.
+// Alone runs fn on the finalizer's goroutine, between two of its steps. While fn runs, no certificate is being written
+// and the ledger's final state cannot change.
 func (f *Finalizer) Alone(ctx context.Context, fn func() error) error {
 	t := task{fn, make(chan error, 1)}
 	select {
@@ -264,16 +269,17 @@ func (f *Finalizer) Alone(ctx context.Context, fn func() error) error {
 	}
 }
 
-// Machine returns the finality machine. Use it only before Run, inside Alone, or in a callback of Config.
+// Machine returns the finality state machine. Use it only before Run, in a function passed to [Finalizer.Alone], or in
+// a callback of Config.
 func (f *Finalizer) Machine() *finality.Machine { return f.machine }
 
 // Voted returns the vote state that was stored at startup.
 func (f *Finalizer) Voted() finality.State { return f.voted }
 
-// Height returns the height on which the nations are voting.
+// Height returns the height (the sequence number) of the certificate on which the nations are voting.
 func (f *Finalizer) Height() uint64 { return f.height.Load() }
 
-// Round returns the current round at Height.
+// Round returns the current round of voting on the next certificate.
 func (f *Finalizer) Round() uint64 { return f.round.Load() }
 
 // Lags reports whether this node knows a certificate whose entries it lacks.
@@ -375,8 +381,8 @@ const cosignRetryInterval = time.Second
 // relies on the vote's sync instead.
 const idleBeforeSync = 20 * time.Millisecond
 
-// syncWhenIdle syncs the last cosigned checkpoint if no other write has, so that observers who have seen it find it
-// again after a power cut.
+// syncWhenIdle syncs the last cosigned checkpoint, unless another write has already synced it. Observers who have seen
+// the checkpoint must find it again after a power cut.
 func (f *Finalizer) syncWhenIdle() error {
 	if !f.unsynced {
 		return nil

@@ -41,7 +41,9 @@ func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 			continue
 		}
 		f.cfg.Heard(opened[i])
-		if msg.Status != nil && msg.From == from[i] { // a forwarded status may describe a discarded log
+		// Compare only a status that its signer sent itself. A forwarded one may describe a Raft log that has since
+		// been discarded.
+		if msg.Status != nil && msg.From == from[i] {
 			f.forks.record(msg.From, msg.Status)
 			f.lookForForks()
 		}
@@ -50,8 +52,8 @@ func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 	return effects
 }
 
-// open parses a frame, and returns it if its signature must still be verified. It verifies certificates and
-// cosignatures itself, and passes them to the machine at once.
+// open parses a frame. It returns a signed message, whose signature the caller must still verify. For a certificate or
+// a cosignature it returns nil, because it verifies these itself and passes them to the state machine at once.
 func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.Opened {
 	if len(m.raw) < 2 {
 		return nil
@@ -130,8 +132,9 @@ func (f *Finalizer) refuse(from treaty.Nation, err error) {
 	f.cfg.Violation(from, "bad finality frame")
 }
 
-// perform executes effects in order, and then the effects that they cause. Of several states to persist, it writes only
-// the last, at the position of the first, since each state subsumes the earlier ones.
+// perform executes the state machine's effects in order, and then the effects that they cause. If several effects
+// persist the vote state, it writes only the newest state, and does so in place of the first of these effects. That is
+// safe because each state includes the earlier ones.
 func (f *Finalizer) perform(ctx context.Context, effects []finality.Effect) error {
 	for len(effects) > 0 {
 		var state *finality.State
@@ -182,11 +185,13 @@ func (f *Finalizer) persist(state *finality.State) error {
 	return nil
 }
 
-// broadcastInterval is how often a vote goes to all nations instead of only the collector. Any q-1 peers can then tell
-// this nation that its restored disk lacks votes, and equivocation becomes visible.
+// broadcastInterval is how often a vote goes to all nations, instead of only to the one nation that collects the votes.
+// All peers thus know a recent vote of this nation. Any q-1 of them can tell it if its disk, restored from a backup,
+// lacks votes. Conflicting votes also become visible.
 const broadcastInterval = 5 * time.Second
 
-// signAndSend signs and sends one statement. It also passes this nation's votes and wishes to its own machine.
+// signAndSend signs and sends one finality message. It also passes this nation's votes and wishes to its own state
+// machine.
 func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	switch {
 	case s.Certificate != nil:
@@ -221,12 +226,14 @@ func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	}
 	raw, err := f.cfg.Signer.Sign(t, treaty.Encode(v))
 	if errors.Is(err, treaty.ErrNotSigned) {
-		return nil, nil // like a lost message: the machine retransmits, and the other nations continue
+		// The key is unavailable. Treat this like a lost message: the state machine retransmits, and the other nations
+		// continue.
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	if s.To != f.cfg.Nation { // this nation may be the collector of the votes
+	if s.To != f.cfg.Nation { // no message is needed if this nation collects the votes itself
 		f.cfg.Send(s.To, append([]byte{wireSigned}, raw...))
 	}
 	if s.Vote == nil && s.Wish == nil {

@@ -5,20 +5,22 @@ import (
 	"truceline/treaty"
 )
 
-// forkDetector detects a leader that sends different Raft logs to different nations. Raft cannot, because the indexes
-// and terms match, and finality stalls unless q nations hold the same log. Each status message names its sender's
-// checkpoint at a Raft index. If f+1 nations, and so an honest one, report other checkpoints at indexes that this node
-// has applied in this view, the node requests the next view. That restarts all logs from the last certificate.
+// forkDetector detects a leader that sends different Raft logs to different nations. Raft cannot detect this, because
+// the indexes and terms match, and finality stalls unless q nations hold the same log. Each status message names its
+// sender's checkpoint at a Raft index, which this node compares with the entries that it has applied in the same view.
+// If f+1 nations differ, at least one of them is honest, so the node requests the next view. The new view restarts all
+// logs from the last certificate.
 //
-// At least one side of every fork detects it: there are n-f ≥ 2f+1 honest nations, so f+1 lie outside the smallest
-// side.
+// Every fork is detected. It splits the n-f ≥ 2f+1 honest nations into groups, and at least f+1 of them differ from the
+// smallest group.
 //
 // It is owned by the finalizer's goroutine.
 type forkDetector struct {
 	last map[treaty.Nation]treaty.Status // by sender, so that no nation can displace another's status
 }
 
-// forkRounds is the first round of a height in which statuses are broadcast and compared.
+// forkRounds is the first round of the vote on a checkpoint in which status messages are sent to all nations and
+// compared.
 const forkRounds = 1
 
 // record stores a nation's latest status.
@@ -29,8 +31,8 @@ func (f *forkDetector) record(from treaty.Nation, s *treaty.Status) {
 	f.last[from] = *s
 }
 
-// countDiverged counts the nations that have applied different entries in the same view. mine is this node's latest
-// checkpoint, and final the certified Raft index.
+// countDiverged counts the nations that have applied different entries than this node in the same view. The argument
+// mine is this node's latest checkpoint, and final is the Raft index of the last certificate.
 func (f *forkDetector) countDiverged(
 	height uint64, mine treaty.Checkpoint, final uint64, holds func(treaty.Checkpoint) bool,
 ) (n int) {
@@ -44,7 +46,7 @@ func (f *forkDetector) countDiverged(
 	return n
 }
 
-// lookForForks calls Config.Forked if at least one honest nation holds a different log.
+// lookForForks calls Config.Forked if f+1 nations, and so at least one honest nation, hold a different Raft log.
 func (f *Finalizer) lookForForks() {
 	if f.machine.Round() < forkRounds {
 		return

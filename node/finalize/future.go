@@ -4,10 +4,11 @@ import (
 	"truceline/treaty"
 )
 
-// futureBuffer holds finality messages that are two or more heights ahead of this node. The machine buffers only the
-// next height. Heights pass quickly, so a node that was descheduled for a few milliseconds finds several in its inbox.
-// Without this buffer it would wait half a round timeout for retransmissions. Messages are stored unverified, by
-// sender, so a hostile peer can fill only its own quota.
+// futureBuffer holds finality messages that are two or more heights (certificates) ahead of this node. The state
+// machine buffers only messages for the next height. Heights pass quickly, so a node that was descheduled for a few
+// milliseconds finds messages for several heights in its inbox. Without this buffer it would drop them, and wait half a
+// round timeout for retransmissions. Messages are stored unverified, by sender, so a hostile peer can fill only its own
+// quota.
 type futureBuffer struct {
 	by map[treaty.Nation][]futureMessage
 	at uint64 // the height of the last call to takeDue
@@ -18,8 +19,9 @@ type futureMessage struct {
 	height uint64
 }
 
-// The quota of one peer covers 16 heights, each with a status, a proposal, two votes and some slack. All of these are
-// small in a height's first round. Dropping the excess is safe, because senders retransmit.
+// These limits are one peer's quota in the buffer. It covers 16 heights (certificates), each with a status, a proposal,
+// two votes and some slack. All these messages are small in the first round of a height. Dropping the excess is safe,
+// because senders retransmit.
 const (
 	futureHeights = 16
 	futureCount   = 6 * futureHeights
@@ -37,7 +39,8 @@ func (a *futureBuffer) add(m inboxMessage, height, now uint64) {
 	a.by[m.from] = append(a.by[m.from], futureMessage{m, height})
 }
 
-// takeDue removes and returns the messages that the machine accepts at height now, by sender in the order of ks.
+// takeDue removes and returns the messages that the state machine can accept now that it has reached the given height.
+// They are grouped by sender, in the order of ks.
 func (a *futureBuffer) takeDue(now uint64, ks []treaty.Nation) (out []inboxMessage) {
 	if a.at == now || len(a.by) == 0 {
 		return nil

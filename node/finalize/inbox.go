@@ -19,7 +19,7 @@ type inbox struct {
 	ready   chan struct{} // signals that a queue may be non-empty
 }
 
-// queueLen bounds one peer's queue. It holds about five heights of an honest nation's frames.
+// queueLen bounds one peer's queue. It holds the frames that an honest nation sends for about five certificates.
 const queueLen = 32
 
 func newInbox(ks []treaty.Nation) *inbox {

@@ -9,11 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// The public log is a pure function of the certified ledger, so its checkpoints need no vote. Each nation sends its
-// cosignature to all others when the log grows, at most once a minute, and q equal ones make the checkpoint.
+// The public log is a pure function of the certified ledger, so its checkpoints need no vote. When the log grows, each
+// nation sends its cosignature to all others, at most once a minute. A checkpoint is complete once q nations have
+// cosigned it.
 //
-// Sending a cosignature needs no further write: the entries were synced with their certificate, so this node can never
-// hold a different log.
+// A cosignature of the public log need not be stored before it is sent. The entries were synced with their certificate,
+// so this node can never hold a different log.
 
 const (
 	// repeatPublicAfter is the minimum interval at which a cosignature is repeated for nations that were offline.
@@ -30,7 +31,7 @@ type publicCosignatures struct {
 	of     map[treaty.Nation][]*treaty.Cosignature // oldest first
 }
 
-// add keeps a verified cosignature, unless its nation has sent one of that size or a larger one.
+// add keeps a verified cosignature, unless the same nation has already cosigned a checkpoint that is at least as large.
 func (p *publicCosignatures) add(c *treaty.Cosignature) {
 	if p.of == nil {
 		p.of = map[treaty.Nation][]*treaty.Cosignature{}
@@ -47,7 +48,8 @@ func (p *publicCosignatures) wants(c *treaty.Cosignature) bool {
 }
 
 // largestQuorum returns the cosignatures of the largest checkpoint with a size in (above, upTo] that a quorum has
-// cosigned, or nil. It returns exactly q, so that a note does not show which nations are absent.
+// cosigned, or nil. It returns exactly q cosignatures, so that the published checkpoint does not show which nations are
+// absent.
 func (p *publicCosignatures) largestQuorum(net *treaty.Network, above, upTo uint64) (best []*treaty.Cosignature) {
 	groups := map[treaty.Checkpoint][]*treaty.Cosignature{}
 	for _, k := range net.Nations() {
@@ -79,7 +81,7 @@ func (f *Finalizer) cosignPublic() error {
 		case err == nil:
 			p.own, p.sentAt = own, time.Time{}
 			p.add(own)
-		case !errors.Is(err, treaty.ErrNotSigned): // an unavailable key is retried at the next certificate
+		case !errors.Is(err, treaty.ErrNotSigned): // if the key is unavailable, try again at the next certificate
 			return err
 		}
 	}
@@ -117,7 +119,8 @@ func (f *Finalizer) takePublic(from treaty.Nation, body []byte) error {
 	return nil
 }
 
-// storePublic stores the largest checkpoint up to a size that a quorum has cosigned, if it is new.
+// storePublic stores the largest checkpoint of the public log that a quorum has cosigned and whose size is at most
+// upTo, unless it is already stored.
 func (f *Finalizer) storePublic(upTo uint64) error {
 	log := f.cfg.Ledger.Public()
 	cosigs := f.public.largestQuorum(f.cfg.Net, log.CosignedSize(), upTo)

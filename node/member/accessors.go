@@ -23,7 +23,8 @@ func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, 
 // SubmitFinal is like Submit, but returns only when a cosigned checkpoint covers the record.
 func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	done := make(chan struct{})
-	// The waiter is registered before the record is sent, so the record cannot be FINAL yet and needs no lookup.
+	// Register the waiter before the record is sent. The record cannot be FINAL yet at that point, so no lookup in the
+	// ledger is needed.
 	r, err := n.author.SubmitWithHook(ctx, body, func(id treaty.Hash) { n.waiters.addNew(id, done) })
 	if err != nil {
 		return nil, err
@@ -61,8 +62,8 @@ func (n *Member) ClosedUntil() treaty.Time {
 	return (n.ledger.FinalClosed() - 1).End(n.cfg.Net.Accord.Policy.Window())
 }
 
-// TellBeside returns the state that this nation's member of the adjacent network needs for a change of accord at the
-// given time.
+// TellBeside returns this accord and its notices, which this nation's node under the predecessor or successor needs for
+// a change of accord at the given time.
 func (n *Member) TellBeside(change treaty.Time) *judging.Beside { return n.pipeline.TellBeside(change) }
 
 // NoticesBefore returns the predecessor's notices that remain valid under this accord.
@@ -77,7 +78,8 @@ func (n *Member) Listening() judging.Listening { return n.pipeline.Listening() }
 // Overloads returns where and when evidence was not judged within the last hour.
 func (n *Member) Overloads() []judging.Overload { return n.pipeline.Overloads() }
 
-// Ended reports whether this network has finished all its work.
+// Ended reports whether this network has finished all its work: a successor has taken over, and the period for late
+// evidence has passed.
 func (n *Member) Ended() bool { return n.pipeline.Ended() }
 
 // Tally calls read with the tally after the last applied record, which may not be final yet.

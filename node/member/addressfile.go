@@ -27,7 +27,7 @@ func (a addressFile) load() []byte {
 		return nil
 	}
 	defer func() { _ = f.Close() }()
-	b, _ := io.ReadAll(io.LimitReader(f, peer.MaxReply)) // the mesh reports content that it cannot decode
+	b, _ := io.ReadAll(io.LimitReader(f, peer.MaxReply)) // an error is ignored: the mesh reports truncated content
 	return b
 }
 

@@ -16,18 +16,22 @@ import (
 	"truceline/treaty"
 )
 
-// A backfiller fetches the entries that a snapshot has skipped, in one of two ways. If one fails, it tries the other.
+// A backfiller fetches the older ledger entries that a node has skipped by continuing from a snapshot. It has two
+// methods, and tries the other if one fails.
 type backfiller struct {
-	// retained fetches the entries without the prunable seals, newest first. Other peers must confirm each download.
+	// retained fetches all entries except the seals that may be pruned, newest first. Other peers must confirm each
+	// download.
 	retained history.Client
 	// all fetches every entry, oldest first. It needs no confirmation, and peers of version 1.1.0 can serve it.
 	all fetcher
-	// retainedAfter and allAfter end the backoff after a failure of retained or all. Until then the other is preferred.
+	// retainedAfter and allAfter are the times until which each method backs off after a failure. Until then the other
+	// method is tried first.
 	retainedAfter, allAfter time.Time
 }
 
-// A range of missing entries is fetched with its seals if it has up to shortGap entries, about 20 MB. If the store has
-// earlier entries, the limit is shortOutage, because a range without seals forces it to archive those prematurely.
+// A gap of up to shortGap missing entries, about 20 MB, is fetched with all its seals. If the store has entries before
+// the gap, the larger limit shortOutage applies, because a range without seals would force the store to archive those
+// earlier entries prematurely.
 const shortGap, shortOutage = 1 << 16, 1 << 20
 
 // step stores some missing entries.
@@ -60,10 +64,12 @@ func (b *backfiller) step(ctx context.Context) error {
 	return fmt.Errorf("%w; %w", failures[0], failures[1])
 }
 
-// backfillStep stores the oldest missing entries. It prefers this node's archive, which may have outlived its store.
+// backfillStep stores the oldest missing entries. It reads them from this node's archive if it can, because the archive
+// may have survived the loss of the store.
 func backfillStep(ctx context.Context, l *ledger.Ledger, f *fetcher) error {
 	missing := l.Missing()
-	// The ledger verifies the last step against the snapshot, so this target needs no signatures.
+	// This certificate only marks the end of the gap. It needs no signatures, because the ledger verifies the last
+	// entries against the snapshot.
 	end := &treaty.Certificate{Checkpoint: treaty.Checkpoint{Size: missing.To}}
 	return f.tryPeers(ctx, func(ctx context.Context, k treaty.Nation) error {
 		cert, err := f.stepTowards(ctx, k, missing.From, end)
@@ -86,18 +92,21 @@ func backfillStep(ctx context.Context, l *ledger.Ledger, f *fetcher) error {
 
 const (
 	backfillInterval = 2 * time.Second
-	// backfillReserve is the disk space that old entries leave free, for example while the archiver is behind.
+	// backfillReserve is the disk space, in bytes, that must stay free while old entries are fetched. They could
+	// otherwise fill the disk, for example while the archiver is behind.
 	backfillReserve = 2 << 30
 )
 
-// backfillWorker runs a backfiller on a member's own ledger, whenever the member is not catching up.
+// backfillWorker fetches the entries that this member's ledger has skipped by continuing from a snapshot. It pauses
+// while the member is catching up with new entries.
 type backfillWorker struct {
 	ledger *ledger.Ledger
 	peers  *Peers
 	// fs and dir locate the data folder, whose disk must keep backfillReserve free.
 	fs  vfs.FS
 	dir string
-	// cosigned and published are Config.Cosigned and Config.Published, which wake the indexes of the two logs.
+	// cosigned and published are the callbacks Config.Cosigned and Config.Published, which wake the indexes of the
+	// ledger and of the public log.
 	cosigned, published func(size uint64)
 
 	lastErr atomic.Pointer[error] // the result of the last step, for Status

@@ -26,8 +26,9 @@ type backlogMonitor struct {
 	sealWaited atomic.Int64 // Tracker.Waited, a treaty.Time
 }
 
-// enquireAfter is the age of the backlog at which this node asks its peers for certificates that it may have missed,
-// and the interval at which it asks again. It exceeds maxSealDelay.
+// enquireAfter is how long records may wait to become FINAL before this node asks its peers for certificates that it
+// may have missed. It is also the interval at which the node asks again. It exceeds maxSealDelay, the time for which a
+// leader may hold seals back.
 const enquireAfter = 4 * time.Second
 
 // run samples the pool and the ledger until ctx ends.
@@ -49,7 +50,8 @@ func (b *backlogMonitor) run(ctx context.Context) error {
 	return nil
 }
 
-// age returns the time since the last moment up to which every record that this node could order is FINAL.
+// age returns how long records have been waiting to become FINAL. Every record that this node could have ordered before
+// that period is FINAL.
 func (b *backlogMonitor) age() time.Duration {
 	return time.Since(b.started) - time.Duration(b.clearedAt.Load())
 }

@@ -23,14 +23,16 @@ import (
 //	starting ──q-1 replies, all consistent with this disk──────────────────► voting
 //	    └──a statement that this disk lacks──► backup ──► (reopens) ──► starting
 //
-// In backup mode the node applies certificates, and signs nothing. Let h be the height that it had reached before the
-// loss. It then held a certificate of h-1 with commits of q-1 peers. These share f+1 nations with any q peers, and so
-// an honest one, which has stored a certificate of h-2. If C is the highest certificate in q replies, h is therefore at
-// most C+2, and the mode ends once that height is certified. A hostile peer can withhold its reply, but cannot forge a
-// certificate. An honest peer may have lost its disk too, so it replies only while it votes (see witness).
+// In backup mode the node applies certificates, and signs nothing. Let h be the height (the number of the certificate)
+// on which it was voting before it lost data. It then held a certificate of height h-1, with the commit votes of q-1
+// peers. Any q peers include f+1 of these voters, and so an honest one, which has stored a certificate of height h-2.
+// So if C is the highest certified height in q replies, h is at most C+2, and the mode ends once height C+2 is
+// certified. A hostile peer can withhold its reply, but cannot forge a certificate. An honest peer may have lost its
+// disk too, so it replies only while it is voting itself (see the type witness).
 //
-// The check at the start misses statements that reached only peers that are silent or have restarted. Most votes go to
-// one peer, and one every 5 s to all. With n = 3f+1 and f silent peers, backup mode lasts until one of them replies.
+// The check at the start misses a statement if all peers that received it are silent or have restarted. Most votes go
+// to only one peer, and one vote every 5 s goes to all. With n = 3f+1 and f silent peers, backup mode lasts until one
+// of them replies.
 
 // ErrAgain means that the caller must reopen the node at once, for example to enter or leave backup mode.
 var ErrAgain = errors.New("the node must be opened again")
@@ -56,7 +58,7 @@ type backupCheck struct {
 	dir string
 	// fromBackup and voteAnyway are the fields of Config with these names.
 	fromBackup, voteAnyway bool
-	hostile                bool // the node has a Tamper, and may sign with a stale disk
+	hostile                bool // the node is hostile (Config.Tamper), and may sign with a stale disk
 	log                    *slog.Logger
 }
 
@@ -109,7 +111,8 @@ func (c backupCheck) staleReason() (string, error) {
 		}
 	} else if began, err := ledger.Began(c.db, 0); err != nil {
 		return "", err
-	} else if began { // finalize.New stores the vote state before any entry is final
+		// A missing vote state means data loss here, because finalize.New stores one before any entry is final.
+	} else if began {
 		reason = database.ErrNoVotes.Error()
 	}
 	return reason, nil

@@ -12,8 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// catchUpSource supplies the finalizer with the certified entries that this node lacks. A node with an archive that is
-// far behind continues from a snapshot, and backfillWorker fetches the skipped entries afterwards.
+// catchUpSource supplies the finalizer with the certified entries that this node lacks. A node that is far behind
+// continues from a snapshot instead, if it has an archive for old seals. backfillWorker then fetches the skipped
+// entries.
 type catchUpSource struct {
 	net        *treaty.Network
 	ledger     *ledger.Ledger
@@ -28,7 +29,8 @@ type catchUpSource struct {
 	snapshots *snapshot.Client
 }
 
-// fetchEntries returns missing certified entries, from the abandoned entries or else from peers.
+// fetchEntries returns missing certified entries. It takes them from the entries that were saved during rollbacks if it
+// can, and otherwise from peers.
 func (c *catchUpSource) fetchEntries(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
@@ -42,12 +44,13 @@ func (c *catchUpSource) fetchEntries(
 	return c.fetcher.fetch(ctx, from, to)
 }
 
-// fetchSnapshot returns a snapshot below the certificate before, or nil if this node must fetch all entries. It accepts
-// only a snapshot that skips more ledger time than the accord's horizon.
+// fetchSnapshot returns a snapshot that precedes the given certificate, or nil if this node must fetch all entries. It
+// accepts only a snapshot that skips more ledger time than the accord's horizon.
 func (c *catchUpSource) fetchSnapshot(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot {
 	horizon := c.net.Accord.Policy.Horizon()
 	after := c.ledger.FinalLedgerTime().Add(horizon)
-	// Peers offer only snapshots that are a horizon old.
+	// Peers offer only snapshots that are at least one horizon old, so a usable one exists only if this node is two
+	// horizons behind.
 	if !c.hasArchive || c.ledger.Missing().Len() > 0 || c.clock.Now() < after.Add(horizon) {
 		c.snapshots.Release()
 		return nil

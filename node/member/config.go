@@ -57,12 +57,13 @@ type Config struct {
 	Peers  map[treaty.Nation][]string
 	// HostOptions are optional settings of the libp2p host. Tests use them to simulate the network.
 	HostOptions []libp2p.Option
-	// ClosedBeside calls ClosedUntil on the adjacent member: this nation's member of the other network that shares the
-	// sensors during a change of accord. It is nil if there is no such member.
+	// ClosedBeside calls [Member.ClosedUntil] on the adjacent Member. During a change of accord, that is this nation's
+	// Member in the other accord's network, which shares the sensors. ClosedBeside is nil if there is no such Member.
 	ClosedBeside func() treaty.Time
-	// Beside calls TellBeside on the adjacent member, if that runs under the given accord. It may be nil.
+	// Beside calls [Member.TellBeside] on this nation's Member under the given accord, which is the predecessor or a
+	// successor. It may be nil.
 	Beside func(accord treaty.Hash, change treaty.Time) *judging.Beside
-	// HandedOver is nil unless the governments have handed over to another accord's network.
+	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *judging.HandedOver
 	// Earlier, if set, lets peers copy the ledgers of earlier accords.
 	Earlier EarlierFunc
@@ -70,14 +71,14 @@ type Config struct {
 	Clock Clock
 	// Timing holds Raft's timeouts. It defaults to raftnet.DefaultTiming.
 	Timing raftnet.Timing
-	// RoundTimeout is the timeout of the first round of finality at each height. The default is 2 s.
+	// RoundTimeout is the timeout of the first round of voting on each checkpoint. The default is 2 s.
 	RoundTimeout time.Duration
 	// Inclusion is how long a record may wait before this node objects to checkpoints that omit it. The default is ten
-	// RoundTimeouts, and at least 20 s. It scales with the rounds because no leader can be faster than they are, and
-	// replacing the leader would only add delay.
+	// RoundTimeouts, and at least 20 s. It grows with RoundTimeout because no leader can be faster than the rounds of
+	// finality, so replacing the leader sooner would only add delay.
 	Inclusion time.Duration
-	// This node requests another Raft leader if a record is not ordered within Complain, or not FINAL within Progress.
-	// Complain defaults to half of Inclusion, and Progress to three times Complain.
+	// This node requests another Raft leader if a record is not ordered within the duration Complain, or is not FINAL
+	// within the duration Progress. Complain defaults to half of Inclusion, and Progress to three times Complain.
 	Complain, Progress time.Duration
 	// Tenure is the time after which leadership rotates. The default is 10 min.
 	Tenure time.Duration
@@ -100,8 +101,8 @@ type Config struct {
 	Review bool
 	// Shared, if set, lets the members in one process share the results of their computations.
 	Shared *judging.SharedWork
-	// Sealed is called with the detections from Take that are now sealed, and so need no replay after a crash. Cosigned
-	// is called for each cosigned checkpoint. Both may be nil.
+	// Sealed is called with the detections passed to [Member.Take] once they are sealed, after which they need no
+	// replay after a crash. Cosigned is called for each cosigned checkpoint. Both may be nil.
 	Sealed   func([]treaty.Detection) error
 	Cosigned func(size uint64)
 	// Published is called for each cosigned checkpoint of the public log, and must not block. It may be nil.
@@ -111,11 +112,13 @@ type Config struct {
 	// FlushPatience is how long memtable flushes may keep failing before the node stops. The default is 10 s. Pebble
 	// itself retries for ever, and silently blocks all writes once its memtables are full.
 	FlushPatience time.Duration
-	// FromBackup declares that Dir was restored in a way that the node cannot detect. VoteAnyway ends backup mode at
-	// once: the operator vouches that the disk holds everything that the nation has signed. Both apply to one start.
+	// FromBackup declares that Dir was restored from a backup in a way that the node cannot detect. VoteAnyway ends
+	// backup mode at once: the operator vouches that the disk holds everything that the nation has signed. Both apply
+	// to one start.
 	FromBackup, VoteAnyway bool
-	// Instance defaults to a new random value. A process that reopens a member passes the same value again, so that it
-	// need not wait for the peers to expire the previous instance.
+	// Instance identifies this start of the node to its peers, and defaults to a new random value. A process that
+	// reopens a Member passes the same value again. Otherwise it could not sign until the peers consider the previous
+	// instance stopped.
 	Instance Instance
 	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper

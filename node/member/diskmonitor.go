@@ -87,7 +87,8 @@ func (s *diskLatency) String() string {
 type diskMonitor struct {
 	db     *pebble.DB
 	quorum int
-	// fastPeers counts the followers that stored this leader's last entries within limit, after the time since.
+	// fastPeers counts the Raft followers whose last acknowledgement of entries came after the given time, and took
+	// less than the given limit.
 	fastPeers   func(limit time.Duration, since time.Time) int
 	syncSeconds prometheus.Gauge
 	log         *slog.Logger

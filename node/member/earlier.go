@@ -18,8 +18,8 @@ import (
 	"truceline/treaty"
 )
 
-// A new member copies the ledgers of earlier accords from its peers. It trusts none of them: an accord names the digest
-// of the one before, and that accord's certificates prove its ledger.
+// A new member copies the ledgers of earlier accords from its peers. It need not trust the peers: each accord names the
+// digest of its predecessor, and the predecessor's certificates prove its ledger.
 
 // Replica is a copy of an earlier accord's ledger. One goroutine at a time may call CatchUp.
 type Replica struct {
@@ -35,7 +35,7 @@ type Replica struct {
 	current   time.Time // when the replica last reached the end of the peers' ledger
 }
 
-// OpenReplica opens or creates a replica. It uses the fields FS, Dir, Net and Archive.
+// OpenReplica opens or creates a replica. Of cfg it uses the fields FS, Dir, Net and Archive.
 func OpenReplica(cfg Config) (*Replica, error) {
 	cfg.Log = slog.New(slog.DiscardHandler) // Ledger.Graft would log a warning at every step
 	db, l, err := openLedgerOnly(cfg, true)
@@ -60,7 +60,7 @@ func OpenReplica(cfg Config) (*Replica, error) {
 	return r, nil
 }
 
-// call implements fetcher.call.
+// call sends the fetcher's requests to a peer, as requests about the replica's accord.
 func (r *Replica) call(ctx context.Context, k treaty.Nation, m peer.Method, args []byte) ([]byte, error) {
 	if m == peer.MethodCertificate {
 		return r.peers.askEarlier(ctx, k, r.net.Digest, earlierCertificate, args)
@@ -74,13 +74,15 @@ func (r *Replica) Current() bool { return !r.current.IsZero() }
 // Offered reports whether any peer had the ledger when the peers were last asked.
 func (r *Replica) Offered() bool { return r.offered }
 
-// followEvery is how often a replica asks for new entries while it fetches the skipped ones.
+// followEvery is how often a replica asks for new entries while it is fetching the older ones that a snapshot has
+// skipped.
 const followEvery = 30 * time.Second
 
-// CatchUp takes one step towards the peers' ledger, and reports whether the replica has all of it. A replica with
-// an archive starts from a snapshot if it can, and fetches the skipped entries afterwards.
+// CatchUp fetches the next part of the ledger from the peers, and reports whether the replica now has all of it. A
+// replica with an archive starts from a snapshot if it can, and fetches the skipped entries afterwards.
 func (r *Replica) CatchUp(ctx context.Context, peers *Peers) (done bool, err error) {
-	// The peers belong to the current accord, so its f bounds the hostile ones, not the f of the replica's accord.
+	// The peers are members of the current accord. So the number of hostile peers is bounded by the current accord's f,
+	// not by that of the replica's accord.
 	r.peers, r.snapshots.F, r.skipped.retained.F = peers, peers.net.F, peers.net.F
 	if r.Ledger.Missing().Len() > 0 && time.Since(r.current) < followEvery {
 		return false, r.skipped.step(ctx)
@@ -92,8 +94,8 @@ func (r *Replica) CatchUp(ctx context.Context, peers *Peers) (done bool, err err
 	return done && r.Ledger.Missing().Len() == 0, err
 }
 
-// follow takes one step towards the end of the ledger. A peer could hide the last entries, so it is done only when f+1
-// peers have no more, or no peer has a later certificate.
+// follow fetches the next entries towards the end of the ledger. A hostile peer could hide the last entries, so follow
+// reports done only when f+1 peers have no more entries, or no peer has a later certificate.
 func (r *Replica) follow(ctx context.Context) (done bool, err error) {
 	mesh, net := r.peers.mesh, r.peers.net
 	if connected := len(mesh.Connected()) + 1; connected < net.Q {
@@ -132,7 +134,8 @@ var errBehind = errors.New("certified entries cannot be fetched")
 
 // followPeer takes one step towards peer k's last certificate, and reports whether the replica has reached it.
 func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, err error) {
-	// The checkpoints come first, so that the certificate covers them even if the network still runs.
+	// Fetch the cosigned checkpoints before the certificate, so that the certificate covers them even if the accord's
+	// network is still running.
 	public, _ := r.peers.askEarlier(ctx, k, r.net.Digest, earlierPublicNote, nil) // most accords have no public log
 	note, err := r.peers.askEarlier(ctx, k, r.net.Digest, earlierNote, nil)
 	if err != nil {
@@ -153,7 +156,7 @@ func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, e
 	return true, r.setCosigned(note, public)
 }
 
-// graft fetches from peer k some of the entries that lead to the certificate last, and stores them.
+// graft fetches from peer k some of the entries up to the given certificate, and stores them.
 func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certificate) error {
 	var start *ledger.Snapshot
 	from := r.Ledger.FinalSize()
@@ -180,7 +183,8 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certi
 	})
 }
 
-// setCosigned verifies and stores the checkpoints that are newer than the replica's.
+// setCosigned verifies the given cosigned checkpoints of the ledger and of the public log, and stores each if it is
+// newer than the replica's.
 func (r *Replica) setCosigned(note, public []byte) error {
 	size, err := verifyNote(r.net.Ledger(), note)
 	if err == nil && size > r.Ledger.CosignedSize() && size >= r.Ledger.Missing().To {
@@ -198,7 +202,7 @@ func (r *Replica) setCosigned(note, public []byte) error {
 
 // verifyNote verifies a cosigned checkpoint, and returns its size.
 func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
-	// Comparing a checkpoint with itself checks its signatures.
+	// CheckFork verifies the signatures of both its checkpoints, so pass the same one twice.
 	c, err := treaty.CheckFork(note, note, net.Policy(), nil)
 	if err != nil {
 		return 0, err
@@ -206,7 +210,8 @@ func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
 	return c.Sizes[0], nil
 }
 
-// commit syncs the batch that fill prepares, and only then lets the ledger's staged change take effect.
+// commit calls fill to stage a change of the ledger in a write batch. It syncs the batch, and only then lets the change
+// take effect in memory.
 func (r *Replica) commit(fill func(*pebble.Batch) (*ledger.Staged, error)) error {
 	b := r.DB.NewBatch()
 	defer func() { _ = b.Close() }()

@@ -14,9 +14,9 @@ import (
 // Catch-up trusts no peer: the ledger replays the fetched entries and compares the result with a certificate, which
 // carries a quorum's signatures.
 
-// maxFetch and maxFetchBytes bound the entries held in memory during catch-up. A node that is further behind advances
-// from certificate to certificate. The certificates that every peer retains are closer together than these bounds (see
-// ledger.Reach).
+// maxFetch and maxFetchBytes bound the entries held in memory during catch-up. A node that is further behind catches up
+// in several steps, each of which ends at a certificate. Every peer retains certificates that are closer together than
+// these bounds (see ledger.Reach).
 const (
 	maxFetch      = 1 << 18
 	maxFetchBytes = 512 << 20
@@ -24,12 +24,13 @@ const (
 	fetchStep = 1 << 14
 )
 
-// fetcher downloads ledger entries from one peer at a time. It abandons a peer that makes no progress within a timeout,
-// so a slow link loses no work. It also bounds each attempt as a whole: otherwise a hostile peer could trickle entries
-// for hours to a node whose vote may be needed. A fetcher is not safe for concurrent use.
+// fetcher downloads ledger entries from one peer at a time. It abandons a peer that makes no progress within a timeout.
+// The timeout restarts whenever entries arrive, so a download over a slow connection can finish. Each attempt is also
+// bounded as a whole: otherwise a hostile peer could trickle entries for hours to a node whose vote may be needed. A
+// fetcher is not safe for concurrent use.
 type fetcher struct {
 	net *treaty.Network
-	// peers returns the connected nations, and call sends one of them a request.
+	// The function peers returns the connected nations, and the function call sends one of them a request.
 	peers func() []treaty.Nation
 	call  func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error)
 
@@ -39,24 +40,25 @@ type fetcher struct {
 
 	timeout  time.Duration // how long a peer may make no progress
 	watchdog *time.Timer   // ends the current attempt after timeout
-	// fastLink is set once a peer has shown that this node's own link is fast. A slow download is then the peer's
-	// fault, and gets a single timeout.
+	// fastLink is set once a fast download has shown that this node's own connection is fast. A slow download is then
+	// the peer's fault, so a whole attempt may last only one timeout.
 	fastLink bool
 }
 
 const (
-	// minFetchTimeout is the initial timeout, and so the delay that a silent peer causes.
+	// minFetchTimeout is the initial timeout, and therefore the delay that a silent peer causes.
 	minFetchTimeout = 10 * time.Second
-	// timeoutsPerAttempt bounds an attempt that makes progress. At 1 Mbit/s it allows entries of 2 kB on average.
+	// timeoutsPerAttempt bounds the duration of an attempt that keeps making progress, in multiples of the timeout. At
+	// 1 Mbit/s that is enough if the entries average 2 kB.
 	timeoutsPerAttempt = 32
-	// maxFetchTimeout allows maxFetchBytes in one attempt at 27 kB/s.
+	// maxFetchTimeout bounds the growth of the timeout. With it, one attempt can download maxFetchBytes at 27 kB/s.
 	maxFetchTimeout = 10 * time.Minute
-	// minPiece is the fewest entries that count as progress: about 80 kB of seals.
+	// minPiece is the smallest number of received entries that counts as progress: about 80 kB of seals.
 	minPiece = 256
 )
 
-// fetch downloads the entries between the size from and the verified certificate to. If they exceed the limits of one
-// fetch, it stops at an earlier certificate. It returns the certificate that covers the entries.
+// fetch downloads the ledger entries from index from up to the given verified certificate. If they exceed the limits of
+// one fetch, it stops at an earlier certificate. It returns the certificate that covers the entries.
 func (f *fetcher) fetch(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (cert *treaty.Certificate, entries [][]byte, err error) {
@@ -67,8 +69,8 @@ func (f *fetcher) fetch(
 	return cert, entries, err
 }
 
-// tryPeers calls try for each peer until one succeeds. The next call begins with the following peer. If f+1 peers time
-// out, one of them is honest and the link is to blame, so the timeout grows.
+// tryPeers calls try for each peer until one succeeds. The next call of tryPeers begins with the following peer. If f+1
+// peers time out, one of them is honest, so this node's own connection must be slow, and the timeout grows.
 func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
 	f.timeout = max(f.timeout, minFetchTimeout)
@@ -116,8 +118,8 @@ func (f *fetcher) attempt(
 // progressed restarts the timeout of the current attempt.
 func (f *fetcher) progressed() { f.watchdog.Reset(f.timeout) }
 
-// fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it cuts them at the last certificate
-// among those received.
+// fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it returns only those up to the last
+// certificate that the received entries reach.
 func (f *fetcher) fetchFrom(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
@@ -135,12 +137,13 @@ func (f *fetcher) fetchFrom(
 	return cert, entries, err
 }
 
-// stepTowards returns the target of the next fetch: to if it is near enough, or else an earlier certificate.
+// stepTowards returns the certificate up to which the next fetch goes: the given one if it is near enough, or else an
+// earlier one.
 func (f *fetcher) stepTowards(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, error) {
 	if f.step > 0 && to.Checkpoint.Size-from > f.step {
-		// A peer that has itself caught up in larger steps has no certificate this near.
+		// This may fail: a peer that has itself caught up in larger steps has no certificate so close to from.
 		if cert, err := f.certificate(ctx, k, from, from+f.step); err == nil {
 			return cert, nil
 		}
@@ -168,7 +171,8 @@ func (f *fetcher) certificate(ctx context.Context, k treaty.Nation, from, to uin
 }
 
 // entries fetches the range [from, to) from peer k. It stops early once it has more than maxBytes. It asks for pieces
-// that take about a quarter of the timeout, so that progress shows on a slow link, and a fast one needs few requests.
+// that each take about a quarter of the timeout. A slow connection thus shows progress before the timeout, and a fast
+// connection needs few requests.
 func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
 	began, bytes := time.Now(), 0
 	for at, piece := from, uint64(minPiece); at < to; {
@@ -205,7 +209,8 @@ func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64)
 	return entries, nil
 }
 
-// minFullReply is the minimum size of an honest reply other than the last. A smaller one has room for another entry.
+// minFullReply is the minimum size of an honest peer's reply, unless the reply ends the requested range. A smaller
+// reply would have had room for another entry.
 const minFullReply = peer.MaxReply - treaty.MaxRecord - 2
 
 // splitEntries decodes a reply of at most limit entries. Each has a 16-bit length prefix, as in C2SP tlog-tiles.

@@ -5,7 +5,7 @@ import "truceline/node/member/internal/fsck"
 // FsckConfig selects the stopped node that Fsck checks.
 type FsckConfig = fsck.Config
 
-// FsckReport lists the findings of a check and the results of a repair.
+// FsckReport lists the damage that a check has found, and the results of a repair.
 type FsckReport fsck.Report
 
 // Mended reports whether the node was intact or has been fully repaired.

@@ -51,7 +51,7 @@ type recordVerifier struct {
 	pool         *pool.Pool
 	memory       *peermemory.Memory
 	misbehaviour *misbehaviour.Reporter
-	violation    func(from treaty.Nation, reason string) // counts a breach of the protocol against a peer
+	violation    func(from treaty.Nation, reason string) // counts a protocol violation against a peer
 	log          *slog.Logger
 
 	arrivals chan arrival // has a capacity of maxArrivals
@@ -120,7 +120,8 @@ func (v *recordVerifier) run(ctx context.Context) error {
 	}
 }
 
-// parseNew appends an arrival's record to rs and its sender to from, unless the record is in the pool or malformed.
+// parseNew parses a received record, and appends it to rs and its sender to from. It skips a record that is malformed
+// or already in the pool.
 func (v *recordVerifier) parseNew(
 	a arrival, rs []*treaty.Record, from []treaty.Nation,
 ) ([]*treaty.Record, []treaty.Nation) {

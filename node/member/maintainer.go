@@ -25,7 +25,7 @@ type maintainer struct {
 	fail        func(error)      // stops the member
 	isLeader    prometheus.Gauge // 1 while this node is the Raft leader
 
-	stallRestartSize uint64 // the final size at the last rollback of a stalled ledger
+	stallRestartSize uint64 // the ledger's final size when a stalled ledger was last rolled back
 }
 
 // run checks the clock, the progress of finality and the Raft log every second.
@@ -37,8 +37,9 @@ func (m *maintainer) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case now := <-t.C:
-			// The host's TLS certificate is valid from an hour before its creation. If the clock was fast then, peers
-			// reject it as not yet valid, so the node must reopen with a new one.
+			// The host's TLS certificate is valid from an hour before its creation. If the clock was ahead at that time
+			// and has since been set back, peers reject the certificate as not yet valid. The node must then reopen
+			// with a new one.
 			if back := now.Sub(m.started) - now.Round(0).Sub(m.started.Round(0)); back > 30*time.Minute {
 				return fmt.Errorf("%w: its clock was set back by %s", ErrAgain, back.Round(time.Second))
 			}
@@ -54,19 +55,22 @@ func (m *maintainer) run(ctx context.Context) error {
 	}
 }
 
-// checkOrder requests a rollback if Raft or the ledger can continue only from the last certificate.
+// checkOrder requests a rollback to the last certificate if the Raft log contradicts that certificate, or if the ledger
+// accepts no more entries.
 func (m *maintainer) checkOrder() {
 	if c := m.ledger.Certified(); c != nil && m.logs.Contradicts(c.Checkpoint.Index, c.Checkpoint.Term) {
 		m.rollbacks.request("this node's Raft log is not the one that the nations have certified")
 	}
-	// A ledger that is full of tentative entries has room again once finality has advanced.
+	// A ledger stalls when it has too many tentative entries. Once finality has advanced there is room again, and a
+	// rollback restarts it.
 	if err, size := m.ledger.Stalled(), m.ledger.FinalSize(); err != nil && size > m.stallRestartSize {
 		m.stallRestartSize = size
 		m.rollbacks.request(err.Error())
 	}
 }
 
-// compact deletes the Raft entries that lie more than keepEntries below the certified and the applied index.
+// compact deletes old Raft entries. It keeps keepEntries entries below the certified index or the applied index,
+// whichever is lower.
 func (m *maintainer) compact() {
 	floor := min(certifiedIndex(m.ledger), m.group.AppliedIndex())
 	if floor <= m.keepEntries {
@@ -82,7 +86,7 @@ func (m *maintainer) compact() {
 	}
 }
 
-// certifiedIndex returns the Raft index of the last certificate. Raft never truncates an entry up to it.
+// certifiedIndex returns the Raft index of the last certificate. Raft may never truncate the entries up to that index.
 func certifiedIndex(l *ledger.Ledger) uint64 {
 	index, _ := order.Snapshot{Ledger: l}.Position()
 	return index

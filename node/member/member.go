@@ -32,7 +32,8 @@ import (
 // Member is one nation's participant in one network. It seals its sensors' detections, judges events, orders records
 // and votes. Each Member has its own store, connections and keys, so one machine can take part in two networks.
 //
-// A Member only opens, connects, runs and closes its components. Each receives just the values and functions it needs.
+// A Member only opens, connects, runs and closes its components. Each component receives just the values and functions
+// that it needs.
 //
 //	detections ─► pipeline ─► author ─► pool ─► proposer ─► Raft ─► order ─► ledger ─► finalizer
 //	peers ──► mesh ──┘ (batches)   └─► relay ─► mesh ─► pool (records)             └──► mesh (votes)
@@ -158,7 +159,8 @@ func New(cfg Config) (_ *Member, err error) {
 }
 
 // Run runs the member until ctx ends or a fatal error occurs. It then disconnects the peers, waits for its goroutines,
-// calls stopped, and closes Raft and the store. stopped must end every other use of the member, and may be nil.
+// calls the function stopped, and closes Raft and the store. That function must end every other use of the member. It
+// may be nil.
 func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	if stopped == nil {
 		stopped = func() error { return nil }
@@ -225,7 +227,8 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	cause := context.Cause(ctx)
 	var broken *database.Error
 	switch {
-	case errors.As(errors.Join(cause, err), &broken): // overrides other causes: the store must not be reopened
+	// a failed store overrides other causes, as it must not be reopened
+	case errors.As(errors.Join(cause, err), &broken):
 		return fmt.Errorf("%s stopped: %w", n.cfg.Nation, broken)
 	case errors.Is(cause, errStopped):
 		return err
@@ -239,13 +242,14 @@ func (n *Member) Close() error {
 	return n.Guard(n.closers.closeAll)
 }
 
-// Guard returns the result of do, or the store's fatal error, since a call into a failed store never returns.
+// Guard calls do and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
+// because a call into a failed store never returns.
 func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) }
 
 // errStopped is the cancellation cause of a requested shutdown.
 var errStopped = errors.New("asked to stop")
 
-// fatalErrors carries the errors that stop the member to Run.
+// fatalErrors carries fatal errors to Run, which then stops the member.
 type fatalErrors chan error
 
 // raise stops the member after an error that leaves the state of its disk unknown. The next start repairs the disk.

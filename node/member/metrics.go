@@ -22,8 +22,8 @@ type metrics struct {
 	twice      *prometheus.GaugeVec
 }
 
-// initAlarmCounters exports the counters that trigger alerts as 0. Prometheus sees no increase in a series that first
-// appears as 1.
+// initAlarmCounters sets to 0 the counters that trigger alerts. Otherwise a series would first appear with the value 1,
+// in which Prometheus sees no increase.
 func (m *metrics) initAlarmCounters(nations []treaty.Nation) {
 	for _, k := range nations {
 		for _, about := range []view.Reason{view.RecordLeftOut, view.NoProgress, view.TwoOrders} {

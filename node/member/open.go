@@ -31,8 +31,8 @@ import (
 	"truceline/treaty"
 )
 
-// This file holds the steps of New, in their order. A component that calls one which opens later gets a closure, since
-// the later one does not exist yet.
+// This file holds the steps of New, in their order. If a component must call another that opens later, it gets a
+// closure, because the other component does not exist yet.
 
 // openStore opens the Pebble database.
 func (n *Member) openStore() (err error) {
@@ -83,7 +83,8 @@ func (n *Member) openEvidence() (err error) {
 	return err
 }
 
-// caseOf returns the first incident of an incident's case, or the incident itself if the tally no longer has it.
+// caseOf returns the first incident of the case (an incident with its amendments) to which the given incident belongs.
+// It returns the argument if the tally no longer has that incident.
 func caseOf(l *ledger.Ledger, incident treaty.Hash) (first treaty.Hash) {
 	first = incident
 	tallyledger.Read(l, func(live *tally.State) {
@@ -260,7 +261,8 @@ func (n *Member) openOrder() error {
 	if err != nil {
 		return err
 	}
-	if _, err := n.logs.Align(certified.Position()); err != nil { // a repair may have removed the ledger
+	// Wipe a Raft log that cannot continue from the last certificate, as after a repair that has removed the ledger.
+	if _, err := n.logs.Align(certified.Position()); err != nil {
 		return err
 	}
 	n.applier = order.NewApplier(n.running, order.Config{
@@ -343,7 +345,8 @@ func (n *Member) openPipeline() error {
 	return err
 }
 
-// connect creates the components that hold no resources of their own, and that work on those already opened.
+// connect creates the remaining components. They hold no resources of their own, and only use the components that are
+// already open.
 func (n *Member) connect() {
 	cfg := &n.cfg
 	server := &peerServer{

@@ -12,8 +12,8 @@ import (
 )
 
 // LastSealed returns the detections of this nation's latest batches. A crash may have prevented the call of
-// Config.Sealed for them, and they must not be sealed twice. The latest seal is in the outbox or, once final, in the
-// ledger.
+// Config.Sealed for them, and they must not be sealed twice. It finds their seals among this nation's records that are
+// not final yet, and also reads the last seal in the final ledger.
 func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 	add := func(r *treaty.Record) error {
 		if r.Seal == nil || r.Seal.Count == 0 {
@@ -55,7 +55,8 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 	return sealed, nil
 }
 
-// lastSeal returns the id and window of a nation's latest seal, from the ledger or its own outbox in store.
+// lastSeal returns the id and window of this nation's latest seal. It looks in the ledger, and among the nation's
+// records in the given store that are not final yet.
 func lastSeal(
 	l *ledger.Ledger, store *evidence.Store, nation treaty.Nation,
 ) (id treaty.Hash, w treaty.Window, err error) {

@@ -20,8 +20,8 @@ type Peers struct {
 	lags func() bool // reports whether the member is catching up with its own ledger
 }
 
-// batchTimeout bounds one request for a batch of at most 2 MiB. The author is asked first and may want to withhold the
-// batch, so time must remain for the other peers.
+// batchTimeout bounds one request for a batch of at most 2 MiB. It is short because the batch's author is asked first
+// and may want to withhold it, and time must remain to ask the other peers.
 const batchTimeout = 1500 * time.Millisecond
 
 // fetchBatch requests a batch from its author, and then from the other peers.
@@ -29,8 +29,8 @@ func (p *Peers) fetchBatch(ctx context.Context, author treaty.Nation, digest tre
 	return batchFrom(ctx, p.mesh.Connected(), author, digest, p.mesh.Call)
 }
 
-// fetchByDigest requests a batch from one nation or, given an accord's digest, the state that this accord passes to its
-// successor. Releases that predate the second use reply "not found".
+// fetchByDigest requests from one nation the batch with the given digest. If the digest is that of the preceding
+// accord, the reply is that accord with its notices instead. Older releases reply "not found" to such a request.
 func (p *Peers) fetchByDigest(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, batchTimeout)
 	defer cancel()
@@ -58,8 +58,8 @@ func batchFrom(ctx context.Context, peers []treaty.Nation, author treaty.Nation,
 	return nil, fmt.Errorf("fetch batch %s of %s: %w", digest.Short(), author, err)
 }
 
-// firstThenShuffled returns first, followed by the other peers in random order. In a fixed order, silent hostile peers
-// early in the roster could exhaust the caller's deadline every time.
+// firstThenShuffled returns the given first nation, followed by the other peers in random order. With a fixed order,
+// silent hostile peers early in the roster could exhaust the caller's deadline every time.
 func firstThenShuffled(peers []treaty.Nation, first treaty.Nation) []treaty.Nation {
 	ks := slices.Clone(peers)
 	rand.Shuffle(len(ks), func(i, j int) { ks[i], ks[j] = ks[j], ks[i] })

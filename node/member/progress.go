@@ -41,7 +41,7 @@ func (p *progress) setPending(pending bool, now time.Time) {
 }
 
 // read returns the time of the last cosigned checkpoint, and the time since which records have been pending without a
-// new one. Each is zero if there is no such time.
+// new checkpoint. Each is zero if there is no such time.
 func (p *progress) read() (final, pending time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -30,27 +30,28 @@ type proposer struct {
 const maxProposals = 4
 
 const (
-	// unpacedNations is the largest roster whose leader proposes each seal at once.
+	// unpacedNations is the largest number of nations at which the leader proposes each seal at once. With more nations
+	// it collects seals first (see nextSealSlot).
 	unpacedNations = 10
-	// maxSealDelay bounds the time for which a larger roster's leader holds a seal back.
+	// maxSealDelay bounds how long the leader holds a seal back in a network of more than unpacedNations nations.
 	maxSealDelay = 2 * time.Second
 )
 
-// nextSealSlot returns the first time after now at which the leader of a large roster proposes the waiting seals. Each
-// entry costs a round of finality with every nation, so there is one slot per window. Nations seal at the end of a
-// window, and the slot follows when their seals have had time to arrive.
+// nextSealSlot returns the next time at which the leader of a large network proposes the waiting seals. Each Raft entry
+// costs a round of finality among all nations, so the leader proposes seals only once per window. Nations seal at the
+// end of a window, and the returned time is a little later, when their seals have arrived.
 func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
 	period := min(window, maxSealDelay)
 	return treaty.WindowOf(now.Add(-period/4), period).End(period).Add(period / 4)
 }
 
-// reconnectWait is how long after an outage the leader waits for the nations that connect after the first quorum. It
-// is half the default of Config.Complain.
+// reconnectWait is how long the leader waits after an outage, once a quorum has reconnected, for the remaining nations.
+// It is half the default of Config.Complain, after which the nations would request another leader.
 const reconnectWait = 5 * time.Second
 
 // awaitsReconnection reports whether the leader should wait for more nations to reconnect before it orders a backlog.
-// cutAt is when it last lacked a quorum. Under rules older than version 4, ordering the backlog would move ledger time
-// past the seals that those nations have yet to deliver.
+// cutAt is when the leader last lacked a quorum of connections. Under rules older than version 4, ordering the backlog
+// would move ledger time past the seals that the missing nations have yet to deliver.
 func (pr *proposer) awaitsReconnection(cutAt time.Time) bool {
 	policy := &pr.net.Accord.Policy
 	return !policy.SealsReportWait() && time.Since(cutAt) < min(reconnectWait, pr.complain/2) &&
@@ -70,7 +71,8 @@ func (pr *proposer) run(ctx context.Context) error {
 	}
 	done := make(chan outcome, maxProposals)
 	inFlight, wasLeader := 0, false
-	// After Raft refuses a proposal, wait for the next tick or outcome.
+	// backOff is set after Raft refuses a proposal. The loop then waits for the next tick, or for the outcome of an
+	// earlier proposal.
 	backOff := false
 	var cutAt time.Time                             // when this node last lacked a quorum of connections
 	check := time.NewTicker(250 * time.Millisecond) // leadership may change while no record arrives

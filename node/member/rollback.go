@@ -46,7 +46,7 @@ type rollbacker struct {
 	applier   *order.Applier
 	final     *finalize.Finalizer
 	waiters   *finalWaiters
-	// settleTimeout bounds the wait for the previous leader's last certificate.
+	// settleTimeout bounds how long a new view waits for the previous leader's last entries to be certified.
 	settleTimeout time.Duration
 	// resign gives up this node's leadership of a view.
 	resign func(view uint64)
@@ -97,7 +97,8 @@ func (rb *rollbacker) run(ctx context.Context) error {
 	}
 }
 
-// awaitSettled briefly waits for the previous leader's entries to be certified, since the rest will be discarded.
+// awaitSettled briefly waits for the previous leader's entries to be certified, since the rollback discards those that
+// are not.
 func (rb *rollbacker) awaitSettled(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, rb.settleTimeout)
 	defer cancel()
@@ -113,9 +114,9 @@ func (rb *rollbacker) awaitSettled(ctx context.Context) {
 }
 
 // rollBackToCertificate discards the tentative entries. Raft must be stopped, and the call must run on the finalizer's
-// goroutine. certified holds certified entries that contradict the applied ones, or is nil.
+// goroutine. The argument certified holds fetched entries whose certificate contradicts the applied entries, or is nil.
 func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *finalize.Fetched) error {
-	// 1. Save the uncertified entries, because a nation may be locked on them.
+	// 1. Save the uncertified entries. Nations may have voted for them, so they may still be certified.
 	applied, err := rb.ledger.Unfinal()
 	if err == nil {
 		err = rb.abandoned.Put(applied)
@@ -124,7 +125,7 @@ func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *fina
 	if err == nil {
 		err = rb.ledger.Reset()
 	}
-	// 3. Store the contradicting certificate with its entries.
+	// 3. If a certificate contradicts the applied entries, store it with its own entries.
 	if err == nil && certified != nil {
 		err = rb.final.TakeCertified(ctx, *certified)
 	}
@@ -138,7 +139,7 @@ func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *fina
 		return err
 	}
 	rb.waiters.onRolledBack()
-	// 5. Keep the Raft log if it agrees with the certificate. Raft then applies it again.
+	// 5. Keep the Raft log if it agrees with the certificate. Raft then applies the log's remaining entries again.
 	rb.applier.AllowRestore()
 	c := rb.ledger.Certified()
 	if !rb.discardLog.Swap(false) && (c == nil || rb.logs.Aligned(c.Checkpoint.Index, c.Checkpoint.Term)) {
@@ -148,8 +149,8 @@ func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *fina
 	return rb.logs.Wipe()
 }
 
-// requeue returns discarded records and this nation's pending ones to the pool. No pool has them any more, and their
-// authors consider them sent.
+// requeue puts the discarded records, and this nation's records that are not final, back into the pool. This is
+// necessary because every pool dropped them when they were applied, and their authors consider them sent.
 func (rb *rollbacker) requeue(entries [][]byte) error {
 	add := func(r *treaty.Record) {
 		if _, err := rb.pool.Add(r, time.Now()); err != nil {
@@ -177,7 +178,7 @@ func (rb *rollbacker) requeue(entries [][]byte) error {
 }
 
 // caughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer. Storing
-// them discarded the tentative entries, so Raft must apply any later ones again.
+// them discarded the tentative entries, so Raft must apply any entries after that index again.
 func (rb *rollbacker) caughtUp(from, to, index uint64, beyond bool) {
 	syncPool(rb.ledger, rb.net, rb.pool.Applied)
 	rb.waiters.onRolledBack()
@@ -199,8 +200,8 @@ func syncPool(l *ledger.Ledger, net *treaty.Network, set func(treaty.Nation, uin
 	})
 }
 
-// restorePreparedEntries saves the entries that this nation may have prepared before it stopped. They exist only in the
-// Raft log, which the next view discards. Raft must not be running yet.
+// restorePreparedEntries saves the entries for which this nation may have cast a prepare vote before it stopped. They
+// exist only in the Raft log, which the next view discards. Raft must not be running yet.
 func restorePreparedEntries(
 	final *finalize.Finalizer, logs *raftlog.Store, applier *order.Applier,
 	l *ledger.Ledger, abandoned *order.Abandoned,

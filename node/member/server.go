@@ -21,7 +21,8 @@ type peerServer struct {
 	store   *evidence.Store
 	earlier EarlierFunc // may be nil
 	tamper  Tamper      // nil on an honest node
-	// predecessor returns the state that the accord with this digest passes to its successor, or nil.
+	// predecessor returns the encoded preceding accord with its notices, or nil if they are unknown or the digest is
+	// not that accord's.
 	predecessor func(accord treaty.Hash) []byte
 }
 
@@ -35,8 +36,8 @@ func (s *peerServer) register(mesh *peer.Mesh) {
 	mesh.Handle(peer.MethodHistory, s.serveHistory)
 }
 
-// serveBatch returns the revealed batch with the requested digest. Given an accord's digest, it returns the state that
-// the accord passes to its successor.
+// serveBatch returns the revealed batch with the requested digest. If the digest is that of the preceding accord, it
+// returns that accord with its notices instead.
 func (s *peerServer) serveBatch(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
 	if len(req) != len(treaty.Hash{}) {
 		return nil, fmt.Errorf("%w: a request for a batch must be its digest", treaty.ErrMalformed)
@@ -47,7 +48,7 @@ func (s *peerServer) serveBatch(_ context.Context, from treaty.Nation, req []byt
 	if raw := s.predecessor(treaty.Hash(req)); raw != nil {
 		return raw, nil
 	}
-	return s.store.Revealed(treaty.Hash(req)) // never serves a batch that is still sealed
+	return s.store.Revealed(treaty.Hash(req)) // never serves a batch that this nation has not revealed yet
 }
 
 // serveEntries returns as many final entries of the requested range as fit in a reply, each with a length prefix.
@@ -98,7 +99,8 @@ func (s *peerServer) serveSnapshot(_ context.Context, _ treaty.Nation, req []byt
 	return snapshot.Serve(s.ledger, req)
 }
 
-// A request of peer.MethodEarlier holds the accord's digest, one of these bytes to select a part, and its arguments.
+// A request of peer.MethodEarlier holds an accord's digest, then one of these bytes to select what is requested, and
+// then the arguments.
 const (
 	earlierFounding byte = iota
 	earlierCertificate

@@ -31,7 +31,7 @@ type signingGuard struct {
 	net      *treaty.Network
 	nation   treaty.Nation
 	instance Instance
-	hostile  bool                 // the node has a Tamper, and skips all checks
+	hostile  bool                 // the node is hostile (Config.Tamper), and skips all checks
 	backup   *database.BackupMark // nil except in backup mode
 	db       *pebble.DB
 	store    *evidence.Store
@@ -41,15 +41,15 @@ type signingGuard struct {
 	log      *slog.Logger
 
 	allowed     chan struct{} // closed once this node may sign
-	startHeight atomic.Uint64 // the highest certified height that peers proved at startup
+	startHeight atomic.Uint64 // the height of the latest certificate that peers showed at startup
 
-	// Status reads the remaining fields.
-	newerInstanceRuns atomic.Bool                     // peers report a newer instance with this nation's keys
-	elsewhereAt       atomic.Pointer[time.Time]       // when peers last reported a newer instance
+	// The member's status reports the remaining fields.
+	newerInstanceRuns atomic.Bool                     // peers report that a newer process runs with this nation's keys
+	elsewhereAt       atomic.Pointer[time.Time]       // when peers last reported such a process
 	shortage          atomic.Pointer[witnessShortage] // nil unless this node waits for replies before it may sign
 }
 
-// onceAllowed returns a function that delays run until this node may sign.
+// onceAllowed wraps the given function so that it starts only once this node may sign.
 func (g *signingGuard) onceAllowed(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		select {
@@ -68,8 +68,9 @@ type peerReply struct {
 	peermemory.Answer
 }
 
-// run polls the peers until ctx ends: first to learn whether this node may sign, then to detect a second instance. It
-// returns ErrAgain when backup mode begins or ends, and ErrElsewhere if an older instance is running.
+// run polls the peers until ctx ends: first to learn whether this node may sign, and then to detect a second process
+// with the same keys. It returns ErrAgain when backup mode begins or ends, and ErrElsewhere if such a process started
+// earlier and is still running.
 func (g *signingGuard) run(ctx context.Context) error {
 	if g.hostile { // a hostile node may contradict itself
 		return g.allowSigning(ctx)
@@ -77,10 +78,10 @@ func (g *signingGuard) run(ctx context.Context) error {
 	answers := map[treaty.Nation]peermemory.Answer{}
 	inBackupMode := map[treaty.Nation]bool{} // the peers that last reported being in backup mode
 	allowed := false                         // whether this node may sign
-	target := uint64(0)                      // the height that ends backup mode
+	target := uint64(0)                      // backup mode ends once a certificate of this height is stored
 	for {
 		for _, a := range g.askAll(ctx, answers) {
-			if a.inBackupMode { // an earlier answer may have come from the stale disk
+			if a.inBackupMode { // forget the peer's earlier answer, which may have come from its stale disk
 				delete(answers, a.from)
 				inBackupMode[a.from] = true
 			} else {
@@ -106,7 +107,9 @@ func (g *signingGuard) run(ctx context.Context) error {
 			return ErrElsewhere
 		case allowed:
 		case g.backup != nil:
-			if target == 0 { // computed only once: this node has not voted for later certificates
+			// Compute the target only once. Peers' later certificates do not raise it, because this node has not voted
+			// for them.
+			if target == 0 {
 				g.noteWitnesses(len(answers), g.net.Q, inBackupMode)
 				if len(answers) < g.net.Q {
 					break
@@ -158,7 +161,7 @@ func (g *signingGuard) run(ctx context.Context) error {
 func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peermemory.Answer) (replies []peerReply) {
 	peers := g.mesh.Connected()
 	got := make(chan peerReply, len(peers))
-	var brief []treaty.Nation // the peers that are asked only about other instances
+	var brief []treaty.Nation // the peers that are asked only whether another process uses this nation's keys
 	select {
 	case <-g.allowed:
 		brief = g.mesh.Serving(peer.MethodSnapshot) // releases that serve snapshots also accept peermemory.Signing
@@ -179,7 +182,7 @@ func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peer
 			if err == nil {
 				last, _ := g.store.Last()
 				select {
-				case <-g.allowed: // only other instances matter now, so skip the signature checks
+				case <-g.allowed: // only a second process matters now, so skip the signature checks
 					a.Answer, err = peermemory.ParseReply(raw)
 				default:
 					a.Answer, err = peermemory.VerifyReply(g.net, g.nation, raw, g.final.Voted(), last)
@@ -203,9 +206,9 @@ func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peer
 	return replies
 }
 
-// allowSigning releases the author and the pipeline, and then lets the finalizer vote.
+// allowSigning lets the author and the pipeline start, and then lets the finalizer vote.
 func (g *signingGuard) allowSigning(ctx context.Context) error {
-	// The order matters: the finalizer may be blocked on the pipeline, which starts only once allowed is closed.
+	// The order matters: the finalizer may be blocked on the pipeline, which starts only once g.allowed is closed.
 	close(g.allowed)
 	return g.final.Alone(ctx, func() error { g.final.Machine().Mute(false); return nil })
 }
@@ -227,8 +230,8 @@ func (g *signingGuard) enterBackup(reason string) error {
 	return fmt.Errorf("%w in backup mode: %s", ErrAgain, reason)
 }
 
-// leaveBackup adopts the highest sequence number that a peer has shown, and only then clears backup mode, so that a
-// power cut between the two writes is safe.
+// leaveBackup ends backup mode. It first stores the highest sequence number of this nation's records that a peer has
+// shown, and only then clears the mode, so that a power cut between the two writes is safe.
 func (g *signingGuard) leaveBackup(ctx context.Context, answers map[treaty.Nation]peermemory.Answer) error {
 	err := g.final.Alone(ctx, func() error {
 		if last, _ := g.store.Last(); g.ownLast() > last {
@@ -285,13 +288,13 @@ func (g *signingGuard) resetUnreadableVotes(b *pebble.Batch) error {
 	return b.Delete(finalize.KeyCosign, nil)
 }
 
-// witnessShortage describes a node that may not sign because too few peers have replied.
+// witnessShortage describes why this node may not sign yet: too few peers have reported what they last saw it sign.
 type witnessShortage struct {
 	replied, needed int
 	inBackupMode    []treaty.Nation
 }
 
-// noteWitnesses records for Status whether this node lacks replies.
+// noteWitnesses records, for the status, whether too few peers have replied for this node to sign.
 func (g *signingGuard) noteWitnesses(replied, needed int, inBackupMode map[treaty.Nation]bool) {
 	if replied >= needed {
 		g.shortage.Store(nil)

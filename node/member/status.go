@@ -21,14 +21,15 @@ import (
 	"truceline/treaty"
 )
 
-// Status describes a member's progress and its view of the other nations.
+// Status describes a member's progress and what it knows about the other nations.
 type Status struct {
-	// Leader is the Raft leader, or "". Term is Raft's term. Index and First are the last and the oldest retained index
-	// of the Raft log.
+	// Leader is the Raft leader, or "". Term is Raft's term. Index is the last index of the Raft log, and First is the
+	// oldest index that the log retains.
 	Leader             string
 	Term, Index, First uint64
 	Lead               LeadStatus
-	// Height and Round identify the current round of finality. Final, Cosigned and Tentative are ledger sizes.
+	// Height and Round identify the current vote on finality. Final, Cosigned and Tentative are the sizes of the ledger
+	// at the last certificate, at the last cosigned checkpoint, and with all applied entries.
 	Height, Round              uint64
 	Final, Cosigned, Tentative uint64
 	LedgerTime                 treaty.Time
@@ -42,8 +43,9 @@ type Status struct {
 	Waiting map[treaty.Nation]int
 	// Refused counts rejected Raft frames, by sender and reason.
 	Refused map[string]map[string]uint64
-	// Equivocators lists the nations that have cast conflicting votes, and Contradicting those that have signed
-	// conflicting records, which other nations may not have noticed. Twice lists those that run two nodes at once.
+	// Equivocators lists the nations that have cast conflicting votes. Contradicting lists the nations that have signed
+	// conflicting records, which other nations may not have noticed. Twice lists the nations that run two nodes at
+	// once.
 	Equivocators, Contradicting, Twice []treaty.Nation
 	// FinalAt is the time of the last cosigned checkpoint, or zero if there was none since startup. WaitsSince is the
 	// time since which records have been pending without a new checkpoint, or zero if none is pending.

@@ -21,7 +21,8 @@ type finalWaiters struct {
 // awaitedRecord holds the waiters of a record that is not FINAL yet.
 type awaitedRecord struct {
 	done []chan struct{}
-	// end is the record's ledger index plus one, or 0 until it is applied. It saves a lookup at each checkpoint.
+	// end is the record's ledger index plus one, or 0 until the record is applied. Caching it saves a lookup at each
+	// checkpoint.
 	end uint64
 }
 
@@ -103,7 +104,7 @@ func (fw *finalWaiters) onRolledBack() {
 	}
 }
 
-// onCosigned releases the waiters whose records lie below the size of a new cosigned checkpoint.
+// onCosigned releases the waiters whose records are covered by a new cosigned checkpoint of the given size.
 func (fw *finalWaiters) onCosigned(size uint64) {
 	fw.mu.Lock()
 	defer fw.mu.Unlock()

@@ -9,8 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// witness answers peers that ask which statements of theirs this node has seen last. Such a reply bounds the caller's
-// signatures only if this node still has all its own certificates, so a node that may have lost some refuses.
+// witness tells a peer which of that peer's signed statements this node has seen last. The peer uses the reply to learn
+// how far it may have signed. That is sound only if this node still has all its own certificates, so a node that may
+// have lost some refuses to answer.
 type witness struct {
 	memory         *peermemory.Memory
 	ledger         *ledger.Ledger
@@ -20,9 +21,9 @@ type witness struct {
 	wakePipeline   func()
 }
 
-// serve answers peer.MethodMemory.
+// serve answers a peer that asks what it last signed (peer.MethodMemory).
 func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
-	mode := w.mode() // read before the certificate, which must be at least as recent as the mode
+	mode := w.mode() // read the mode first, so that the certificate in the reply is at least as recent
 	reply, inBackupMode, err := w.memory.Reply(from, req, w.ledger.Certified())
 	if err != nil {
 		return nil, err
@@ -36,8 +37,8 @@ func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]by
 	return reply, nil
 }
 
-// mode returns this node's state as a witness. It is Signing only if the node votes, and its ledger has reached its own
-// votes, which it may not have after a repair.
+// mode returns the mode in which this node answers peers. It is Signing only if the node votes, and its ledger has
+// caught up with its own stored votes. After a repair the ledger may be behind them.
 func (w *witness) mode() peermemory.Mode {
 	if w.inBackupMode {
 		return peermemory.Backup
@@ -52,7 +53,7 @@ func (w *witness) mode() peermemory.Mode {
 	return peermemory.Starting
 }
 
-// certifiedHeight returns the height of the last stored certificate, or 0.
+// certifiedHeight returns the height (the sequence number) of the last stored certificate, or 0.
 func certifiedHeight(l *ledger.Ledger) uint64 {
 	if c := l.Certified(); c != nil {
 		return c.Height

@@ -31,7 +31,7 @@ type Config struct {
 	Log            *slog.Logger
 }
 
-// Author turns bodies into signed records. Concurrent submissions share one disk write.
+// Author turns record bodies into signed records. Concurrent submissions share one disk write.
 type Author struct {
 	cfg       Config
 	queue     chan submission
@@ -39,7 +39,7 @@ type Author struct {
 
 	// Only Run's goroutine uses the remaining fields.
 	pending       []pendingRecord // not yet FINAL, in ascending order
-	firstUnpooled uint64          // the first record that did not fit into the pool, or 0
+	firstUnpooled uint64          // the sequence number of the first record that did not fit into the pool, or 0
 	unsigned      []submission    // submissions that wait for an unavailable key
 	retryAt       time.Time
 }
@@ -50,13 +50,13 @@ type pendingRecord struct {
 	created time.Time // zero for a record of an earlier run
 }
 
-// submission is a body that waits to be signed.
+// submission is a record body that waits to be signed.
 type submission struct {
 	body       treaty.Body
 	beforeSend func(treaty.Hash) // may be nil
 	done       chan result
-	// claimed is set by the author before it signs, or by a submitter that cancels, whichever comes first. A submission
-	// that was reported as failed is therefore never signed.
+	// claimed is set by whichever comes first: the Author when it is about to sign, or the submitter when it cancels. A
+	// submission that was reported as cancelled is therefore never signed.
 	claimed   *atomic.Bool
 	cancelled <-chan struct{}
 }
@@ -105,7 +105,7 @@ func (a *Author) SubmitWithHook(
 		return nil, fmt.Errorf("the record is not signed: signing is suspended (truceline node status says why) or "+
 			"the node is overloaded: %w", ctx.Err())
 	}
-	got := <-s.done // the author has claimed the submission
+	got := <-s.done // too late to cancel: the Author is already signing it
 	return got.record, got.err
 }
 
@@ -181,7 +181,7 @@ func (a *Author) retryLater(s submission) {
 //  3. Add them to the pool, and send them.
 //  4. Answer the submitters.
 //
-// Attestations are stored singly, each with the state that prevents a contradicting one.
+// Each attestation is stored in a write of its own, together with the state that prevents a contradicting attestation.
 func (a *Author) publish(batch []submission) error {
 	for len(batch) > 0 {
 		k := 0
@@ -291,9 +291,9 @@ func (a *Author) NotifyFinal() {
 	}
 }
 
-// markFinal removes FINAL records from the outbox.
+// markFinal removes FINAL records from the outbox, which stores this nation's records that may have to be sent again.
 func (a *Author) markFinal() error {
-	// This nation's records enter the ledger in sequence, so the FINAL ones form a prefix of pending.
+	// This nation's records enter the ledger in sequence, so the FINAL ones form a prefix of a.pending.
 	k := sort.Search(len(a.pending), func(i int) bool { return !a.cfg.IsFinal(a.pending[i].id) })
 	if k == 0 {
 		return nil

@@ -15,11 +15,12 @@ import (
 //   - This nation's records go to every peer at once, and once per connection. They go in the order of their numbers,
 //     since the tally cannot take a fresh seal before the records that precede it.
 //   - Another nation's record goes to the leader after ForwardAfter, in case its author cannot reach the leader.
-//   - A message can be lost unnoticed, for example to a full pool. So while an author's next record is not ordered, the
-//     relay repeats it at growing intervals: to every peer, so that all notice a leader that leaves it out, and with
-//     the records behind it to the leader.
+//   - A message can be lost unnoticed, for example if the receiver's pool is full. So while an author's next record is
+//     not ordered, the relay repeats it at growing intervals. It goes to every peer, so that all notice if the leader
+//     omits it. The leader also gets the author's later records again.
 //
-// The last two wait until the queue to the peer is empty, so copies never pile up in front of a fresh seal.
+// Forwarded and repeated records wait until the queue to the peer is empty, so they never pile up in front of a fresh
+// seal.
 type Relay struct {
 	self  treaty.Nation
 	pool  *pool.Pool
@@ -41,7 +42,7 @@ type relayPeer struct {
 // relayCursor tracks which of one author's records a peer has been sent.
 type relayCursor struct {
 	sent     uint64 // the highest sequence number sent
-	next     uint64 // the author's first unordered record; 0 restarts the interval
+	next     uint64 // the author's first unordered record; 0 restarts the interval between repeats
 	interval time.Duration
 	repeatAt time.Time
 }
@@ -92,7 +93,7 @@ func (r *Relay) SendOwn() {
 	}
 }
 
-// sendOwnTo sends this nation's unsent records to one peer. It reports whether the peer's queue was connected and
+// sendOwnTo sends this nation's unsent records to one peer. It reports whether the peer was connected and its queue was
 // empty.
 func (r *Relay) sendOwnTo(p *relayPeer) (idle bool) {
 	q := r.queue(p.nation)
@@ -126,7 +127,7 @@ func (r *Relay) step(now time.Time, leader treaty.Nation) {
 		for _, records := range waiting {
 			c := p.cursor(records[0].Nation)
 			if leads && !p.leads {
-				c.next = 0 // a new leader must not wait out a long interval
+				c.next = 0 // repeat the record soon to a new leader, however long the interval had grown
 			}
 			repeat := c.repeatDue(now, records[0].Seq)
 			if !leads {
@@ -154,7 +155,7 @@ func (p *relayPeer) cursor(author treaty.Nation) *relayCursor {
 // so, it doubles the interval.
 func (c *relayCursor) repeatDue(now time.Time, next uint64) bool {
 	if c.next != next {
-		// The record has already waited for ForwardAfter.
+		// The record has already waited for ForwardAfter, which counts towards the first interval.
 		c.next, c.interval, c.repeatAt = next, firstRepeat, now.Add(firstRepeat-ForwardAfter)
 	}
 	if now.Before(c.repeatAt) {

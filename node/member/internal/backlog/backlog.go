@@ -1,6 +1,7 @@
-// Package backlog measures how long records wait to become FINAL at this node. The measure is the latest moment up to
-// which every record that the node could order is cosigned. It ignores the tentative order, so neither a rollback nor
-// a leader that certifies only old records can advance it. The package is pure.
+// Package backlog measures how long records wait to become FINAL at this node. From periodic samples it finds the
+// latest moment such that all records that the node could have ordered then are now FINAL. It ignores the tentative
+// order, so neither a rollback nor a leader that certifies only old records can advance that moment. The package is
+// pure.
 package backlog
 
 import (
@@ -13,43 +14,46 @@ import (
 // Interval is the time between two samples.
 const Interval = time.Second
 
-// maxSamples bounds the samples that wait for finality. Beyond it a new sample replaces the latest, which can only make
-// the backlog look older.
+// maxSamples bounds the samples whose records are not all FINAL yet. At the limit, a new sample replaces the latest
+// one, which can only make the wait look longer.
 const maxSamples = 1024
 
 // lostAfter is the number of samples after which the tracker stops waiting for a record that the node no longer holds.
-// A rollback drops records that do not fit into the pool, and a hostile author need not send them again.
+// Such a record may never come back: a rollback drops the records that do not fit into the pool, and a hostile author
+// need not send them again.
 const lostAfter = 10
 
 // Sample is the state of the pool and the ledger at one moment. Its slices are in the order of the roster.
 type Sample struct {
 	// At is a monotonic time since the node's start.
 	At time.Duration
-	// Held is the sequence number up to which the node could order each author's records.
+	// Held is, for each author, the sequence number up to which the node has the author's records without a gap, and so
+	// could order them.
 	Held []uint64
 	// Certified is the sequence number of each author's last certified record.
 	Certified []uint64
-	// CertifiedSize and CosignedSize are sizes of the ledger. CertifiedSize covers the records in Certified.
+	// CertifiedSize and CosignedSize are the ledger's sizes at the last certificate and at the last cosigned
+	// checkpoint. CertifiedSize covers the records in Certified.
 	CertifiedSize, CosignedSize uint64
 	// LedgerTime is the ledger time at the last certificate.
 	LedgerTime treaty.Time
 }
 
-// Tracker derives the measure from samples. It is not safe for concurrent use.
+// Tracker computes from samples how long records wait to become FINAL. It is not safe for concurrent use.
 type Tracker struct {
 	sealWait time.Duration
 
 	last    time.Duration // the time of the last sample
-	running time.Duration // like last, but without the periods in which the node was suspended
-	recent  [][]uint64    // Held of the last lostAfter samples
+	running time.Duration // the time since the start, without the periods in which the node was suspended
+	recent  [][]uint64    // Sample.Held of the last lostAfter samples
 	pending []pending     // samples with records that are not FINAL, the oldest first
-	cleared []reading     // samples of the last sealWait whose records are all FINAL, the oldest first
+	cleared []reading     // samples whose records are all FINAL, going back sealWait, the oldest first
 
 	clearedAt time.Duration
 	waited    treaty.Time
 }
 
-// reading is the certified ledger time at a value of Tracker.running.
+// reading pairs the node's running time (Tracker.running) with the certified ledger time at that moment.
 type reading struct {
 	running    time.Duration
 	ledgerTime treaty.Time
@@ -58,23 +62,25 @@ type reading struct {
 type pending struct {
 	reading
 	at   time.Duration
-	held []uint64 // nil once all of these records are certified
+	held []uint64 // Sample.Held, or nil once all those records are certified
 	size uint64   // once held is nil, a ledger size that covers those records
 }
 
-// New returns a Tracker for a node that has just started. sealWait is that of the accord's policy.
+// New returns a Tracker for a node that has just started. sealWait is how long the accord's nodes wait for a nation's
+// seal (treaty.Policy.SealWait).
 func New(sealWait time.Duration) *Tracker { return &Tracker{sealWait: sealWait} }
 
-// ClearedAt returns the latest time up to which every record that the node could order is FINAL.
+// ClearedAt returns the time of the latest sample whose records are now all FINAL.
 func (t *Tracker) ClearedAt() time.Duration { return t.clearedAt }
 
-// Waited returns the ledger time until which this node has waited for seals (treaty.Seal.Waited), or 0 until it has run
-// for sealWait.
+// Waited returns the ledger time until which this node has waited for other nations' seals (treaty.Seal.Waited). It
+// returns 0 until the node has run for sealWait.
 func (t *Tracker) Waited() treaty.Time { return t.waited }
 
 // Add processes the next sample. It retains s.Held, which the caller must not modify.
 func (t *Tracker) Add(s Sample) {
-	// A node that was suspended has not waited for seals: it could not have received them.
+	// Time in which the node was suspended does not count as waiting for seals, because it could not have received
+	// them.
 	t.running += min(s.At-t.last, 2*Interval)
 	t.last = s.At
 	t.pending = append(t.pending[:min(len(t.pending), maxSamples-1)],
@@ -102,7 +108,9 @@ func (t *Tracker) Add(s Sample) {
 	t.updateWaited(s.LedgerTime)
 }
 
-// updateWaited finds the ledger time that was certified sealWait before the last cleared sample.
+// updateWaited computes the result of Waited. It takes the latest sample whose records are all FINAL, and finds the
+// ledger time that was certified sealWait before that sample. The result is that ledger time plus sealWait, but no
+// later than now.
 func (t *Tracker) updateWaited(now treaty.Time) {
 	if len(t.cleared) == 0 {
 		return
@@ -116,7 +124,7 @@ func (t *Tracker) updateWaited(now treaty.Time) {
 	}
 }
 
-// covers reports whether all records in held are certified or lost.
+// covers reports whether each record up to the sequence numbers in held is either certified or lost (see lostAfter).
 func (t *Tracker) covers(certified, held []uint64) bool {
 	for i, seq := range held {
 		if seq > certified[i] && slices.ContainsFunc(t.recent, func(h []uint64) bool { return h[i] > certified[i] }) {

@@ -19,7 +19,7 @@ var (
 	KeyFolder = []byte("v/place")
 )
 
-// BackupMark records that the node is in backup mode: its store may be older than its signatures.
+// BackupMark records that the node is in backup mode, because its store may lack statements that it has signed.
 type BackupMark struct {
 	Version uint32 `cbor:"1,keyasint"`
 	Since   int64  `cbor:"2,keyasint"` // Unix seconds

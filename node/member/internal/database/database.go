@@ -37,11 +37,12 @@ func Open(cfg Config) (*pebble.DB, error) {
 		EventListener:      eventListener(cfg, &opened),
 		FormatMajorVersion: Format,
 	}
-	// Pebble charges two memtables to the cache.
+	// Pebble takes the memory of two memtables out of the cache, so add that to its size.
 	cache := pebble.NewCache(cfg.CacheBytes + 2*cfg.MemTableBytes)
 	defer cache.Unref()
 	opts.Cache = cache
-	// Before it attests a breach, a node looks up each of its detections, and most of these lookups miss.
+	// Use Bloom filters. Before a node attests a breach, it looks up whether each cited detection was already used, and
+	// most of these lookups miss.
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Error is a disk failure from which Pebble cannot recover, such as a full or missing disk. Stored data is intact.
+// Error is a disk failure from which Pebble cannot recover, such as a full or missing disk. The data that was stored
+// before is intact.
 type Error struct{ text string }
 
 func (e *Error) Error() string {
@@ -48,7 +49,8 @@ func (f *Failure) Raise(text string) {
 	select {}
 }
 
-// Guard returns the result of do, or the store's fatal error, since a call into a failed store never returns.
+// Guard calls do and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
+// because a call into a failed store never returns.
 func (f *Failure) Guard(do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -77,7 +79,7 @@ func (l QuietLogger) Fatalf(format string, args ...any) {
 	l.Failure.Raise(fmt.Sprintf(format, args...))
 }
 
-// logger also logs Pebble's errors.
+// logger is like QuietLogger, but also logs Pebble's errors.
 type logger struct {
 	QuietLogger
 	log *slog.Logger
@@ -87,11 +89,13 @@ func (l logger) Errorf(format string, args ...any) {
 	l.log.Error("store", slog.String("message", fmt.Sprintf(format, args...)))
 }
 
-// eventListener raises the errors that Pebble would otherwise retry for ever.
+// eventListener returns a listener that makes errors fatal (Failure.Raise) if Pebble would otherwise retry them for
+// ever.
 func eventListener(cfg Config, opened *atomic.Bool) *pebble.EventListener {
 	var mu sync.Mutex
 	var loggedAt, failingSince time.Time
-	// An empty flush also ends with an error. A flush has failed only if BackgroundError repeats its error.
+	// Pebble reports an error even for a flush that had nothing to write. So a flush counts as failed only if
+	// BackgroundError is then called with the same error.
 	var flushErr error
 	var flushFailed bool
 	return &pebble.EventListener{
@@ -122,7 +126,8 @@ func eventListener(cfg Config, opened *atomic.Bool) *pebble.EventListener {
 			flushErr, flushFailed = f.Err, false
 		},
 		WALCreated: func(w pebble.WALCreateInfo) {
-			// Open returns this error itself. Later, Pebble would crash with a misleading message about locks.
+			// While the store is being opened, Pebble returns this error itself. Afterwards it would crash with a
+			// misleading message about locks, so raise the real error first.
 			if w.Err != nil && opened.Load() {
 				cfg.Failure.Raise(w.Err.Error())
 			}

@@ -21,8 +21,8 @@ const (
 	RepairedName = "store.repaired" // a complete replacement that fsck has yet to rename
 )
 
-// firstMarker marks a store's first manifest. Pebble syncs the folder only after writing both files, so a power cut can
-// leave either one alone.
+// firstMarker is the file with which Pebble marks a store's first manifest. Pebble syncs the folder only after writing
+// both the manifest and the marker, so after a power cut either file may exist without the other.
 const firstMarker = "marker.manifest.000001.MANIFEST-000001"
 
 // Exists reports whether a data folder has a store. It returns an error if the store or its manifest marker has been
@@ -52,9 +52,9 @@ func Exists(fs vfs.FS, dir string) (bool, error) {
 	return false, nil
 }
 
-// markerName is an empty file that reveals a copied or restored folder: the store records its inode and ctime, and no
-// copy preserves both. A disk image or a snapshot of a virtual machine does, so the operator must declare those with
-// --from-backup.
+// markerName is an empty file that reveals a copied or restored folder. The store records the file's inode and ctime,
+// and no file copy preserves both. A disk image or a snapshot of a virtual machine does preserve them, so the operator
+// must declare such a restore with --from-backup.
 const markerName = "place"
 
 // FileIdentity distinguishes a file from its copies.
@@ -81,7 +81,8 @@ func CopyReason(db *pebble.DB, fs vfs.FS, dir string) string {
 	return ""
 }
 
-// MarkFolder creates the marker file if necessary, and stores its identity.
+// MarkFolder creates the file that reveals copies of the folder (markerName) if necessary, and stores its inode and
+// ctime.
 func MarkFolder(db *pebble.DB, fs vfs.FS, dir string) error {
 	current, ok, err := markerIdentity(fs, dir)
 	if err != nil {

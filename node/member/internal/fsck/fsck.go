@@ -37,7 +37,8 @@ type Config struct {
 	Log      *slog.Logger
 	// EvidenceCopy is the second copy of cited evidence, or nil.
 	EvidenceCopy *kept.Copy
-	// Index, if set, checks the observers' index. derived reports whether a ledger entry is a derived one.
+	// Index, if set, checks the observers' index. Its argument derived reports whether the tally has derived a ledger
+	// entry, such as a verdict.
 	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
 	// ReadLedger, if set, is called before any repair, provided that the ledger can be opened.
 	ReadLedger func(db *pebble.DB, entry func(uint64) ([]byte, error))
@@ -45,17 +46,18 @@ type Config struct {
 	Files func(out *fsck.Report) (repair func() error, err error)
 }
 
-// Report lists the findings of a check and the results of a repair.
+// Report lists the damage that a check has found, and the results of a repair.
 type Report struct {
 	Findings []fsck.Finding `json:"findings"`
-	// More counts the findings beyond fsck.MaxFindings.
+	// More counts the faults that are not listed because Findings has reached fsck.MaxFindings.
 	More int `json:"more,omitempty"`
-	// Repaired is set if all possible repairs are durable, and Backup if the node is in backup mode.
+	// Repaired is set if all possible repairs have been made and synced. Backup is set if the node is in backup mode.
 	Repaired bool `json:"repaired"`
 	Backup   bool `json:"backup_mode"`
 	// Aside is the path to which the damaged store was moved. It is empty after a repair in place.
 	Aside string `json:"aside,omitempty"`
-	// Restored counts the values of cited evidence taken from the second copy. Lost lists those still missing.
+	// Restored counts the values of cited evidence that were restored from the second copy. Lost lists the evidence
+	// that is still missing.
 	Restored int         `json:"evidence_restored,omitempty"`
 	Lost     []kept.Loss `json:"evidence_lost,omitempty"`
 }
@@ -158,7 +160,7 @@ func (f *checker) evidenceConfig(db *pebble.DB) evidence.Config {
 	return evidence.Config{DB: db, Net: f.cfg.Net, Nation: f.cfg.Nation, Log: f.cfg.Log}
 }
 
-// votesName names the vote state in findings.
+// votesName names the vote state in the report.
 const votesName = "votes"
 
 // ownKeys are the keys of the vote state, the cosignature, backup mode and the folder's identity.
@@ -179,7 +181,8 @@ func (f *checker) checkVotes(db *pebble.DB) error {
 		} else if began && bytes.Equal(k, finalize.KeyVoted) {
 			wrong = database.ErrNoVotes
 		}
-		if wrong != nil && (!f.backup || bytes.Equal(k, database.KeyBackup)) { // backup mode needs no other key
+		// In backup mode, only the key that marks this mode must be valid.
+		if wrong != nil && (!f.backup || bytes.Equal(k, database.KeyBackup)) {
 			f.out.Damaged(votesName, string(k[2:]), wrong.Error())
 		}
 	}
@@ -221,7 +224,7 @@ func (f *checker) checkAbandoned(db *pebble.DB) error {
 	return nil
 }
 
-// knownPrefixes are the first bytes of the keys that other packages check. docs/operators/storage.md lists them.
+// knownPrefixes are the first bytes of the keys that other packages check. docs/operators/storage.md lists the keys.
 var knownPrefixes = []byte{
 	kept.Prefix, 'e', 'l', 'n', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
 	'O', 'P', 'Q', 'R',

@@ -17,7 +17,8 @@ import (
 	"truceline/node/member/internal/database"
 )
 
-// open opens a store without compactions, so that a corrupt block fails only its readers. It creates only newName.
+// open opens the store in the named folder without compactions, so that a corrupt block affects only the reads of that
+// block. It creates a missing store only if the name is newName.
 func (f *checker) open(name string, write bool) (*pebble.DB, error) {
 	cache := pebble.NewCache(8 << 20)
 	defer cache.Unref()
@@ -39,7 +40,7 @@ func (f *checker) open(name string, write bool) (*pebble.DB, error) {
 
 // keyRange is an unreadable range of keys, [from, to).
 type keyRange struct {
-	from, to []byte // a nil to means no upper bound
+	from, to []byte // to is nil if the range has no upper bound
 	cause    string
 }
 
@@ -58,8 +59,8 @@ func firstLine(err error) string {
 // maxBadRanges bounds the unreadable ranges that are reported separately.
 const maxBadRanges = 1024
 
-// scan calls do for every readable key in [from, to), and returns the unreadable ranges. An open bound must be nil:
-// Pebble's invariant checks reject an empty one.
+// scan calls do for every readable key in [from, to), and returns the unreadable ranges. Pass nil for a missing bound,
+// because Pebble's invariant checks reject an empty slice.
 func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) error) (bad []keyRange, err error) {
 	at := from
 	for n := uint64(0); ; {
@@ -82,7 +83,7 @@ func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) erro
 			}
 		}
 		cause := it.Error()
-		_ = it.Close() // repeats it.Error
+		_ = it.Close() // Close would only repeat the error of it.Error
 		if cause == nil {
 			return bad, nil
 		}
@@ -99,7 +100,7 @@ func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) erro
 }
 
 // nextReadable returns the first readable key after a corrupt block, or nil. It runs an exponential and then a binary
-// search over the first ten bytes of the key, with at most 160 probes.
+// search over the first ten bytes of the key, with at most 160 reads.
 func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 	const bits = 80
 	head := make([]byte, bits/8)
@@ -141,8 +142,8 @@ func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 	return nil
 }
 
-// openOld opens the damaged store for reading. If its write-ahead logs or markers prevent that, it opens a patched
-// copy. It returns nil if there is no readable store.
+// openOld opens the damaged store for reading. If damaged write-ahead logs or missing marker files prevent that, it
+// opens a patched copy. It returns nil if there is no readable store.
 func (f *checker) openOld() (*pebble.DB, error) {
 	if exists, err := f.exists(database.Name); err != nil || !exists {
 		return nil, err
@@ -160,8 +161,8 @@ func (f *checker) openOld() (*pebble.DB, error) {
 	return db, nil
 }
 
-// copyReadable copies the store as it was before the first corrupt record of its write-ahead logs. Tables are
-// immutable, and are linked.
+// copyReadable copies the store as it was before the first corrupt entry of its write-ahead logs. Pebble's table files
+// never change, so they are hard-linked instead of copied.
 func (f *checker) copyReadable(to string) error {
 	fs, from := f.cfg.FS, f.path(database.Name)
 	names, err := fs.List(from)
@@ -195,9 +196,9 @@ func (f *checker) copyReadable(to string) error {
 	return nil
 }
 
-// restoreMarkers recreates the empty files whose names give the current manifest and format. Pebble marks a manifest
-// only when it is complete, so the newest is correct. Other files may be missing too, so such a store is only salvaged,
-// never run.
+// restoreMarkers recreates Pebble's marker files, which are empty and whose names give the current manifest and format.
+// It picks the newest manifest, because Pebble marks a manifest only when it is complete. Other files may be missing
+// too, so a store with restored markers is only read for salvage, and never used by a node.
 func (f *checker) restoreMarkers(store string) error {
 	names, err := f.cfg.FS.List(store)
 	if err != nil {
@@ -228,7 +229,8 @@ func (f *checker) restoreMarkers(store string) error {
 	return nil
 }
 
-// newLogReader calls record.NewReader, whose parameter has a type that is internal to Pebble.
+// newLogReader calls record.NewReader with a log number. It is generic because the type of that number is internal to
+// Pebble.
 func newLogReader[N ~uint64](open func(io.Reader, N) *record.Reader, file io.Reader, number uint64) *record.Reader {
 	return open(file, N(number))
 }

@@ -111,7 +111,9 @@ func (f *checker) check() error {
 	if err == nil && len(bad) == 0 {
 		err = f.checkStore(db)
 	}
-	if slices.ContainsFunc(f.out.Findings, unrepairable) { // never modify the store of another nation or release
+	// An unrepairable fault means that the store belongs to another nation or release. Drop the other faults, so that
+	// the store is never modified.
+	if slices.ContainsFunc(f.out.Findings, unrepairable) {
 		f.out.Findings = slices.DeleteFunc(f.out.Findings, func(x fsck.Finding) bool { return !unrepairable(x) })
 	}
 	return errors.Join(err, db.Close())
@@ -172,7 +174,7 @@ func (f *checker) lastDamagedNumber() (highest int, err error) {
 	return highest, err
 }
 
-// copyBytes bounds a batch of the copy.
+// copyBytes bounds the size of one write batch while data is copied to the new store.
 const copyBytes = 4 << 20
 
 // salvage copies the data that only this nation has: its votes and its own evidence, cited or not. Unreadable and

@@ -15,21 +15,25 @@ import (
 )
 
 const (
-	// firstTimeout is the time that a peer gets for an excerpt. It doubles, up to maxTimeout, while the peer misses it.
+	// firstTimeout is the time that a peer first gets to send an excerpt (a range of entries with their proofs). The
+	// timeout doubles each time the peer misses it, up to maxTimeout.
 	firstTimeout, maxTimeout = 10 * time.Second, 10 * time.Minute
-	// A peer's budget in bytes starts at minBudget, and adapts until an excerpt takes about targetTime.
+	// The size in bytes of the excerpt requested from a peer starts at minBudget, and adapts until a download takes
+	// about targetTime.
 	minBudget  = 64 << 10
 	targetTime = 3 * time.Second
-	// confirmTimeout bounds the wait for the other nations, which read the same range.
+	// confirmTimeout bounds the wait for the other nations to confirm an excerpt. They must read the same range of
+	// entries to do so.
 	confirmTimeout = time.Minute
-	// minTurn and minFailure are the minimum times added to a peer's account for an excerpt, and for a failure.
+	// minTurn and minFailure are the minimum times that count as spent on a peer, for a successful download and for a
+	// failed one.
 	minTurn, minFailure = 100 * time.Millisecond, 10 * time.Second
 )
 
 // Client fetches the missing entries of one ledger. It is not safe for concurrent use.
 //
-// The next excerpt always comes from the peer that has taken the least time so far. A peer that is silent, trickles or
-// lies therefore costs no more than its share of the time.
+// The next excerpt (a range of entries with their proofs) always comes from the peer on which the least time has been
+// spent so far. A peer that is silent, slow or lying therefore costs no more than its share of the time.
 type Client struct {
 	Ledger *ledger.Ledger
 	// F is the number of peers that may lie.
@@ -39,7 +43,7 @@ type Client struct {
 	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
 
 	accounts map[treaty.Nation]*account
-	// sealersTo is the ledger size up to which the summaries of seals are fetched.
+	// sealersTo is the ledger size up to which the daily summaries of which nations sealed have been fetched.
 	sealersTo uint64
 }
 
@@ -85,8 +89,8 @@ func (c *Client) leastSpentFirst(peers []treaty.Nation) []treaty.Nation {
 		}
 		known = append(known, c.accounts[k].spent)
 	}
-	// Keep each account near the median, so that a peer cannot gain priority by staying disconnected. A hostile
-	// minority cannot choose the median.
+	// Raise the time spent on each peer to near the median, so that a peer cannot gain priority by staying
+	// disconnected. A hostile minority cannot choose the median.
 	slices.Sort(known)
 	for _, k := range peers {
 		c.accounts[k].spent = max(c.accounts[k].spent, known[(len(known)-1)/2]-firstTimeout)
@@ -128,7 +132,7 @@ func (c *Client) fetchFrom(ctx context.Context, k treaty.Nation, peers []treaty.
 	})
 }
 
-// download asks a peer for the next excerpt, and adapts the peer's timeout and budget.
+// download asks a peer for the next excerpt, and adapts the timeout and the size of that peer's next download.
 func (c *Client) download(ctx context.Context, k treaty.Nation) ([]byte, error) {
 	a, began := c.accounts[k], time.Now()
 	ctx, cancel := context.WithTimeout(ctx, a.timeout)
@@ -145,8 +149,8 @@ func (c *Client) download(ctx context.Context, k treaty.Nation) ([]byte, error) 
 	return raw, err
 }
 
-// poll sends a request to all peers at once, and passes each reply to enough until that returns true. It reports
-// whether it did.
+// poll sends a request to all peers at once, and passes each reply to the function enough until it returns true. poll
+// reports whether that happened.
 func (c *Client) poll(ctx context.Context, peers []treaty.Nation, req []byte, enough func([]byte) bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	var calls sync.WaitGroup

@@ -1,7 +1,8 @@
-// Package history serves the retained entries of a ledger to peers, and fetches them, newest first.
+// Package history transfers the retained entries of a ledger between peers, newest first. These are all entries except
+// the seals that may be pruned.
 //
-// One peer sends an excerpt, whose Merkle proofs show that its entries are genuine. f other nations must confirm the
-// digest of its contents. So one of the f+1 is honest, and no verdict or other record can be omitted.
+// One peer sends an excerpt: a range of entries with Merkle proofs that show them to be genuine. f other nations must
+// confirm the digest of its contents. One of these f+1 nations is honest, so no verdict or other record can be omitted.
 package history
 
 import (
@@ -15,11 +16,11 @@ import (
 	"truceline/treaty"
 )
 
-// The first byte of a request selects the part, and its arguments follow.
+// The first byte of a request selects what is requested, and the arguments follow.
 const (
-	partExcerpt  byte = iota // ledger.ExcerptRequest -> ledger.Excerpt
-	partDigest               // span -> ledger.Ledger.ContentsDigest
-	partSealers              // span of a time and a ledger size -> sealedDays
+	partExcerpt  byte = iota // request: ledger.ExcerptRequest; reply: ledger.Excerpt
+	partDigest               // request: a span of entries; reply: their ledger.Ledger.ContentsDigest
+	partSealers              // request: a span with a start time and a ledger size; reply: sealedDays
 	partSnapshot             // a request and a reply of package snapshot
 )
 

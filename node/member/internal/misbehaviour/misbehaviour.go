@@ -24,7 +24,7 @@ type Reporter struct {
 	mu       sync.Mutex
 	recent   map[treaty.Nation]*[maxRecent]*treaty.Record // the latest ordered records, by sequence number
 	reported map[offence]bool
-	// reportedOfKind counts the reports for each nation and kind. Its keys have no subject (about).
+	// reportedOfKind counts the reports for each nation and kind of misbehaviour. The field about is zero in its keys.
 	reportedOfKind map[offence]int
 }
 
@@ -54,8 +54,9 @@ type report struct {
 	due  time.Time
 }
 
-// These limits bound the memory that a hostile nation can occupy. A conflict with an older or larger record is detected
-// only if both records are ordered.
+// These limits bound the number and size of each nation's recent records that are kept for comparison, and so the
+// memory that a hostile nation can occupy. A conflict with an older or larger record is detected only if both records
+// are ordered.
 const (
 	maxRecent      = 64
 	maxRecentBytes = 8 << 10
@@ -80,7 +81,8 @@ func (rp *Reporter) CheckRepeat(r *treaty.Record) {
 	rp.checkSequence(r, rp.recentRecord(r.Nation, r.Seq))
 }
 
-// CheckOrdered checks a record that has entered the ledger. Call it before the pool drops its sequence number.
+// CheckOrdered checks whether a record that has entered the ledger contradicts another. Call it before the pool drops
+// its own record with the same sequence number.
 func (rp *Reporter) CheckOrdered(r *treaty.Record) {
 	rp.checkSequence(r, nil)
 	rp.rememberRecord(r)
@@ -110,7 +112,8 @@ func (rp *Reporter) CheckOrdered(r *treaty.Record) {
 	}
 }
 
-// checkSequence reports r if it differs from other, which defaults to the pool's record of the same number.
+// checkSequence reports misbehaviour if r differs from the other record, which has the same author and sequence number.
+// If other is nil, it uses the pool's record with that number.
 func (rp *Reporter) checkSequence(r, other *treaty.Record) {
 	if other == nil {
 		other = rp.cfg.Pool.Held(r.Nation, r.Seq)
@@ -145,7 +148,8 @@ func (rp *Reporter) recentRecord(k treaty.Nation, seq uint64) *treaty.Record {
 	return nil
 }
 
-// rawRecord returns a recent or final record, or nil if the record is neither.
+// rawRecord returns the bytes of a record that is among the recently ordered ones or is final. It returns nil for any
+// other record.
 func (rp *Reporter) rawRecord(k treaty.Nation, id treaty.Hash) []byte {
 	rp.mu.Lock()
 	if ring := rp.recent[k]; ring != nil {
@@ -162,7 +166,8 @@ func (rp *Reporter) rawRecord(k treaty.Nation, id treaty.Hash) []byte {
 	return raw
 }
 
-// note queues a report of two statements. If the queue is full, it leaves the report to other nations.
+// note queues a report that the statements a and b contradict each other. If the queue is full, it leaves the report to
+// other nations.
 func (rp *Reporter) note(accused treaty.Nation, kind treaty.MisbehaviourKind, a, b []byte) {
 	log := rp.cfg.Log.With(slog.String("nation", string(accused)), slog.String("kind", kind.String()))
 	m, err := treaty.NewMisbehaviour(accused, kind, a, b)
@@ -196,7 +201,8 @@ func (rp *Reporter) enqueue(m *treaty.Misbehaviour) {
 	}
 }
 
-// rank returns this nation's position in a permutation of the roster that depends on the offence.
+// rank returns this nation's place in the order in which the nations take turns to report an offence. The order is
+// different for each offence.
 func (rp *Reporter) rank(about treaty.Hash) int {
 	score := func(k treaty.Nation) treaty.Hash { return treaty.HashOf(append(about[:], k...)) }
 	own, rank := score(rp.cfg.Nation), 0
@@ -208,7 +214,7 @@ func (rp *Reporter) rank(about treaty.Hash) int {
 	return rank
 }
 
-// recorded reports whether the ledger, including its tentative layer, already contains the offence.
+// recorded reports whether the ledger, including its tentative entries, already contains the offence.
 func (rp *Reporter) recorded(p offence) (found bool) {
 	tallyledger.Read(rp.cfg.Ledger, func(s *tally.State) {
 		found = slices.ContainsFunc(s.Misbehaviour(p.nation), func(m tally.Misbehaviour) bool {

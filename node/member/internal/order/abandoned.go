@@ -15,23 +15,24 @@ import (
 	"truceline/treaty"
 )
 
-// Abandoned keeps rolled-back entries until their height is certified. An honest nation may be locked on a checkpoint
-// of the discarded log. No other checkpoint can then become final at that height, so the nations that prepared it must
-// still have its entries (rule R4 of package finality). The entries go into Pebble's write-ahead log before the Raft
-// log is discarded, so a power cut cannot lose them alone. Abandoned is safe for concurrent use.
+// Abandoned keeps the entries that a rollback has discarded, until the vote in progress has produced a certificate.
+// They may still be needed: if a quorum has cast prepare votes for a checkpoint of the discarded log, an honest nation
+// may be locked on it. No other checkpoint may then be able to win that vote, so the nations that prepared it must
+// still have its entries (rule R4 in docs/developers/finality.md). The entries go into Pebble's write-ahead log before
+// the Raft log is discarded, so a power cut cannot lose both copies. Abandoned is safe for concurrent use.
 type Abandoned struct {
 	db *pebble.DB
 
 	mu       sync.Mutex
 	layers   []abandonedLayer // the oldest first
 	prepared []preparedCheckpoint
-	// logged lists the checkpoints that were saved at startup and that the Raft log still leads to.
+	// logged lists the checkpoints that were saved at startup and whose entries are still in the Raft log.
 	logged  []treaty.Checkpoint
-	hasRows bool // the store may have rows, possibly of an incomplete layer
+	hasRows bool // the store may have keys under AbandonedPrefix, perhaps of an incomplete layer
 }
 
-// abandonedLayer is a discarded tentative layer: the entries above a final size, and their checkpoints in ascending
-// order. The header row is written last, and marks the layer as complete:
+// abandonedLayer holds the tentative entries that one rollback has discarded, and their checkpoints in ascending order.
+// It is stored in the following rows. The header row is written last, and marks the layer as complete:
 //
 //	s/ height name            header; name hashes the whole last checkpoint, since two logs can share a root
 //	s/ height name c number   checkpoint
@@ -43,12 +44,13 @@ type abandonedLayer struct {
 
 type layerHeader struct {
 	Height uint64 `cbor:"1,keyasint"`
-	From   uint64 `cbor:"2,keyasint"` // the final size
-	// Prepared is set if this nation has prepared one of the checkpoints.
+	From   uint64 `cbor:"2,keyasint"` // the ledger's final size, at which the entries begin
+	// Prepared is set if this nation has cast a prepare vote for one of the checkpoints.
 	Prepared bool `cbor:"3,keyasint,omitempty"`
 }
 
-// preparedCheckpoint is a checkpoint that this nation has prepared, and on which any nation may be locked.
+// preparedCheckpoint is a checkpoint for which this nation has cast a prepare vote. Any nation may be locked on it, and
+// so insist on it in later rounds.
 type preparedCheckpoint struct {
 	height uint64
 	treaty.Checkpoint
@@ -58,12 +60,13 @@ const (
 	// AbandonedPrefix and AbandonedEnd delimit the keys of Abandoned.
 	AbandonedPrefix = "s/"
 	AbandonedEnd    = "s0"
-	// maxLayers bounds the layers without a prepared checkpoint; the oldest is evicted. Prepared layers are never
-	// evicted. They accumulate slowly: at most one per round, and from the fifth round on a round lasts 16 times the
-	// initial timeout.
+	// maxLayers bounds the saved layers (the entries of one rollback each) for whose checkpoints this nation has cast
+	// no prepare vote. Beyond it the oldest is evicted. Layers with a prepare vote are never evicted, but they
+	// accumulate slowly: there is at most one per round, and from the fifth round on a round lasts 16 times the initial
+	// timeout.
 	maxLayers = 64
-	// maxBounds bounds the checkpoints of a layer. The lowest are kept, since one certificate can advance only so far
-	// (ledger.Reach).
+	// maxBounds bounds the checkpoints that are saved in one rollback. The smallest are kept, since the next
+	// certificate can cover only a limited number of entries (ledger.Reach).
 	maxBounds = 1 << 17
 	// batchBytes is the size at which a write batch is committed.
 	batchBytes = 8 << 20
@@ -108,7 +111,7 @@ func OpenAbandoned(db *pebble.DB) (*Abandoned, error) {
 	return s, nil
 }
 
-// Put saves a tentative layer, without syncing.
+// Put saves the ledger's tentative entries and their checkpoints, without syncing.
 func (s *Abandoned) Put(u ledger.Unfinal) error {
 	if len(u.Bounds) == 0 {
 		return nil
@@ -118,7 +121,7 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 	top := l.bounds[len(l.bounds)-1]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	isPrefix := func(o abandonedLayer) bool { // l supersedes its prefixes
+	isPrefix := func(o abandonedLayer) bool { // l replaces the saved layers that are prefixes of it
 		return o.From == l.From && len(o.bounds) < len(l.bounds) && slices.Equal(o.bounds, l.bounds[:len(o.bounds)])
 	}
 	inLayer := func(p preparedCheckpoint) bool { return slices.Contains(l.bounds, p.Checkpoint) }
@@ -129,7 +132,7 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 		if o.Prepared || !l.Prepared {
 			return nil
 		}
-		o.Prepared = true // the nation prepared it after it was saved
+		o.Prepared = true // the nation cast its prepare vote after the layer was saved
 		return s.db.Set(o.key(), treaty.Encode(&o.layerHeader), pebble.NoSync)
 	}
 	s.hasRows = true
@@ -182,7 +185,8 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 	return s.db.DeleteRange(evicted.key(), evicted.row('f', 0), pebble.NoSync)
 }
 
-// NotePrepared protects the layer that leads to c from eviction until the height is certified.
+// NotePrepared records this nation's prepare vote for c. The saved entries up to c are then not evicted until the given
+// height is certified.
 func (s *Abandoned) NotePrepared(height uint64, c treaty.Checkpoint) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,7 +195,7 @@ func (s *Abandoned) NotePrepared(height uint64, c treaty.Checkpoint) {
 	}
 }
 
-// Has reports whether a saved layer leads to c, and whether the Raft log has diverged from that layer.
+// Has reports whether the entries up to c are saved, and whether the Raft log has diverged from them.
 func (s *Abandoned) Has(c treaty.Checkpoint) (held, diverged bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,7 +203,7 @@ func (s *Abandoned) Has(c treaty.Checkpoint) (held, diverged bool) {
 	return held, held && !slices.Contains(s.logged, c)
 }
 
-// SetLogged records the checkpoints that the Raft log leads to. Pass nil after the log has been truncated.
+// SetLogged records the checkpoints whose entries are in the Raft log. Pass nil after the log has been truncated.
 func (s *Abandoned) SetLogged(cs []treaty.Checkpoint) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -210,7 +214,7 @@ func (s *Abandoned) find(c treaty.Checkpoint) int {
 	return slices.IndexFunc(s.layers, func(l abandonedLayer) bool { return slices.Contains(l.bounds, c) })
 }
 
-// Entries returns the saved entries between the final size and c.
+// Entries returns the saved entries from the end of the final ledger up to the checkpoint c.
 func (s *Abandoned) Entries(c treaty.Checkpoint) (entries [][]byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -231,7 +235,8 @@ func (s *Abandoned) Entries(c treaty.Checkpoint) (entries [][]byte, err error) {
 	return entries, err
 }
 
-// Prune deletes the layers up to a height whose certificate is durable.
+// Prune deletes the entries that were saved during the votes up to the given height. The certificate of that height
+// must be durable.
 func (s *Abandoned) Prune(height uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"truceline/consensus/ledger"
 )
 
-// LeafQueue carries new leaves to the judging pipeline, in order.
+// LeafQueue carries new ledger entries (leaves) to the judging pipeline, in order.
 type LeafQueue struct {
 	queue    chan []ledger.Leaf
 	done     <-chan struct{}
@@ -26,18 +26,18 @@ func (q *LeafQueue) Push(ls []ledger.Leaf) {
 	}
 	select {
 	case q.queue <- ls:
-	case <-q.done: // the pipeline reads the ledger again after a restart
+	case <-q.done: // dropping them is safe: the pipeline rereads the ledger after a restart
 	}
 }
 
-// PushBacklog adds leaves in small chunks, so that the pipeline can seal windows between them.
+// PushBacklog adds many leaves in small chunks, so that the pipeline can seal windows between two chunks.
 func (q *LeafQueue) PushBacklog(leaves []ledger.Leaf) {
 	for chunk := range slices.Chunk(leaves, 32) {
 		q.Push(chunk)
 	}
 }
 
-// Leaves returns the channel of the queue's only reader.
+// Leaves returns the channel from which the queue's only reader receives.
 func (q *LeafQueue) Leaves() <-chan []ledger.Leaf { return q.queue }
 
 // Disable makes Push discard all leaves. It is for backup mode, in which the pipeline does not run.

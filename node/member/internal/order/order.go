@@ -111,7 +111,8 @@ func (a *Applier) sequenceFilter() func(*treaty.Record) bool {
 	}
 }
 
-// verified returns the records that are in sequence and correctly signed. Those in the pool were verified on arrival.
+// verified returns the records that are in sequence and correctly signed. It does not verify records that are in the
+// pool, because they were verified on arrival.
 func (a *Applier) verified(raws [][]byte) []*treaty.Record {
 	rs := make([]*treaty.Record, 0, len(raws))
 	var unverified []*treaty.Signed
@@ -141,7 +142,7 @@ func (a *Applier) verified(raws [][]byte) []*treaty.Record {
 	return slices.DeleteFunc(rs, func(r *treaty.Record) bool { return r == nil })
 }
 
-// restoreTimeout bounds one Restore. The leader then sends its snapshot again.
+// restoreTimeout bounds one call of Restore. After a timeout the leader sends its snapshot again.
 const restoreTimeout = 2 * time.Minute
 
 // Restore installs a Raft snapshot, which is a certificate. The entries are fetched from peers and verified against it.

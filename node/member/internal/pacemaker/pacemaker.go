@@ -1,4 +1,4 @@
-// Package pacemaker chooses the Raft leader, by driving the view machine of consensus/view.
+// Package pacemaker chooses the Raft leader, by driving the state machine for view changes in consensus/view.
 package pacemaker
 
 import (
@@ -20,7 +20,8 @@ import (
 	"truceline/treaty"
 )
 
-// Pacemaker feeds observations and peers' view changes to the view machine, which only Run touches.
+// Pacemaker feeds this node's observations and the peers' view changes to the state machine of consensus/view. Only Run
+// uses that machine.
 type Pacemaker struct {
 	cfg         Config
 	machine     *view.Machine
@@ -33,7 +34,7 @@ type Pacemaker struct {
 	forked atomic.Uint64 // the view in which f+1 nations hold a different log
 
 	mu         sync.Mutex
-	inbox      map[slot][]byte // the latest unread message of each slot
+	inbox      map[slot][]byte // the latest unread message of each sender and kind
 	receivedAt map[slot]time.Time
 	lagging    map[treaty.Nation]bool
 	status     Status
@@ -67,14 +68,15 @@ type Config struct {
 	DiskSlowsLeader func() bool
 	// BackupMode prevents this node from leading.
 	BackupMode bool
-	// Entered is called after a view change, to restart Raft from the last certificate.
+	// Entered is called after a view change. It must restart Raft from the last certificate.
 	Entered func()
 
 	// Record, Finality, Silence and Tenure are the timeouts of the same names in view.Config.
 	Record, Finality, Silence, Tenure time.Duration
-	// ForwardAfter is the age at which a record has been forwarded to the leader, who is not blamed for younger ones.
+	// ForwardAfter is the age by which a record has been forwarded to the leader. The leader is not blamed for omitting
+	// a younger record.
 	ForwardAfter time.Duration
-	// Entries is the number of Raft entries after which a tenure ends early.
+	// Entries is the number of Raft entries after which the leader is replaced, even before Tenure has passed.
 	Entries uint64
 
 	Complaints    *prometheus.CounterVec // by reason
@@ -93,20 +95,23 @@ type Status struct {
 	// Tenure is the age of the view in seconds. Complaining lists the nations that want a view change.
 	Tenure      float64         `json:"tenure_seconds"`
 	Complaining []treaty.Nation `json:"complaining,omitempty"`
-	// Deposed is the previous leader. About and At give the reason and time of its replacement, as seen here.
+	// Deposed is the previous leader. The fields About and At give the reason and the time of its replacement, as this
+	// node saw them.
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
-	// Slow is the last leader under which records waited for more than half of Config.Finality. SlowSince is the time
-	// since which they have waited to become FINAL. Both are zero while the wait is shorter.
+	// Slow is the last leader under which records waited to become FINAL for more than half of Config.Finality.
+	// SlowSince is when that wait began. Both are zero while records wait less long.
 	Slow      treaty.Nation `json:"slow,omitempty"`
 	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
 
 const (
-	// minMessageInterval limits the rate of messages in a slot. Honest nodes send less often.
+	// minMessageInterval is the minimum time between two accepted messages of one sender and kind. Honest nodes send
+	// less often.
 	minMessageInterval = 20 * time.Millisecond
-	// maxUnapplied is the backlog of Raft entries beyond which this node does not blame the leader.
+	// maxUnapplied is the number of committed but unapplied Raft entries beyond which this node is itself behind, and
+	// so does not blame the leader for delays.
 	maxUnapplied = 256
 )
 
@@ -140,7 +145,7 @@ func New(cfg Config) (*Pacemaker, error) {
 	return p, nil
 }
 
-// View returns the view that Raft must follow. Other packages may call it only before Run.
+// View returns the view that Raft must follow. Other packages may call this method only before Run.
 func (p *Pacemaker) View() raftnet.View {
 	v := raftnet.View{Number: p.machine.View(), Leader: string(p.machine.Leader())}
 	if v.Leader == string(p.cfg.Nation) && p.cfg.BackupMode {
@@ -149,7 +154,8 @@ func (p *Pacemaker) View() raftnet.View {
 	return v
 }
 
-// Receive queues a peer's message, whose first byte is its kind. It never blocks, and replaces an unread message.
+// Receive queues a peer's message, whose first byte is its kind. It never blocks. The message replaces an unread one of
+// the same sender and kind.
 func (p *Pacemaker) Receive(from treaty.Nation, msg []byte) {
 	now, s := time.Now(), slot{from, msg[0]}
 	p.mu.Lock()
@@ -160,7 +166,8 @@ func (p *Pacemaker) Receive(from treaty.Nation, msg []byte) {
 	p.signal()
 }
 
-// NoteLagging schedules the current view's proof for a member that is in an earlier view. It never blocks.
+// NoteLagging arranges for the proof of the current view to be sent to a nation that is still in an earlier view. It
+// never blocks.
 func (p *Pacemaker) NoteLagging(member string) {
 	p.mu.Lock()
 	p.lagging[treaty.Nation(member)] = true
@@ -242,7 +249,7 @@ func (p *Pacemaker) processInbox() (effects []view.Effect) {
 	return effects
 }
 
-// verifyChanges decodes signed view changes, and verifies and returns those that want selects.
+// verifyChanges decodes signed view changes. It verifies and returns those for which the function want returns true.
 func (p *Pacemaker) verifyChanges(raw []byte, want func(treaty.Nation, uint64) bool) (cs []view.Change, err error) {
 	proof, err := treaty.DecodeViewProof(raw)
 	if err != nil {
@@ -335,8 +342,8 @@ func (p *Pacemaker) perform(effects []view.Effect) error {
 	return nil
 }
 
-// enter begins a view. It syncs the proof before Raft accepts an entry of that view, so that the node can justify its
-// term after a power cut.
+// enter begins a view. It syncs the view's proof (the signed view changes) before Raft accepts an entry of that view,
+// so that the node can still justify its Raft term after a power cut.
 func (p *Pacemaker) enter(e *view.Entry) error {
 	if err := p.cfg.Stable.Set(viewKey, encodeChanges(e.Proof)); err != nil {
 		return fmt.Errorf("store the proof of view %d: %w", e.View, err)
@@ -345,7 +352,7 @@ func (p *Pacemaker) enter(e *view.Entry) error {
 	p.cfg.Raft().Enter(v)
 	if c := p.cfg.Ledger.Certified(); c != nil {
 		p.startIndex = c.Checkpoint.Index
-		if e.Leader != p.cfg.Nation { // the new leader starts from the last certificate, and may lack it
+		if e.Leader != p.cfg.Nation { // send the last certificate: the new leader must start from it, but may lack it
 			p.cfg.Send(e.Leader, append([]byte{finalize.WireCertificate}, treaty.Encode(c)...))
 		}
 	}
@@ -367,7 +374,7 @@ func (p *Pacemaker) updateStatus() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.status.Tenure, p.status.Complaining = led, p.machine.Wanting()
-	// Report a slow leader at half of its timeout, so that the alarm precedes the view change.
+	// Report a slow leader after half of the finality timeout, so that the alarm precedes the view change.
 	switch age, old := p.cfg.Backlog(), p.cfg.Finality/2; {
 	case age < old:
 		p.status.Slow, p.status.SlowSince = "", time.Time{}

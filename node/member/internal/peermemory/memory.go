@@ -16,7 +16,7 @@ import (
 // Instance is a random identifier of one start of a node. It distinguishes machines that share keys or a copied disk.
 type Instance [16]byte
 
-// OtherInstances is a peer's report of whether other instances of the caller's node are active.
+// OtherInstances is a peer's report of whether other processes with the caller's keys (instances) are running.
 type OtherInstances uint8
 
 // The values of OtherInstances are part of the wire format.
@@ -30,18 +30,19 @@ const (
 const (
 	// PollInterval is how often a node queries its peers.
 	PollInterval = 3 * time.Second
-	// instanceTimeout is how long an instance counts as active after its last request.
+	// instanceTimeout is how long a process of a peer counts as running after its last request.
 	instanceTimeout = 7 * time.Second
 )
 
-// Memory holds each peer's latest signed statements and instances. It is volatile, and safe for concurrent use.
+// Memory holds each peer's latest signed statements, and the processes (instances) that have recently used its keys. It
+// is not stored on disk. It is safe for concurrent use.
 type Memory struct {
 	started       time.Time
 	mu            sync.Mutex
-	votes         map[treaty.Nation]*[3]signedStatement // the latest prepare, commit and wish for a new round
-	lastRecords   map[treaty.Nation]*treaty.Record      // the highest sequence number of each nation
+	votes         map[treaty.Nation]*[3]signedStatement // each nation's latest prepare vote, commit vote and wish
+	lastRecords   map[treaty.Nation]*treaty.Record      // each nation's record with the highest sequence number
 	instances     map[treaty.Nation][]*instanceSeen
-	backupAskedAt time.Time // the last request from a node in backup mode
+	backupAskedAt time.Time // when a node in backup mode last sent a request
 }
 
 type signedStatement struct {
@@ -53,10 +54,10 @@ type signedStatement struct {
 type instanceSeen struct {
 	id                    Instance
 	firstHeard, lastHeard time.Time
-	// aliveAt is the time of the reply whose token the instance last echoed. Unlike lastHeard, it cannot be advanced by
-	// a delayed request.
+	// aliveAt is a time at which the instance was certainly running: the time of the last reply whose token it has sent
+	// back. Unlike lastHeard, it cannot be advanced by a request that was delayed in transit.
 	aliveAt      time.Time
-	olderHeardAt time.Time // the last request of an older instance that was alive after firstHeard
+	olderHeardAt time.Time // when an older instance last proved that it runs at the same time as this one
 }
 
 // maxInstances bounds the instances tracked for each nation.
@@ -103,15 +104,16 @@ func (m *Memory) RememberRecord(r *treaty.Record) {
 	}
 }
 
-// Mode is the state of a node. A request ends with the caller's Mode, unless that is Starting.
+// Mode tells whether a node is starting, in backup mode or signing. The last byte of a request is the caller's Mode,
+// except that Starting is omitted.
 type Mode byte
 
 // The values of Mode are part of the wire format.
 const (
 	Starting Mode = iota
 	Backup
-	// Signing is the mode of a node that votes. It asks only about other instances, which saves a certificate in every
-	// reply. Version 1.0.0 refuses such requests.
+	// Signing is the mode of a node that votes. Such a node asks only whether other instances use its keys, so the
+	// replies need not carry a certificate. Nodes of version 1.0.0 refuse requests in this mode.
 	Signing
 )
 
@@ -122,9 +124,9 @@ func (m *Memory) BackupNodeWaits() bool {
 	return !m.backupAskedAt.IsZero() && time.Since(m.backupAskedAt) <= instanceTimeout
 }
 
-// noteInstance records a request, and returns the state of the nation's other instances. A killed process's request may
-// arrive after its successor has started. An older instance therefore counts as running only if it echoes a token
-// issued after the newer one first called.
+// noteInstance records a request, and reports whether other processes (instances) run with the same nation's keys. A
+// killed process's last request may arrive after its replacement has started. So an older instance counts as running
+// only if it sends back a token that this node issued after the newer instance's first request.
 func (m *Memory) noteInstance(k treaty.Nation, id Instance, token uint64, now time.Time) OtherInstances {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -169,7 +171,7 @@ func (m *Memory) noteInstance(k treaty.Nation, id Instance, token uint64, now ti
 	return others
 }
 
-// token returns the token of a reply sent at now.
+// token returns the token for a reply that is sent at the given time. It is the time since this Memory was created.
 func (m *Memory) token(now time.Time) uint64 { return uint64(max(0, now.Sub(m.started))) }
 
 // RunsTwice reports whether two instances of a nation's node were recently active at the same time.
@@ -203,7 +205,8 @@ func modeOf(req []byte) (Mode, error) {
 	return mode, nil
 }
 
-// Reply answers a request, and reports whether the caller is in backup mode. last is the last certificate, or nil.
+// Reply answers a request, and reports whether the caller is in backup mode. The argument last is this node's last
+// certificate, or nil.
 func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
 	mode, err := modeOf(req)
 	if err != nil {

@@ -10,10 +10,10 @@ import (
 )
 
 // reply holds the latest statements that a peer has seen from the caller. Votes and records carry the caller's own
-// signature, and a height needs a certificate, so a hostile peer can withhold them but not forge them.
+// signature, and the certificate carries a quorum's, so a hostile peer can withhold them but not forge them.
 type reply struct {
 	Certificate []byte         `cbor:"1,keyasint,omitempty"` // the peer's last certificate
-	Votes       [][]byte       `cbor:"2,keyasint,omitempty"` // the caller's latest prepare, commit and wish
+	Votes       [][]byte       `cbor:"2,keyasint,omitempty"` // the caller's latest prepare vote, commit vote and wish
 	Record      []byte         `cbor:"3,keyasint,omitempty"` // the caller's latest record
 	Others      OtherInstances `cbor:"4,keyasint,omitempty"`
 	// Token is the time of the reply on the peer's private clock. The caller echoes it in its next request.
@@ -24,7 +24,7 @@ type reply struct {
 type Answer struct {
 	Height    uint64         // the height of the peer's last certificate
 	Record    *treaty.Record // this nation's latest record, or nil
-	Unstored  string         // describes a statement of this nation that its disk lacks; empty if there is none
+	Unstored  string         // describes a signed statement that this node's disk lacks, or ""
 	Instances OtherInstances
 	Token     uint64
 }

@@ -7,18 +7,20 @@ import (
 	"truceline/node/peer"
 )
 
-// A node that cannot serve as a witness refuses the call. Every release ignores a refusal, whereas a reply with a new
-// field would count as a violation of the protocol. The text of errBackupMode is part of the wire format.
+// A node that may have lost data must not tell a peer what that peer last signed, so it refuses the call with one of
+// these errors. It does not use a new field in the reply, because older releases would count that as a protocol
+// violation, whereas every release ignores a refusal. The text of errBackupMode is part of the wire format.
 var (
 	errBackupMode = errors.New("this node is in backup mode")
 	errNotVoting  = errors.New("this node does not vote yet")
 )
 
-// CheckWitness returns an error if a node in mode own must refuse a request, because the caller would rely on a disk
-// that may have lost certificates.
+// CheckWitness returns an error if this node, whose mode is the first argument, must refuse a request. It refuses if
+// its disk may have lost certificates on which the caller would rely.
 //
 // A node that is still starting may yet find its disk stale. It therefore refuses a caller in backup mode, which has to
-// wait for a quorum of voters anyway. It answers other starting nodes, or a network could never start.
+// wait for a quorum of voting nodes anyway. It does answer other starting nodes, because otherwise a network could
+// never start.
 func CheckWitness(own Mode, req []byte) error {
 	caller, err := modeOf(req)
 	switch {

@@ -1,5 +1,5 @@
 // Package snapshot serves a ledger's snapshots to peers, and fetches one that f+1 nations confirm. At least one of
-// those is honest, so f hostile nations can neither forge a snapshot nor withhold it.
+// those nations is honest, so f hostile nations can neither forge a snapshot nor withhold it.
 package snapshot
 
 import (
@@ -17,7 +17,8 @@ import (
 	"truceline/treaty"
 )
 
-// Serve answers a peer. An empty request asks for the list of snapshots. Any other names a ledger size and a chunk.
+// Serve answers a peer. An empty request asks for the list of snapshots. Any other request asks for one chunk of a
+// snapshot, by the snapshot's ledger size and the chunk's number.
 func Serve(l *ledger.Ledger, req []byte) ([]byte, error) {
 	switch len(req) {
 	case 0:
@@ -36,8 +37,9 @@ type list struct {
 const (
 	maxListBytes = 1 << 10
 	listTimeout  = 3 * time.Second
-	// chunkTimeout is the time that a peer gets for each chunk, which allows 0.6 Mbit/s. It doubles once f+1 peers
-	// were too slow, since one of them is honest. The mesh allows no longer call than that.
+	// chunkTimeout is the time that a peer gets to send one chunk, which suffices at 0.6 Mbit/s. If f+1 peers were too
+	// slow, one of them is honest and this node's own connection is slow, so the timeout doubles. The doubled timeout
+	// is the longest that the mesh allows for this call.
 	chunkTimeout = 15 * time.Second
 )
 
@@ -48,13 +50,15 @@ type Client struct {
 	Peers func() []treaty.Nation
 	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
 
-	thinLink bool // this node's link is slow: f+1 peers have exceeded chunkTimeout
-	// The last snapshot is cached, so that a peer that then sends wrong entries cannot force a second download.
+	thinLink bool // this node's connection is slow: f+1 peers have exceeded chunkTimeout
+	// The last snapshot is cached. If a peer then sends wrong entries to follow it, the snapshot need not be downloaded
+	// again.
 	cachedInfo ledger.SnapshotInfo
 	cached     *ledger.Snapshot
 }
 
-// Fetch returns the newest confirmed snapshot that is later than after and smaller than size, or nil if there is none.
+// Fetch returns the newest snapshot that f+1 nations confirm, among those that are later than the given time and
+// smaller than the given ledger size. It returns nil if there is none.
 func (c *Client) Fetch(ctx context.Context, after treaty.Time, size uint64) (*ledger.Snapshot, error) {
 	var best ledger.SnapshotInfo
 	offers := c.offers(ctx)
@@ -89,7 +93,7 @@ func (c *Client) Fetch(ctx context.Context, after treaty.Time, size uint64) (*le
 // Release frees the cached snapshot.
 func (c *Client) Release() { c.cachedInfo, c.cached = ledger.SnapshotInfo{}, nil }
 
-// offers asks all peers at once, and returns the distinct nations that list each snapshot.
+// offers asks all peers at once for their snapshots, and returns for each snapshot the nations that offer it.
 func (c *Client) offers(ctx context.Context) map[ledger.SnapshotInfo][]treaty.Nation {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()

@@ -47,13 +47,16 @@ func LastSeq(l *ledger.Ledger, nation treaty.Nation) (seq uint64) {
 	return seq
 }
 
-// CertifiedSeqs returns the sequence number of each nation's last certified record, and the certified size.
+// CertifiedSeqs returns the sequence number of each nation's last certified record, and the certified size of the
+// ledger.
 func CertifiedSeqs(l *ledger.Ledger, nations []treaty.Nation) (seqs []uint64, size uint64) {
 	seqs = make([]uint64, len(nations))
 	l.WithUncertified(func(live ledger.Machine, finalSize uint64, records map[treaty.Nation]uint64) {
 		size = finalSize
 		for i, k := range nations {
-			seqs[i] = live.(machine).LastSeq(k) - records[k] // the tally accepts no gaps
+			// Sequence numbers have no gaps, so subtracting the count of uncertified records gives the last certified
+			// one.
+			seqs[i] = live.(machine).LastSeq(k) - records[k]
 		}
 	})
 	return seqs, size
