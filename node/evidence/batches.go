@@ -24,8 +24,8 @@ func (s *Store) decodeBatch(digest treaty.Hash, raw []byte) (*treaty.Batch, erro
 	return b, nil
 }
 
-// PutOwn stores one of this nation's batches, hidden until Reveal, and returns its digest. The batch and its hidden
-// marker are synced together. The seal may be signed only afterwards.
+// PutOwn stores one of this nation's batches, and returns its digest. A marker, synced together with the batch, hides
+// it from peers until Reveal is called. The batch's seal may be signed only after PutOwn has returned.
 func (s *Store) PutOwn(b *treaty.Batch) (treaty.Hash, error) {
 	if b.Nation != s.nation {
 		return treaty.Hash{}, fmt.Errorf("store own batch: it belongs to %s", b.Nation)
@@ -51,12 +51,13 @@ func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 		return digest, fmt.Errorf("store batch %s: %w: %s", digest.Short(), treaty.ErrUnknownNation, b.Nation)
 	}
 	if !own && b.Nation == s.nation {
-		// A peer has returned this nation's own batch. That must neither remove nor add a hidden marker.
+		// A peer has sent this nation's own batch back. If the batch is already stored, it must stay hidden or revealed
+		// as it is.
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
 	}
-	if own { // a repeat after a crash must not hide a revealed batch
+	if own { // storing the batch again after a crash must not hide it if it was revealed
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
@@ -112,8 +113,9 @@ func (s *Store) HasOf(n treaty.Nation, w treaty.Window, digest treaty.Hash) (boo
 	return s.has(windowKey(&treaty.Batch{Nation: n, Window: w}, digest))
 }
 
-// Reveal unhides an own batch once final ledger time has passed its window. Call it before sending the batch: the write
-// is synced, so that a restarted node knows which batches its peers may hold. Reveal is idempotent.
+// Reveal makes one of this nation's batches available to peers. Call it once final ledger time has passed the batch's
+// window, and before sending the batch. The write is synced, so that a restarted node knows which batches its peers may
+// hold. Reveal is idempotent.
 func (s *Store) Reveal(digest treaty.Hash) error {
 	if err := s.db.Delete(key(kindHidden, digest[:]), pebble.Sync); err != nil {
 		return fmt.Errorf("reveal batch %s: %w", digest.Short(), err)
@@ -135,8 +137,9 @@ func splitWindowKey(k []byte) (treaty.Window, treaty.Nation, treaty.Hash, error)
 // pruneStep bounds one write batch, so that pruning a long backlog does not stall other writers.
 const pruneStep = 1024
 
-// Cite protects a cited batch from pruning until its case ends, even beyond the horizon. The nation can then reassess
-// the incident, answer an amendment and show auditors its evidence. The latest until wins. The write is not synced.
+// Cite protects a batch that an incident cites from pruning, until the horizon has passed the given window. The nation
+// can thus reassess the incident, answer an amendment and show auditors its evidence. After several calls for one
+// batch, the latest window applies. The write is not synced.
 func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	old, err := s.citedUntil(digest)
 	if err != nil || old >= until {
@@ -188,8 +191,9 @@ func (s *Store) Refuse(digest treaty.Hash) error {
 	return nil
 }
 
-// Drop deletes a refused batch once all its detections have been sealed again. It keeps a revealed batch, whose seal
-// was accepted after a rollback. The write is synced, so that a crash cannot cause yet another sealing.
+// Drop deletes a batch whose seal was refused. Call it once all its detections have been sealed again. It keeps the
+// batch if it has been revealed, which happens when the seal was accepted after all, following a rollback. The write is
+// synced, so that the detections are not sealed a third time after a crash.
 func (s *Store) Drop(b *treaty.Batch) error {
 	digest := b.Digest()
 	if hidden, err := s.has(key(kindHidden, digest[:])); err != nil || !hidden {
@@ -208,7 +212,7 @@ func (s *Store) Drop(b *treaty.Batch) error {
 	return nil
 }
 
-// refused replaces the window in the hidden marker of a refused batch.
+// refused marks a batch whose seal was refused. It is stored in place of the window in the key that hides the batch.
 const refused = 0
 
 // Refused returns the digests of the refused batches whose detections must still be sealed again.
@@ -222,11 +226,13 @@ func (s *Store) Refused() (ds []treaty.Hash, err error) {
 	return ds, err
 }
 
-// PruneFrom limits Prune. first returns the earliest window whose batches may still have to be copied elsewhere.
+// PruneFrom sets a limit for Prune. The function first returns the earliest window whose batches Prune must keep,
+// because they may still have to be copied to another store.
 func (s *Store) PruneFrom(first func() treaty.Window) { s.pruneFrom = first }
 
-// Prune deletes the batches of windows before horizon, and returns their number. It keeps hidden batches, and those
-// cited in an open case. The write is not synced: batches that reappear after a crash are pruned again.
+// Prune deletes the batches of windows before horizon, and returns their number. It keeps the batches that are not
+// revealed yet, and those that Cite protects. The write is not synced: batches that reappear after a crash are pruned
+// again.
 func (s *Store) Prune(horizon treaty.Window) (int, error) {
 	if s.pruneFrom != nil {
 		horizon = min(horizon, s.pruneFrom())

@@ -2,7 +2,8 @@ package evidence
 
 import "errors"
 
-// PutBefore stores the state inherited from the predecessor, which is unobtainable once that accord's network ends.
+// PutBefore stores the preceding accord and its notices, which cannot be fetched any more once that accord's network
+// has ended.
 func (s *Store) PutBefore(raw []byte) error { return s.write(key(kindBefore), raw) }
 
 // Before returns the value that PutBefore stored, or nil.

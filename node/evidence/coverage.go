@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// PutCoverage stores the encoded coverage of the quarter-hour that begins at quarter. It never overwrites a value,
-// because a restarted node may have less data to compute it from. The write is synced, since it cannot be replayed.
+// PutCoverage stores the encoded coverage of the quarter-hour that begins at the given time. It never overwrites a
+// value, because a restarted node may have less data to compute it from. The write is synced, since no log could
+// restore it after a crash.
 func (s *Store) PutCoverage(quarter treaty.Time, cells []byte) error {
 	k := key(kindCoverage, kv.Uint64(uint64(quarter)))
 	if have, err := s.has(k); have || err != nil {
@@ -59,7 +60,8 @@ func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 // ForgetCoverage deletes the coverage and overloads of all quarter-hours before a time. The write is not synced: values
 // that reappear after a crash are deleted again.
 func (s *Store) ForgetCoverage(before treaty.Time) error {
-	for _, kind := range []byte{kindCoverage, kindOverloads} { // overloads last, in case the day is filed again
+	// Delete the overloads last. If a crash leaves the coverage in place, the day is reported again and needs them.
+	for _, kind := range []byte{kindCoverage, kindOverloads} {
 		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), pebble.NoSync); err != nil {
 			return fmt.Errorf("delete coverage before %s: %w", before, err)
 		}

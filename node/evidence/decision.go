@@ -11,7 +11,7 @@ import (
 )
 
 // maxOfficer and maxWhy bound a duty officer's name and reason.
-const maxOfficer, maxWhy = 200, treaty.MaxText - 16 // leaves room for a note's prefix
+const maxOfficer, maxWhy = 200, treaty.MaxText - 16 // a Note adds a prefix such as "declined: "
 
 // Claim is a finding with, for a breach, the accused party and the clause.
 type Claim struct {
@@ -23,7 +23,8 @@ type Claim struct {
 // ClaimOf returns the claim of an assessment.
 func ClaimOf(a *treaty.Assessment) Claim { return Claim{a.Finding, a.Party, a.Clause} }
 
-// Decision is a duty officer's decision on a pending attestation. It is a local record, never signed or sent.
+// Decision is a duty officer's decision on an attestation that waits for review. It stays on this node, and is never
+// signed or sent.
 type Decision struct {
 	Incident treaty.Hash `cbor:"1,keyasint" json:"incident"`
 	At       treaty.Time `cbor:"2,keyasint" json:"at"`
@@ -32,7 +33,8 @@ type Decision struct {
 	// Found is this node's computed claim. Signed is the claim that the nation attests, or nil if the officer declined.
 	Found  Claim  `cbor:"5,keyasint" json:"found"`
 	Signed *Claim `cbor:"6,keyasint,omitempty" json:"signed,omitempty"`
-	// Again is the incident of the same case or event from which the decision was carried over, or zero.
+	// Again is zero if the officer decided on this incident itself. Otherwise it is the related incident (of the same
+	// case or event) on which the officer decided, and from which the decision was carried over.
 	Again treaty.Hash `cbor:"7,keyasint,omitzero" json:"again,omitzero"`
 }
 

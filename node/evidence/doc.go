@@ -1,9 +1,10 @@
 // Package evidence stores the state that a node needs after a crash and that the ledger lacks: batches, its own signed
 // records, pending reviews and the operator's notes.
 //
-// A write is on disk when its function returns nil. Even across a crash, a record number is never reused, the nation
-// never attests twice to one incident, and it never calls a breach on one detection in two cases. An own batch is not
-// returned as revealed before Reveal. A corrupt value is an error.
+// A write is on disk when its function returns nil. Even across a crash, a record number is never reused, and the
+// nation never attests twice to one incident. Nor does it use one detection for a BREACH in two cases (a case is an
+// incident with its amendments). This nation's own batches are not served to peers before Reveal. A corrupt value is an
+// error.
 //
 // All keys begin with the byte 'e':
 //

@@ -11,13 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName names this package's data in fsck findings.
+// StoreName names this package's data in the report of fsck.
 const StoreName = "evidence"
 
 // checkEvery is the number of keys between two reports of progress.
 const checkEvery = 1 << 12
 
-// keyFormats gives each kind of key its length, the length of its value (0 for any), and its name in findings.
+// keyFormats gives, for each kind of key, the length of the key, the length of its value (0 for any), and its name in
+// the report of fsck.
 var keyFormats = map[byte]struct {
 	key, value int
 	name       string
@@ -32,7 +33,7 @@ var keyFormats = map[byte]struct {
 	kindOverloads: {10, 0, "overloads of the quarter-hour at"},
 }
 
-// nameOf returns a key's name in findings.
+// nameOf returns a key's name in the report of fsck.
 func nameOf(k []byte) string {
 	name := keyFormats[k[1]].name
 	switch {
@@ -46,7 +47,7 @@ func nameOf(k []byte) string {
 	return name
 }
 
-// value holds the decoded values whose content a check or repair needs.
+// value is a decoded value of the store. It has fields only for the kinds of value that a check or a repair inspects.
 type value struct {
 	batch   *treaty.Batch
 	record  *treaty.Record
@@ -86,14 +87,15 @@ func (s *Store) read(k, v []byte) (x value, err error) {
 
 func known(k []byte) bool { return len(k) > 1 && keyFormats[k[1]].key == len(k) }
 
-// Check validates every key, and adds its findings to out. ordered is the sequence number of this nation's last record
-// in the ledger. Check writes nothing, so the database may be read-only.
+// Check validates every key, and adds the damage that it finds to out. ordered is the sequence number of this nation's
+// last record in the ledger. Check writes nothing, so the database may be read-only.
 func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("check evidence: %w", err)
 	}
 	s := &Store{db: cfg.DB, net: cfg.Net, nation: cfg.Nation}
-	// The batches seen so far, and their keys in the window index that the scan has yet to reach.
+	// batches holds the batches seen so far. unlisted holds the keys that they must have in the index by window, until
+	// the scan finds these keys.
 	batches, unlisted := map[treaty.Hash]bool{}, map[string]bool{}
 	var n numbers
 	var hasSchema, others, unsure bool
@@ -164,16 +166,16 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 	return nil
 }
 
-// Keep salvages, during a repair, the data that only this nation has: its batches, records, sequence numbers,
-// attestations, reviews, decisions and notes. read visits the keys of a range in order, and reports whether all were
-// readable. set writes to the new store. A corrupt value is dropped, unless its key alone prevents a conflicting
-// signature.
+// Keep copies to a new store, during a repair, the data that only this nation has: its batches, records, sequence
+// numbers, attestations, reviews, decisions and notes. The function read visits the keys of a range in order, and
+// reports whether all were readable. The function set writes to the new store. A key with a corrupt value is dropped,
+// unless the key's mere existence prevents a conflicting signature.
 func Keep(
 	cfg Config, read func(from, to []byte, do func(k, v []byte) error) (all bool, err error),
 	set func(k, v []byte) error,
 ) error {
 	s := &Store{net: cfg.Net, nation: cfg.Nation}
-	// This nation's batches, and those among them with a hidden marker.
+	// batches holds this nation's batches. marked holds those that are marked as not yet revealed.
 	batches, marked := map[treaty.Hash]treaty.Window{}, map[treaty.Hash]bool{}
 	var n numbers
 	sealed := treaty.Window(0) // the latest batch's window, in case the stored numbers are lost
@@ -209,7 +211,9 @@ func Keep(
 			}
 		case kindAttested, kindCited:
 			if wrong != nil {
-				v, wrong = k[2:34], nil // a placeholder that matches no other record or incident
+				// The key alone prevents a conflicting signature, so keep it. Its new value is a placeholder that
+				// matches no other record or incident.
+				v, wrong = k[2:34], nil
 			}
 		case kindOutbox:
 			if wrong == nil {
@@ -227,7 +231,8 @@ func Keep(
 	}
 	all, err := read(marks, behind, row)
 	for digest, window := range batches {
-		// The marker may be lost. Hide the batch, so that it is revealed only after its window has closed.
+		// The marker that hid this batch may have been unreadable. Hide the batch again, so that it is revealed only
+		// after its window has closed.
 		if !all && !marked[digest] {
 			err = errors.Join(err, set(key(kindHidden, digest[:]), kv.Uint64(uint64(window))))
 		}

@@ -11,7 +11,8 @@ import (
 )
 
 // NextRecords signs this nation's next n records, and stores them with one sync. A record for which sign fails consumes
-// no sequence number. Attestations restrict later ones, and must go through NextRecord.
+// no sequence number. Attestations must go through NextRecord instead, because each one restricts what the nation may
+// attest later.
 //
 // The two slices have one element for each call of sign. After a failed write the store refuses to sign.
 func (s *Store) NextRecords(

@@ -36,7 +36,7 @@ func (s *Store) Last() (last, final uint64) {
 	return s.numbers.Last, s.numbers.Final
 }
 
-// afterRecord returns the numbers after r has been stored.
+// afterRecord returns n, updated to include the record r.
 func (n numbers) afterRecord(r *treaty.Record) numbers {
 	n.Last = r.Seq
 	if r.Seal != nil {
@@ -45,7 +45,8 @@ func (n numbers) afterRecord(r *treaty.Record) numbers {
 	return n
 }
 
-// Sealed returns the latest window for which this nation has stored a seal, or 0. No window up to it is sealed again.
+// Sealed returns the latest window for which this nation has stored a seal, or 0. Neither that window nor an earlier
+// one is ever sealed again.
 func (s *Store) Sealed() treaty.Window {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -57,8 +58,9 @@ func (s *Store) Sealed() treaty.Window {
 // that prevent a contradiction, and removes the pending review. After a failed write the store refuses to sign until it
 // is reopened.
 //
-// NextRecord returns ErrAttested, and consumes no number, for a second attestation to an incident, and for a BREACH
-// that cites a detection which this nation has already used for a binding BREACH in another case.
+// NextRecord returns ErrAttested, and consumes no number, in two situations. The first is a second attestation to an
+// incident. The second is a BREACH that cites a detection which this nation has already used for a BREACH in another
+// case (an incident with its amendments), unless that use has been released (see BoundBy).
 func (s *Store) NextRecord(sign Sign) (*treaty.Record, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,8 +79,8 @@ func (s *Store) NextRecord(sign Sign) (*treaty.Record, error) {
 }
 
 // Keep durably stores one of this nation's records that the disk had lost, and that a peer or the ledger has returned.
-// It accepts an exact repeat, and returns ErrDoubleSign for different bytes under a used number. A gap in the numbers
-// shows that the store is stale: Keep logs an error, and the skipped numbers are never used.
+// Storing the same record twice is allowed, but a different record with a used sequence number yields ErrDoubleSign. If
+// the record skips sequence numbers, the store is stale: Keep logs an error, and the skipped numbers are never used.
 func (s *Store) Keep(r *treaty.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -139,8 +141,9 @@ func (s *Store) checkRepeat(r *treaty.Record) error {
 	return nil
 }
 
-// addBindings adds to w the keys that stop this nation from contradicting an attestation, or refuses the attestation.
-// dequeued reports whether w also removes the incident from the review queue.
+// addBindings adds to w the keys that stop this nation from later contradicting the attestation in r. It returns an
+// error if r itself contradicts an earlier attestation. dequeued reports whether w also removes the incident from the
+// review queue.
 func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, err error) {
 	if r.Attestation == nil {
 		return false, nil
@@ -164,8 +167,9 @@ func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, e
 	return dequeued, errors.Join(errs...)
 }
 
-// checkMayAttest returns ErrAttested if a conflicts with an earlier attestation. A BREACH may be repeated on an
-// amendment of the same case: only one verdict stands in a case, and without this nation it might be the wrong one.
+// checkMayAttest returns ErrAttested if the given attestation conflicts with an earlier one. The nation may attest a
+// BREACH on the same detections again if the incident amends the earlier incident. This is safe because only one
+// verdict on an incident and its amendments stands, and without this nation's vote the wrong one might.
 func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	if id, err := s.Attested(a.Incident); err == nil {
 		return fmt.Errorf("%w: incident %s, with record %s", ErrAttested, a.Incident.Short(), id.Short())
@@ -189,8 +193,9 @@ func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	return nil
 }
 
-// breachElsewhere returns the incident of another case in which this nation has used ref for a BREACH that is still
-// binding, or zero. first is the first incident of the current case.
+// breachElsewhere looks for another case (an incident with its amendments) in which this nation has used the detection
+// ref for a BREACH. It returns the incident of that BREACH, or zero if there is none or if it no longer reserves its
+// detections (see BoundBy). first is the first incident of the current case.
 func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash, error) {
 	other, err := s.BreachOn(ref)
 	if errors.Is(err, ErrNotFound) ||
@@ -200,13 +205,14 @@ func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash,
 	return other, err
 }
 
-// BoundBy sets the function that reports whether this nation's BREACH on an incident still bars its detections from
-// other cases. By default every BREACH does. Set it before signing. binds may run under the store's lock, and must not
-// call the store.
+// BoundBy sets the function binds, which reports whether the detections that this nation used for a BREACH on an
+// incident are still reserved, so that they cannot support a BREACH in another case. By default they stay reserved for
+// ever. Call BoundBy before signing. binds may run under the store's lock, and must not call the store.
 func (s *Store) BoundBy(binds func(incident treaty.Hash) bool) { s.binds = binds }
 
-// Unspent returns cites without the detections that support this nation's BREACH in another case. For example, one
-// report of artillery may fit two shots of a salvo, but counts only for the first.
+// Unspent returns the given citations without the detections that this nation has already used for a BREACH in another
+// case (an incident with its amendments). For example, one report of artillery may fit two shots of a salvo, but counts
+// only for the first.
 func (s *Store) Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error) {
 	first := s.firstOfCase(incident)
 	var left []treaty.Ref
@@ -227,8 +233,8 @@ func (s *Store) Attested(incident treaty.Hash) (treaty.Hash, error) {
 	return s.getHash(key(kindAttested, incident[:]))
 }
 
-// BreachOn returns the incident in which this nation last used a detection for a BREACH, or ErrNotFound. A store may
-// hold the first incident of that case instead.
+// BreachOn returns the incident in which this nation last used a detection for a BREACH, or ErrNotFound. If that
+// incident amends another, some stores return the first incident of the chain of amendments instead.
 func (s *Store) BreachOn(r treaty.Ref) (treaty.Hash, error) {
 	return s.getHash(key(kindCited, r.Seal[:], be32(r.Index)))
 }
@@ -264,8 +270,9 @@ func (s *Store) Outbox() iter.Seq2[*treaty.Record, error] {
 // maxPointDeletes is the number of records beyond which MarkFinal uses a range deletion.
 const maxPointDeletes = 4096
 
-// MarkFinal removes the records up to seq from the outbox, since the ledger holds them. The write is not synced, as a
-// crash only causes a retransmission. It is synced if seq exceeds the last stored number, which shows a stale store.
+// MarkFinal removes the records up to seq from the outbox (this nation's records that may have to be sent again), since
+// the ledger holds them. The write is normally not synced, because losing it only causes a retransmission. It is synced
+// if seq exceeds the last stored number, which means that the store is stale.
 func (s *Store) MarkFinal(seq uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

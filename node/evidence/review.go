@@ -93,7 +93,8 @@ func (s *Store) Reviews() iter.Seq2[*Pending, error] {
 	}
 }
 
-// Expire removes a pending attestation that can no longer take effect, and stores why as a note, in one synced write.
+// Expire removes from the review queue an attestation that can no longer take effect. It stores the given reason as a
+// Note in the same synced write.
 func (s *Store) Expire(incident treaty.Hash, why string, at treaty.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -110,7 +111,7 @@ func (s *Store) Expire(incident treaty.Hash, why string, at treaty.Time) error {
 	return nil
 }
 
-// Note explains why an attestation left the queue unsigned. It is a local record, never signed or sent.
+// Note explains why an attestation left the review queue unsigned. It stays on this node, and is never signed or sent.
 type Note struct {
 	At    treaty.Time `cbor:"1,keyasint" json:"at"`
 	About treaty.Hash `cbor:"2,keyasint,omitzero" json:"about,omitzero"`
@@ -125,7 +126,7 @@ func decodeNote(b []byte) (*Note, error) {
 	return n, nil
 }
 
-// addNote stores a note, and the changes that also adds, in one synced write. The caller holds s.mu.
+// addNote stores a note in one synced write. The callback adds further changes to that write. The caller holds s.mu.
 func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	if n.Text == "" || len(n.Text) > treaty.MaxText {
 		return fmt.Errorf("note: a text has 1 to %d bytes, this has %d", treaty.MaxText, len(n.Text))

@@ -44,10 +44,10 @@ var (
 	ErrForeign = errors.New("evidence store is not ours")
 	// ErrNotFound means that the requested value is not stored.
 	ErrNotFound = errors.New("not found")
-	// ErrDoubleSign means that a record reuses the sequence number of another. It must never be sent.
+	// ErrDoubleSign means that a record reuses the sequence number of another record. Such a record must never be sent.
 	ErrDoubleSign = errors.New("refused to sign twice")
-	// ErrAttested means that this nation has already attested to the incident, or has used one of its detections for a
-	// BREACH in another case.
+	// ErrAttested means that this nation has already attested to the incident, or has already used a cited detection
+	// for a BREACH in another case (see Config.Case).
 	ErrAttested = errors.New("already attested")
 	// ErrFull means that the review queue is full.
 	ErrFull = errors.New("queue is full")
@@ -59,9 +59,9 @@ type Config struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Log    *slog.Logger
-	// Case returns the first incident of an incident's case, which consists of an incident and its amendments. For an
-	// unknown incident it returns the argument. It runs under the store's lock, and must not call the store. If Case is
-	// nil, each incident is its own case, and more attestations are refused.
+	// Case returns the first incident of the case to which an incident belongs. A case consists of an incident and its
+	// amendments. For an unknown incident it returns the argument. It runs under the store's lock, and must not call
+	// the store. If Case is nil, each incident is its own case, so a BREACH cannot be repeated on an amendment.
 	Case func(incident treaty.Hash) treaty.Hash
 }
 
@@ -89,7 +89,7 @@ type Store struct {
 	nation      treaty.Nation
 	log         *slog.Logger
 	firstOfCase func(treaty.Hash) treaty.Hash // Config.Case
-	binds       func(treaty.Hash) bool        // set by BoundBy
+	binds       func(treaty.Hash) bool        // reports whether a BREACH still reserves its detections; set by BoundBy
 	pruneFrom   func() treaty.Window          // set by PruneFrom, or nil
 
 	// mu serializes the signing and storing of records, and guards the remaining fields.
@@ -100,7 +100,8 @@ type Store struct {
 	pendingReviews int // attestations in the review queue
 }
 
-// version identifies the format of all keys and values. A new format takes the next number, and must read this one.
+// version identifies the format of all keys and values. A release with a new format takes the next number, and must
+// still read this format.
 const version = 1
 
 // schema identifies a store's format and owner. It is written and read before any other key.
@@ -137,7 +138,8 @@ func decodeNumbers(b []byte) (numbers, error) {
 	return n, nil
 }
 
-// Open opens or initializes the store. It returns ErrForeign for one of another nation, accord or format.
+// Open opens or initializes the store. It returns ErrForeign if the store belongs to another nation or accord, or has
+// another format.
 func Open(c Config) (*Store, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("open evidence: %w", err)

@@ -14,15 +14,16 @@ import (
 	"truceline/treaty"
 )
 
-// chunk collects the evidence that a range of ledger entries cites. Its messages are searched together, because the raw
-// log can only be read sequentially.
+// chunk collects the evidence that a range of ledger entries cites. All its sensor messages are looked up in one pass,
+// because the raw log can only be read sequentially.
 type chunk struct {
 	k         *Keeper
 	b         *pebble.Batch
 	needsSync bool                       // b holds evidence, and must be synced
-	frames    frames                     // the same evidence, for the second copy
+	frames    frames                     // the same evidence, encoded for the copy on a second disk
 	wanted    map[string]*citedDetection // by detectionKey
-	// batch caches the batch of the seal last. It is nil if the batch has been pruned.
+	// The field last is the seal that was opened last, and the field batch caches its batch. batch is nil if the batch
+	// has been pruned.
 	last  *sealed
 	batch *treaty.Batch
 }
@@ -40,7 +41,7 @@ type citedDetection struct {
 	time   treaty.Time
 }
 
-// maxWanted and chunkBytes bound a chunk.
+// maxWanted bounds the number of cited detections in a chunk, and chunkBytes the size of its write batch.
 const (
 	maxWanted  = 4096
 	chunkBytes = 4 << 20
@@ -61,7 +62,7 @@ func (p *chunk) addCitations(by treaty.Nation, s *sealed, indexes []uint32) erro
 	return nil
 }
 
-// addDetection adds a cited detection to wanted, unless it is already stored.
+// addDetection adds a cited detection to p.wanted, unless its message is already stored.
 func (p *chunk) addDetection(by treaty.Nation, s *sealed, index uint32) error {
 	k := detectionKey(s.window, s.digest, index)
 	if w := p.wanted[string(k)]; w != nil {
@@ -90,8 +91,8 @@ func (p *chunk) addDetection(by treaty.Nation, s *sealed, index uint32) error {
 	return nil
 }
 
-// open loads a seal's batch into p.batch. If the batch is new, it stores it with the first checkpoint that covers the
-// seal. known is false if the citing nation has exhausted its quota.
+// open loads a seal's batch into p.batch. If the batch is not stored yet, open stores it together with the first
+// checkpoint that covers the seal. known is false if the citing nation has exhausted its quota.
 func (p *chunk) open(by treaty.Nation, s *sealed) (known bool, err error) {
 	b, err := p.k.store.Batch(&treaty.Seal{Window: s.window, Digest: s.digest})
 	if errors.Is(err, ErrNotKept) {
@@ -136,7 +137,8 @@ func (p *chunk) put(k, v []byte) error {
 	return p.b.Set(k, v, nil)
 }
 
-// finish finds the messages, and commits the chunk together with the new ledger position.
+// finish looks up the sensor messages of the cited detections, and commits the chunk together with the new ledger
+// position.
 func (p *chunk) finish(cursor *uint64, next uint64) error {
 	if err := p.storeMessages(); err != nil {
 		return err
@@ -161,11 +163,12 @@ func (p *chunk) commit() error {
 	return nil
 }
 
-// lookBack is the number of raw log bytes before a window's range that a second pass searches. Detections whose seal
-// the ledger refused are sealed again in a later window, usually within a minute.
+// lookBack is how many bytes of the raw log before a window's own messages a second pass searches. It finds the
+// messages of detections whose seal the ledger refused. These are sealed again in a later window, usually within a
+// minute.
 const lookBack = 64 << 20
 
-// storeMessages stores the messages of all wanted detections, and marks the missing ones as lost.
+// storeMessages stores the sensor messages of all detections in p.wanted, and marks the missing ones as lost.
 func (p *chunk) storeMessages() error {
 	if len(p.wanted) == 0 {
 		return nil
@@ -203,7 +206,7 @@ func (p *chunk) storeMessages() error {
 	return nil
 }
 
-// finder finds the messages of wanted detections.
+// finder searches the raw logs for the sensor messages behind cited detections.
 type finder struct {
 	p     *chunk
 	byRaw map[treaty.Hash][]*citedDetection
@@ -235,11 +238,13 @@ func (f *finder) read(log *rawlog.Log, part logRange) error {
 	return nil
 }
 
-// match stores a message if it is the source of a wanted detection.
+// match stores a message if a detection in the chunk's wanted list was decoded from it.
 func (f *finder) match(m *rawlog.Raw) error {
 	hash := treaty.HashOf(m.Bytes)
 	ws := f.byRaw[hash]
-	if len(ws) == 0 { // an adapter's detection carries the hash of a recording, not of the message
+	// A detection that an adapter posted as NDJSON carries the hash of the sensor's recording, not that of the posted
+	// message. Decode the message to get that hash.
+	if len(ws) == 0 {
 		if d, err := ndjson.Decode(m.Bytes); err == nil {
 			ws = slices.DeleteFunc(slices.Clone(f.byRaw[d.Raw]), func(w *citedDetection) bool {
 				sealed := treaty.Detection{Raw: w.raw, Sensor: w.sensor, NativeID: w.native}

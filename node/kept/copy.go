@@ -25,7 +25,7 @@ import (
 // Copy is the second copy of one accord's cited evidence. It consists of plain files that are only appended to, so that
 // a failing second disk cannot stop the node, as a second database would.
 //
-// Each file holds a range of keys, and is named after the first in hexadecimal. It is a sequence of frames:
+// Each file holds a range of keys, and is named after the first key in hexadecimal. A file is a sequence of frames:
 //
 //	"TLC1"  length of key (1 byte)  length of value (4)  key  value  CRC-32C of all before (4)
 //
@@ -35,7 +35,8 @@ type Copy struct {
 	root, dir string
 }
 
-// OpenCopy returns an accord's copy below a folder that the operator has made, or nil if root is empty.
+// OpenCopy returns the second copy of an accord's cited evidence, in a subfolder of root. The operator must have
+// created root. OpenCopy returns nil if root is "".
 func OpenCopy(disk vfs.FS, root string, accord treaty.Hash) *Copy {
 	if root == "" {
 		return nil
@@ -47,7 +48,8 @@ const (
 	frameMagic  = "TLC1"
 	frameHeader = len(frameMagic) + 1 + 4
 	maxFrame    = frameHeader + 255 + max(maxMessage, treaty.MaxBatch) + 4
-	// rangeBits is the size of a file's range: 32,768 windows, which is 18 hours, or as many ledger entries.
+	// rangeBits is the base-2 logarithm of the range of keys in one file: 32,768 windows (18 hours), or 32,768 ledger
+	// entries for checkpoints.
 	rangeBits  = 15
 	copySuffix = ".cited"
 )
@@ -67,7 +69,7 @@ func (c *Copy) fileOf(from []byte) string {
 	return c.fs.PathJoin(c.dir, hex.EncodeToString(from)+copySuffix)
 }
 
-// frames buffers encoded frames for appending, by the first key of their range.
+// frames buffers encoded frames before they are appended. Its key is the first key of their file's range.
 type frames map[string][]byte
 
 func (f frames) add(k, v []byte) {
@@ -104,7 +106,8 @@ func (c *Copy) write(f frames) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// read calls do with each intact key and value in the file of a range. They are valid only during the call.
+// read calls do with each intact key and value in the file whose range begins at from. The slices are valid only during
+// the call of do.
 func (c *Copy) read(from []byte, do func(k, v []byte) error) error {
 	file, err := c.fs.Open(c.fileOf(from))
 	if err != nil {
@@ -127,7 +130,8 @@ func (c *Copy) read(from []byte, do func(k, v []byte) error) error {
 	}
 }
 
-// peekFrame returns the next frame and its size, or only the size 1 if no whole frame begins here.
+// peekFrame returns the next frame and its size. If no intact frame begins here, it returns no frame and the size 1, so
+// that the caller skips one byte.
 func peekFrame(r *bufio.Reader) (k, v []byte, size int, err error) {
 	head, err := r.Peek(frameHeader)
 	if err != nil {

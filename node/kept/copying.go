@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// CopyStatus is the state of the second copy. Dir is empty if there is none.
+// CopyStatus is the state of the second copy of cited evidence, on another disk. Dir is empty if there is no such copy.
 type CopyStatus struct {
 	Dir     string `json:"dir,omitempty"`
 	Problem string `json:"problem,omitempty"`

@@ -12,10 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName names this package's data in fsck findings.
+// StoreName names this package's data in the report of fsck.
 const StoreName = "cited evidence"
 
-// keyFormats gives each kind of key its length and its name in findings.
+// keyFormats gives each kind of key its length and its name in the report of fsck.
 var keyFormats = map[byte]struct {
 	key  int
 	name string
@@ -53,7 +53,7 @@ func Sound(k, v []byte) error {
 	return nil
 }
 
-// Check validates every key, and adds its findings to out. It writes nothing.
+// Check validates every key, and adds the damage that it finds to out. It writes nothing.
 func Check(db *pebble.DB, out *fsck.Report) error {
 	if err := kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
 		if len(k) < 2 || keyFormats[k[1]].key == 0 { // another release's key, which is harmless

@@ -36,9 +36,10 @@ type Config struct {
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
 	// Begin returns the first ledger entry whose cited evidence may still exist. A new store starts reading there.
 	Begin func() uint64
-	// Room reports whether the disk has free space. Without it the keeper pauses, and loses evidence pruned meanwhile.
+	// Room reports whether the disk has free space. While it has none, the keeper pauses, and any cited evidence that
+	// is pruned meanwhile is lost.
 	Room func() bool
-	// Copy is the second copy, or nil.
+	// Copy is the second copy of the evidence, on another disk, or nil.
 	Copy *Copy
 	Log  *slog.Logger
 }
@@ -48,27 +49,28 @@ type Keeper struct {
 	cfg   Config
 	store *Store
 	wake  chan struct{}
-	until atomic.Int64 // treaty.Time; see PruneFrom
+	until atomic.Int64 // the ledger time up to which all records are read; see PruneFrom
 	usage atomic.Pointer[Usage]
 
 	mu          sync.Mutex // guards the next two
 	lost        []Loss
 	copyProblem string
 
-	before           location  // the raw logs' sealed positions at the last call of Sealed
-	adjacentDeadline time.Time // when to stop waiting for the adjacent node
+	before           location  // in each raw log, where the sealed messages ended at the last call of Sealed
+	adjacentDeadline time.Time // when to stop waiting for this nation's node under the other accord
 
 	// Run owns the remaining fields.
 	state        state
-	seals        map[treaty.Hash]*sealed // nil for an entry that is not an own seal with detections
+	seals        map[treaty.Hash]*sealed // a cache by record id; nil for records other than own seals with detections
 	diskLow      bool                    // the last result of Config.Room was false
 	refused      treaty.Nation           // the last nation that was logged as over its quota
-	cut          treaty.Window           // the locations of earlier windows have been deleted
+	cut          treaty.Window           // the raw log locations of windows before this one have been deleted
 	afterMissing uint64                  // see unread
-	// targetTime is the ledger time at targetSize. Once the keeper has read that far, PruneFrom advances to match it.
+	// targetSize is the ledger size that the keeper is reading towards, and targetTime is the ledger time at that size.
+	// Once the keeper has reached targetSize, the result of PruneFrom advances according to targetTime.
 	targetTime treaty.Time
 	targetSize uint64
-	// copying is set while the copy is complete. Otherwise it is reconciled with the store at retryCopyAt.
+	// copying is set while the second copy is complete. Otherwise the copy is reconciled with the store at retryCopyAt.
 	copying     bool
 	retryCopyAt time.Time
 }
@@ -164,9 +166,10 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	return k.pruneLocations(k.targetTime)
 }
 
-// unread returns the cursor to advance next, and its limit. While the ledger has a gap, the stored cursor waits at the
-// gap, so no batch is pruned. A second cursor, afterMissing, reads the entries after the gap before the raw log deletes
-// their messages.
+// unread returns the ledger position to read from next, and the position at which to stop. A ledger that continued from
+// a snapshot has a gap of missing entries. The stored position then waits at the gap, so that no batch is pruned. A
+// second position, afterMissing, reads the entries after the gap before the raw log deletes the messages that they
+// cite.
 func (k *Keeper) unread() (cursor *uint64, size uint64) {
 	size, missing := k.cfg.Ledger.CosignedSize(), k.cfg.Ledger.Missing()
 	if k.state.Next >= missing.To {
@@ -231,7 +234,8 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 	return p.finish(cursor, next)
 }
 
-// citesOf returns a record's citations, even if the tally rejected it: a hostile nation only spends its own quota.
+// citesOf returns a record's citations, even if the tally rejected the record. That is harmless, because a hostile
+// nation only spends its own quota.
 func citesOf(r *treaty.Record) treaty.Cites {
 	switch {
 	case r.Incident != nil:
@@ -285,14 +289,14 @@ func (k *Keeper) charge(by treaty.Nation, size int) bool {
 func (k *Keeper) pruneLocations(at treaty.Time) error {
 	policy := k.cfg.Net.Accord.Policy
 	cut := treaty.WindowOf(max(0, at.Add(-2*policy.Horizon()-policy.Deadline())), policy.Window())
-	if cut < k.cut+1024 { // seldom: a range deletion makes every read of the memtable slower
+	if cut < k.cut+1024 { // delete seldom, because each range deletion slows all reads of the memtable
 		return nil
 	}
 	k.cut = cut
 	return k.cfg.DB.DeleteRange(key(kindLocation), key(kindLocation, kv.Uint64(uint64(cut))), pebble.NoSync)
 }
 
-// save adds the state to a batch.
+// save adds the keeper's state to a Pebble write batch.
 func (k *Keeper) save(b *pebble.Batch) error {
 	usage := k.state.Usage
 	k.usage.Store(&usage)

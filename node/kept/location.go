@@ -18,7 +18,8 @@ import (
 // logRange is a range of positions in a raw log.
 type logRange struct{ from, to rawlog.Position }
 
-// location holds the ranges of a window's messages in this node's raw log and in the adjacent node's.
+// location tells where a window's sensor messages are: in this node's raw log, and in that of the nation's node under
+// the predecessor or successor.
 type location [2]logRange
 
 // logs returns the raw logs to which a location refers. The second may be nil.
@@ -29,16 +30,19 @@ func (k *Keeper) logs() [2]*rawlog.Log {
 	return [2]*rawlog.Log{k.cfg.Raw, k.cfg.Beside()}
 }
 
-// adjacentStartTimeout is how long to wait for the adjacent accord's node, which starts after this one.
+// adjacentStartTimeout is how long to wait for this nation's node under the predecessor or successor, which starts
+// after this node.
 const adjacentStartTimeout = 2 * time.Minute
 
-// awaitsAdjacent reports whether the adjacent node may still start. Until then, its messages must not count as lost.
+// awaitsAdjacent reports whether this nation's node under the predecessor or successor is not running yet, but may
+// still start. Meanwhile the messages in its raw log must not count as lost.
 func (k *Keeper) awaitsAdjacent() bool {
 	return k.cfg.Beside != nil && time.Now().Before(k.adjacentDeadline) && k.cfg.Beside() == nil
 }
 
-// Sealed records the location of a newly sealed window's messages, which follow those sealed before. If a power cut
-// loses the write, the neighbouring windows bound the search instead. Calls must not overlap.
+// Sealed records where the raw logs hold the messages of a newly sealed window. They follow the messages of the
+// previously sealed window. If a power cut loses this write, the locations of the neighbouring windows bound the search
+// instead. Calls must not overlap.
 func (k *Keeper) Sealed(w treaty.Window) error {
 	if k.awaitsAdjacent() {
 		return nil
@@ -49,7 +53,9 @@ func (k *Keeper) Sealed(w treaty.Window) error {
 			continue
 		}
 		sealed := log.Checkpoint().Sealed
-		if i == 1 && k.before[1].from == 0 { // first call: the adjacent node may already have sealed these messages
+		// On the first call, start further back in the other accord's raw log, because that node may already have
+		// sealed these messages.
+		if i == 1 && k.before[1].from == 0 {
 			k.before[1].from = sealed - min(lookBack, sealed)
 		}
 		v = binary.BigEndian.AppendUint64(v, uint64(k.before[i].from))
@@ -70,7 +76,8 @@ func decodeLocation(v []byte) (p location) {
 	return p
 }
 
-// locationOf returns the location of a window's messages. If none is stored, it spans the neighbouring windows.
+// locationOf returns where the raw logs hold a window's messages. If no location is stored for the window, the result
+// reaches from the previous stored window to the next.
 func (k *Keeper) locationOf(w treaty.Window) (p location, err error) {
 	it, err := k.cfg.DB.NewIter(&pebble.IterOptions{LowerBound: key(kindLocation), UpperBound: key(kindLocation + 1)})
 	if err != nil {
@@ -93,8 +100,8 @@ func (k *Keeper) locationOf(w treaty.Window) (p location, err error) {
 	return p, errors.Join(it.Error(), it.Close())
 }
 
-// mergeRanges extends each range backwards by back bytes, and returns their sorted union. It drops empty ranges, whose
-// detections did not pass through this log.
+// mergeRanges extends each range backwards by the given number of bytes, and returns the sorted union of the ranges. It
+// drops empty ranges, which belong to windows whose detections did not pass through this raw log.
 func mergeRanges(parts []logRange, back rawlog.Position) (out []logRange) {
 	parts = slices.DeleteFunc(slices.Clone(parts), func(s logRange) bool { return s.from >= s.to })
 	for i := range parts {

@@ -18,7 +18,7 @@ import (
 
 // Loss names cited evidence that the node no longer has.
 type Loss struct {
-	// Sealed is the end of the window in which it was sealed; 0 if that is unknown.
+	// Sealed is the end of the window in which the evidence was sealed, or 0 if that is unknown.
 	Sealed treaty.Time `json:"sealed,omitempty"`
 	What   string      `json:"what"`
 	found  time.Time
@@ -43,7 +43,7 @@ func lossOf(k []byte, window time.Duration) Loss {
 	return l
 }
 
-// A keeper lists at most maxLosses, each for lossShownFor. The log has all of them.
+// A keeper lists at most maxLosses losses, each for the duration lossShownFor. The node's log has all losses.
 const (
 	maxLosses    = 1000
 	lossShownFor = 24 * time.Hour
@@ -69,8 +69,9 @@ func (k *Keeper) noteLoss(key []byte) {
 }
 
 // Recover is the last step of a repair that may have removed cited evidence. It restores values from the second copy,
-// which may be nil, and returns the remaining losses. It also rewinds the keeper, which then recovers messages that are
-// still in the raw log, and detects losses that have left no trace in the store.
+// which may be nil, and returns the remaining losses. It also makes the keeper read the ledger again from the start.
+// The keeper then recovers the messages that are still in the raw log, and detects losses that have left no trace in
+// the store.
 func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, lost []Loss, err error) {
 	before, err := loadState(db)
 	if err != nil {

@@ -36,7 +36,8 @@ var (
 	errFormat = errors.New("another release wrote the store of cited evidence: use that release")
 )
 
-// version identifies the format of all keys and values. A new format takes the next number, and must read this one.
+// version identifies the format of all keys and values. A release with a new format takes the next number, and must
+// still read this format.
 const version = 1
 
 // state is the keeper's stored progress.
@@ -144,7 +145,8 @@ func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
 	return size, note, errors.Join(err, it.Close())
 }
 
-// CheckpointSizes returns the sizes in (from, to] of the checkpoints that date cited evidence.
+// CheckpointSizes returns the sizes, in (from, to], of the stored checkpoints. These checkpoints prove when cited
+// evidence was sealed.
 func (s *Store) CheckpointSizes(from, to uint64) (sizes []uint64, err error) {
 	first, end := key(kindCheckpoint, kv.Uint64(from+1)), key(kindCheckpoint, kv.Uint64(to+1))
 	err = kv.Each(s.db, first, end, func(k, _ []byte) error {
