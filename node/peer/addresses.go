@@ -18,29 +18,31 @@ import (
 	"truceline/treaty"
 )
 
-// Each node signs a record of its addresses, and nodes pull each other's collections of records. So a node behind NAT
-// learns from a third nation where to dial a peer that has moved or joined. Only a nation itself can change its record.
+// Each node signs a list of its addresses (an address record), and nodes fetch each other's collections of these
+// records. So a node behind NAT learns from a third nation where to dial a peer that has moved or joined. Only a nation
+// itself can change its address record.
 
 const (
 	maxAddresses     = 8
 	maxAddressRecord = 1 << 10
 	maxAddressBook   = treaty.MaxNations * (maxAddressRecord + 8)
-	// A node polls one peer at a time: often while a link is down or after a change, and seldom otherwise.
+	// A node asks one peer at a time for addresses. It uses the short interval while a peer is disconnected or after a
+	// change, and the long interval otherwise.
 	askAddressesSoon, askAddressesLater = 5 * time.Second, time.Minute
 )
 
-// addressRecord is libp2p's signed peer record in a domain of one accord: a node may have the same identity, on other
-// ports, under the next accord.
+// addressRecord is libp2p's signed list of a peer's addresses. Its signature is valid for only one accord, because a
+// node may have the same identity, on other ports, under the next accord.
 type addressRecord struct {
 	peer.PeerRecord
 	accord  treaty.Hash
 	signed  []byte
-	payload []byte // the part of signed that the signature covers
+	payload []byte // the part of the field signed that the signature covers
 }
 
 func (r *addressRecord) Domain() string { return "truceline-addresses/" + r.accord.String() }
 
-// addressBook holds the newest record of each nation. It is safe for concurrent use.
+// addressBook holds the newest signed addresses of each nation. It is safe for concurrent use.
 type addressBook struct {
 	net    *treaty.Network
 	roster *roster
@@ -66,7 +68,8 @@ func (b *addressBook) encode() []byte {
 	return treaty.Encode(all)
 }
 
-// merge takes the newer records of an encoded book, and reports whether there were any.
+// merge adds the address records of an encoded address book that are newer than the known ones, and reports whether
+// there were any.
 func (b *addressBook) merge(encoded []byte) (changed bool, err error) {
 	var all [][]byte
 	if err := treaty.Decode(encoded, maxAddressBook, &all); err != nil {
@@ -98,14 +101,15 @@ func (b *addressBook) add(signed []byte) (newer bool, err error) {
 	if !member || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || len(r.Addrs) > maxAddresses {
 		return false, fmt.Errorf("%w: an address record that is not a member's own, or too long", treaty.ErrMalformed)
 	}
-	r.signed, err = envelope.Marshal() // without unknown fields, which would change the book's digest
+	r.signed, err = envelope.Marshal() // encode again to drop unknown fields, which would change the book's digest
 	if err != nil {
 		return false, err
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	// Unlike libp2p's RFC 0003, break ties, so that all books agree even if a nation signs one sequence number twice.
-	// Compare only the payloads, because any member can alter the rest of an envelope.
+	// If two address records have the same sequence number, prefer the greater payload. libp2p's RFC 0003 has no such
+	// rule, but with it all address books agree even if a nation signs one number twice. Compare only the signed
+	// payloads, because any member can alter the rest of an envelope.
 	r.payload = envelope.RawPayload
 	old := b.records[k]
 	if old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(r.payload, old.payload)) <= 0 {
@@ -133,7 +137,7 @@ func (b *addressBook) observed(by treaty.Nation, a ma.Multiaddr) {
 	}
 }
 
-// outsideIP returns the address at which most peers see this node, or nil. It is the router's, if there is NAT.
+// outsideIP returns the IP address at which most peers see this node, or nil. Behind NAT, that is the router's address.
 func (b *addressBook) outsideIP() ma.Multiaddr {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -166,8 +170,9 @@ func scope(a ma.Multiaddr) int {
 	return 1
 }
 
-// learned returns the addresses in a nation's record that may be dialled. A hostile member must not be able to direct
-// this node into the node's own private network, so private addresses count only if a configured peer has one too.
+// learned returns those of a nation's signed addresses that may be dialled. A hostile member must not be able to direct
+// this node into the node's own private network. So a private or loopback address counts only if some configured peer
+// address is at least as private.
 func (m *Mesh) learned(k treaty.Nation) []ma.Multiaddr {
 	addrs, _ := m.addresses.of(k)
 	return slices.DeleteFunc(slices.Clone(addrs), func(a ma.Multiaddr) bool {
@@ -175,7 +180,7 @@ func (m *Mesh) learned(k treaty.Nation) []ma.Multiaddr {
 	})
 }
 
-// signAddresses renews this node's record if its addresses have changed, and reports whether it did.
+// signAddresses signs this node's addresses again if they have changed, and reports whether it did.
 func (m *Mesh) signAddresses() (changed bool, err error) {
 	own := slices.Clone(m.cfg.Host.Addrs())
 	own = slices.DeleteFunc(own, func(a ma.Multiaddr) bool { return !isTransportAddress(a) })
@@ -207,7 +212,8 @@ func (m *Mesh) signAddresses() (changed bool, err error) {
 	return m.addresses.add(signed)
 }
 
-// serveAddresses answers with the book, or with nothing if the request is the digest of the same one.
+// serveAddresses replies with this node's address book. The request is the digest of the caller's book, and the reply
+// is empty if the two books are equal.
 func (m *Mesh) serveAddresses(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
 	book := m.addresses.encode()
 	if digest := treaty.HashOf(book); bytes.Equal(req, digest[:]) {
@@ -216,7 +222,7 @@ func (m *Mesh) serveAddresses(_ context.Context, _ treaty.Nation, req []byte) ([
 	return book, nil
 }
 
-// exchangeAddresses asks the connected peers in turn for their books, until the mesh closes.
+// exchangeAddresses asks the connected peers in turn for their address books, until the mesh closes.
 func (m *Mesh) exchangeAddresses() {
 	for turn := m.cfg.Net.Index(m.cfg.Nation); m.ctx.Err() == nil; turn++ {
 		changed, err := m.signAddresses()

@@ -17,29 +17,31 @@ import (
 // Method is a kind of request.
 type Method uint8
 
-// The methods. The number is the frame type on the wire: add at the end only.
+// The methods, each with a description of its reply. A method's number is its frame type on the wire, so add new
+// methods only at the end.
 const (
 	MethodPing        Method = iota + 1 // the peer's time; also measures the round trip
 	MethodBatch                         // a revealed batch by its digest
 	MethodEntries                       // a range of ledger entries
 	MethodCertificate                   // the last certificate up to a ledger size
-	MethodMemory                        // the caller's latest statements that the peer has seen
+	MethodMemory                        // the latest statements signed by the caller that the peer has seen
 	MethodReceipt                       // obsolete: a leader's promise to order a record
 	MethodAddresses                     // the signed addresses of all nations
 	MethodEarlier                       // a part of an earlier accord's ledger
 	MethodExhibit                       // a part of an exhibit's file
 	MethodSnapshot                      // the list of snapshots, or a chunk of one
-	MethodPostQuantum                   // an ML-DSA-44 cosignature, or a note of a quorum's
-	MethodHistory                       // the retained entries of a ledger, or their digest
-	MethodHolding                       // the entries of an accord's ledger that the peer can serve
+	MethodPostQuantum                   // an ML-DSA-44 cosignature, or a checkpoint with a quorum of them
+	MethodHistory                       // a ledger's entries without the prunable seals, or their digest
+	MethodHolding                       // which entries of an accord's ledger the peer can serve
 )
 
-// methodRule bounds one method on both ends.
+// methodRule holds the size limits and the deadline of one method. Caller and server both enforce them.
 type methodRule struct {
 	name           string
 	request, reply int
 	deadline       time.Duration
-	// optional methods are unknown to older programs, which count a call as a violation. See Mesh.Serving.
+	// optional marks a method that older releases do not know. They count a call of it as a protocol violation, so
+	// callers must first check Mesh.Serving.
 	optional bool
 }
 
@@ -58,7 +60,8 @@ var methods = map[Method]methodRule{
 		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second,
 		optional: true,
 	},
-	// Its caller adapts the size of the reply to the link, and sets a shorter deadline.
+	// The deadline of MethodHistory is only an upper bound. Its caller adapts the size of the reply to the connection's
+	// speed, and sets a shorter deadline.
 	MethodHistory: {name: "history", request: 128, reply: maxHistoryReply, deadline: 10 * time.Minute, optional: true},
 	MethodExhibit: {name: "exhibit", request: 64, reply: MaxExhibitChunk, deadline: 30 * time.Second, optional: true},
 	MethodPostQuantum: {
@@ -70,13 +73,15 @@ var methods = map[Method]methodRule{
 // MaxExhibitChunk bounds the reply to MethodExhibit.
 const MaxExhibitChunk = 1 << 20
 
-// maxHistoryReply allows 8 MB of retained entries, followed by 256 entries of the largest size and their proofs.
+// maxHistoryReply bounds the reply to MethodHistory. It allows 8 MB of entries, followed by 256 entries of the largest
+// size and their proofs.
 const maxHistoryReply = 25 << 20
 
 // MaxMemory bounds the reply to MethodMemory: two votes, a wish, a record and a certificate.
 const MaxMemory = 3*treaty.MaxVote + treaty.MaxRecord + treaty.MaxCertificate + 1024
 
-// MaxReply bounds a reply that carries a range. The server truncates the range, and the caller requests the rest.
+// MaxReply bounds a reply that carries a range of data, such as ledger entries. The server truncates the range, and the
+// caller requests the rest.
 const MaxReply = 2 << 20
 
 // maxCalls bounds the concurrent calls to one peer. A server allows twice as many, because the caller sees a call end
@@ -96,8 +101,8 @@ func (k Method) String() string {
 	return "unknown"
 }
 
-// Serve answers one request. ctx ends with the method's deadline, the stream, or the mesh. ErrNotFound reaches the
-// caller as such, any other error as a RefusedError with its text.
+// Serve answers one request. ctx ends at the method's deadline, or when the stream or the mesh closes. If Serve returns
+// ErrNotFound, the caller gets ErrNotFound. Any other error reaches the caller as a RefusedError with the same text.
 type Serve func(ctx context.Context, from treaty.Nation, req []byte) ([]byte, error)
 
 // The errors of a call, apart from those of its context.
@@ -237,7 +242,7 @@ func (m *Mesh) answer(s network.Stream) {
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
 
-	_ = s.SetDeadline(time.Now().Add(methods[MethodPing].deadline)) // a request is one small frame
+	_ = s.SetDeadline(time.Now().Add(methods[MethodPing].deadline)) // a short deadline: a request is one small frame
 	select {
 	case l.served <- struct{}{}:
 		defer func() { <-l.served }()

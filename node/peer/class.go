@@ -9,7 +9,7 @@ import (
 // Class is a kind of traffic with its own stream and queue, so that a large batch of evidence never delays a vote.
 type Class uint8
 
-// The classes. The number is the frame type on the wire: add at the end only.
+// The classes of traffic. A class's number is its frame type on the wire, so add new classes only at the end.
 const (
 	Votes    Class = iota + 1 // finality messages: small, urgent
 	Records                   // signed records
@@ -35,17 +35,19 @@ type classRule struct {
 }
 
 var rules = map[Class]classRule{
-	// Drop the oldest: a new vote supersedes older ones, and finality retransmits by itself.
+	// A full queue drops the oldest message: a new vote supersedes older ones, and the finality protocol retransmits by
+	// itself.
 	Votes: {
 		name: "votes", limit: treaty.MaxVote + headroom, maxCount: 1024, maxBytes: 4 << 20, dropOldest: true,
 		flush: 256 << 10, writeTimeout: 10 * time.Second,
 	},
-	// Drop the newest: records enter the ledger in sequence, and the author sends it again later.
+	// A full queue drops the newest record, because records must enter the ledger in sequence. Its author sends it
+	// again later.
 	Records: {
 		name: "records", limit: treaty.MaxRecord + headroom, maxCount: 8192, maxBytes: 16 << 20,
 		flush: 512 << 10, writeTimeout: 20 * time.Second,
 	},
-	// Drop the newest: a node that misses a batch fetches it by its digest.
+	// A full queue drops the newest batch. A node that misses a batch fetches it by its digest.
 	Evidence: {
 		name: "evidence", limit: treaty.MaxBatch + headroom, maxCount: 64, maxBytes: 16 << 20,
 		flush: 1 << 20, writeTimeout: 60 * time.Second,

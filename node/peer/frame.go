@@ -8,7 +8,7 @@ import (
 	"io"
 )
 
-// A frame is u32 length of the body | u8 type | body, big-endian.
+// frameHeader is the size of a frame's header: the length of the body (4 bytes, big-endian) and the type (1 byte).
 const frameHeader = 5
 
 // errFrame marks a framing error. Unlike a broken connection, it is a violation by the peer.
@@ -21,10 +21,12 @@ func appendFrame(b []byte, kind uint8, body []byte) []byte {
 	return append(b, body...)
 }
 
-// maxPrealloc bounds the memory allocated for a declared length. A longer body's buffer grows as its bytes arrive.
+// maxPrealloc bounds the memory that is allocated in advance for the length that a frame's header declares. The buffer
+// of a longer body grows as its bytes arrive.
 const maxPrealloc = 64 << 10
 
-// readHeader reads a frame's header, and checks its length against limit, which is negative for an unknown type.
+// readHeader reads a frame's header, and checks the body's length. The function limit returns the maximum length for a
+// frame type, or a negative number for an unknown type.
 func readHeader(r io.Reader, limit func(kind uint8) int) (kind uint8, size int, err error) {
 	var h [frameHeader]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {

@@ -46,13 +46,14 @@ var _ connmgr.ConnectionGater = (*gater)(nil)
 
 func (g *gater) member(p peer.ID) bool { _, ok := g.roster.nation[p]; return ok }
 
-// InterceptPeerDial refuses to dial strangers.
+// InterceptPeerDial refuses to dial peers that are not in the roster.
 func (g *gater) InterceptPeerDial(p peer.ID) bool { return g.member(p) }
 
-// InterceptAddrDial refuses to dial strangers.
+// InterceptAddrDial refuses to dial peers that are not in the roster.
 func (g *gater) InterceptAddrDial(p peer.ID, _ ma.Multiaddr) bool { return g.member(p) }
 
-// InterceptAccept allows every handshake, since the peer is still unknown. The resource manager bounds their number.
+// InterceptAccept allows every handshake, since the peer is still unknown. The resource manager bounds the number of
+// handshakes.
 func (g *gater) InterceptAccept(network.ConnMultiaddrs) bool { return true }
 
 // InterceptSecured rejects a peer whose authenticated key is not in the roster.
@@ -64,7 +65,7 @@ func (g *gater) InterceptSecured(_ network.Direction, p peer.ID, a network.ConnM
 	return false
 }
 
-// InterceptUpgraded repeats the check, for transports that skip InterceptSecured.
+// InterceptUpgraded checks the roster again, for transports that skip InterceptSecured.
 func (g *gater) InterceptUpgraded(c network.Conn) (bool, control.DisconnectReason) {
 	return g.member(c.RemotePeer()), 0
 }
@@ -74,20 +75,23 @@ func (g *gater) InterceptUpgraded(c network.Conn) (bool, control.DisconnectReaso
 const (
 	connsPerPeer   = 4
 	streamsPerPeer = 128
-	memoryPerPeer  = 64 << 20 // flow-control windows: yamux grows a stream's to 16 MiB, QUIC a connection's to 15 MiB
-	memoryTotal    = 1 << 30
+	// memoryPerPeer must hold the flow-control windows, which grow to 16 MiB for a yamux stream and to 15 MiB for a
+	// QUIC connection.
+	memoryPerPeer = 64 << 20
+	memoryTotal   = 1 << 30
 	// transientConns bounds the outbound handshakes in progress: two for each member.
 	transientConns = 2 * treaty.MaxNations
 	// connsPerAddress bounds the connections of one IP address.
 	connsPerAddress = connsPerPeer*treaty.MaxNations + transientConns
-	// inboundHandshakes bounds the inbound handshakes in progress. Anyone can start one and stall it for 15 s, so the
-	// limit covers the quotas of four addresses, and outbound handshakes are counted separately.
+	// inboundHandshakes bounds the inbound handshakes in progress. Anyone can start a handshake and stall it for 15 s,
+	// so the limit is high enough that an attacker needs four IP addresses to exhaust it. Outbound handshakes are
+	// counted separately.
 	inboundHandshakes = 4 * connsPerAddress
 )
 
 // newResourceManager limits connections, streams and memory, in total and for each peer. Several nations may share one
-// address (a data centre, a NAT, a test machine), so an address may carry the whole roster's connections. The known
-// addresses have separate limits, which strangers cannot exhaust.
+// IP address (a data centre, a NAT, a test machine), so each address may carry the connections of all nations. The
+// configured peers' addresses, passed as known, have separate limits that other hosts cannot exhaust.
 func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, error) {
 	var allowed []ma.Multiaddr
 	var rates []rate.PrefixLimit
@@ -134,8 +138,8 @@ func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, err
 				{PrefixLength: 48, ConnCount: connsPerAddress},
 			}),
 		rcmgr.WithConnRateLimiters(&rate.Limiter{
-			// libp2p's own limit, 16 new connections and then one in 5 s for an address, would keep a roster behind one
-			// address from ever forming its mesh.
+			// By default libp2p allows an IP address 16 new connections, and then one every 5 s. Nations that share one
+			// address could then never all connect, so these limits are higher.
 			NetworkPrefixLimits: rates,
 			GlobalLimit:         rate.Limit{RPS: 100, Burst: connsPerAddress},
 			SubnetRateLimiter: rate.SubnetLimiter{

@@ -28,7 +28,8 @@ import (
 	"truceline/treaty"
 )
 
-// dialTimeout bounds one dial over all addresses of a peer: three round trips of a slow satellite link with losses.
+// dialTimeout bounds one dial over all addresses of a peer. It allows three round trips on a slow satellite connection
+// with packet loss.
 const dialTimeout = 10 * time.Second
 
 // HostConfig configures one nation's libp2p host.
@@ -41,7 +42,8 @@ type HostConfig struct {
 	Signer crypto.Signer
 	// Listen are multiaddresses, such as /ip4/0.0.0.0/tcp/9000 and /ip4/0.0.0.0/udp/9000/quic-v1.
 	Listen []string
-	// Peers are the other nations' addresses. Connections from them are exempt from the limits for strangers.
+	// Peers holds the other nations' addresses. Connections from these addresses are exempt from the limits for unknown
+	// hosts.
 	Peers map[treaty.Nation][]string
 	// Registerer, if set, receives the host's traffic counter.
 	Registerer prometheus.Registerer
@@ -122,8 +124,8 @@ func PeerID(pub ed25519.PublicKey) (peer.ID, error) {
 }
 
 // NewHost returns a listening host that admits only roster members, and prefers TCP with TLS to QUIC. There is no DHT,
-// mDNS, relay, NAT probing or hole punching: addresses are configured, or signed by their nation. The caller closes the
-// host after all its users.
+// mDNS, relay, NAT probing or hole punching: addresses are configured, or signed by their nation. The caller must close
+// the host after everything that uses it.
 func NewHost(c HostConfig) (host.Host, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("peer host: %w", err)
@@ -153,7 +155,8 @@ func NewHost(c HostConfig) (host.Host, error) {
 		libp2p.SwarmOpts(swarm.WithDialRanker(rankTCPFirst)),
 		libp2p.WithDialTimeout(dialTimeout),
 		libp2p.UserAgent(agentName + "/" + Version()),
-		// After 100 failed dials libp2p would refuse 99 in 100 more, and so prolong every long outage by minutes.
+		// Disable libp2p's black hole detection. After 100 failed dials it would refuse 99 of every 100 further dials,
+		// and so prolong every long outage by minutes.
 		libp2p.UDPBlackHoleSuccessCounter(nil),
 		libp2p.IPv6BlackHoleSuccessCounter(nil),
 		libp2p.DisableRelay(),
@@ -175,10 +178,12 @@ func NewHost(c HostConfig) (host.Host, error) {
 	return h, nil
 }
 
-// quicDelay is the head start of TCP. On loopback, TCP with TLS and AES needs half the processor time of QUIC.
+// quicDelay is how much later than TCP a QUIC address is dialled. TCP is preferred because, with TLS and AES, it needs
+// half the processor time of QUIC (measured on loopback).
 const quicDelay = 500 * time.Millisecond
 
-// rankTCPFirst dials TCP addresses at once and the others after quicDelay, or at once where there is no TCP address.
+// rankTCPFirst dials TCP addresses at once, and other addresses after quicDelay. If there is no TCP address, it dials
+// all at once.
 func rankTCPFirst(addrs []ma.Multiaddr) []network.AddrDelay {
 	haveTCP := false
 	for _, a := range addrs {

@@ -19,7 +19,8 @@ func identity(c HostConfig) (p2pcrypto.PrivKey, error) {
 		return nil, err
 	}
 	k := &externalKey{signer: c.Signer, pub: pub}
-	// The secret only has to be unguessable and stable across restarts, as an Ed25519 signature is.
+	// libp2p derives QUIC's secrets from the key's bytes, which are unavailable here. A substitute only has to be
+	// unguessable and stable across restarts, and an Ed25519 signature is both.
 	secret, err := k.Sign([]byte("truceline: from this signature come the secrets of QUIC's tokens; it is never sent"))
 	if err != nil {
 		return nil, err

@@ -28,7 +28,8 @@ const (
 	pingEvery   = 20 * time.Second
 	// deadPings is the number of consecutive unanswered pings after which a connection is closed.
 	deadPings = 3
-	// longOutage is the number of failed dials from which the backoff lasts for seconds.
+	// longOutage is the number of failed dials after which the backoff lasts several seconds, so that redialAfterOutage
+	// may cut it short.
 	longOutage = 5
 )
 
@@ -45,10 +46,10 @@ type link struct {
 	redial chan struct{} // signals that an outage may be over
 
 	mu          sync.Mutex
-	changed     chan struct{} // closed and replaced when up changes
+	changed     chan struct{} // closed and replaced whenever the peer connects or disconnects
 	status      PeerStatus
 	up          bool
-	errorLogged bool // an error has been logged since up changed
+	errorLogged bool // an error has been logged since the peer last connected or disconnected
 	// recent holds the times of the violations within violationWindow.
 	recent []time.Time
 }
@@ -177,7 +178,8 @@ func (l *link) keepConnected() {
 			missed++
 			if missed >= deadPings {
 				l.failed("connected, but answers nothing; connection closed to try a new one")
-				_ = l.m.cfg.Host.Network().ClosePeer(l.id) // the connection is given up either way
+				// an error does not matter: the connection is abandoned anyway
+				_ = l.m.cfg.Host.Network().ClosePeer(l.id)
 			}
 		case l.dial():
 			failed = 0
@@ -187,8 +189,9 @@ func (l *link) keepConnected() {
 	}
 }
 
-// redialAfterOutage ends the backoff of all links if this node had no quorum before its latest connection. Finality
-// resumes as soon as a quorum is connected, and the seals of a nation that connects later may be late.
+// redialAfterOutage is called when a peer connects. If this node had no quorum of connections until then, it redials
+// all other peers at once, without backoff. Finality resumes as soon as a quorum is connected, so the seals of a nation
+// that reconnects only later may be late.
 func (m *Mesh) redialAfterOutage() {
 	if len(m.Connected()) >= m.cfg.Net.Q {
 		return
@@ -217,14 +220,15 @@ func (l *link) backoff(failed int) time.Duration {
 // jitter returns a random duration in [d/2, 3d/2).
 func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d) }
 
-// dial tries every address once. It clears libp2p's backoff of 5 s or more, because keepConnected is the only dialler
-// and has its own.
+// dial tries every address of the peer once. It first clears libp2p's backoff of 5 s or more, because keepConnected is
+// the only dialler and has a backoff of its own.
 func (l *link) dial() bool {
 	addrs := slices.Concat(l.addrs, l.m.learned(l.nation))
 	if len(addrs) == 0 {
 		return false
 	}
-	if l.m.capabilitiesOf(l.id).otherAccord { // Connect would reuse the connection to the wrong node
+	// The peer's address led to its node under another accord. Close that connection, or Connect would reuse it.
+	if l.m.capabilitiesOf(l.id).otherAccord {
 		_ = l.m.cfg.Host.Network().ClosePeer(l.id)
 		l.m.cfg.Host.Peerstore().ClearAddrs(l.id)
 	}
@@ -290,7 +294,7 @@ func (l *link) ping() bool {
 
 // write sends one class's queue to the peer. It coalesces queued messages into one write, but never waits for more.
 func (l *link) write(c Class) {
-	const keptBuffer = 8 << 10 // small, as there is one for each peer and class
+	const keptBuffer = 8 << 10 // larger buffers are freed, since there is one for each peer and class
 	q := l.queues[c]
 	var out outStream
 	defer func() {
@@ -334,13 +338,13 @@ func (l *link) write(c Class) {
 	}
 }
 
-// outStream is the outgoing stream of one class, and the queue's epoch when it was opened.
+// outStream is the outgoing stream of one class, with the value that QueueState.Epoch had when the stream was opened.
 type outStream struct {
 	stream network.Stream
 	epoch  uint64
 }
 
-// deliver writes buf, and reports whether it succeeded. It retries once on a new stream, since the old one may have
+// deliver writes buf, and reports whether it succeeded. It retries once on a new stream, since the old stream may have
 // died unnoticed. After a second failure it pauses, and the messages are lost.
 func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 	var err error
@@ -366,7 +370,8 @@ func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 			_ = out.stream.Reset()
 			out.stream = nil
 		}
-		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1) // unless connEnded has already advanced it
+		// Advance the epoch to show that messages may be lost, unless connEnded has already done so.
+		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1)
 		if l.m.ctx.Err() != nil {
 			return false
 		}

@@ -34,10 +34,11 @@ type Config struct {
 	Host   host.Host
 	Net    *treaty.Network
 	Nation treaty.Nation
-	// Peers are the configured multiaddresses of each nation. The addresses that it has signed are dialled too.
+	// Peers holds the configured multiaddresses of each nation. The mesh also dials the addresses that a nation has
+	// signed and published itself.
 	Peers map[treaty.Nation][]string
-	// SaveAddresses, if set, is called with all signed addresses when they change. Addresses is its last argument from
-	// an earlier run, or nil.
+	// SaveAddresses, if set, is called with the encoded signed addresses of all nations whenever they change. Addresses
+	// is the value that an earlier run last saved in this way, or nil.
 	SaveAddresses func([]byte)
 	Addresses     []byte
 	Handler       Handler
@@ -97,7 +98,7 @@ type Mesh struct {
 	notify  *network.NotifyBundle
 
 	addresses   *addressBook
-	maxScope    int         // the most private scope among the configured addresses
+	maxScope    int         // how private the most private configured address is; see scope
 	reconnected atomic.Bool // a peer has connected since the last poll for addresses
 
 	ctx    context.Context // ends at Close
@@ -227,7 +228,8 @@ func (m *Mesh) Close() {
 	}
 }
 
-// enter registers a goroutine with wg, and returns false if the mesh is not running. After true, call wg.Done.
+// enter registers a goroutine with m.wg, and returns false if the mesh is not running. If it returns true, the caller
+// must call m.wg.Done.
 func (m *Mesh) enter() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -245,8 +247,9 @@ func (m *Mesh) connChanged(c network.Conn) {
 	}
 }
 
-// connEnded is connChanged for a connection that has ended. The link may stay up, as when a restarted peer has dialled
-// before its old connection timed out.
+// connEnded is like connChanged, for a connection that has ended. It also records that sent messages may have been
+// lost. The peer may still be connected, for example if it has restarted and dialled before its old connection timed
+// out.
 func (m *Mesh) connEnded(c network.Conn) {
 	m.connChanged(c)
 	if l := m.links[m.roster.nation[c.RemotePeer()]]; l != nil {
@@ -271,8 +274,8 @@ func (m *Mesh) Send(to treaty.Nation, c Class, msg []byte) bool {
 	return taken
 }
 
-// Broadcast calls Send for every other nation, and returns the number of queues that accepted msg. They share its
-// bytes.
+// Broadcast calls Send for every other nation, and returns the number of queues that accepted msg. All queues share the
+// bytes of msg.
 func (m *Mesh) Broadcast(c Class, msg []byte) int {
 	n := 0
 	for _, to := range m.order {

@@ -23,8 +23,8 @@ func (m *Mesh) protocol(what string) protocol.ID {
 	return protocol.ID(fmt.Sprintf("/truceline/%d/%s/%s", m.version, m.cfg.Net.Digest.Short(), what))
 }
 
-// supportsName is a protocol without messages. Nodes of release 2b6a075 support a successor only while a quorum
-// offers it.
+// supportsName is the name of a libp2p protocol that carries no messages. It must be advertised because nodes of
+// release 2b6a075 declare support for a successor accord only while a quorum of nodes advertises it.
 const supportsName = "supports"
 
 // rulesName, followed by a number, is a protocol without messages that advertises the newest rules that a node
@@ -34,17 +34,17 @@ const rulesName = "rules-"
 // capabilities summarizes the protocols that a peer advertises for this accord.
 type capabilities struct {
 	compatible bool   // the peer supports this node's protocol version
-	other      int    // the newest other version that it supports
-	rules      uint32 // the newest rules that it supports
+	other      int    // the newest protocol version of the peer that differs from this node's
+	rules      uint32 // the newest version of the accord's rules that the peer supports
 	// otherAccord is set if the peer offers Truceline's protocols only for other accords.
 	otherAccord bool
 }
 
 // capabilitiesOf returns a peer's capabilities, or the zero value if it has not advertised any yet.
 func (m *Mesh) capabilitiesOf(id peer.ID) (t capabilities) {
-	offers, _ := m.cfg.Host.Peerstore().GetProtocols(id) // the host's peerstore is in memory
+	offers, _ := m.cfg.Host.Peerstore().GetProtocols(id) // cannot fail: the host's peerstore is in memory
 	for _, p := range offers {
-		part := strings.Split(string(p), "/") // the format of Mesh.protocol
+		part := strings.Split(string(p), "/") // /truceline/version/accord/name, as Mesh.protocol builds it
 		if len(part) != 5 || part[1] != "truceline" {
 			continue
 		}

@@ -13,11 +13,11 @@ import (
 // bodyTimeout bounds the time between a frame's header and the end of its body.
 const bodyTimeout = 60 * time.Second
 
-// maxWaiting bounds the streams of one class that wait for the reader of an older one to finish.
+// maxWaiting bounds a peer's new streams of one class that wait while an older stream is still being read.
 const maxWaiting = 2
 
-// inbound tracks a peer's single incoming stream of one class. A new stream replaces the old, since the peer has either
-// lost that or restarted.
+// inbound tracks a peer's single incoming stream of one class. A new stream replaces the old one, because the peer
+// opens one only after it has lost the old stream or has restarted.
 type inbound struct {
 	slot chan struct{} // a lock held by the current reader
 
@@ -56,7 +56,7 @@ func (in *inbound) claim(ctx context.Context, s network.Stream) bool {
 	return ok
 }
 
-// release lets the next stream read.
+// release ends the reading of s, so that the next stream can be read.
 func (in *inbound) release(s network.Stream) {
 	in.mu.Lock()
 	if in.current == s {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// A peer with maxViolations within violationWindow is ignored for barFor.
+// A peer that commits maxViolations protocol violations within violationWindow is ignored for the duration barFor.
 const (
 	maxViolations   = 3
 	violationWindow = 10 * time.Minute
@@ -36,11 +36,11 @@ type PeerStatus struct {
 	OtherProtocol int `json:"other_protocol,omitempty"`
 	// Rules is the newest version of the rules that the peer supports, or nil if unknown.
 	Rules *uint32 `json:"rules,omitempty"`
-	// LastError is the last failed dial, stream or ping.
+	// LastError describes the last failed dial, stream or ping.
 	LastError   string    `json:"last_error,omitempty"`
 	LastErrorAt time.Time `json:"last_error_at,omitzero"`
 	Dials       uint64    `json:"dials"`
-	// Violations counts breaches of the protocol since the node started.
+	// Violations counts the peer's protocol violations since this node started.
 	Violations    uint64 `json:"violations"`
 	LastViolation string `json:"last_violation,omitempty"`
 	// DroppedUntil is set while the peer is ignored because of its violations.
@@ -90,9 +90,10 @@ func (m *Mesh) Connected() []treaty.Nation {
 	return out
 }
 
-// Violation counts a protocol violation against a nation. Callers report those that the mesh cannot see, such as a
-// malformed record. After maxViolations within violationWindow, the nation's messages are ignored for barFor. Sending
-// to it continues, because it still votes independently, and this node's messages may help it recover.
+// Violation counts a protocol violation against a nation. Callers report the violations that the mesh cannot see
+// itself, such as a malformed record. After maxViolations within violationWindow, the nation's messages are ignored for
+// the duration barFor. This node keeps sending to the nation, because the nation still votes independently, and the
+// messages may help it recover.
 func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	l := m.links[n]
 	if l == nil {

@@ -17,14 +17,14 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// TrafficMetric counts the bytes of all IP packets to and from peers. Most messages are small, so encryption, headers
-// and acknowledgements outweigh their content.
+// TrafficMetric counts the bytes of all IP packets to and from peers. It counts packets because most messages are so
+// small that encryption, headers and acknowledgements outweigh their content.
 const TrafficMetric = "truceline_traffic_bytes_total"
 
 var trafficDesc = prometheus.NewDesc(TrafficMetric,
 	"Bytes to and from peers, with encryption, acknowledgements and IP headers.", []string{"direction"}, nil)
 
-// Header sizes with IPv4, and for TCP with timestamps.
+// The sizes in bytes of a packet's headers, including IPv4 and, for TCP, the timestamp option.
 const tcpHeader, udpHeader = 52, 28
 
 // meter returns the bytes that one connection has carried so far.
@@ -34,7 +34,7 @@ type meter func() (sent, received uint64)
 type traffic struct {
 	mu             sync.Mutex
 	open           map[any]meter
-	sent, received uint64 // of closed connections
+	sent, received uint64 // the bytes of connections that are already closed
 }
 
 func (t *traffic) add(conn any, m meter) {
@@ -85,7 +85,8 @@ func (t *traffic) meterQUIC() network.Notifiee {
 	}
 }
 
-// newTLS is libp2p's TLS over metered connections. It is the only place where libp2p hands out the TCP socket.
+// newTLS returns libp2p's TLS transport, wrapped so that it counts each connection's bytes. The counting happens here
+// because libp2p exposes the TCP socket nowhere else.
 func (t *traffic) newTLS(id protocol.ID, key p2pcrypto.PrivKey, muxers []upgrader.StreamMuxer) (*meteredTLS, error) {
 	tls, err := libp2ptls.New(id, key, muxers)
 	return &meteredTLS{tls, t}, err
@@ -120,7 +121,7 @@ type meteredConn struct {
 	net.Conn
 	traffic        *traffic
 	sent, received atomic.Uint64
-	out, in        uint64 // segments; guarded by traffic.mu
+	out, in        uint64 // TCP segments sent and received; guarded by traffic.mu
 }
 
 func (c *meteredConn) Read(b []byte) (int, error) {
@@ -141,7 +142,7 @@ func (c *meteredConn) Close() error {
 }
 
 func (c *meteredConn) total() (sent, received uint64) {
-	if out, in, ok := tcpSegments(c.Conn); ok { // the kernel's counters have 32 bits
+	if out, in, ok := tcpSegments(c.Conn); ok { // the kernel's 32-bit counters wrap around, so add only their increase
 		c.out, c.in = c.out+uint64(out-uint32(c.out)), c.in+uint64(in-uint32(c.in))
 	}
 	return c.sent.Load() + c.out*tcpHeader, c.received.Load() + c.in*tcpHeader

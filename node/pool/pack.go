@@ -12,16 +12,18 @@ import (
 // Pack returns the next Raft entry, or nil if no record is ready. An entry exceeds packSize only if it holds a single
 // record.
 //
-// Records are packed in batches, first come, first served: a batch is everything that has arrived when the previous
-// batch is exhausted. Within a batch they go by their signed time, so that ledger time passes no seal that is waiting.
-// The order of arrival would not ensure that, because after an outage each author's backlog arrives in one piece. An
-// author that backdates its records gains a place only within their batch.
+// Records are packed in groups, first come, first served. A group (called a batch in this file) consists of all records
+// that have arrived by the time the previous group is used up. Within a group, records are ordered by their signed
+// time, so that ledger time does not advance past a seal that is still waiting. The order of arrival would not ensure
+// that, because after an outage each author's backlog arrives in one piece. An author that backdates its records moves
+// ahead only within their group.
 //
-// An author over its Share is in no batch. It gets one turn in each round, and so delays only itself.
+// An author whose waiting records exceed Share belongs to no group. It may add one record in each pass over the
+// authors, and so delays only itself.
 func (p *Pool) Pack() []byte { return p.PackWithout(nil) }
 
-// PackWithout is like Pack, but stops at an author's first record for which omit returns true. omit may be nil, and
-// must not call the pool. Hostile leaders use it in exercises.
+// PackWithout is like Pack, but leaves out each record for which omit returns true, together with the later records of
+// its author. omit may be nil, and must not call the pool. Hostile leaders use this method in exercises.
 func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -44,7 +46,7 @@ func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 				p.batchEnd = p.arrivals
 				i = earliest(batched, p.batchEnd)
 			}
-			if i < 0 { // the rest of the batch goes into the next entry
+			if i < 0 { // the remaining records of this group go into the next entry
 				batched = nil
 				break
 			}
@@ -61,7 +63,7 @@ func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 type packer struct {
 	omit  func(*treaty.Record) bool
 	entry []byte
-	full  bool // a record of the batch did not fit
+	full  bool // a record of the current group (see Pack) did not fit into the entry
 }
 
 // cursor is an author's queue with its next record to propose.
@@ -70,7 +72,7 @@ type cursor struct {
 	next  heldRecord
 }
 
-// load reads an author's next record, and reports whether it has one.
+// load sets c.next to the author's next record, and reports whether there is one to pack.
 func (e *packer) load(c *cursor) bool {
 	c.next = c.queue.held[c.queue.proposed+1]
 	return c.next.r != nil && (e.omit == nil || !e.omit(c.next.r))
@@ -90,7 +92,8 @@ func (e *packer) take(c *cursor) bool {
 	return e.load(c)
 }
 
-// earliest returns the index of the cursor with the first record of the batch that ends at batchEnd, or -1.
+// earliest returns the index of the cursor whose next record has the earliest signed time, or -1. It considers only
+// records of the current group, whose arrival numbers are at most batchEnd.
 func earliest(cursors []*cursor, batchEnd uint64) int {
 	first := -1
 	for i, c := range cursors {
@@ -106,7 +109,7 @@ func (h heldRecord) before(o heldRecord) bool {
 	return cmp.Or(cmp.Compare(h.r.Time, o.r.Time), h.at.Compare(o.at)) < 0
 }
 
-// OnlySeals reports whether all records that Pack would take are seals, and too few to fill half an entry.
+// OnlySeals reports whether all records that Pack would take are seals, and together fill less than half an entry.
 func (p *Pool) OnlySeals() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -16,14 +16,15 @@ import (
 
 // Each nation's queue has its own limits, so a nation that exceeds them delays only itself.
 const (
-	// MaxPerNation bounds an author's records beyond its last applied one. It is about 4 s at the highest measured
-	// rate.
+	// MaxPerNation bounds how many records of one author may wait beyond its last applied one. That many records take
+	// about 4 s at the highest measured rate.
 	MaxPerNation = 8192
-	// MaxBytesPerNation bounds their bytes.
+	// MaxBytesPerNation bounds the total size of one author's waiting records.
 	MaxBytesPerNation = 16 << 20
 	// MaxEntry bounds one Raft entry. hashicorp/raft suggests at most 512 KiB.
 	MaxEntry = 512 << 10
-	// packSize is how far Pack fills an entry. An entry travels in one frame, which must cross a slow link in seconds.
+	// packSize is the size up to which Pack fills a Raft entry. An entry travels in one frame, which must cross a slow
+	// connection within seconds.
 	packSize = 64 << 10
 )
 
@@ -39,7 +40,8 @@ type Pool struct {
 	nations   []treaty.Nation
 	byID      map[treaty.Hash]*treaty.Record
 	firstTurn int // the queue with which the next entry begins
-	// arrivals counts the records that were added, and batchEnd is its value when Pack began the present batch.
+	// arrivals counts the records that were added. batchEnd is the value that arrivals had when Pack began its current
+	// group of records.
 	arrivals, batchEnd uint64
 	added              chan struct{}
 }
@@ -50,13 +52,13 @@ type authorQueue struct {
 	proposed  uint64 // the last sequence number that this node has proposed as the leader
 	held      map[uint64]heldRecord
 	bytes     int
-	appliedAt time.Time // when applied last rose
+	appliedAt time.Time // when the field applied last increased
 }
 
 type heldRecord struct {
 	r      *treaty.Record
 	at     time.Time
-	serial uint64 // Pool.arrivals after its arrival
+	serial uint64 // the record's number in the order of arrival (Pool.arrivals)
 }
 
 // New returns an empty Pool for the members of a network.
@@ -90,8 +92,8 @@ func (p *Pool) Add(r *treaty.Record, now time.Time) (bool, error) {
 	if _, have := l.held[r.Seq]; have {
 		return false, nil // a duplicate or a conflicting record: the first one stays
 	}
-	// The next record always fits. Otherwise an author could fill its queue behind a gap, and so make the leader omit a
-	// record that all other nodes hold.
+	// The author's next record in sequence is accepted even if the queue is full. Otherwise an author could fill the
+	// leader's queue with later records, and so make the leader omit a record that all other nodes hold.
 	if r.Seq != l.applied+1 && (r.Seq > l.applied+MaxPerNation || l.bytes+len(r.Raw()) > MaxBytesPerNation) {
 		return false, fmt.Errorf("%s, record %d: %w", r.Nation, r.Seq, ErrFull)
 	}
@@ -174,8 +176,8 @@ func (p *Pool) Repropose() {
 }
 
 // Overdue returns a record that is next in its author's sequence and has waited longer than limit, or nil. If the
-// author exceeds its Share, the wait counts only from when the record became the next. A nation therefore cannot make
-// the leader look like a censor by flooding it.
+// author's waiting records exceed Share, the wait counts only from when the previous record was applied. A nation
+// therefore cannot make the leader look like a censor by flooding it.
 func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -193,16 +195,16 @@ func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	return nil
 }
 
-// NextRecord is an author's first unordered record, with its time of arrival. Flooded means that the author exceeds its
-// Share, so a delay is expected.
+// NextRecord is an author's first unordered record, with its time of arrival. Flooded means that the author's waiting
+// records exceed Share, so a delay is expected.
 type NextRecord struct {
 	Record  *treaty.Record
 	Since   time.Time
 	Flooded bool
 }
 
-// Share is the backlog in bytes up to which an author can expect timely ordering. The shares of 40 nations total 20
-// MiB, which the slowest measured network orders within seconds.
+// Share is the total size in bytes of an author's waiting records up to which the author can expect timely ordering.
+// The shares of 40 nations total 20 MiB, which the slowest measured network orders within seconds.
 const Share = 512 << 10
 
 // NextRecords returns the next record of each author that has one.
@@ -218,8 +220,9 @@ func (p *Pool) NextRecords() (next []NextRecord) {
 	return next
 }
 
-// Orderable returns, in the order of the roster, the sequence number up to which each author's records are applied or
-// held without a gap. Held records count only up to the author's Share, so that a flood makes no leader look slow.
+// Orderable returns, for each author in roster order, the sequence number up to which its records are applied or are in
+// the pool without a gap. Records in the pool count only up to Share bytes, so that a flood of records does not make
+// the leader look slow.
 func (p *Pool) Orderable() []uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -249,8 +252,9 @@ func (p *Pool) After(author treaty.Nation, seq uint64) (rs []*treaty.Record) {
 	return rs
 }
 
-// Waiting returns the records that have been held for age or longer, as one list for each author that has any. A list
-// begins with the author's next record and ends at an equal part of Share, so that one author cannot fill a link.
+// Waiting returns the records that have been in the pool for at least the given age, as one list for each author that
+// has any. A list begins with the author's next record. Its size is limited to Share divided by the number of nations,
+// so that one author cannot saturate a connection.
 func (p *Pool) Waiting(now time.Time, age time.Duration) (byAuthor [][]*treaty.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
