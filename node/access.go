@@ -21,15 +21,16 @@ type (
 const (
 	// AccessFolder is the subfolder of a node's folder with the officers and the audit log.
 	AccessFolder = access.Folder
-	// OperatorName is the name that the audit log gives to the holder of the operator's token, or of a stopped node's
-	// folder.
+	// OperatorName is the name in the audit log of a person who acts with the operator's token, or directly on the
+	// folder of a stopped node.
 	OperatorName = access.Operator
 )
 
 // ErrNoOperatorToken means that a node cannot have officers because it has no operator's token.
 var ErrNoOperatorToken = operator.ErrNoToken
 
-// OpenAccess opens the officers and the audit log in a node's folder. A caller that writes holds the folder's lock.
+// OpenAccess opens the list of officers and the audit log in a node's folder. A caller that writes to them must hold
+// the folder's lock.
 func OpenAccess(dir string) (*Access, error) { return access.Open(dir) }
 
 func (n *Node) flushAudit(stopping bool) error {

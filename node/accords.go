@@ -17,10 +17,10 @@ type AccordNode struct {
 	Net     *treaty.Network // nil if the founding document cannot be read
 	Node    *Node           // nil if the node is not running
 	Archive *Archive        // replaces Node once the accord has ended
-	Why     string          // the node's fault, or ""
+	Why     string          // why the node has failed or cannot run, or ""
 	Front   bool            // this is the active node, which has the machine's listeners and sensors
-	KeysAt  string          // the location of keys that have outlived the accord
-	Growing bool            // Archive is a replica that may still get entries
+	KeysAt  string          // where the keys of an ended accord are still stored, or ""
+	Growing bool            // Archive is a copy fetched from peers, and may still receive entries
 }
 
 // Unfinished holds the consultations and verdicts that an accord passes on to its successor.
@@ -30,7 +30,7 @@ type Unfinished = filing.Unfinished
 // evidence. Its members keep their nodes and keys until then.
 func UntilLate(replaced treaty.Time) treaty.Time { return status.LateEvidenceDeadline(replaced) }
 
-// status returns the accord's entry in a sibling's status.
+// status returns the summary of this accord that the nation's other nodes in this process show in their status.
 func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 	s := AccordStatus{
 		Accord: a.Accord, Ended: a.Archive != nil && !a.Growing, Growing: a.Growing,
@@ -48,7 +48,8 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 		return s
 	}
 	n.proxiedRequests.whileOpen(func() {
-		err := n.member.Guard(func() error { // a failure of that node's store must not stop the sibling
+		// Guard returns even if the store of n has failed, so that the node that asks for this status keeps running.
+		err := n.member.Guard(func() error {
 			local := n.localStatus()
 			_, next := n.succession()
 			status.Summarize(&s, &local, n.cfg.HandedOver != nil)
@@ -62,8 +63,9 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 	return s
 }
 
-// succession returns the nations' tentative support for successors. next is the successor that the members, or else
-// the governments, have decided on; it is zero until then.
+// succession returns the nations' support for proposed successors, including records that are not FINAL yet. next is
+// the successor that the nations have chosen in the ledger or, failing that, to which the governments have handed over.
+// next is zero until there is such a decision.
 func (n *Node) succession() (s *succession.State, next treaty.Support) {
 	n.member.Tally(func(t *tally.State) { s = t.Succession() })
 	if h := n.cfg.HandedOver; s.Entry.IsZero() && h != nil {
@@ -81,9 +83,10 @@ func (n *Node) consultsElsewhere(now treaty.Time) bool {
 		})
 }
 
-// TakenOverBy reports whether the accord of next has replaced this node's: its start has passed and its network works.
-// If the members have chosen no successor, this network must have stopped before that start. If this network still ran
-// then, next is only a draft that the members did not adopt.
+// TakenOverBy reports whether the accord of the node next has replaced this node's accord. The new accord's start time
+// must have passed in its own ledger, which shows that its network works. If the members have chosen no successor, this
+// node's network must also have stopped before that start time. Otherwise the new accord is only a draft that the
+// members did not adopt.
 func (n *Node) TakenOverBy(next *Node) bool {
 	a, now := next.cfg.Net.Accord, next.member.Ledger().FinalLedgerTime()
 	if a.Follows != n.cfg.Net.Digest || now < a.Founded {
@@ -96,8 +99,8 @@ func (n *Node) TakenOverBy(next *Node) bool {
 	return last < a.Founded && n.lagsBehind(next)
 }
 
-// stalledHeartbeats is the number of missed heartbeats after which a network counts as stopped. Even on a quiet line
-// each heartbeat advances the ledger time.
+// stalledHeartbeats is the number of missed heartbeats after which a network counts as stopped. A heartbeat is the
+// longest time between two seals of a nation, so ledger time advances that often even when nothing is detected.
 const stalledHeartbeats = 10
 
 // lagsBehind reports whether this node's ledger time is more than stalledHeartbeats behind that of other.

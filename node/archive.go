@@ -35,13 +35,13 @@ type Archive struct {
 	archiver *archiver.Archiver
 	// beforeClose, if set, stops the goroutines that write to db, and waits for them.
 	beforeClose func()
-	// growing is set while a replica may still receive entries.
+	// growing is set while the ledger is a copy fetched from peers (see History) that may still receive entries.
 	growing atomic.Bool
 	observers
 }
 
-// OpenArchive opens the data folder of a node that will not run again. It uses the fields Dir, Net, Nation, Log and
-// Siblings, and the settings of the public API.
+// OpenArchive opens the data folder of a node that will not run again. Of cfg it uses the fields Dir, Net, Nation, Log
+// and Siblings, and the settings of the public API.
 func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -104,8 +104,8 @@ func (a *Archive) Run(ctx context.Context) error {
 	return errors.Join(err, a.db.Close())
 }
 
-// retentionTime returns the current time for computing the age of seals, since the ledger time of an ended accord no
-// longer advances. It returns 0 while a replica still grows.
+// retentionTime returns the time against which the archiver measures the age of seals. It reads the clock, because the
+// ledger time of an ended accord no longer advances. It returns 0 while the ledger is still being copied from peers.
 func (a *Archive) retentionTime() treaty.Time {
 	switch {
 	case a.growing.Load():

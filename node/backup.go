@@ -48,8 +48,8 @@ func RestoreBackups(r io.Reader, place func(BackupInfo) (data string, err error)
 	return backup.RestoreAll(r, place)
 }
 
-// BackupAccess writes the officers and the audit log of a node's folder. They follow the backups of all accords, the
-// first of which has BackupFolder.Access set.
+// BackupAccess writes the list of officers and the audit log of a node's folder. In a backup file this data must follow
+// the backups of all accords, and the first of those backups must have BackupFolder.Access set.
 func BackupAccess(w io.Writer, dir string, info BackupInfo) error {
 	return backup.WriteAccess(w, dir, info)
 }

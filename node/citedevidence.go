@@ -17,7 +17,9 @@ const diskReserve = 256 << 20
 // openKeeper opens the permanent store of cited evidence.
 func (n *Node) openKeeper() (err error) {
 	store := n.member.Evidence()
-	var sharedLog func() *rawlog.Log // if it is set, the keeper waits for that log after a start
+	// sharedLog returns the raw log of this nation's node under the predecessor or successor. If it is set, the keeper
+	// waits for that log after a start.
+	var sharedLog func() *rawlog.Log
 	if n.cfg.siblings().HasAdjacent() {
 		sharedLog = n.cfg.siblings().RawLog
 	}
@@ -59,8 +61,8 @@ func (n *Node) oldestIncident() uint64 {
 	return l.FinalSize()
 }
 
-// sealed implements member.Config.Sealed. It records that detections are sealed, and where the raw log has their
-// messages.
+// sealed implements member.Config.Sealed. It tells the intake that the detections are sealed, and tells the keeper of
+// cited evidence where their messages are in the raw log.
 func (n *Node) sealed(ds []treaty.Detection) error {
 	if err := n.intake.Sealed(ds); err != nil {
 		return err
@@ -68,5 +70,5 @@ func (n *Node) sealed(ds []treaty.Detection) error {
 	return n.keeper.Sealed(n.member.Evidence().Sealed())
 }
 
-// RawLog returns the log of the messages from this node's sensors, for its siblings.
+// RawLog returns the log of the messages from this node's sensors. The nation's nodes under other accords read it.
 func (n *Node) RawLog() *rawlog.Log { return n.rawLog }

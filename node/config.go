@@ -61,7 +61,7 @@ type Config struct {
 	TrustedProxies []netip.Prefix
 	// ObserversPerSecond limits each address's requests to the observers' listener; 0 means 50.
 	ObserversPerSecond int
-	// Observers are the addresses of other nations' observers' pages, for readers who compare them.
+	// Observers holds the addresses of the other nations' public sites, so that readers can compare them.
 	Observers map[treaty.Nation]string
 	// Sensors is the address of an optional listener that accepts only sensors' input and observers' reports. The
 	// operator's listener accepts those too.
@@ -78,8 +78,8 @@ type Config struct {
 	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it
 	// is empty, anybody who reaches the operator's listener is authorized.
 	OperatorToken string
-	// Access holds the officers and the audit log (OpenAccess). All nodes of a machine share it. If it is nil, only
-	// OperatorToken is accepted, and acts appear only in Log.
+	// Access holds the list of officers and the audit log (see OpenAccess). All nodes of a machine share it. If it is
+	// nil, only OperatorToken is accepted, and officers' actions appear only in Log.
 	Access *Access
 	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener require the token
 	// for the positions of sensors.
@@ -96,14 +96,15 @@ type Config struct {
 	Places *gazetteer.List
 	// DataLicence states on the public pages under which terms their data may be reused.
 	DataLicence string
-	// Silence maps a source's id to its longest silence without an alarm, on the sensor clock; 0 means no limit. The
-	// default is 15 minutes for live sources, and for PushID if it is the only source. Others have no limit.
+	// Silence maps a source's id to the longest time, on the sensor clock, for which the source may be silent without
+	// an alarm. 0 means no limit. The default is 15 minutes for live sources, and for the source of posted detections
+	// (sensorio.PushID) if it is the only source. Other sources have no limit by default.
 	Silence map[string]time.Duration
 	// Receivers get the alerts for the duty officer.
 	Receivers []alert.Receiver
 	// Siblings are this nation's nodes under other accords in this process. It is nil if there are none.
 	Siblings Siblings
-	// HandedOver is nil unless the governments have handed over to another accord's network.
+	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *HandedOver
 	// KeysAt is the location of the keys, for the reminder to destroy them when the accord has ended.
 	KeysAt string
@@ -115,7 +116,8 @@ type Config struct {
 	// If it is empty, the store keeps every seal.
 	ArchiveDir string
 	KeepSeals  time.Duration
-	// SkipOldSeals means that files older than the oldest in the archive are neither fetched nor reported as lost.
+	// SkipOldSeals limits the archive to the period from its oldest file on. Older files are neither fetched from peers
+	// nor reported as lost.
 	SkipOldSeals bool
 	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper
@@ -163,7 +165,7 @@ type Config struct {
 	Accords func() []AccordNode
 }
 
-// member returns the member's configuration, with defaults filled in.
+// member returns the configuration of the node's member.Member, with defaults filled in.
 func (c *Config) member() member.Config {
 	m := member.Config{
 		Dir: c.Dir, FS: c.FS, Net: c.Net, Nation: c.Nation, Keys: member.Keys(c.Keys), Listen: c.Listen, Peers: c.Peers,
@@ -181,7 +183,7 @@ func (c *Config) member() member.Config {
 	if c.Clock != nil {
 		m.Clock = c.Clock
 	}
-	if c.Tamper != nil { // keep m.Tamper a nil interface otherwise
+	if c.Tamper != nil { // if c.Tamper is nil, m.Tamper must stay a nil interface
 		m.Tamper = c.Tamper
 	}
 	m = m.WithDefaults()

@@ -20,7 +20,8 @@ const (
 	maxDiskHistory  = 1 << 20 // bytes
 )
 
-// diskMonitor samples the data folder's file system, and stores the samples so that the forecast survives a restart.
+// diskMonitor samples the usage of the data folder's file system, and forecasts when it will be full. It stores the
+// samples, so that the forecast survives a restart.
 type diskMonitor struct {
 	fs       vfs.FS
 	dir      string

@@ -3,8 +3,8 @@
 //
 // # The order of writes
 //
-// A statement that binds the nation is on disk before it is sent. Each sequence is one function, and tests cut the
-// power at every write:
+// A statement that binds the nation is on disk before it is sent. Each line below gives a sequence of steps, and the
+// one function that performs them in that order. Tests cut the power at every write:
 //
 //	store a sensor's message, acknowledge it                     sensorio: Intake.keep
 //	store detections and seal, send, advance the raw log         node/judging: ownWindows.seal

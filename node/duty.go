@@ -162,7 +162,7 @@ func (n *Node) updateConditions(context.Context) {
 // It stops if the ledger, the store, the sensor intake or the peer table is blocked, so a watchdog can detect a hang.
 func (n *Node) SelfChecks() uint64 { return n.checks.Load() }
 
-// logDisconnected logs the disconnected nations if they differ from those in the previous result, before.
+// logDisconnected logs which nations are disconnected, if that has changed. before is the result of the previous call.
 func logDisconnected(log *slog.Logger, before string, all []alert.Condition) string {
 	var messages []string
 	for _, c := range all {

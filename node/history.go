@@ -21,8 +21,9 @@ import (
 	"truceline/treaty"
 )
 
-// History keeps replicas of the earlier accords' ledgers that a machine lacks, as a new member does. With them all
-// members show the same verdicts and reports. Each replica is a folder named after its accord, and can be deleted.
+// History keeps replicas of the ledgers of earlier accords that this machine lacks, for example because its nation
+// joined later. With the replicas, all members show the same verdicts and reports. Each replica is a folder named after
+// its accord, and can be deleted.
 type History struct {
 	dir    string
 	cfg    Config
@@ -33,8 +34,9 @@ type History struct {
 	progress map[treaty.Hash]copyProgress
 }
 
-// NewHistory returns a history in a folder. cfg is the active node's, with Siblings that list all accords of the
-// machine. active returns that node, through whose connections ledgers are fetched, or nil while it is not running.
+// NewHistory returns a History that keeps its replicas in dir. cfg is the configuration of the active node (the one
+// with the sensors and listeners), and its Siblings must list all accords of the machine. The function active returns
+// that node, or nil while it is not running. The ledgers are fetched through its connections.
 func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -49,8 +51,9 @@ func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	return h
 }
 
-// nextToCopy follows the chain of accords back from next, to the first one that the machine has no node for. It records
-// that accord as missing, and returns its successor. It returns nil if no accord is missing.
+// nextToCopy follows the chain of predecessors back from the given accord, until it finds one for which the machine has
+// no node. It records that accord as missing, and returns the missing accord's successor. It returns nil if no accord
+// is missing.
 func (h *History) nextToCopy(next *treaty.Network) *treaty.Network {
 	own := h.cfg.siblings().Accords()
 	for !next.Accord.Follows.IsZero() {
@@ -75,8 +78,8 @@ func (h *History) Accords() []AccordNode {
 	return slices.Clone(h.replicas)
 }
 
-// A replica polls its peers every pollRunning while its accord's ledger may still grow, and every pollEnded afterwards.
-// It repeats a failed step after pollStart.
+// A replica polls the peers at intervals of pollRunning while its accord's ledger may still grow, and of pollEnded
+// afterwards. pollStart is the pause after a failed step.
 const pollStart, pollRunning, pollEnded = 2 * time.Second, 5 * time.Second, time.Hour
 
 // Run keeps a replica of each accord before the given one that the machine has no node for, until ctx ends.
@@ -132,7 +135,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	return cfg, errors.Join(disk.MkdirAll(cfg.Dir, 0o700), vfsfile.Replace(disk, cfg.Dir, name, cfg.Founding))
 }
 
-// replicate serves one replica and keeps it up to date. replaced is the start of its successor.
+// replicate serves one replica and keeps it up to date. replaced is the time at which the accord's successor took over.
 func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Time) error {
 	r, err := member.OpenReplica(cfg.member())
 	if err != nil {
@@ -147,7 +150,8 @@ func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Tim
 	a.growing.Store(true)
 	closing := make(chan struct{})
 	a.beforeClose = func() { stop(); <-closing }
-	// A stored copy that extends beyond the accord's last regular verdict can be shown before any peer has answered.
+	// The copy on disk can be shown before any peer has answered, if it extends past the time by which the accord's
+	// last regular verdict was due.
 	policy := &cfg.Net.Accord.Policy
 	stored := r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
 	publish := func(complete bool, failure error) {
@@ -211,7 +215,8 @@ func (h *History) set(a AccordNode) {
 	slices.SortFunc(h.replicas, func(a, b AccordNode) int { return int(a.Net.Accord.Epoch) - int(b.Net.Accord.Epoch) })
 }
 
-// earlierLedger implements member.EarlierFunc.
+// earlierLedger calls read with the founding document and the ledger of an earlier accord, if this machine has them. It
+// implements member.EarlierFunc.
 func (c *Config) earlierLedger(accord treaty.Hash, read func([]byte, *ledger.Ledger) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		switch {

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// IncompleteCopy is an earlier accord whose ledger a History does not hold in full. A Siblings reports them with the
-// optional method IncompleteCopies() []IncompleteCopy.
+// IncompleteCopy describes an earlier accord whose ledger a History has not fully copied yet. An implementation of
+// Siblings can list these with the optional method IncompleteCopies() []IncompleteCopy.
 type IncompleteCopy struct {
 	Accord treaty.Hash
 	Epoch  uint32
@@ -29,8 +29,8 @@ type copyProgress struct {
 	epoch   uint32
 	failure error // the error of the last step, or nil
 	offered bool  // a peer had the ledger when it was last asked
-	// archive is set once the replica has caught up with its peers. size and public are the cosigned sizes of the
-	// ledger and the public log at that moment.
+	// archive is set once the replica has caught up with its peers. The fields size and public are the cosigned sizes
+	// of the ledger and of the public log at that moment.
 	archive      *Archive
 	size, public uint64
 }
@@ -64,7 +64,7 @@ func (h *History) IncompleteCopies() (all []IncompleteCopy) {
 	return all
 }
 
-// report changes the progress of an accord's replica.
+// report applies the given change to the progress of an accord's replica.
 func (h *History) report(accord treaty.Hash, change func(*copyProgress)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -94,7 +94,8 @@ func (c *Config) uncopied() (u view.Uncopied) {
 	return u
 }
 
-// addHistoryProblem extends the member's report of its own missing entries to the indexes and the earlier accords.
+// addHistoryProblem adds to s all missing history, as a single problem. Package member reports only missing entries of
+// this accord's ledger, so this function adds incomplete indexes and incomplete copies of earlier accords.
 func (n *Node) addHistoryProblem(s *Status) {
 	i := slices.IndexFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.HistoryMissing })
 	var parts []string

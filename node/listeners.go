@@ -50,7 +50,8 @@ func (n *Node) openListeners() error {
 	return nil
 }
 
-// operatorListener returns the operator's API and the members' view of the ledger, for all accords of the process.
+// operatorListener returns the handler of the operator's listener. It serves the operator's API and the full ledger,
+// which only members may see, for all accords of the process.
 func (n *Node) operatorListener() http.Handler {
 	api := n.routeByAccord(func(o *Node) http.Handler { return o.operator }, n.archiveOperator)
 	ledger := n.routeByAccord((*Node).LedgerObserver, func(a *Archive) http.Handler { return a.observer.Handler() })

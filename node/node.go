@@ -29,7 +29,8 @@ import (
 	"truceline/treaty"
 )
 
-// Node is one nation's running machine: its sensors, its listeners, and its member of the network.
+// Node is one nation's running machine: its sensors, its listeners, and its member.Member, which takes part in the
+// network.
 //
 //	sensors ─► Intake ─► member ─► observers
 //	operator ─────────────┘
@@ -77,7 +78,8 @@ var (
 	ErrElsewhere = member.ErrElsewhere
 )
 
-// New opens a node: its member, then the sensors' raw log, then the listeners. They stay idle until Run is called.
+// New opens a node: first its member.Member, then the sensors' raw log, then the listeners. They stay idle until Run is
+// called.
 func New(cfg Config) (_ *Node, err error) {
 	if cfg.Clock == nil {
 		cfg.Clock = sensorio.RealClock()

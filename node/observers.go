@@ -22,7 +22,7 @@ type observers struct {
 	public *observe.Server
 }
 
-// queries gives the node's parts the index and the views of a log, without its HTTP server.
+// queries lets the node's parts query a log through its index and its view.Reader, without access to its HTTP server.
 type queries struct {
 	*index.Index
 	*view.Reader
@@ -30,8 +30,9 @@ type queries struct {
 
 func queriesOf(s *observe.Server) queries { return queries{s.Index, s.Views} }
 
-// audience selects the members' or the public server of an accord. A server consults only the same audience's servers
-// of other accords, or the public would see a later accord's withdrawal before it is published.
+// audience selects one of an accord's two servers: the one for the members, or the public one. A server consults only
+// those servers of other accords that have the same audience. Otherwise the public could see that a later accord has
+// withdrawn a verdict before the withdrawal is published.
 type audience func(*observers) *observe.Server
 
 func forMembers(o *observers) *observe.Server { return o.observer }
@@ -61,8 +62,8 @@ func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observ
 	}
 	public.Net, public.Ledger = c.Net, l.Public()
 	if settled := shared.Settled; settled != nil {
-		// Hide the result until the deadline has passed: the moment at which a verdict settles would reveal when it was
-		// proposed.
+		// Show no verdict as settled (stable) to the public until the attestation deadline has passed. The moment at
+		// which a verdict settles would reveal when its incident was proposed.
 		public.Settled = func(id treaty.Hash, v *treaty.Verdict) bool {
 			return l.Public().FinalLedgerTime() >= v.LedgerTime.Add(c.Net.Accord.Policy.Deadline()) && settled(id, v)
 		}
@@ -88,7 +89,8 @@ func (n *Node) Observer() http.Handler { return n.public.Handler() }
 // serves below /ledger. Under an accord that publishes everything, it is the same as Observer.
 func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
 
-// previousViews calls read with the views of the previous accord, unless its ledger cannot be read.
+// previousViews calls read with the view.Reader of the previous accord. It does nothing if that accord's ledger cannot
+// be read.
 func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		if a.Accord == c.Net.Accord.Follows {
@@ -98,7 +100,8 @@ func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err
 	return err
 }
 
-// withObserver calls read with a server of the accord, unless its ledger cannot be read.
+// withObserver calls read with the accord's server for the given audience. It does nothing if the accord's ledger
+// cannot be read.
 func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
 	switch {
 	case a.Node != nil:

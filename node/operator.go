@@ -39,7 +39,8 @@ type (
 	WhyVerdict     = inspect.WhyVerdict
 )
 
-// OperatorTokenFile is the file in a node's folder that holds the operator's token. Its reader can sign for the nation.
+// OperatorTokenFile is the file in a node's folder that holds the operator's token. Anybody who can read it can sign
+// for the nation.
 const OperatorTokenFile = operator.TokenFile
 
 // ReadOperatorToken reads the operator's token from a node's folder.
@@ -83,7 +84,8 @@ func (n *Node) Briefing(incident treaty.Hash) (*Briefing, error) {
 // Why explains what the network detected at a time and place, and what verdict followed, if any.
 func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) { return n.inspector.Why(at, near) }
 
-// Exhibit returns a sensor's recording behind a verdict. A public exhibit discloses only the measurement and its time.
+// Exhibit returns the recording of one sensor that a verdict rests on. If public is set, the result discloses only the
+// measurement and its time.
 func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	return n.recordings.Exhibit(verdict, sensor, public)
 }

@@ -15,8 +15,8 @@ const (
 	maxPositions  = 32 << 20 // bytes
 )
 
-// positionFile implements sensorio.PositionStore with a file. The file is in the folder sources, which backups include
-// and the next accord inherits.
+// positionFile implements sensorio.PositionStore with a file. The file is in the folder "sources", which backups
+// include and the next accord inherits.
 type positionFile struct {
 	fs   vfs.FS
 	data string

@@ -14,7 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// noteStores returns the stores of the ledger's notes and, if there is a public log, of its notes.
+// noteStores returns the stores of post-quantum notes (checkpoints with ML-DSA-44 cosignatures): one for the ledger,
+// and one for the public log if there is one.
 func (o *observers) noteStores() []*notes.Store {
 	return slices.Compact([]*notes.Store{o.observer.Views.Notes, o.public.Views.Notes})
 }
@@ -43,7 +44,8 @@ func (n *Node) noteAge() float64 {
 	return max(0, n.cfg.Clock.Now().Sub(at).Seconds())
 }
 
-// newArchiveCosigner returns the cosigner of an ended accord. It has no key, and only fetches and serves notes.
+// newArchiveCosigner returns the post-quantum cosigner of an ended accord. It has no key, and only fetches and serves
+// checkpoints that are already cosigned.
 func newArchiveCosigner(a *Archive) *cosigner.Cosigner {
 	return cosigner.New(cosigner.Config{Logs: a.noteStores(), Log: a.cfg.Log, TermEnded: func() bool { return true }})
 }
@@ -55,8 +57,8 @@ func (c *Config) earlierSiblings() []AccordNode {
 	})
 }
 
-// serveNotes answers a peer's request for post-quantum notes of this or an earlier accord. It never serves a later
-// accord's, since the peer may not be a member of that.
+// serveNotes answers a peer's request for post-quantum notes (checkpoints with ML-DSA-44 cosignatures) of this or an
+// earlier accord. It never serves the notes of a later accord, of which the peer may not be a member.
 func (n *Node) serveNotes(_ context.Context, _ treaty.Nation, request []byte) ([]byte, error) {
 	reply, err := n.cosigner.Serve(request)
 	for _, a := range n.cfg.earlierSiblings() {
@@ -73,7 +75,7 @@ func (n *Node) serveNotes(_ context.Context, _ treaty.Nation, request []byte) ([
 
 func (n *Node) collectNotes(ctx context.Context) error { return n.cosigner.Step(ctx, n.member.Mesh()) }
 
-// fetchEarlierNotes obtains the notes that the archives and replicas of earlier accords lack.
+// fetchEarlierNotes fetches the post-quantum notes that this machine's copies of earlier accords' ledgers lack.
 func (n *Node) fetchEarlierNotes(ctx context.Context) (err error) {
 	for _, a := range n.cfg.earlierSiblings() {
 		if a.Archive != nil {

@@ -11,8 +11,8 @@ import (
 	"truceline/node/internal/pseudonym"
 )
 
-// pseudonymKeyName is the file with the secret key of the pseudonyms. It is in the folder sources, which backups
-// include and the next accord inherits.
+// pseudonymKeyName is the file with the secret key of the observers' pseudonyms. It is in the folder "sources", which
+// backups include and the next accord inherits.
 const pseudonymKeyName = "pseudonyms.key"
 
 // openPseudonyms reads the secret key of the observers' pseudonyms, or creates it at the first start.

@@ -34,7 +34,8 @@ func (n *Node) openArchiver() {
 	n.member.Mesh().Handle(peer.MethodHolding, n.serveHolding)
 }
 
-// newArchiver returns the archiver of a ledger in db. now is nil for a ledger that this node still extends.
+// newArchiver returns the archiver of a ledger in db. The third argument returns the time against which the age of
+// seals is measured. It is nil for a ledger that this node still extends.
 func (c *Config) newArchiver(
 	db *pebble.DB, l *ledger.Ledger, now func() treaty.Time, peers func() archiver.Peers,
 ) *archiver.Archiver {
@@ -68,7 +69,8 @@ func (a *AccordNode) archiver() *archiver.Archiver {
 	return nil
 }
 
-// laterPeers returns the peers of a later accord's node, preferably the active one, or nil if none is running.
+// laterPeers returns the peers from which this ended accord can fetch seals. They are the peers of the nation's node
+// under a later accord, preferably the active node. It returns nil if no such node is running.
 func (a *Archive) laterPeers() (peers archiver.Peers) {
 	for _, later := range a.cfg.siblings().Accords() {
 		n := later.Node
@@ -79,7 +81,8 @@ func (a *Archive) laterPeers() (peers archiver.Peers) {
 	return peers
 }
 
-// serveHolding answers peer.MethodHolding, whose request is the digest of this accord or of an earlier one.
+// serveHolding tells a peer which ledger entries this node can serve (peer.MethodHolding). The request is the digest of
+// this accord or of an earlier one.
 func (n *Node) serveHolding(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
 	if len(req) != len(treaty.Hash{}) {
 		return nil, fmt.Errorf("%w: the request names no accord", treaty.ErrMalformed)

@@ -60,19 +60,20 @@ func (n *Node) openIntake() error {
 	return n.intake.Sealed(sealed)
 }
 
-// dispatch passes detections from the sensors to the node's siblings and to its own member.
+// dispatch passes detections from the sensors to this nation's nodes under other accords, and to this node's own
+// pipeline.
 func (n *Node) dispatch(ctx context.Context, ds []treaty.Detection) error {
 	n.cfg.siblings().Share(ds)
 	return n.member.Take(ctx, ds)
 }
 
-// Take accepts detections that a sibling has shared. Their raw messages stay in the sibling's raw log.
+// Take accepts detections from this nation's node under another accord. Their raw messages stay in that node's raw log.
 func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error { return n.member.Take(ctx, ds) }
 
 // ClosedUntil returns the time up to which this node's network has closed all windows of detections.
 func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }
 
-// Beside holds an accord's terms and notices, for the node of an adjacent accord.
+// Beside holds an accord and its notices, for this nation's node under the predecessor or successor.
 type Beside = judging.Beside
 
 // HandedOver records that the governments have replaced an accord whose network could no longer certify entries.
@@ -81,22 +82,23 @@ type HandedOver = judging.HandedOver
 // SharedWork lets the nodes in one process share the results of their computations.
 type SharedWork = judging.SharedWork
 
-// TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
+// TellBeside returns this node's accord and the notices that apply when the accord changes at the given time. It
+// returns nil until those notices are FINAL.
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
 // Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
-// evidence is over, and its last entries have their post-quantum note.
+// evidence is over, and its last entries have post-quantum cosignatures.
 func (n *Node) Ended() bool { return n.member.Ended() && n.cosigner.Finished() }
 
-// withPush adds the built-in source for POST /v1/detections. A configured source with the same id contributes only its
-// bindings of senders to sensors.
+// withPush adds the built-in source for POST /v1/detections. If a configured source has the same id, only its Bindings
+// are used, which say which sender may report for which sensors.
 func withPush(sources []sensorio.SourceConfig, inv *inventory.Inventory) []sensorio.SourceConfig {
 	push := sensorio.PushSource(sensorio.PushID)
 	push.Inventory, push.Operators = inv, true
 	sources = slices.Clone(sources)
 	if i := slices.IndexFunc(sources, func(s sensorio.SourceConfig) bool { return s.ID == sensorio.PushID }); i >= 0 {
 		push.Bindings = sources[i].Bindings
-		// A binding for loopback admits every sender behind a local proxy or VPN.
+		// If a loopback address may post, then so may every sender behind a local proxy or VPN.
 		push.Anybody = slices.ContainsFunc(push.Bindings, func(b sensorio.Binding) bool {
 			a, err := netip.ParseAddr(b.Peer)
 			return err == nil && a.IsLoopback()
@@ -106,8 +108,8 @@ func withPush(sources []sensorio.SourceConfig, inv *inventory.Inventory) []senso
 	return append(sources, push)
 }
 
-// Redrive decodes a stopped node's dead letters again with the given sources. It returns those that now decode to the
-// raw log, where the next start reads them. The caller holds the folder's lock.
+// Redrive decodes a stopped node's dead letters again with the given sources. Messages that now decode are written back
+// to the raw log, where the next start reads them. The caller holds the folder's lock.
 func Redrive(
 	ctx context.Context, dir string, sources []sensorio.SourceConfig, inv *inventory.Inventory, log *slog.Logger,
 ) (done sensorio.Redriven, err error) {
@@ -121,7 +123,7 @@ func Redrive(
 		line = sources[0].Line
 	}
 	sources = withPush(sources, inv)
-	// The mode does not affect whether a message decodes.
+	// ModeTest is arbitrary here: the mode does not affect whether a message decodes.
 	if s := form.InvitedSource(treaty.ModeTest, func(string) string { return "" }); checkNoConflict(s, sources) == nil {
 		sources = append(sources, s)
 	}

@@ -17,9 +17,9 @@ func (n *Node) settled(id treaty.Hash, v *treaty.Verdict) bool {
 	known := false
 	n.member.Tally(func(s *tally.State) { c, known = s.Incident(v.Incident) })
 	if !known {
-		return true // beyond the accord's horizon
+		return true // the incident is older than the accord's horizon
 	}
-	now := n.cfg.Clock.Now() // ledger time barely advances on a quiet line
+	now := n.cfg.Clock.Now() // use the clock, because ledger time barely advances on a quiet line
 	answersMayCarry := v.Outcome == treaty.Inconclusive && len(c.Attestations) < n.cfg.Net.N && now < c.Deadline
 	wait := time.Duration(n.cfg.Clock.Speed() * float64(amendmentDelay))
 	return c.Current == id && c.Undecided == 0 && !answersMayCarry && now >= v.LedgerTime.Add(wait)

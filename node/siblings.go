@@ -15,11 +15,14 @@ type Siblings interface {
 	HasAdjacent() bool
 	// Share passes detections from the node's sensors on to Node.Take of the siblings.
 	Share([]treaty.Detection)
-	// ClosedUntil returns the earliest Node.ClosedUntil of the running adjacent nodes, or 0 if there are none.
+	// ClosedUntil returns the time up to which the networks of all running adjacent nodes have closed their windows
+	// (see Node.ClosedUntil). It returns 0 if no such node is running.
 	ClosedUntil() treaty.Time
-	// Notices returns Node.TellBeside of an adjacent accord's node, or nil if that node is not running.
+	// Notices returns the result of Node.TellBeside for the given adjacent accord, or nil if that accord's node is not
+	// running.
 	Notices(accord treaty.Hash, change treaty.Time) *Beside
-	// RawLog returns the raw log with the messages behind shared detections, or nil if its node is not running.
+	// RawLog returns the raw log with the messages behind the detections that a sibling has shared, or nil if that
+	// sibling is not running.
 	RawLog() *rawlog.Log
 	// SetUnfinished publishes the consultations and verdicts that the node's accord leaves to its successor.
 	SetUnfinished(*Unfinished)
@@ -45,7 +48,7 @@ func (s siblingFuncs) Accords() []AccordNode {
 	return s.cfg.Accords()
 }
 
-// HasAdjacent reports whether one of the functions is set that only a node with an adjacent accord uses.
+// HasAdjacent reports whether the Config sets any function that only a node with a predecessor or successor uses.
 func (s siblingFuncs) HasAdjacent() bool {
 	return s.cfg.RawBeside != nil || s.cfg.TellUnfinished != nil || s.cfg.Unfinished != nil
 }

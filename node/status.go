@@ -143,7 +143,8 @@ func (n *Node) addCases(s *Status) {
 	}
 }
 
-// Network returns the observers' view of the network and of this node. The server of a public log shows only a part.
+// Network returns the description of the network and of this node for observers. The server of a public log shows only
+// a part of it.
 func (n *Node) Network() view.Network { return n.network(new(n.member.Status())) }
 
 func (n *Node) network(m *member.Status) view.Network {

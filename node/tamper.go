@@ -14,13 +14,14 @@ import (
 	"truceline/treaty"
 )
 
-// Tamper makes this node hostile, by intercepting the traffic of the unchanged code. It exists for exercises of the
-// network's defences (testnet/adversary), and Validate refuses it under any other accord. A Tamper has the power of a
-// nation that has modified its node: it controls only its own keys and messages.
+// Tamper makes this node hostile, by intercepting the messages that its unmodified code sends and receives. It exists
+// for exercises of the network's defences (testnet/adversary), and Validate refuses it unless the accord is an
+// exercise. A Tamper has the power of a nation that has modified its node: it controls only its own keys and messages.
 type Tamper interface {
 	// Author receives each seal, incident or attestation before it is signed, and returns the body to sign instead.
 	Author(treaty.Body) treaty.Body
-	// Out receives each outgoing frame, and returns the frames to send instead. Each must be msg or a new slice.
+	// Out receives each outgoing frame, and returns the frames to send instead. Each returned frame must be msg itself
+	// or a newly allocated slice.
 	Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte
 	// In reports whether to deliver an incoming frame.
 	In(from treaty.Nation, c peer.Class, msg []byte) bool
@@ -56,7 +57,7 @@ type AdversaryAPI struct {
 	Observer http.Handler
 	// Certified returns the node's last certificate, or nil before the first.
 	Certified func() *treaty.Certificate
-	// Checkpoints returns the checkpoints above that certificate which the node could propose, the oldest first.
+	// Checkpoints returns the checkpoints after the last certificate that the node could propose, the oldest first.
 	Checkpoints func() []treaty.Checkpoint
 	// Order sends Raft frames that the node's own Raft did not produce.
 	Order func(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error

@@ -9,10 +9,12 @@ import (
 const (
 	// pollInterval is the time between two runs of most periodic tasks.
 	pollInterval = 5 * time.Second
-	// strikePollInterval is the time between two checks for a newly withdrawn passage.
+	// strikePollInterval is the time between two checks for a withdrawn verdict on a passage, after which the verdict
+	// on its strike must be withdrawn too.
 	strikePollInterval = 2 * time.Second
 	// inquiryPollInterval is the time between two checks of the open inquiries. It is short because, under version 3 of
-	// the rules, a lapsed determination counts until the node replaces it.
+	// the rules, a determination still counts after the verdict under inquiry has changed, until the node replaces the
+	// determination.
 	inquiryPollInterval = 250 * time.Millisecond
 )
 

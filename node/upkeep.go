@@ -13,7 +13,7 @@ type (
 )
 
 // certificates returns the TLS certificates of the listeners and of the active officers. It returns nil if
-// Config.Certificates is unset, as on a standby node.
+// Config.Certificates is unset, as on a node that does not have the machine's listeners.
 func (c *Config) certificates() []CertificateStatus {
 	if c.Certificates == nil {
 		return nil

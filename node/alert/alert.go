@@ -12,25 +12,25 @@ import (
 
 // Config configures an Alerter.
 type Config struct {
-	// File stores the sent alerts and the undelivered events.
+	// File is the path of the file that stores the sent alerts and the undelivered events.
 	File string
 	// Source and Nation identify this node in its events.
 	Source, Nation string
-	// Exercise marks events of an exercise.
+	// Exercise labels all alerts as part of an exercise.
 	Exercise bool
 	// Receivers get every event. Their names must be distinct.
 	Receivers []Receiver
 	Log       *slog.Logger
 }
 
-// Receiver is a destination of events. Callers make one delivery at a time.
+// Receiver is a destination of alerts, which it gets as CloudEvents. Callers make one delivery at a time.
 type Receiver interface {
 	Name() string
 	// Deliver sends a CloudEvent in JSON, and returns nil if it was accepted.
 	Deliver(ctx context.Context, event []byte) error
 }
 
-// Alerter sends conditions to receivers. It is safe for concurrent use.
+// Alerter notifies receivers of the node's conditions (faults, tasks and news). It is safe for concurrent use.
 type Alerter struct {
 	cfg     Config
 	started time.Time
@@ -87,7 +87,8 @@ func (b *journal) dropDelivered() {
 	b.Out = slices.DeleteFunc(b.Out, func(o outgoing) bool { return len(o.To) == 0 })
 }
 
-// Take compares the current conditions with the sent alerts, and stores an event for each change before its delivery.
+// Take compares the node's current conditions with the alerts that were already sent. For each new condition and each
+// fault that has ended, it stores an event, which Run then delivers.
 func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -152,8 +153,8 @@ func (a *Alerter) Run(ctx context.Context) error {
 	return nil
 }
 
-// serve delivers events to one receiver. After a failure it moves on to the next event, so that one which the receiver
-// always rejects blocks no other.
+// serve delivers events to one receiver. After a failure it moves on to the next event, so that an event that the
+// receiver always rejects does not block the others.
 func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	var pause time.Duration
 	last := ""
@@ -192,7 +193,8 @@ func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	}
 }
 
-// next returns a receiver's first undelivered event after last, wrapping around.
+// next returns the first event that the receiver named to has not accepted. The search begins after the event with the
+// id last, and wraps around.
 func (a *Alerter) next(to, last string) (o outgoing, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -227,8 +229,8 @@ func (a *Alerter) recordResult(to, id string, err error) {
 }
 
 const (
-	// deliveryTimeout bounds one delivery. shutdownGrace lets it finish when the node stops, because an interrupted
-	// delivery would be repeated.
+	// deliveryTimeout bounds one delivery. shutdownGrace is the time that a delivery gets to finish when the node
+	// stops, because an interrupted delivery would be repeated.
 	deliveryTimeout = 30 * time.Second
 	shutdownGrace   = 3 * time.Second
 )

@@ -17,7 +17,8 @@ type Condition struct {
 	Tell time.Time `json:"-"`
 	// Silent conditions are displayed but never sent, because another condition covers them.
 	Silent bool `json:"-"`
-	// After is the time needed to detect the condition. A node with less uptime cannot conclude that it is over.
+	// After is the time that a node needs to detect the condition. Until a node has run that long, it cannot conclude
+	// that the condition is over.
 	After time.Duration `json:"after_ns,omitempty"`
 }
 
@@ -68,8 +69,8 @@ const (
 	Review        Kind = "review"
 	AnswerDue     Kind = "answer-due"
 	Successor     Kind = "successor" // another accord takes over, and this nation's node is not ready for it
-	// The stages of a change of accord, in order: it lacks support, has failed, is decided, excludes this nation, and
-	// has ended the old accord.
+	// The next five kinds are the stages of a change of accord: the new accord lacks support, the change has failed,
+	// the change is decided, the new accord excludes this nation, and the old accord has ended.
 	SupportMissing  Kind = "support-missing"
 	ChangeFailed    Kind = "change-failed"
 	Takeover        Kind = "takeover"
@@ -83,7 +84,7 @@ const (
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
-	Withdrawing     Kind = "withdrawing" // some nations no longer stand by a finding
+	Withdrawing     Kind = "withdrawing" // some nations, but no quorum, have withdrawn a finding
 	OtherProblem    Kind = "problem"     // reported by an older node that gives no kind
 	// The kinds from here to NoLeader are the values of member.ProblemKind.
 	LedgerStalled  Kind = "ledger-stalled"

@@ -33,7 +33,8 @@ type journal struct {
 
 const (
 	journalVersion = 1
-	// maxSent bounds the remembered tasks and news. Further ones wait until some expire. Faults are naturally few.
+	// maxSent bounds the number of sent tasks and news items that are remembered. Beyond it, new ones are sent only
+	// when older ones have expired. Faults need no limit, because there are few of them.
 	maxSent    = 2000
 	maxJournal = 32 << 20
 )
@@ -81,7 +82,8 @@ const (
 	raiseAfter = 15 * time.Second
 	// clearAfter is how long a fault must be absent before it counts as over.
 	clearAfter = time.Minute
-	// suppressFor is how long tasks and news are remembered, to prevent repeats. The node lists them for less time.
+	// suppressFor is how long a sent task or news item is remembered, so that it is not sent again. It exceeds the time
+	// for which the node lists such a condition.
 	suppressFor = 25 * time.Hour
 )
 
@@ -94,8 +96,8 @@ type change struct {
 // presence records since when a condition has been continuously present or absent.
 type presence struct{ seen, missed time.Time }
 
-// compare updates the sent alerts from the current conditions, and returns the changes. presences is volatile state
-// that the caller keeps between calls. started is the node's start time.
+// compare updates the list of sent alerts from the current conditions, and returns the conditions that have begun or
+// ended. presences is in-memory state that the caller keeps between calls. started is the node's start time.
 func (b *journal) compare(
 	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
 ) (changes []change) {

@@ -1,10 +1,10 @@
 // Package casefile presents one nation's evidence on an incident to its duty officer, as data, as text and as a
-// drawing. Outside text is escaped in all three.
+// drawing. Text from untrusted sources is escaped in all three forms.
 package casefile
 
 import "truceline/treaty"
 
-// File is the short name of CaseFile. The long one also names the embedded field of node.Briefing.
+// File is a short name for CaseFile. The long name remains because node.Briefing embeds a field of that name.
 type File = CaseFile
 
 // CaseFile holds all data on one incident: the proposal, this node's assessment, the nations' attestations, the cited
@@ -17,14 +17,17 @@ type CaseFile struct {
 	// Verdict and Outcome identify the latest verdict on this incident. Both are zero while it is open.
 	Verdict treaty.Hash    `json:"verdict,omitzero"`
 	Outcome treaty.Finding `json:"outcome,omitzero"`
-	// Withdrawn reports whether the nations have withdrawn the finding in its case.
+	// Withdrawn reports whether the nations have withdrawn the finding on this incident, or on another incident of the
+	// same case (an incident and its amendments).
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// Own is this nation's assessment, or nil until it is computed. Signed is false while it waits for review.
+	// Own is this nation's assessment, or nil until it is computed. Signed is false while the assessment waits for the
+	// duty officer's review.
 	Own    *treaty.Assessment `json:"own,omitempty"`
 	Signed bool               `json:"signed"`
 	// Nations are the attestations that count, in roster order.
 	Nations []NationSays `json:"nations"`
-	// Cited lists the detections that Own, or else the proposal, cites. They are in time order, unavailable ones last.
+	// Cited lists the detections that this nation's assessment cites or, if there is none, that the proposal cites.
+	// They are in time order, with the unavailable ones last.
 	Cited []CitedDetection `json:"cited"`
 	// Notices lists the notices that cover the incident's time, and were filed early enough to count.
 	Notices []Notice           `json:"notices"`
@@ -50,7 +53,7 @@ type CitedDetection struct {
 	Seal      treaty.Hash       `json:"seal"`
 	Index     uint32            `json:"index"`
 	Nation    treaty.Nation     `json:"nation,omitempty"`
-	Late      bool              `json:"late"` // sealed after others were revealed, so not independent
+	Late      bool              `json:"late"` // sealed after other batches were revealed, so it may be a copy
 	Detection *treaty.Detection `json:"detection,omitempty"`
 }
 
@@ -60,7 +63,8 @@ type Notice struct {
 	ID     treaty.Hash     `json:"id"`
 	Notice treaty.Notice   `json:"notice"`
 	Filed  []treaty.Filing `json:"filed"` // in ledger order; empty if filed under an earlier accord
-	// Needed is the required number of filings. Since is the ledger time at which it was reached, or zero.
+	// Needed is the number of nations that must file the notice. Since is the ledger time at which that many had filed
+	// it, or zero.
 	Needed int         `json:"needed"`
 	Since  treaty.Time `json:"since,omitzero"`
 	// Covers is the earliest time at which the notice excuses an act under some clause, or zero if it excuses none yet.

@@ -27,7 +27,7 @@ func Brief(d *treaty.Detection) string {
 	return fmt.Sprintf("%s %s, %s UTC", d.Sensor, what(d), d.Time.Value.Std().UTC().Format("15:04:05.00"))
 }
 
-// Originals returns the source's original statements behind a detection, one on each line.
+// Originals returns the values of a detection as its source reported them, before conversion, one on each line.
 func Originals(d *treaty.Detection, indent string) string {
 	var out strings.Builder
 	for _, o := range d.Originals {
@@ -132,7 +132,8 @@ func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
 	return plain.Finding(f, p, clause)
 }
 
-// ShownClass returns the class under which to show an assessment. A blast that is not shown to be fire is an explosion.
+// ShownClass returns the class under which to display an assessment. A blast that the evidence does not identify as
+// weapon fire is displayed as an explosion.
 func ShownClass(a *treaty.Assessment) treaty.EventClass {
 	if events.IsBlast(&treaty.Verdict{
 		Outcome: a.Finding, Class: a.Class, Modalities: a.Modalities, Reasons: a.Reasons, Flight: a.Flight,
@@ -157,7 +158,7 @@ func Reasons(rs []treaty.Reason) string {
 // Ellipse95 returns the 95 % ellipse of a covariance: its semi-axes in metres, and the major one's azimuth in degrees.
 func Ellipse95(c treaty.Covariance) (major, minor, azimuth float64) {
 	ee, en, nn := float64(c.EE)/1e6, float64(c.EN)/1e6, float64(c.NN)/1e6
-	const chi2 = 5.991464547 // the quantile of chi squared with two degrees of freedom
+	const chi2 = 5.991464547 // the 95 % quantile of chi squared with two degrees of freedom
 	mid, half := (ee+nn)/2, math.Hypot((ee-nn)/2, en)
 	azimuth = 90 - math.Atan2(2*en, ee-nn)/2*180/math.Pi
 	return math.Sqrt(chi2 * (mid + half)), math.Sqrt(chi2 * max(0, mid-half)), math.Mod(azimuth+180, 180)

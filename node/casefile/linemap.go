@@ -59,8 +59,8 @@ func (m *LineMap) Draw() []byte {
 // third states stay blank.
 func (m *LineMap) tintSides(c *svgmap.Canvas) {
 	type sample struct {
-		party  int     // -1 for neither
-		toLine float64 // SVG units
+		party  int     // index of the party that holds the point, or -1 for neither
+		toLine float64 // distance to the line, in SVG units
 	}
 	// Ignore the zones, so that land in a buffer zone is also assigned to a side.
 	withoutZones := &treaty.Accord{Parties: m.Accord.Parties, Lines: m.Accord.Lines}

@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// GroupFilings groups a docket's filings by notice, and returns the notices in the order of their start.
+// GroupFilings groups the nations' filings in d by the notice that was filed, and returns the notices in the order of
+// their start times.
 func GroupFilings(net *treaty.Network, d *treaty.Docket) []Notice {
 	items := []Notice{}
 	at := map[treaty.Notice]int{}

@@ -33,26 +33,29 @@ func (SystemClock) Now() time.Time { return time.Now() }
 // After returns a channel that receives once d has passed.
 func (SystemClock) After(d time.Duration) <-chan time.Time { return time.After(d) }
 
-// Folder is the machine's storage. Run never calls two of its methods at once.
+// Folder is the machine's storage, which holds the data of all its accords. [Run] never calls two of its methods at
+// once.
 type Folder interface {
 	// Load reads and locks the folder. The caller calls Contents.Release before it loads again.
 	Load() (*Contents, error)
-	// Changed reports whether an accord was added, removed or handed over since the last Load.
+	// Changed reports whether, since the last Load, an accord was added or removed, or the governments have handed an
+	// accord over to its successor.
 	Changed() bool
-	// Activate records that accord to replaces accord from as the active one. Both were returned by an earlier Load,
-	// and no node is running. The record is durable when Activate returns.
+	// Activate durably records a change of the active accord. Both arguments are digests of accords that an earlier
+	// Load returned. No node is running during the call.
 	Activate(from, to treaty.Hash) error
 }
 
 // Contents is the result of Folder.Load.
 type Contents struct {
-	// Accords are those for which the nation has a node, oldest first.
+	// Accords lists the accords under which the nation has a node, oldest first.
 	Accords []Accord
 	// Active is the index of the active accord in Accords.
 	Active int
 	// ActiveConfig is the active node's configuration, with the machine's sensors and listeners.
 	ActiveConfig node.Config
-	// WithoutNode are accords that appear only in the status: they are unreadable, or the nation is not a member.
+	// WithoutNode lists the accords that get no node and appear only in the status, because they are unreadable or the
+	// nation is not a member.
 	WithoutNode []node.AccordNode
 	// HistoryDir is the folder for replicas of earlier ledgers (node.History). If it is empty, none are fetched.
 	HistoryDir string
@@ -66,22 +69,23 @@ type Accord struct {
 	Part Part
 	// Ended is true if Part.MarkEnded was called in an earlier run.
 	Ended bool
-	// Handover is the link by which the governments handed the predecessor over to this accord, or nil.
+	// Handover is the link file with which the governments replaced the predecessor by this accord, or nil.
 	Handover *treaty.Link
-	// Observe and Operator are addresses on which the node listens even as a standby. Usually they are empty.
+	// Observe and Operator are addresses on which the accord's node listens even while it is a standby (not the active
+	// node). They are usually empty.
 	Observe, Operator string
 }
 
 // Part is one accord's part of a folder. KeysAt may be called from any goroutine at any time; the other methods are
 // called one after another.
 type Part interface {
-	// NodeConfig locks the part and returns its node's configuration. It is called before each attempt to start a
-	// standby, so that a repair takes effect without a restart.
+	// NodeConfig locks this part of the folder, and returns the configuration of its node. It is called before each
+	// attempt to start a standby (a node other than the active one), so that a repair takes effect without a restart.
 	NodeConfig() (cfg node.Config, release func(), err error)
 	// ArchiveConfig is like NodeConfig, for node.OpenArchive. It must work after the keys were destroyed.
 	ArchiveConfig() (cfg node.Config, release func(), err error)
-	// Serve calls n.Run, even if it fails otherwise, and returns when n has stopped. For a standby, active is the node
-	// whose listeners answer for n; for the active node it is nil.
+	// Serve runs n, and returns when n has stopped. It must call n.Run even if one of its other steps fails. active is
+	// the node whose listeners also answer the requests for n. It is nil if n is itself the active node.
 	Serve(ctx context.Context, n, active *node.Node) error
 	// MarkEnded durably records that the accord has ended.
 	MarkEnded() error

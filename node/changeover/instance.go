@@ -17,18 +17,18 @@ const (
 	startPollInterval = 100 * time.Millisecond
 )
 
-// instance is the state of one accord in a group. Other nodes read the atomic fields.
+// instance is the state of one accord's node in this process. The other accords' nodes read its atomic fields.
 type instance struct {
 	Accord
 	clock  Clock
 	log    *slog.Logger
-	shared chan []treaty.Detection // from the other nodes
+	shared chan []treaty.Detection // detections that the other accords' nodes have passed on
 
 	node       atomic.Pointer[node.Node]       // nil while the node is not running
 	archive    atomic.Pointer[node.Archive]    // nil while no archive is running
 	ended      atomic.Bool                     // the node will not run again
 	problem    atomic.Pointer[string]          // why the last start or run failed, or nil
-	unfinished atomic.Pointer[node.Unfinished] // for the successor
+	unfinished atomic.Pointer[node.Unfinished] // consultations and verdicts left to the successor
 
 	fromBackup, voteAnyway bool      // cleared by the first start
 	readySince             time.Time // when watch first saw the accord ready to become active
@@ -42,7 +42,7 @@ func newInstance(a Accord, cfg Config) *instance {
 	}
 }
 
-// follows reports whether the accord names that of other as its predecessor.
+// follows reports whether this instance's accord is a direct successor of the accord of other.
 func (in *instance) follows(other *instance) bool { return in.Net.Accord.Follows == other.Net.Digest }
 
 // awaitNode returns the node once it is running, or nil if ctx ends first.

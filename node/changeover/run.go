@@ -17,8 +17,8 @@ const pollInterval = 5 * time.Second
 // errReopen means that the nodes were closed in order to be opened again.
 var errReopen = errors.New("the nodes are being reopened")
 
-// process holds the state that outlasts a reopening. Its fields change only while no node runs, except for pending,
-// which only the goroutine of Run uses.
+// process holds the state that is kept when all nodes are closed and reopened. Its fields change only while no node
+// runs. The exception is the field pending, which only the goroutine of Run uses.
 type process struct {
 	Config
 	id       node.Instance
@@ -62,7 +62,7 @@ func (p *process) loadAndRun(ctx context.Context) error {
 	return err
 }
 
-// group is the set of nodes that run between two reopenings.
+// group is the set of nodes, one for each accord, that are opened together and closed together.
 type group struct {
 	*process
 	nation      treaty.Nation
@@ -120,7 +120,8 @@ func (g *group) supervise(in *instance, cfg node.Config, serve func(*node.Node) 
 	cfg.Instance, cfg.FromBackup, cfg.VoteAnyway = g.id, in.fromBackup, in.voteAnyway
 	cfg.Siblings, cfg.HandedOver = g.siblingsOf(in), g.handover(in)
 	if cfg.HandedOver != nil && in != g.active {
-		cfg.Receivers = nil // a network that was handed over is expected to stall
+		// The governments have replaced this accord, so its network is expected to stall. It must raise no alerts.
+		cfg.Receivers = nil
 	}
 	return node.Supervise(cfg, func(n *node.Node) error {
 		in.fromBackup, in.voteAnyway = false, false
@@ -131,7 +132,8 @@ func (g *group) supervise(in *instance, cfg node.Config, serve func(*node.Node) 
 	})
 }
 
-// handover returns how the governments ended the network of an instance, or nil if no successor's link says so.
+// handover returns the governments' decision to replace the accord of the given instance. It returns nil unless the
+// link file of a successor contains such a decision.
 func (g *group) handover(in *instance) *node.HandedOver {
 	for _, next := range g.instances {
 		if next.Handover == nil || !next.follows(in) {

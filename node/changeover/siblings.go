@@ -58,7 +58,8 @@ func (s *siblings) IncompleteCopies() []node.IncompleteCopy {
 	return s.group.history.IncompleteCopies()
 }
 
-// keysInUse reports whether an accord that has not ended lists one of the nation's node keys under an ended one.
+// keysInUse reports whether this nation's keys under the given ended accord are still used by an accord that has not
+// ended.
 func (g *group) keysInUse(ended *instance) bool {
 	return slices.ContainsFunc(g.instances, func(in *instance) bool {
 		return !in.ended.Load() && in.Net.SharesKeys(ended.Net, g.nation)

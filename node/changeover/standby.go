@@ -20,10 +20,11 @@ const (
 	endPollInterval = 10 * time.Second
 )
 
-// errEnded means that a standby was stopped because its accord has ended.
+// errEnded means that a standby (a node other than the active one) was stopped because its accord has ended.
 var errEnded = errors.New("the accord has ended")
 
-// superviseStandby runs a standby until its accord has ended, and then its archive, until ctx ends.
+// superviseStandby runs a standby (a node other than the active one) until its accord has ended. It then serves the
+// accord's ledger as an archive until ctx ends.
 func (g *group) superviseStandby(ctx context.Context, in *instance) {
 	for ctx.Err() == nil {
 		var err error
@@ -75,7 +76,7 @@ func (in *instance) standbyConfig(cfg node.Config) node.Config {
 	cfg.Sensors, cfg.Observe, cfg.Operator = "", in.Observe, in.Operator
 	cfg.Certificates, cfg.Backups = nil, nil // the active node raises the machine's alarms
 	if in.Net.Accord.Founded > cmp.Or(cfg.Clock, sensorio.RealClock()).Now() {
-		cfg.Receivers = nil // the other nations may not have joined yet
+		cfg.Receivers = nil // no alerts before the accord starts: the other nations may not have joined yet
 	}
 	return cfg
 }
@@ -127,7 +128,7 @@ func (in *instance) runArchive(ctx context.Context, siblings node.Siblings) erro
 		return err
 	}
 	defer release()
-	cfg.Siblings = siblings // a later accord may withdraw its verdicts
+	cfg.Siblings = siblings // a later accord may withdraw this accord's verdicts
 	archive, err := node.OpenArchive(cfg)
 	if err != nil {
 		return err

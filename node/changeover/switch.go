@@ -8,9 +8,11 @@ import (
 )
 
 const (
-	// turnInterval is the time between the changeovers of two nations.
+	// turnInterval is the delay between two nations' changeovers to a new accord, so that they do not all pause at
+	// once.
 	turnInterval = 10 * time.Second
-	// changeRetryInterval is long because each failed changeover takes the nation out of its networks for seconds.
+	// changeRetryInterval is the pause after a failed changeover. It is long because each attempt disconnects the
+	// nation from its networks for several seconds.
 	changeRetryInterval = time.Hour
 )
 
@@ -42,7 +44,8 @@ func (g *group) dueSuccessor() *instance {
 	return nil
 }
 
-// turnHasCome reports whether the nation has waited long enough for its turn. The first call starts the wait.
+// turnHasCome reports whether it is this nation's turn to change over to the instance's accord. The wait depends on the
+// nation's position in the roster, and begins with the first call.
 func (in *instance) turnHasCome(nation treaty.Nation, now time.Time) bool {
 	if in.readySince.IsZero() {
 		in.readySince = now
@@ -56,8 +59,8 @@ func (p *process) changeOver(from, to treaty.Hash) error {
 	return p.Folder.Activate(from, to)
 }
 
-// rollBack undoes the pending change, which failed with cause. A nation must not fall silent because, for example, an
-// address is in use.
+// rollBack makes the previous accord active again after the pending change has failed with the given cause. Without it,
+// a minor fault such as an address in use would take the nation off the network.
 func (p *process) rollBack(cause error) error {
 	c := p.pending
 	p.pending = nil

@@ -122,7 +122,7 @@ func (b *Book) Who(token string) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, i := range b.list {
-		if i.Token == hash && i.Until.IsZero() { // the timing of a comparison of hashes leaks no secret
+		if i.Token == hash && i.Until.IsZero() { // no constant-time comparison is needed: these are only hashes
 			return i.Name
 		}
 	}
