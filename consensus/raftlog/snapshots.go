@@ -42,16 +42,16 @@ type SnapshotsConfig struct {
 func (c *SnapshotsConfig) Validate() error {
 	var errs []error
 	if c.Certified == nil {
-		errs = append(errs, errors.New("Certified is missing"))
+		errs = append(errs, errors.New("the field Certified is missing"))
 	}
 	if c.Configuration == nil {
-		errs = append(errs, errors.New("Configuration is missing"))
+		errs = append(errs, errors.New("the field Configuration is missing"))
 	}
 	if c.Log == nil {
-		errs = append(errs, errors.New("Log is missing"))
+		errs = append(errs, errors.New("the field Log is missing"))
 	}
 	if c.OnDiverged == nil {
-		errs = append(errs, errors.New("OnDiverged is missing"))
+		errs = append(errs, errors.New("the field OnDiverged is missing"))
 	}
 	if len(errs) > 0 {
 		return fmt.Errorf("raft snapshots: %w", errors.Join(errs...))

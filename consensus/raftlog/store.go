@@ -34,16 +34,16 @@ type Config struct {
 func (c *Config) Validate() error {
 	var errs []error
 	if c.DB == nil {
-		errs = append(errs, errors.New("DB is missing"))
+		errs = append(errs, errors.New("the field DB is missing"))
 	}
 	if c.Floor == nil {
-		errs = append(errs, errors.New("Floor is missing: without it certified entries are not protected"))
+		errs = append(errs, errors.New("the field Floor is missing: without it certified entries are not protected"))
 	}
 	if c.OnTruncate == nil {
-		errs = append(errs, errors.New("OnTruncate is missing: the node must roll back applied entries itself"))
+		errs = append(errs, errors.New("the field OnTruncate is missing: the node must roll back applied entries itself"))
 	}
 	if c.OnFatal == nil {
-		errs = append(errs, errors.New("OnFatal is missing"))
+		errs = append(errs, errors.New("the field OnFatal is missing"))
 	}
 	if len(errs) > 0 {
 		return fmt.Errorf("raft log: %w", errors.Join(errs...))

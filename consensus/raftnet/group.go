@@ -31,7 +31,7 @@ type Group struct {
 	cfg Config
 	t   *Transport
 
-	lifecycle mu // held while starting and stopping
+	lifecycle chanMutex // held while starting and stopping
 	closed    bool
 	raft      atomic.Pointer[raft.Raft]
 	fsm       atomic.Pointer[fsm]

@@ -30,19 +30,19 @@ type link struct {
 	to    Member
 	class class
 
-	mu       mu // held while opening the stream or writing to it
+	mu       chanMutex // held while opening the stream or writing to it
 	out      *outStream
 	redialAt time.Time // the earliest time for the next dial after a failure
 	buf      []byte
 }
 
-// mu is a mutex that may be held during network I/O. Unlike with sync.Mutex, a waiter can give up when its context
+// A chanMutex may be held during network I/O. Unlike with sync.Mutex, a waiter can give up when its context
 // ends, and does not stop virtual time in testing/synctest.
-type mu chan struct{}
+type chanMutex chan struct{}
 
-func newChanMutex() mu { return make(mu, 1) }
+func newChanMutex() chanMutex { return make(chanMutex, 1) }
 
-func (t mu) lock(ctx context.Context) error {
+func (t chanMutex) lock(ctx context.Context) error {
 	select {
 	case t <- struct{}{}:
 		return nil
@@ -51,7 +51,7 @@ func (t mu) lock(ctx context.Context) error {
 	}
 }
 
-func (t mu) unlock() { <-t }
+func (t chanMutex) unlock() { <-t }
 
 // maxKeptBuffer is the largest write buffer that is reused between calls.
 const maxKeptBuffer = 64 << 10

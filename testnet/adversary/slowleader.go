@@ -16,14 +16,14 @@ import (
 // The first bytes of node/finalize's frames for a signed statement, a cosignature and a cosigned checkpoint.
 const wireSigned, wireCosignature, wireCosigned = 1, 3, 6
 
-// leader caches whether the adversary is the Raft leader.
-type leader struct {
+// leaderState caches whether the adversary is the Raft leader.
+type leaderState struct {
 	leading atomic.Bool
 	readAt  time.Time // time of the last status read; used only by the adversary's Run goroutine
 }
 
 // update reports whether the nation leads. It reads the node's status, which is costly, at most once a second.
-func (o *leader) update(b *base, h node.AdversaryAPI) bool {
+func (o *leaderState) update(b *base, h node.AdversaryAPI) bool {
 	if time.Since(o.readAt) >= time.Second {
 		o.readAt = time.Now()
 		o.leading.Store(b.leads(h.Status()))
@@ -36,7 +36,7 @@ func (o *leader) update(b *base, h node.AdversaryAPI) bool {
 type SlowLeader struct {
 	base
 	toggle
-	leader leader
+	leader leaderState
 }
 
 // NewSlowLeader returns a SlowLeader.
@@ -107,7 +107,7 @@ func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 type CosignatureKeeper struct {
 	base
 	toggle
-	leader leader
+	leader leaderState
 }
 
 // NewCosignatureKeeper returns a CosignatureKeeper.
