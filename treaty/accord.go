@@ -137,9 +137,9 @@ func (a *Act) UnmarshalText(b []byte) error {
 
 // Clause is one prohibition of the accord. Clauses form a tree: "2.1" is a subclause of "2", and applies only where "2"
 // does. A clause applies to an event that meets three conditions, which Rules.Weigh evaluates:
-//   - its class is in Classes, or its weapon is in Weapons;
-//   - its place is in one of Zones or, if Zones is empty, within WithinMm of the line;
-//   - its time is in [From, Until).
+//   - the event's class is in `Classes`, or its weapon is in `Weapons`;
+//   - the event's place is in one of `Zones` or, if that list is empty, within WithinMm of the line;
+//   - the event's time is in [From, Until).
 type Clause struct {
 	ID       ClauseID     `cbor:"1,keyasint" json:"id"`
 	Text     string       `cbor:"2,keyasint" json:"text"`
@@ -152,7 +152,8 @@ type Clause struct {
 	Severity uint32   `cbor:"8,keyasint" json:"severity"` // 0 to 5
 	From     Time     `cbor:"9,keyasint" json:"from"`
 	Until    Time     `cbor:"10,keyasint,omitempty" json:"until,omitempty"`
-	// Weapons are the ids of the accord's weapons that the clause forbids in addition to Classes.
+	// Weapons are the ids of the kinds of weapon (see Accord.Weapons) that the clause forbids, in addition to the event
+	// classes in `Classes`.
 	Weapons []string `cbor:"11,keyasint,omitempty" json:"weapons,omitempty"` // in ascending order
 	// Exceptions allow or excuse the act. They are sorted by kind, with at most one of each.
 	Exceptions []Exception `cbor:"12,keyasint,omitempty" json:"exceptions,omitempty"`
@@ -178,8 +179,8 @@ type Policy struct {
 	DeadlineNs  int64 `cbor:"4,keyasint" json:"deadline_ns"`  // time until an undecided incident is INCONCLUSIVE
 	HorizonNs   int64 `cbor:"5,keyasint" json:"horizon_ns"`   // how long late evidence is still weighed
 	// MinLikelihood is the overall probability that a finding needs. MinFactor is the probability that each single
-	// factor of the finding needs, such as the weapon or the side. If a probability is closer to its threshold than the
-	// margin Guard, the result is INCONCLUSIVE.
+	// factor of the finding needs, such as the weapon or the side. Guard is a safety margin around both thresholds: if
+	// a probability lies within that margin, the result is INCONCLUSIVE.
 	MinLikelihood PPM `cbor:"6,keyasint" json:"min_likelihood_ppm"`
 	MinFactor     PPM `cbor:"7,keyasint" json:"min_factor_ppm"`
 	Guard         PPM `cbor:"8,keyasint" json:"guard_ppm"`
@@ -232,10 +233,10 @@ func (p Policy) Heartbeat() time.Duration { return time.Duration(p.HeartbeatNs) 
 func (p Policy) SealWait() time.Duration { return max(p.Grace(), p.Deadline()/4) }
 
 // SealAhead returns how far beyond ledger time a seal's window may end. The margin is needed because ledger time may
-// lag by one Heartbeat on an idle network, and an honest clock may be a minute fast.
+// lag by one Policy.Heartbeat on an idle network, and an honest clock may be a minute fast.
 //
-// Each window is sealed only once, so a nation that sets its fast clock back is ignored until it reaches a window that
-// it has not sealed. SealAhead also bounds that time.
+// SealAhead also bounds how long a nation is ignored after it corrects a fast clock. Such a nation has already sealed
+// some future windows. Each window can be sealed only once, so its new seals are refused until those windows are past.
 func (p Policy) SealAhead() time.Duration { return p.Heartbeat() + time.Minute }
 
 // Deadline returns how long an incident waits for attestations after it is ordered.

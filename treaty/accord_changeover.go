@@ -36,11 +36,11 @@ func (a *Accord) AroundChange() *Accord {
 	return &b
 }
 
-// Carry converts notices that count under the accord other, which is a's predecessor or successor, into notices under
-// a. It drops a notice whose zone differs between the two accords.
+// Carry converts notices that count under a predecessor or successor (the argument `other`) into notices under the
+// receiver. It drops a notice whose zone differs between the two accords.
 //
-// A notice that was filed early enough for the other accord stays valid, even if a requires earlier filing. Otherwise
-// the change of accord could turn an announced exercise into a breach.
+// A notice that was filed early enough for the other accord stays valid, even if the receiver requires earlier filing.
+// Otherwise the change of accord could turn an announced exercise into a breach.
 func (a *Accord) Carry(other *Accord, notices []CountedNotice) (out []CountedNotice) {
 	for _, n := range notices {
 		if n.Notice.Zone != "" && !a.sameZone(other, n.Notice.Zone) {

@@ -13,9 +13,9 @@ type Band struct {
 	ToMm   int64 `cbor:"2,keyasint" json:"to_mm"`
 }
 
-// Weapon is a kind of weapon that clauses can name: its class is in Classes, and its calibre in [FromMm, BelowMm). If
-// both bounds are 0, any calibre matches. If a bound is set, a detected weapon of unknown calibre matches only
-// possibly, never certainly.
+// Weapon is a kind of weapon that clauses can name. A detected weapon is of this kind if its class is in `Classes`, and
+// its calibre is in [FromMm, BelowMm). If both bounds are 0, any calibre matches. If a bound is set, a detected weapon
+// of unknown calibre is only a possible match, never a certain one.
 type Weapon struct {
 	ID      string       `cbor:"1,keyasint" json:"id"`
 	Name    string       `cbor:"2,keyasint" json:"name"`

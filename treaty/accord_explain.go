@@ -11,7 +11,7 @@ import (
 // This file describes clauses, triggers and the result of applying clauses to an act in plain English, for duty
 // officers and negotiators.
 
-// Explain describes, one step per line, how the accord's clauses apply to the act c. The argument charges must be the
+// Explain describes, one step per line, how the accord's clauses apply to the act c. The argument `charges` must be the
 // result of Rules.Weigh for c.
 func (r *Rules) Explain(c *Conduct, charges []Charge) []string {
 	out := []string{fmt.Sprintf("Act: %s at %s.", c.Act, c.Time)}

@@ -124,7 +124,7 @@ func (s *segment) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	return alongCm, distSq
 }
 
-// StretchOf returns the index in Stretches of the stretch nearest to p at time t, or -1 if the nearest point of the
+// StretchOf returns the index in a.Stretches of the stretch nearest to p at time t, or -1 if the nearest point of the
 // line is in no stretch. Lines that are in force together are measured end to end, in the accord's order.
 func (a *Accord) StretchOf(p Position, t Time) int {
 	if mm, ok := a.Along(p, t); ok {
@@ -146,7 +146,7 @@ func (a *Accord) FromLine(p Position, t Time) (mm int64, ok bool) {
 	return squareRoot(distSq) * 10, distSq >= 0
 }
 
-// project is like Line.project for all lines in force at t, joined end to end. distSq is -1 if there is none.
+// project is like Line.project for all lines in force at t, joined end to end. distSq is -1 if no line is in force.
 func (a *Accord) project(p Position, t Time) (alongCm, distSq int64) {
 	distSq = -1
 	length := int64(0)

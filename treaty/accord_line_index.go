@@ -13,12 +13,12 @@ const (
 	blockSlackCm = 100_000
 )
 
-// lineBlock is a run of segments with its bounding box.
+// lineBlock is a run of consecutive segments of a line, with their bounding box.
 type lineBlock struct {
 	segments []segment
-	// centre is a Plane whose origin is the middle of the box. Its lengths of a degree are the smallest at any of the
-	// block's vertices, so that it never overestimates a distance. north and east are half the box's height and width,
-	// in centimetres.
+	// centre is a flat approximation of the Earth whose origin is the middle of the box. Its scales (centimetres per
+	// degree) are the smallest that occur at any of the block's vertices, so that it never overestimates a distance.
+	// `north` and `east` are half the box's height and width, in centimetres.
 	centre      Plane
 	north, east int64
 }
@@ -55,7 +55,7 @@ func (b *lineBlock) minDistSq(p Position) int64 {
 	return north*north + east*east
 }
 
-// nearer applies segment.nearer to each of the block's segments.
+// nearer searches all of the block's segments for a point nearer to p than the best so far (see segment.nearer).
 func (b *lineBlock) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	for i := range b.segments {
 		alongCm, distSq = b.segments[i].nearer(p, alongCm, distSq)
@@ -63,7 +63,8 @@ func (b *lineBlock) nearer(p Position, alongCm, distSq int64) (int64, int64) {
 	return alongCm, distSq
 }
 
-// project returns the distance along the line of the point nearest to p, and its squared distance from p in cm².
+// project finds the point of the line nearest to p. It returns that point's distance along the line, and its squared
+// distance from p in cm².
 func (x *lineIndex) project(p Position) (alongCm, distSq int64) {
 	nearest, least := 0, int64(-1)
 	for i := range x.blocks {

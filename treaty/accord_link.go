@@ -66,9 +66,9 @@ func (n *Network) openHandover(raw []byte) (h Handover, who Nation, err error) {
 	return h, who, nil
 }
 
-// Follow verifies a link, and returns the successor's network. confirmed is true if this accord's ledger names the
-// successor, and false if only the governments' Handover statements do. If two links disagree, the confirmed one takes
-// precedence.
+// Follow verifies a link, and returns the successor's network. The result `confirmed` is true if this accord's ledger
+// names the successor, and false if only the governments' signed Handover statements name it. If two links disagree,
+// the confirmed one takes precedence.
 // Errors: those of VerifyFounding and VerifyEntry; ErrNoQuorum with too few governments.
 func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 	if next, err = VerifyFounding(l.Founding); err != nil {
@@ -94,8 +94,9 @@ func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 	return next, true, nil
 }
 
-// HandedOver verifies a link as Follow does, and returns the handover that a quorum of governments signed. It returns
-// nil if the link rests on a Successor entry instead.
+// HandedOver verifies a link as Network.Follow does, and returns the Handover (the statement that the network has
+// failed) that a quorum of governments signed. It returns nil if the link's proof is a Successor entry in the ledger
+// instead.
 func (n *Network) HandedOver(l *Link) (*Handover, error) {
 	_, confirmed, err := n.Follow(l)
 	if err != nil || confirmed {

@@ -61,8 +61,8 @@ func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
 
 // KeepsKeys reports whether members may keep their keys from the previous accord. If they may, the log's name (its C2SP
-// origin) ends with the accord's digest. A cosignature covers that name but not the accord, so without the digest it
-// would be valid for two rival successors with the same name and keys.
+// origin) ends with the accord's digest. The reason is that a cosignature covers the log's name, but not the accord.
+// Without the digest, one cosignature would be valid under two rival successors with the same name and keys.
 func (p Policy) KeepsKeys() bool { return p.Rules >= 2 }
 
 // HidesRecipients reports whether a file with a government's confidential measures (see Confidential) conceals which
@@ -100,17 +100,18 @@ func (p Policy) QuotesGuarantee() bool { return p.Rules >= 4 }
 // for a later verdict that supersedes it.
 func (p Policy) BindsDeterminations() bool { return p.Rules >= 4 }
 
-// WeighsSources reports whether only evidence against the accused party counts towards the sources that an inquiry
-// needs for a BREACH (InquiryTerms.Sources). If so, a file that several exhibits share is also taken to be what the
-// first of those exhibits describes.
+// WeighsSources reports whether an inquiry counts the independent sources that a BREACH needs (InquiryTerms.Sources) by
+// the rules of version 4. A retracted exhibit and a party's own submission are then not sources. Nor is the verdict
+// under inquiry, if it found no breach or accused the other party. Also, a later exhibit can no longer disqualify an
+// earlier one with the same file by declaring that the file was made from other exhibits.
 func (p Policy) WeighsSources() bool { return p.Rules >= 4 }
 
 // HearsNamedParty reports whether an inquiry's hearing starts only when f+1 nations have accused the same party.
 // Otherwise the hearing starts when the inquiry opens.
 func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
 
-// CountsActTimes reports whether triggers date a breach that an inquiry found by the time of the act. Otherwise they
-// date it by the time of the verdict.
+// CountsActTimes reports whether a breach found by an inquiry counts for triggers at the time of the act. Otherwise the
+// breach counts at the time of the verdict.
 func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
@@ -143,7 +144,7 @@ func (p Policy) NearestReason(r Reason) Reason {
 }
 
 // canExpress reports whether the accord's rules allow an assessment or a verdict with the given class, reasons and
-// Flight, which may be nil.
+// description of a flight. f may be nil.
 func (p Policy) canExpress(c EventClass, reasons []Reason, f *Flight) bool {
 	return p.NearestClass(c) == c && (f == nil || p.JudgesFlights()) &&
 		!slices.ContainsFunc(reasons, func(r Reason) bool { return p.NearestReason(r) != r })

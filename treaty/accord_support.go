@@ -2,8 +2,8 @@ package treaty
 
 import "fmt"
 
-// Support is a nation's vote for a successor, filed in the ledger of the accord in force. Only the nation's latest
-// Support counts. A Support whose Accord is zero retracts the earlier vote.
+// Support is a nation's vote for a successor, filed in the ledger of the accord in force. Only the nation's latest vote
+// counts. A vote whose field `Accord` is zero retracts the earlier vote.
 type Support struct {
 	Accord Hash `cbor:"1,keyasint,omitzero" json:"accord,omitzero"`
 	From   Time `cbor:"2,keyasint,omitempty" json:"from,omitempty"` // the successor's time of founding

@@ -90,7 +90,8 @@ func (a *Accord) checkTranslations(p *problems) {
 	}
 }
 
-// docTranslations is the YAML form of the translations. It maps language, then Translation.Of, then id to the text.
+// docTranslations is the YAML form of the translations. Its three levels of keys are the language, the kind of item
+// (such as "clauses", see Translation.Of) and the item's id. The value is the translated text.
 type docTranslations map[string]map[string]map[string]string
 
 func (d docTranslations) list() (out []Translation) {

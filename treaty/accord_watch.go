@@ -21,7 +21,7 @@ const (
 )
 
 // Watch lists the nations whose evidence counts at a place, and how many of them may lie. The zero value means a place
-// without watchers: every nation counts, and e depends on how many have a sensor nearby.
+// without watchers: every nation counts, and e depends on how many nations have a sensor nearby.
 type Watch struct {
 	// Area is the id of the stretch, or of the zone if IsZone is set.
 	Area   string
@@ -31,8 +31,9 @@ type Watch struct {
 	Watchers, Neighbours []Nation
 	// Resilience is e, the number of Watchers that may lie.
 	Resilience int
-	// NeighbourResilience is the number of Neighbours that may lie, in addition to the lying Watchers. Each
-	// neighbouring area contributes its own e, but at most the number of its watchers that are not in Watchers.
+	// NeighbourResilience is the number of `Neighbours` that may lie, in addition to the lying `Watchers`. It is a sum
+	// over the neighbouring areas. Each area adds its own e, but no more than the number of its watchers that do not
+	// also watch this area.
 	NeighbourResilience int
 	// Microphones is the number of microphones that the area declares, or 0 if it declares none.
 	Microphones int
@@ -46,8 +47,9 @@ func (w Watch) Counts(k Nation) bool {
 	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
 }
 
-// Honest returns how many of the given distinct nations are honest in the worst case. Near the edge of an area, it
-// assumes that both the area's watchers and its neighbours include as many liars as they may.
+// Honest returns how many of the given distinct nations are honest in the worst case. Near the edge of a stretch or
+// zone, the watchers of neighbouring areas count too. The worst case then has the maximum number of liars both among
+// the area's own watchers and among those neighbours.
 func (w Watch) Honest(nations []Nation) int {
 	own, neighbours := 0, 0
 	for _, k := range nations {
@@ -69,7 +71,8 @@ func (w Watch) ResilienceOr(estimate int) int {
 	return estimate
 }
 
-// Describe returns the area's watchers, its e and its declared microphones in words, or nil if it has no watchers.
+// Describe returns, in plain words, the watchers of the stretch or zone, how many of them may lie, and the number of
+// declared microphones. It returns nil if the area has no watchers.
 func (w Watch) Describe() []string {
 	if !w.Named() {
 		return nil
@@ -134,7 +137,8 @@ func (a *Accord) ZoneWatch(z *Zone) Watch {
 	})
 }
 
-// completeWatch sets w.Resilience to its default if it is 0, and raises it to the policy's minimum.
+// completeWatch fills in e, the number of watchers that may lie (w.Resilience). It replaces 0 by the default, and
+// raises the value to the policy's minimum.
 func (a *Accord) completeWatch(w Watch) Watch {
 	if !w.Named() {
 		return Watch{}

@@ -30,17 +30,18 @@ func NewWatchMap(a *Accord) *WatchMap {
 // Any reports whether the accord names watchers anywhere.
 func (m *WatchMap) Any() bool { return m.accord != nil }
 
-// At returns the Watch for an act at a place and time. Judging, the tally and coverage reports all use it. A zone with
-// watchers takes precedence over the stretch. If two such zones contain the place, the one with the lower id wins.
+// At returns the nations whose evidence counts for an act at a place and time. Judging, the tally and coverage reports
+// all use this method. A zone with watchers takes precedence over the stretch. If two such zones contain the place, the
+// one with the lower id wins.
 func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
 
-// AreaAt is like At, but faster, and the result's Neighbours may be incomplete. It is for callers that need only e
-// (Watch.Resilience).
+// AreaAt is like WatchMap.At, but faster, and Watch.Neighbours may be incomplete in its result. It is for callers that
+// need only e (Watch.Resilience).
 func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
 
-// MicrophonesAt returns the nations whose microphones may stand at a place. A microphone never counts outside the areas
-// that its nation watches. So a nation can give evidence on a neighbouring area only as far as sound carries to
-// microphones in its own area.
+// MicrophonesAt returns the nations whose microphones may stand at a place. A microphone counts only if it stands in a
+// stretch or zone that its nation watches, or within MicrophoneMarginMm of one. So a nation's microphones give evidence
+// on a neighbouring area only for sounds that carry into the nation's own area.
 func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
 
 func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
@@ -114,7 +115,7 @@ func (m *WatchMap) project(p Position, t Time) (alongCm, distSq int64) {
 	return alongCm, distSq
 }
 
-// outside returns whether x lies in [from, to), and how far outside it lies.
+// outside reports whether x lies in the interval [from, to), and returns the distance from x to that interval.
 func outside(x, from, to int64) (inside bool, by int64) {
 	return x >= from && x < to, max(0, from-x, x-to)
 }

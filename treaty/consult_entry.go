@@ -82,8 +82,8 @@ type Consultation struct {
 	// answered in this round of answers, and had not affirmed the guarantee earlier.
 	Answers []GovernmentStance `cbor:"7,keyasint" json:"answers"`
 	Silent  []Nation           `cbor:"8,keyasint" json:"silent"`
-	// First and Full are the first and the last deadline for the governments' answers, assuming that ledger time keeps
-	// advancing. Each is 0 once it has passed or no longer applies.
+	// First and Full are the first and the last deadline for the governments' answers. They are forecasts, which assume
+	// that ledger time keeps advancing. Each is 0 once it has passed or no longer applies.
 	First Time `cbor:"9,keyasint,omitempty" json:"first_deadline,omitempty"`
 	Full  Time `cbor:"10,keyasint,omitempty" json:"full_deadline,omitempty"`
 	// LedgerTime is the ledger time of the change that this entry reports.
@@ -91,8 +91,8 @@ type Consultation struct {
 	Exercise   bool `cbor:"12,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
 	Summary string `cbor:"13,keyasint" json:"summary"`
-	// Answer is set if Event is EventAnswer: it is the id of the record that delivered the government's answer.
-	// Answered counts all such records so far, so that a reader can check that a list of answers is complete. Both
+	// Answer is the id of the record that delivered a government's answer. It is set if Event is EventAnswer. The field
+	// `Answered` counts all such records so far, so that a reader can check that a list of answers is complete. Both
 	// fields need rules 1.
 	Answer   Hash         `cbor:"14,keyasint,omitzero" json:"answer,omitzero"`
 	Answered RunningCount `cbor:"15,keyasint,omitzero" json:"answered,omitzero"`
@@ -120,8 +120,9 @@ type GovernmentStance struct {
 	Nation Nation `cbor:"1,keyasint" json:"nation"`
 	Stance Stance `cbor:"2,keyasint" json:"stance"`
 	Record Hash   `cbor:"3,keyasint" json:"record"`
-	// Mandate and Until are copied from the government's Answer. Late is true if the answer arrived while no round of
-	// answers was running. These three fields and Holds need rules 1.
+	// Mandate and Until are copied from the government's answer: they are its parliament's decision, and the time at
+	// which an approval expires. Late is true if the answer arrived while no round of answers was running. These three
+	// fields and `Holds` need rules 1.
 	Mandate Mandate `cbor:"4,keyasint,omitempty" json:"mandate,omitempty"`
 	Until   Time    `cbor:"5,keyasint,omitempty" json:"until,omitempty"`
 	Late    bool    `cbor:"6,keyasint,omitempty" json:"late,omitempty"`

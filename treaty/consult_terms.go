@@ -22,10 +22,11 @@ type Stretch struct {
 	// Watchers are the nations whose evidence counts in this stretch, in ascending order. If the list is nil, every
 	// nation's evidence counts.
 	Watchers *NationList `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
-	// Resilience is e, the number of watchers that may lie. If it is 0, the function Resilience gives the default.
+	// Resilience is e, the number of watchers that may lie. If it is 0, e is the default for the number of watchers
+	// (see quorum.go).
 	Resilience uint32 `cbor:"5,keyasint,omitempty" json:"resilience,omitempty"`
 	// Microphones is the total number of microphones that the watchers deploy in this stretch. It determines how many
-	// detections and sensor statuses of each watcher the search accepts.
+	// detections and sensor health reports the search for events accepts from each watcher.
 	Microphones uint32 `cbor:"6,keyasint,omitempty" json:"microphones,omitempty"`
 }
 

@@ -108,13 +108,16 @@ type Seal struct {
 	Count  uint32 `cbor:"3,keyasint" json:"count"`
 	// Prev is the record id of this nation's previous seal, zero for its first.
 	Prev Hash `cbor:"4,keyasint" json:"prev"`
-	// Root is Batch.Root. It is set exactly if the batch has detections and Policy.SealsHaveRoots is true.
+	// Root is the root of the Merkle tree of the batch's detections (Batch.Root). It is set if and only if the batch
+	// has detections and Policy.SealsHaveRoots is true.
 	Root Hash `cbor:"5,keyasint,omitzero" json:"root,omitzero"`
-	// Waited, under rules 4, is the ledger time until which the signing nation has waited for other nations' seals. It
-	// makes two claims. First, the nation saw a FINAL ledger time of at least Waited minus Policy.SealWait. Second, it
-	// then waited for SealWait, and every record that it held at the end of that wait is now FINAL.
+	// Waited, under rules 4, is the ledger time until which the signing nation has waited for other nations' seals. By
+	// signing it, the nation claims three things:
+	//  - it saw FINAL ledger time reach at least `Waited` minus Policy.SealWait;
+	//  - it then waited for the period Policy.SealWait;
+	//  - every record that it held at the end of that wait is now FINAL.
 	//
-	// Waited never exceeds the nation's FINAL ledger time. It is 0 if the node has not yet run long enough.
+	// The value never exceeds the nation's FINAL ledger time. It is 0 if the node has not yet run long enough.
 	Waited Time `cbor:"6,keyasint,omitempty" json:"waited,omitempty"`
 }
 

@@ -39,16 +39,16 @@ const tooDense = "TOO_DENSE"
 
 const (
 	// CoverageKmMm is the spacing of the points along the line at which coverage is computed. CoveragePieceMm is the
-	// length of line for which a report gives one number. A piece is long enough to hide where a single sensor is
-	// missing.
+	// length of a piece: a section of the line for which a report gives one number. A piece is long enough that the
+	// report does not reveal where a single sensor is missing.
 	CoverageKmMm    = int64(1_000_000)
 	CoveragePieceMm = 10 * CoverageKmMm
 	// CoverageDelay is the time from the end of a day until its coverage may be filed.
 	CoverageDelay = 24 * time.Hour
 	// CoverageDay is the period that one report covers.
 	CoverageDay = 24 * time.Hour
-	// maxPieces limits a report to 4,000 km of line. The report's text then fits in MaxText, even if the hours differ
-	// from each piece to the next.
+	// maxPieces limits a report to 400 pieces of 10 km, or 4,000 km of line. The report's text then fits in MaxText,
+	// even if every piece has a different number of covered hours than the previous one.
 	maxPieces = 400
 )
 
@@ -131,16 +131,16 @@ func ReadCoverage(r *Record) (*Coverage, bool) {
 	return c, r.Time >= c.Due() && *r.Remark == *c.Remark()
 }
 
-// CountCoverage combines the nations' reports for a day and class. For each piece of the line, it returns the largest
-// number h such that a quorum of nations report at least h covered hours. If a nation filed several reports, the
-// highest of its numbers is used, so the order of the records does not matter. CountCoverage does not verify
+// CountCoverage combines the nations' reports for a day and class. For each 10 km piece of the line, it returns the
+// largest number h such that a quorum of nations report at least h covered hours. If a nation filed several reports,
+// the highest of its numbers is used, so the order of the records does not matter. CountCoverage does not verify
 // signatures.
 func (n *Network) CountCoverage(day Time, class EventClass, records []*Record) []uint8 {
 	return n.countHours(day, records, func(c *Coverage) bool { return !c.TooDense && c.Class == class })
 }
 
 // CountTooDense is like CountCoverage, but counts the hours with too much fire at once to judge. It returns nil if the
-// result is 0 for every piece of the line.
+// result is 0 for every 10 km piece of the line.
 func (n *Network) CountTooDense(day Time, records []*Record) (out []int) {
 	hours := n.countHours(day, records, func(c *Coverage) bool { return c.TooDense })
 	if !n.Accord.Policy.ReportsDenseFire() || len(hours) == 0 || slices.Max(hours) == 0 {
@@ -153,7 +153,7 @@ func (n *Network) CountTooDense(day Time, records []*Record) (out []int) {
 }
 
 func (n *Network) countHours(day Time, records []*Record, wanted func(*Coverage) bool) []uint8 {
-	reported := make([][]uint8, n.Accord.CoveragePieces(day)) // hours by piece, then by nation
+	reported := make([][]uint8, n.Accord.CoveragePieces(day)) // reported hours, by 10 km piece, then by nation
 	for i := range reported {
 		reported[i] = make([]uint8, n.N)
 	}

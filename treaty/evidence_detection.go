@@ -172,7 +172,8 @@ type SensorStatus struct {
 	// AnyDirection().
 	WindFrom *Angle `cbor:"7,keyasint,omitempty" json:"wind_from,omitempty"`
 	// Clock is LOCKED, HOLDOVER (free-running since it lost its reference), UNLOCKED, or empty if unknown. A status
-	// without RangeM and Sectors describes only the clock, and does not show that the sensor can detect anything.
+	// that sets neither RangeM nor `Sectors` describes only the clock, and does not show that the sensor can detect
+	// anything.
 	Clock string `cbor:"8,keyasint,omitempty" json:"clock,omitempty"`
 	// Sectors are the covered directions of a sensor that is not omnidirectional. RangeM must then be 0.
 	Sectors []Sector `cbor:"9,keyasint,omitempty" json:"sectors,omitempty"`
@@ -223,8 +224,9 @@ const PseudonymPrefix = "observer:~"
 // HasPseudonym reports whether a detection is a person's report whose name and free text were removed.
 func (d *Detection) HasPseudonym() bool { return strings.HasPrefix(string(d.Sensor), PseudonymPrefix) }
 
-// SealedFrom reports whether the sealed detection d was made from the argument, a detection that a sensor's adapter
-// sent to the node. If d has a pseudonym, which hides Sensor and NativeID, only the fields Raw and Time are compared.
+// SealedFrom reports whether the sealed detection d was made from `sent`, a detection that a sensor's adapter sent to
+// the node. It compares the raw message's hash, the time, the sensor's id and NativeID. If d has a pseudonym, the last
+// two are hidden, and are not compared.
 func (d *Detection) SealedFrom(sent *Detection) bool {
 	return sent.Raw == d.Raw && sent.Time.Value == d.Time.Value &&
 		(d.HasPseudonym() || sent.Sensor == d.Sensor && sent.NativeID == d.NativeID)

@@ -48,9 +48,9 @@ type Exhibited struct {
 	Message   []byte   `json:"-"`
 }
 
-// OpenExhibit verifies an Exhibit offline. Exhibit.Message is either the recording itself, or a message from a sensor's
-// adapter that only refers to the recording. The function read decodes an adapter's message. If read is nil, only the
-// recording itself is accepted.
+// OpenExhibit verifies an Exhibit (a disclosed sensor recording) offline. Exhibit.Message is either the recording
+// itself, or a message from a sensor's adapter that only refers to the recording. The callback `read` decodes an
+// adapter's message. If the callback is nil, only the recording itself is accepted.
 func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, error)) (*Exhibited, error) {
 	x := new(Exhibit)
 	if err := Decode(raw, MaxExhibit, x); err != nil {
@@ -88,7 +88,7 @@ func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, 
 	return out, nil
 }
 
-// checkDetection verifies the exhibit's detection and message against the seal r, and copies them to out.
+// checkDetection verifies the exhibit's detection and raw message against the seal r, and copies both into `out`.
 func (x *Exhibit) checkDetection(n *Network, r *Record, out *Exhibited, read func([]byte) (Detection, error)) error {
 	switch {
 	case x.Opening != nil && x.Batch == nil && x.Opening.Index == x.Index:

@@ -90,8 +90,8 @@ func (b *Batch) Root() Hash {
 	return Hash(mustReadTree(tlog.TreeHash(int64(2*len(b.Detections)), b.tree())))
 }
 
-// Open returns an Opening, the Merkle proof that discloses one detection. If whole is false, it discloses only the
-// detection's PublicPart.
+// Open returns an Opening, the Merkle proof that discloses one detection. If `whole` is false, the proof discloses only
+// the detection's PublicPart.
 func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 	if index < 0 || index >= len(b.Detections) {
 		return nil, fmt.Errorf("%w: the batch has %d detections, and none of index %d", ErrMalformed, len(b.Detections),

@@ -16,9 +16,9 @@ import (
 // "95%". The line and zones are GeoJSON, inline or in separate files. Lists may be in any order, and the parser sorts
 // them. Nations sign the canonical CBOR of the result, never the YAML.
 
-// ParseAccordYAML parses an accord file. It calls file to read each file that a line or zone names with the key
-// `file:`. That function may be nil if the accord names no files. The error lists every problem found, with its line
-// number if known.
+// ParseAccordYAML parses an accord file. A line or zone can name another file that holds its shape, and the callback
+// `file` reads such a file. The callback may be nil if the accord names no files. The error lists every problem found,
+// with its line number if known.
 func ParseAccordYAML(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
 	return parseAccord(b, file, (*Accord).Check)
 }
@@ -71,7 +71,7 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 	return nil, withUnknownRules(doc.Policy.Rules, err)
 }
 
-// decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. The result found lists the problems
+// decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. It returns a list of the problems
 // with single values. The error is set only if the whole document is unreadable.
 func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 	if len(b) > limit {

@@ -3,7 +3,7 @@ package treaty
 import "gopkg.in/yaml.v3"
 
 // accordDoc is the YAML form of an accord. Its fields have the same names as the fields of Accord, so that the function
-// fill can copy between the two. docs/reference/accord.md is generated from the comments on the fields.
+// `fill` can copy between the two by name. docs/reference/accord.md is generated from the comments on the fields.
 type accordDoc struct {
 	// The name that pages and reports show.
 	Name string `yaml:"name"`

@@ -110,7 +110,7 @@ func (c *Card) signed() (ContentType, []byte) {
 	return TypeLocatedCard, Encode(locatedCard{c.Member, c.Address})
 }
 
-// Locate sets the card's address, and signs the card again.
+// Locate sets the address of the nation's node in the card (the file of public keys), and signs the card again.
 func (c *Card) Locate(address string, treaty crypto.Signer) (err error) {
 	c.Address = address
 	if err := c.check(); err != nil {
@@ -122,7 +122,7 @@ func (c *Card) Locate(address string, treaty crypto.Signer) (err error) {
 	return err
 }
 
-// cardDoc is the YAML form of a card.
+// cardDoc is the YAML form of a Card, a nation's file of public keys.
 type cardDoc struct {
 	docMember `yaml:",inline"`
 	Address   string   `yaml:"address,omitempty"`
@@ -133,7 +133,7 @@ type cardDoc struct {
 // characters.
 const MaxCard = 12 << 10
 
-// MakeCard returns a nation's signed card for its three keys.
+// MakeCard returns a nation's signed card: the file that lists the public halves of the three given keys.
 func MakeCard(nation Nation, name string, treaty, cosign, node crypto.Signer) (*Card, error) {
 	return MakeGovernmentCard(nation, name, treaty, cosign, node, nil)
 }
@@ -184,7 +184,8 @@ func (c *Card) Encode() []byte {
 // Fingerprint returns the digest of c.Member (the nation and its keys), formatted for comparison by telephone.
 func (c *Card) Fingerprint() string { return HashOf(Encode(c.Member)).Fingerprint() }
 
-// ParseCard reads a card and checks its signature. Errors: ErrMalformed, ErrTooLarge, ErrBadSignature.
+// ParseCard reads a nation's file of public keys, and checks its signature. Errors: ErrMalformed, ErrTooLarge,
+// ErrBadSignature.
 func ParseCard(b []byte) (*Card, error) {
 	var doc cardDoc
 	found, err := decodeYAML(b, MaxCard, &doc)

@@ -270,8 +270,8 @@ func FormatAccordYAML(a *Accord) []byte {
 	return marshalYAML(docOf(a))
 }
 
-// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. The argument lines holds, for
-// each contact line, the name of its GeoJSON file.
+// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. The argument `lines` holds the
+// name of each contact line's GeoJSON file.
 func FormatAccordTerms(a *Accord, lines []string) []byte {
 	doc := docOf(a)
 	doc.Members = nil

@@ -103,7 +103,7 @@ func (q *InquiryRequest) checkVerdict() error {
 }
 
 // admitInquiry checks a record that belongs to an inquiry. It returns an error if the accord allows no inquiries, or if
-// the verdict in question belongs neither to this accord nor to a predecessor.
+// the verdict under inquiry belongs neither to this accord nor to a predecessor.
 func (n *Network) admitInquiry(r *Record) error {
 	if !r.InquiryID().IsZero() && n.Accord.Inquiries == nil {
 		return fmt.Errorf("%w: this accord has no inquiries", ErrMalformed)
@@ -172,9 +172,9 @@ type Inquiry struct {
 	LedgerTime Time   `cbor:"9,keyasint" json:"ledger_time,omitempty"`
 	Exercise   bool   `cbor:"10,keyasint,omitempty" json:"exercise,omitempty"`
 	Summary    string `cbor:"11,keyasint" json:"summary,omitempty"`
-	// Successor, under rules 4, is the id of the verdict that has superseded the verdict in question.
+	// Successor, under rules 4, is the id of the verdict that has superseded the verdict under inquiry.
 	Successor Hash `cbor:"12,keyasint,omitzero" json:"successor,omitzero"`
-	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While Accused is empty, no hearing has
+	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While this field is empty, no hearing has
 	// started, and HearingEnds is only the earliest possible end.
 	Accused Party `cbor:"13,keyasint,omitempty" json:"accused,omitempty"`
 }

@@ -21,16 +21,16 @@ type Determination struct {
 	// Exhibits are the exhibits that the officer relied on, sorted by id.
 	Exhibits []CitedExhibit `cbor:"9,keyasint" json:"exhibits"`
 	Reasons  string         `cbor:"10,keyasint" json:"reasons"`
-	// Successor, under rules 4, is set if the verdict in question had already been superseded. It is the id of the
+	// Successor, under rules 4, is set if the verdict under inquiry had already been superseded. It is the id of the
 	// later verdict, which the officer examined instead.
 	Successor Hash `cbor:"11,keyasint,omitzero" json:"successor,omitzero"`
 }
 
 const placeholderPrefix = "LAPSED. This is not an officer's conclusion."
 
-// PlaceholderReasons returns the text of Determination.Reasons for a placeholder. A node files a placeholder
-// determination to cancel its officer's determination, when the verdict that the officer examined has been superseded.
-// A placeholder is needed because rules 3 offer no way to abstain.
+// PlaceholderReasons returns the text of Determination.Reasons for a placeholder: a determination whose only purpose is
+// to cancel the previous one. A node files a placeholder when the verdict that its officer examined has been
+// superseded. The node cannot simply abstain, because rules 3 offer no way to do so.
 func PlaceholderReasons(successor Hash) string {
 	return fmt.Sprintf("%s The node has replaced a determination that was signed before verdict %s.",
 		placeholderPrefix, successor.Short())

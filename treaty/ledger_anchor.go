@@ -7,7 +7,8 @@ import (
 )
 
 // Anchor is a nation's statement of the final size and root of an earlier accord's log. It covers the log only up to
-// its last verdict or consultation, because nodes stop at different checkpoints, but all agree on that prefix.
+// the last verdict or consultation entry. Nodes stop at different checkpoints when an accord ends, but all of them
+// agree on the log up to that entry.
 //
 // Once a quorum has filed the same anchor, the old log's entries can be proven with this accord's keys, even if the old
 // keys have been stolen or their algorithm broken.
@@ -84,8 +85,8 @@ func DecodeAnchorProof(b []byte) (*AnchorProof, error) {
 	return p, nil
 }
 
-// Includes returns an error unless path proves that entry is at the given index in the log whose size and root the
-// anchor states.
+// Includes verifies a Merkle inclusion proof (`path`). It returns an error unless the given entry is at the given index
+// in the earlier accord's log, whose size and root the anchor states.
 func (a *Anchor) Includes(entry []byte, index uint64, path []Hash) error {
 	if index >= a.Size {
 		return fmt.Errorf("%w: the anchor covers %d entries, and this is entry %d", ErrNotFinal, a.Size, index)

@@ -22,8 +22,8 @@ type Fork struct {
 	// do. Both are false if the sizes differ and no consistency proof was given.
 	Conflict, Consistent bool
 	// Both lists the nations that validly cosigned both checkpoints, sorted by their names in the C2SP policy file. If
-	// the checkpoints conflict, each of these nations is provably at fault. Least is f+1, the minimum number of such
-	// nations in a conflict.
+	// the checkpoints conflict, each of these nations is provably at fault. The field `Least` is f+1: any two
+	// conflicting checkpoints have at least that many cosigners in common.
 	Both  []string
 	Least int
 }
@@ -132,8 +132,8 @@ func cosigners(n *note.Note, witnesses map[string]*torchwood.CosignatureVerifier
 	return out
 }
 
-// FormatConsistency returns the proof file for CheckFork: the larger tree's root at the smaller size, then the hashes
-// of the consistency proof, in base64, one per line.
+// FormatConsistency returns the proof file for CheckFork, with one base64 hash per line. The first is the root that the
+// larger ledger had when it was the size of the smaller one. The hashes of the consistency proof follow.
 func FormatConsistency(root Hash, p tlog.TreeProof) []byte {
 	out := append(base64.StdEncoding.AppendEncode(nil, root[:]), '\n')
 	for _, h := range p {
@@ -142,7 +142,8 @@ func FormatConsistency(root Hash, p tlog.TreeProof) []byte {
 	return out
 }
 
-// prefixRoot verifies a consistency proof, and returns the larger tree's root at the smaller size.
+// prefixRoot verifies a consistency proof between the sizes of two checkpoints, the smaller one first. It returns the
+// root that the larger ledger had when it was the size of the smaller one.
 func prefixRoot(proof []byte, cs [2]torchwood.Checkpoint) (Hash, error) {
 	var hashes []tlog.Hash
 	for line := range strings.SplitSeq(strings.TrimSuffix(string(proof), "\n"), "\n") {

@@ -10,7 +10,7 @@ type Head struct {
 	// Start is a random id of the current run of the leader's process. A node restored from a backup may honestly lead
 	// the same term again with another log, so heads of different runs do not contradict each other.
 	Start Hash `cbor:"2,keyasint"`
-	// Index is the Raft index of the last entry that Chain covers.
+	// Index is the Raft index of the last entry that the hash in `Chain` covers.
 	Index uint64 `cbor:"3,keyasint"`
 	// Chain is the hash over every entry that the leader has ordered in this term, up to Index.
 	Chain Hash `cbor:"4,keyasint"`

@@ -26,7 +26,7 @@ func (c RunningCount) Add(id Hash) RunningCount {
 	return RunningCount{Count: c.Count + 1, Hash: HashOf(append(c.Hash[:len(c.Hash):len(c.Hash)], id[:]...))}
 }
 
-// Check returns an error unless Hash is zero exactly when Count is.
+// Check returns an error unless the hash and the count are both zero, or both non-zero.
 func (c RunningCount) Check() error {
 	if (c.Count == 0) != c.Hash.IsZero() {
 		return fmt.Errorf("%w: a running count has a hash exactly when it counts something", ErrMalformed)
@@ -34,9 +34,10 @@ func (c RunningCount) Check() error {
 	return nil
 }
 
-// Whole checks that two lists cover exactly the period from the earlier count, since, to c. The list verdicts must hold
-// the ids of the period's verdicts, and the list others the remaining entries that the tally derived, both in ledger
-// order. If since is nil, the period begins at the start of the ledger.
+// Whole checks that two lists are complete for the period between an earlier hourly count (`since`) and c. The list
+// `verdicts` must hold the ids of the period's verdicts. The list `others` must hold the period's other entries that
+// the tally derived. Both must be in ledger order. If the earlier count is nil, the period begins at the start of the
+// ledger.
 func (c *HourlyCount) Whole(since *HourlyCount, verdicts []Hash, others [][]byte) error {
 	if since == nil {
 		since = new(HourlyCount)

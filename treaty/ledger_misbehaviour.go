@@ -22,8 +22,9 @@ const (
 	// TwoRecords are different records with the same sequence number.
 	TwoRecords
 	// Censorship means that a leader broke its promise to order a record. The first statement is the promise (a
-	// Receipt). The second is the leader's vote (see Vote.Own) for a ledger that has passed the promised index without
-	// the record. A third statement, which the accused did not sign, proves that the record is missing (an Omission).
+	// Receipt), which names a Raft index as the deadline. The second is the leader's vote for its own log (see
+	// Vote.Own), at a checkpoint that has reached that index but lacks the record. A third statement, which the accused
+	// did not sign, proves that the record is missing (an Omission).
 	Censorship
 )
 

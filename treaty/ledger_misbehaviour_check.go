@@ -7,8 +7,8 @@ import (
 
 // Proven describes a verified misbehaviour.
 type Proven struct {
-	// About identifies the occasion of the contradiction, such as a window or a round of voting. All pairs of
-	// statements of one kind on one occasion have the same About, so that a nation is convicted only once per occasion.
+	// About identifies the occasion of the contradiction, such as a window or a round of voting. All contradictions of
+	// one kind on one occasion have the same value here, so that a nation is convicted only once per occasion.
 	About Hash
 	// Text describes the misbehaviour in neutral words.
 	Text string
@@ -49,8 +49,8 @@ func (n *Network) CheckMisbehaviour(m *Misbehaviour) (Proven, error) {
 	return p, nil
 }
 
-// conviction returns the Proven for m. The argument place identifies the occasion of the contradiction, such as a
-// window. Proven.About is the hash of that occasion and m.Kind.
+// conviction returns the description of m as a verified misbehaviour. The argument `place` identifies the occasion of
+// the contradiction, such as a window. Proven.About is the hash of that occasion and m.Kind.
 func (m *Misbehaviour) conviction(place any, format string, args ...any) Proven {
 	about := HashOf(Encode(struct {
 		_     struct{} `cbor:",toarray"`

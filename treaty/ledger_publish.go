@@ -79,7 +79,8 @@ func (n *Network) Ledger() *Network { return n.ledger }
 // IsPublicLog reports whether the checkpoints of n are those of a public log, which holds no signed records.
 func (n *Network) IsPublicLog() bool { return n.ledger != n }
 
-// LogOf returns n.Ledger() for a checkpoint or proof that names the members' ledger, and n for any other.
+// LogOf returns the variant of n with which to verify a checkpoint or proof. That is n.Ledger() if the text contains
+// the C2SP name of the members' ledger, and otherwise n itself.
 func (n *Network) LogOf(checkpointOrProof []byte) *Network {
 	line := []byte("\n" + n.ledger.origin + "\n")
 	if bytes.HasPrefix(checkpointOrProof, line[1:]) || bytes.Contains(checkpointOrProof, line) {

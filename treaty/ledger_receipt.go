@@ -6,9 +6,10 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Receipt is a Raft leader's promise to order a record during its term, no later than the index in the field By. A
-// leader that votes for a ledger without the record (see Vote.Own) is guilty of Censorship. Leaders no longer issue
-// receipts, because a view change replaces a leader that censors. An old receipt is still valid proof.
+// Receipt is a Raft leader's promise to order a record during its term, no later than the Raft index in the field `By`.
+// A leader that votes for its own log (see Vote.Own) at or after that index, without the record, commits the
+// misbehaviour Censorship. Leaders no longer issue receipts, because a view change replaces a leader that censors. An
+// old receipt is still valid proof.
 type Receipt struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
@@ -63,13 +64,15 @@ func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 	return s, r, nil
 }
 
-// Omission proves that a ledger lacks a record. It shows a larger, certified ledger that extends the first, and that
-// has the record in the added part. This suffices because a ledger holds each record only once.
+// Omission proves that the ledger at some checkpoint lacks a record. It shows a larger, certified ledger that extends
+// that checkpoint, and that has the record in the added part. A ledger holds each record only once, so the record
+// cannot also be in the earlier part.
 type Omission struct {
-	// Certificate certifies the larger ledger. The field At is the missing record's index in that ledger, from 0.
+	// Certificate certifies the larger ledger. The field `At` is the missing record's index in that ledger, from 0.
 	Certificate Certificate `cbor:"1,keyasint"`
 	At          uint64      `cbor:"2,keyasint"`
-	// Record is the RFC 6962 inclusion proof of the record, and Tree the consistency proof of the two ledgers.
+	// Record is the RFC 6962 proof that the larger ledger includes the record. Tree is the consistency proof that the
+	// larger ledger extends the smaller one.
 	Record []Hash `cbor:"3,keyasint"`
 	Tree   []Hash `cbor:"4,keyasint"`
 }

@@ -159,8 +159,9 @@ type Status struct {
 	Certified Checkpoint `cbor:"3,keyasint"` // the last certificate's checkpoint; zero size at the start
 }
 
-// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the prepare certificate of
-// the highest round that its signer has seen for the checkpoint number Height.
+// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the latest prepare
+// certificate (the one with the highest round) that its signer has seen at this `Height`. Heights number the successive
+// checkpoints that the nations decide.
 type Wish struct {
 	Height   uint64       `cbor:"1,keyasint"`
 	Round    uint64       `cbor:"2,keyasint"`

@@ -70,8 +70,8 @@ const (
 	MaxOpenExhibitBytes int64 = 128 * MaxExhibitFile
 	// MaxExhibitFile bounds the file of one exhibit.
 	MaxExhibitFile = 512 << 20
-	// MaxCitedExhibits bounds the exhibits of one determination. 128 references of 73 bytes and the officer's reasons
-	// fit in one Statement of the public log.
+	// MaxCitedExhibits bounds the exhibits that one determination cites. 128 references of 73 bytes and the officer's
+	// reasons fit in one Statement, the public log's form of a record.
 	MaxCitedExhibits = 128
 	// MaxFootprint bounds the vertices of InquiryExhibit.Footprint, the outline of the area that an exhibit shows.
 	MaxFootprint = 64
@@ -99,7 +99,8 @@ const (
 	MaxWeapons = 64
 
 	// MaxVote bounds one finality message. A wish carries one prepare certificate of MaxNations signatures (40 x 72 =
-	// 2,880 bytes). The largest message is a proposal, which carries MaxNations such wishes (40 x 3.2 KiB = 128 KiB).
+	// 2,880 bytes). The largest message is the Proposal of a checkpoint, which carries MaxNations such wishes (40 x 3.2
+	// KiB = 128 KiB).
 	MaxVote = 192 << 10
 	// MaxCertificate bounds a certificate: 40 signatures and one checkpoint.
 	MaxCertificate = 8 << 10

@@ -29,8 +29,8 @@ type Network struct {
 	// knownHeaders caches the decoded protected headers of the members' frequent message types. Their KeyID slices are
 	// shared, and must not be modified.
 	knownHeaders map[string]Header
-	// origin is the C2SP name of the log that checkpoints describe, which is the public log if there is one. ledger is
-	// the variant of this Network for the members' ledger, which the method Ledger returns.
+	// origin is the C2SP name of the log that checkpoints describe, which is the public log if there is one. The field
+	// `ledger` is a variant of this Network whose checkpoints describe the members' ledger (see Network.Ledger).
 	origin string
 	ledger *Network
 	// logKey and logKeyID are derived once, because every cosigned checkpoint needs them.
@@ -162,7 +162,7 @@ func (n *Network) Nations() []Nation {
 	return ns
 }
 
-// Missing returns the members that are not in have, in ascending order.
+// Missing returns the members that are not in the given list, in ascending order.
 func (n *Network) Missing(have []Nation) []Nation {
 	return slices.DeleteFunc(n.Nations(), func(k Nation) bool { return slices.Contains(have, k) })
 }

@@ -24,9 +24,9 @@ type Verdict struct {
 	Party   Party   `cbor:"4,keyasint,omitempty" json:"party,omitempty"` // set if and only if Outcome is Breach
 	// Clause is the most specific clause that q nations find broken. It is set if and only if Outcome is Breach.
 	Clause ClauseID `cbor:"5,keyasint,omitempty" json:"clause,omitempty"`
-	// Class is the class that most attesting nations name. Time, Position and Likelihood are the lower medians of the
-	// values of the nations that agree with the outcome. If no outcome has a quorum, the medians are taken over all
-	// nations that attested.
+	// Class is the class that most attesting nations name. The fields `Time`, `Position` and `Likelihood` are medians
+	// over the nations that agree with the outcome; of two middle values, the lower is taken. If no outcome has a
+	// quorum, the medians are taken over all nations that attested.
 	Class      EventClass `cbor:"6,keyasint" json:"class"`
 	Time       Time       `cbor:"7,keyasint" json:"time"`
 	Position   Position   `cbor:"8,keyasint" json:"position"`
@@ -46,8 +46,8 @@ type Verdict struct {
 	Exercise   bool `cbor:"19,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
 	Summary string `cbor:"20,keyasint" json:"summary"`
-	// Withdrawn, under rules 1, means that this is not a new finding: a quorum, listed in Attesters, has withdrawn the
-	// verdict named in Amends.
+	// Withdrawn, under rules 1, means that this entry is not a new finding, but withdraws the verdict whose id is in
+	// the field `Amends`. The field `Attesters` then lists the quorum that voted for the withdrawal.
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
 	// EarlierAccord, under rules 2, is set if the superseded verdict and its incident are in an earlier accord's ledger.
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
@@ -58,21 +58,23 @@ type Verdict struct {
 	Basis Basis `cbor:"27,keyasint,omitempty" json:"basis"`
 	// Ground, under rules 3, is the party that holds the event's place, if that is certain. It is not an accusation.
 	Ground Party `cbor:"28,keyasint,omitempty" json:"ground,omitempty"`
-	// Inquiry is the id of the inquiry that produced this verdict. A withdrawal copies it from the withdrawn verdict.
-	// In a verdict by inquiry, Independent lists the nations whose files the officers relied on. If the event was first
-	// examined by an inquiry into an area, it has no incident, and Incident holds that inquiry's id.
+	// Inquiry is the id of the inquiry that produced this verdict. A withdrawal copies the id from the withdrawn
+	// verdict. In a verdict by inquiry, the field `Independent` lists the nations whose files the officers relied on.
+	// An event that was first examined by an inquiry into an area has no incident, so the field `Incident` holds the id
+	// of that inquiry instead.
 	Inquiry Hash `cbor:"29,keyasint,omitzero" json:"inquiry,omitzero"`
 	// CountsAt is the time at which a BREACH by inquiry counts for triggers; see TriggerTime.
 	CountsAt Time `cbor:"30,keyasint,omitempty" json:"counts_at,omitempty"`
 
 	// The remaining fields are set only under an accord with a public log, whose readers cannot see incidents and
-	// attestations. Witnesses is the number of nations with independent evidence. It replaces the list Independent,
-	// which is then empty.
+	// attestations. The field `Witnesses` is the number of nations with independent evidence. It replaces the list of
+	// those nations in `Independent`, which is then empty.
 	Witnesses uint32 `cbor:"24,keyasint,omitempty" json:"witnesses,omitempty"`
 	// UncertaintyM is the uncertainty of Position in metres: the median, over the attesting nations, of the radius that
 	// contains the event with a probability of 95 %.
 	UncertaintyM uint32 `cbor:"25,keyasint,omitempty" json:"uncertainty_m,omitempty"`
-	// Case is the id of the event's first incident. It is set if Incident is a later incident that reopened the event.
+	// Case is the id of the event's first incident. It is set if the field `Incident` names a later incident that
+	// reopened the event.
 	Case Hash `cbor:"26,keyasint,omitzero" json:"case,omitzero"`
 }
 
@@ -85,11 +87,12 @@ func (v *Verdict) needsRules3() bool {
 }
 
 // TriggerTime returns the time at which a BREACH counts for triggers. Normally that is the time of the act. Under rules
-// 3, a breach that an inquiry was the first to find counts at the time of the verdict instead. If an inquiry only
+// 3 only, a breach that an inquiry was the first to find counts at the time of the verdict instead. If an inquiry only
 // confirms a known breach, the breach keeps its earlier time.
 func (v *Verdict) TriggerTime() Time { return cmp.Or(v.CountsAt, v.Time) }
 
-// Overturns reports whether v, which supersedes old, clears the party that old accused.
+// Overturns reports whether v clears the party that the given verdict accused. The given verdict is the one that v
+// supersedes.
 func (v *Verdict) Overturns(old *Verdict) bool { return old.Outcome == Breach && v.Party != old.Party }
 
 // IndependentNations returns the number of nations whose evidence supports the finding and cannot have been copied from
@@ -105,9 +108,9 @@ func (v *Verdict) Word() string {
 }
 
 // SameAct reports whether two verdicts may be about one act: their times are within a second, and their positions
-// within about a kilometre. Both accords may judge an act around a change of accord, and SameAct lets a reader of both
-// ledgers count the act once. If it merges two distinct acts, they are so close together that the mistake does not
-// change whether a trigger is met.
+// within about a kilometre. When one accord replaces another, both may judge the same act, and SameAct lets a reader of
+// both ledgers count that act once. Two distinct acts may be mistaken for one, but they are then so close together that
+// the mistake does not change whether a trigger is met.
 func (v *Verdict) SameAct(w *Verdict) bool {
 	return sameshot.Act(v.origin(), w.origin())
 }

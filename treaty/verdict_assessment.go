@@ -35,7 +35,7 @@ func (i *Incident) Check() error {
 type ClauseID string
 
 // PartyOdds holds the probabilities that an event's place was controlled by party A, by party B, or by neither. They
-// sum to Certain.
+// sum to one (the constant Certain).
 type PartyOdds struct {
 	A       PPM `cbor:"1,keyasint" json:"a_ppm"`
 	B       PPM `cbor:"2,keyasint" json:"b_ppm"`
@@ -61,9 +61,9 @@ type Assessment struct {
 	// Contributors are the nations whose detections the finding rests on, sorted.
 	Contributors []Nation   `cbor:"11,keyasint" json:"contributors"`
 	Modalities   []Modality `cbor:"12,keyasint" json:"modalities"` // in ascending order
-	// Resilience is e: the finding was tested to hold when any e of the Contributors are left out. If there are too
-	// many such subsets, only some were tested: for each factor of the finding, such as weapon or side, the e nations
-	// that contribute most to that factor.
+	// Resilience is e: the finding was tested to hold when any e of the contributing nations are left out. If there are
+	// too many ways to choose e nations, only some were tested. In that case, for each factor of the finding (such as
+	// weapon or side), the test left out the e nations that contribute most to that factor.
 	Resilience uint32   `cbor:"13,keyasint" json:"resilience"`
 	Reasons    []Reason `cbor:"14,keyasint" json:"reasons"` // in ascending order
 	// Cites are the detections that the finding rests on.
@@ -170,8 +170,8 @@ func (a *Attestation) Check() error {
 type Remark struct {
 	About Hash   `cbor:"1,keyasint,omitzero" json:"about,omitzero"`
 	Text  string `cbor:"2,keyasint" json:"text"`
-	// Withdraws, under rules 1, is a verdict that the nation votes to withdraw. The field About is then the verdict's
-	// id, and Text gives the reason.
+	// Withdraws, under rules 1, is a verdict that the nation votes to withdraw. The field `About` is then the verdict's
+	// id, and `Text` gives the reason.
 	Withdraws *Verdict `cbor:"3,keyasint,omitempty" json:"withdraws,omitempty"`
 	// Earlier, under rules 2, is the accord whose ledger holds the withdrawn verdict, or nil for this accord.
 	Earlier *EarlierAccord `cbor:"4,keyasint,omitempty" json:"earlier,omitempty"`

@@ -12,8 +12,8 @@ type Rules struct {
 	accord    *Accord
 	chains    [][]resolvedClause // for each clause: the clause itself, then its ancestors
 	minFilers int                // f+1: the number of nations that must file a notice for it to count
-	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a zone's Band starts or
-	// stops applying.
+	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a strip-shaped zone
+	// (Band) starts or stops applying.
 	breakpoints []int64
 }
 
@@ -48,8 +48,8 @@ type Conduct struct {
 	Owner [2]PPB
 	// AirDefence is true if the act is to be judged as air defence.
 	AirDefence bool
-	// Region is a circle around all of Places. If Region is zero, a notice that is limited to a circle can match the
-	// act only possibly, never certainly.
+	// Region is a circle around all of the act's possible places. If it is zero, the act cannot be shown to lie inside
+	// a notice's circular area, so such a notice is only a possible match, never a certain one.
 	Region Circle
 }
 
@@ -78,8 +78,9 @@ func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
 // Has reports whether zone i is in the set.
 func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
-// Charge is the result of applying one clause to an act (a Conduct). Its field Area is the probability that the clause
-// applies to the acting party at the act's place. Area is the sum of Place, Exempt and Claimed.
+// Charge is the result of applying one clause to an act (a Conduct). Its field `Area` is the probability that the
+// clause applies to the acting party at the act's place. That probability is split three ways: no exception applies
+// (`Place`), an exception allows the act (`Exempt`), or an exception may apply (`Claimed`).
 type Charge struct {
 	Clause  *Clause
 	Depth   int // 1 for a top-level clause, 2 for its subclauses, and so on
@@ -174,12 +175,13 @@ func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 	return out
 }
 
-// mergeSpots merges consecutive possible places of an act that no clause can distinguish, by adding their
-// probabilities. This saves time: a position estimate has hundreds of possible places, which usually all lie in the
-// same zones, far from the line.
+// mergeSpots shortens the list of an act's possible places. It merges consecutive places that every clause treats
+// alike, by adding their probabilities. This saves time: a position estimate has hundreds of possible places, which
+// usually all lie in the same zones, far from the line.
 func (r *Rules) mergeSpots(places []Spot) []Spot {
 	out := make([]Spot, 0, min(16, len(places)))
-	low, high := int64(0), int64(0) // the interval between breakpoints that contains the last place in out
+	// All distances from the line in [low, high) are alike to every clause. The interval contains the last place kept.
+	low, high := int64(0), int64(0)
 	for i := range places {
 		s := &places[i]
 		if n := len(out) - 1; n >= 0 && s.LineMm >= low && s.LineMm < high && s.Holds == out[n].Holds && s.Rings == out[n].Rings {
@@ -199,7 +201,7 @@ func (r *Rules) mergeSpots(places []Spot) []Spot {
 	return out
 }
 
-// impliedBy reports whether the committed act, which is the argument, also counts as the act a. Firing or moving
+// impliedBy reports whether the act that was committed (`did`) also counts as the act in the receiver. Firing or moving
 // implies presence, and crossing the line implies movement.
 func (a Act) impliedBy(did Act) bool {
 	switch did {
@@ -211,8 +213,9 @@ func (a Act) impliedBy(did Act) bool {
 	return a == did
 }
 
-// sumSpots sets the fields Place, Area, Exempt and Claimed of ch, by summing over the act's possible places. The sums
-// cannot overflow: they are at most the square of the constant Whole, which is below 2^60.
+// sumSpots computes the probabilities that a clause applies at the act's place, with and without exceptions. It sums
+// over the act's possible places, and sets ch.Place, ch.Area, ch.Exempt and ch.Claimed. The sums cannot overflow: each
+// term is a product of two probabilities in parts per billion, and the total is at most 10^18, which is below 2^60.
 func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
 	var free [2]uint64
 	var area, exempt, claimed uint64
@@ -251,7 +254,8 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	return c.Owner[x]
 }
 
-// binds reports whether a clause and all its ancestors (chain) apply to the party with index x at the place s.
+// binds reports whether a clause and all its ancestors, which `chain` lists, apply to the party with index x at the
+// place s.
 func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	for i := range chain {
 		p := &chain[i]
@@ -287,9 +291,10 @@ func (z *Zone) contains(i int, s *Spot, t Time) bool {
 	return inSpan(z.From, z.Until, t) && s.LineMm >= z.Band.FromMm && s.LineMm < z.Band.ToMm
 }
 
-// exceptionAt checks the exceptions of a clause and its ancestors (chain) for an act by the party with index x at the
-// place s. It reports whether an exception certainly allows the act, and whether one is claimed but unproven or may
-// still be notified.
+// exceptionAt checks whether an exception covers an act by the party with index x at the place s. It considers the
+// exceptions of a clause and its ancestors, which `chain` lists. The result `allowed` means that an exception certainly
+// allows the act. The result `claimed` means that an exception is claimed but unproven, or that a notice of the act may
+// still arrive.
 func (r *Rules) exceptionAt(
 	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
 ) (allowed, claimed bool) {

@@ -104,8 +104,8 @@ func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
 	return FlightLimit{Kind: k}
 }
 
-// ReturnLimits returns the FlightLimit of each specific kind that an object of kind k may be. It omits the kinds that
-// cannot fly back across the line.
+// ReturnLimits returns the limits in time and distance within which an object of kind k may fly back across the line.
+// There is one limit for each specific kind that k can stand for, except the kinds that cannot fly back.
 func (a *Accord) ReturnLimits(k FlightKind) (limits []FlightLimit) {
 	for exact := FlightSmallDrone; exact <= FlightAircraft; exact++ {
 		if l := a.FlightLimit(exact); k.MayBe(exact) && l.OpenForNs > 0 {
@@ -138,7 +138,7 @@ type Flight struct {
 	CameFrom Party `cbor:"3,keyasint,omitempty" json:"came_from,omitempty"`
 	// Towards is the party onto whose ground the object flew. It is empty for the sea or a third state.
 	Towards Party `cbor:"4,keyasint,omitempty" json:"towards,omitempty"`
-	// Path has PathPoints positions in the order of flight, or none.
+	// Path is the object's route: PathPoints positions in the order of flight, or none.
 	Path []Position `cbor:"5,keyasint,omitempty" json:"path,omitempty"`
 	// Passage is set only for a strike. It is the id of the verdict on the passage of the same object, if a chain of
 	// tracks links that passage to the strike.

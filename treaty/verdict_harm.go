@@ -103,8 +103,8 @@ type SaidHarm struct {
 
 // HarmCount combines the nations' reports of the casualties and damage of one event.
 type HarmCount struct {
-	// Confirmed holds, for each count, the highest number that the first-hand reports of f+1 nations reach. At least
-	// one of those nations is honest.
+	// Confirmed holds a lower bound for each count: the highest number x such that f+1 nations report at least x
+	// first-hand. At least one of those nations is honest.
 	Confirmed HarmNumbers `json:"confirmed"`
 	// Least and Most are the lowest and the highest reported counts. From lists the reports' sources, and By lists the
 	// reporting nations.

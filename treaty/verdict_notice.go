@@ -61,8 +61,9 @@ type Filing struct {
 	Notice Notice `json:"notice"`
 }
 
-// Docket holds the ledger's notices up to the ledger time in the field Through. The zero Docket has seen none of the
-// ledger, so any notice may still arrive. It therefore yields no breach for an act that a notice could excuse.
+// Docket holds the ledger's notices up to the ledger time in the field `Through`. The zero Docket has seen none of the
+// ledger, so any notice may still arrive. With a zero Docket, an act that a notice could excuse is therefore never a
+// breach.
 type Docket struct {
 	Through Time
 	Filings []Filing // in any order
@@ -75,8 +76,8 @@ type Docket struct {
 }
 
 // NoticeWait is the longest time after an act that nations wait for a notice of that act. It is well within the period
-// that a node's search of recent evidence covers. If an exception allows a notice to come later than that, the acts
-// that the exception could excuse stay INCONCLUSIVE.
+// that a node's search of recent evidence covers. If an exception allows a notice to come later than NoticeWait, the
+// acts that the exception could excuse stay INCONCLUSIVE.
 const NoticeWait = 90 * time.Second
 
 // actTimeSlack bounds the difference between two estimates of one act's time. Estimates differ between nations, and
@@ -84,8 +85,8 @@ const NoticeWait = 90 * time.Second
 const actTimeSlack = 10 * time.Second
 
 // NoticesUntil returns the ledger time up to which filed notices count for an act at t. The result depends only on the
-// accord and t, so every nation considers the same notices. asked is false if no clause has an exception that needs a
-// notice.
+// accord and t, so every nation considers the same notices. The second result is false if no clause has an exception
+// that needs a notice.
 func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	wait := int64(0)
 	for i := range a.Clauses {
@@ -96,9 +97,9 @@ func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	return t.Add(min(time.Duration(wait), NoticeWait) + actTimeSlack), asked
 }
 
-// NoticeCovers returns the time of the earliest act that a notice can excuse under any clause. The argument since is
-// the ledger time at which enough nations had filed the notice. The result from is 0 if the notice came too late for
-// every clause. The result asked is false if no clause has an exception of the notice's kind.
+// NoticeCovers returns the time of the earliest act that a notice can excuse under any clause, or 0 if the notice came
+// too late for every clause. The argument `since` is the ledger time at which enough nations had filed the notice. The
+// second result is false if no clause has an exception of the notice's kind.
 func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 	for i := range a.Clauses {
 		for _, e := range a.Clauses[i].Exceptions {
@@ -106,8 +107,8 @@ func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 				continue
 			}
 			asked = true
-			// The notice excuses an act at t if since <= e.due(t). As e.due(t) is t plus a fixed offset, the earliest
-			// such t is since minus that offset.
+			// A notice must be filed by a deadline, which is the act's time plus a fixed offset (see Exception.due). So
+			// the earliest act that the notice excuses is at the time of filing minus that offset.
 			if t := max(n.From, since-(e.due(n.From)-n.From)); t < n.Until && (from == 0 || t < from) {
 				from = t
 			}
@@ -124,13 +125,13 @@ type CountedNotice struct {
 	Accord Hash `cbor:"3,keyasint,omitzero" json:"accord,omitzero"`
 }
 
-// Counted returns, in a fixed order, the notices that the given number of distinct nations have filed, followed by the
+// Counted returns, in a fixed order, the notices that at least `need` distinct nations have filed. After them come the
 // notices taken over from another accord (d.Carried).
 func (d *Docket) Counted(need int) []CountedNotice {
 	return append(countFilings(d.Filings, d.Through, need), d.Carried...)
 }
 
-// countNotices is like Counted, but returns only the notices whose period contains t.
+// countNotices is like Docket.Counted, but returns only the notices whose period contains t.
 func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 	var fs []Filing
 	for _, f := range d.Filings {
@@ -147,9 +148,9 @@ func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 	return out
 }
 
-// countFilings returns the notices that the required number of distinct nations have filed by the given ledger time.
-// Each notice has the time of the filing that reached that number. Only a nation's first MaxFilings filings count, so
-// that a flood from one nation cannot displace other notices.
+// countFilings returns the notices that at least `need` distinct nations have filed by the given ledger time. Each
+// notice counts from the time of the filing that completed that number. Only a nation's first MaxFilings filings count,
+// so that a flood from one nation cannot displace other notices.
 func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	fs := slices.DeleteFunc(slices.Clone(filings), func(f Filing) bool { return f.At > through })
 	slices.SortFunc(fs, func(a, b Filing) int {
@@ -172,7 +173,7 @@ func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	return out
 }
 
-// inSpan reports whether t lies in [from, until). An until of 0 means no end.
+// inSpan reports whether t lies in [from, until). If `until` is 0, the interval has no end.
 func inSpan(from, until, t Time) bool { return t >= from && (until == 0 || t < until) }
 
 func (n Notice) compare(o Notice) int {

@@ -66,8 +66,8 @@ func (c Circle) contains(o Circle) match {
 // munitions are the classes of missiles and glide bombs.
 var munitions = []EventClass{ClassProjectile, ClassMissile, ClassGlideBomb}
 
-// Excusable returns the classes that a notice of this kind must name to excuse as much as it can. It omits a class that
-// a broader class in the set already includes.
+// Excusable returns the widest set of event classes that a notice of this kind can name. The set omits any class that a
+// broader class in the set already includes.
 func (k ExceptionKind) Excusable() (widest ClassSet) {
 	if k == ExceptObserverFly {
 		return ClassesOf(ClassUAV, ClassAircraft)
@@ -81,7 +81,7 @@ func (k ExceptionKind) Excusable() (widest ClassSet) {
 	return widest
 }
 
-// checkScope validates the notice's Classes and Area. Both may be empty.
+// checkScope validates the event classes and the area that the notice names. Both may be empty.
 func (n *Notice) checkScope() error {
 	classes := n.Classes.All()
 	switch {
@@ -111,7 +111,7 @@ func (n *Notice) CheckRules(p Policy) error {
 	return nil
 }
 
-// describes returns how certainly the act c matches the notice's Classes and Area.
+// describes returns how certainly the act c is of one of the notice's event classes, and lies in the notice's area.
 func (n *Notice) describes(c *Conduct, p Policy) match {
 	m := matchSure
 	if n.Classes != 0 {
@@ -148,8 +148,8 @@ func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
 	return matchNone
 }
 
-// mayBeObservers returns how certainly the act c could be an observers' flight. A strike, a missile or a glide bomb
-// never is one.
+// mayBeObservers returns how certainly the act c could be an observers' flight. A strike, a missile or a glide bomb is
+// never such a flight.
 func (c *Conduct) mayBeObservers(p Policy) match {
 	if c.Act == ActStrike {
 		return matchNone

@@ -25,7 +25,7 @@ type Passage struct {
 // Passages is a list of passages, in the order of their verdicts.
 type Passages []Passage
 
-// With returns the list updated with the new verdict v, whose id is id. It may modify ps.
+// With returns the list of passages, updated with the new verdict v, which has the given id. It may modify ps.
 func (ps Passages) With(id Hash, v *Verdict) Passages {
 	f, amended := v.Flight, ps.Index(v.Amends)
 	switch {

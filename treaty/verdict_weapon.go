@@ -81,8 +81,9 @@ func (p *resolvedClause) matches(h *Hypothesis) match {
 	return f
 }
 
-// weaponOdds returns two probabilities, summed over an act's possible weapons hs: that a clause and all its ancestors
-// (chain) certainly forbid the weapon, and that they only possibly forbid it.
+// weaponOdds returns the probability that a clause certainly forbids an act's weapon, and the probability that it only
+// possibly does. Both are sums over the possible weapons hs. The argument `chain` lists the clause and its ancestors,
+// all of which must forbid the weapon.
 func weaponOdds(chain []resolvedClause, hs []Hypothesis) (sure, maybe PPB) {
 	for i := range hs {
 		f := matchSure

@@ -29,7 +29,7 @@ func (n *Network) WithdrawnID(r *Remark) Hash {
 	return HashOf(n.VerdictEntry(r.Withdraws))
 }
 
-// Withdrawal returns the Remark with which a nation votes to withdraw a verdict. The argument entry is the verdict's
+// Withdrawal returns the Remark with which a nation votes to withdraw a verdict. The first argument is the verdict's
 // ledger entry, of this accord or of an earlier one.
 func (n *Network) Withdrawal(entry []byte, why string) (*Remark, error) {
 	v, accord, epoch, err := PeekVerdict(entry)
