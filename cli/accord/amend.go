@@ -41,8 +41,8 @@ func beforeFlag() ucli.Flag {
 	return term.Text("before", "", "list the changes from the predecessor, given as a founding document or a node (`FILE|URL`)")
 }
 
-// accordAmend drafts a successor in two steps. Without cards it writes a template, as accord init does; with cards or
-// --keep-members it drafts the accord, as accord draft does.
+// accordAmend drafts a successor accord in two steps. Without cards (the nations' files of public keys), it writes a
+// template, as `accord init` does. With cards or --keep-members, it drafts the accord, as `accord draft` does.
 func accordAmend(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the accord in force, then the cards of its successor's members"); err != nil {
 		return err
@@ -100,8 +100,8 @@ func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 	return d, term.BadInput(d.accord.Check())
 }
 
-// unchangedTerms returns the template of a successor with the terms in force. It has at least rules 2, so that members
-// can keep their keys, and newer rules only if all members support them.
+// unchangedTerms returns the template of a successor that keeps the terms in force. The template has at least version 2
+// of the rules, which lets members keep their keys. It has a newer version only if all members support that version.
 func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
 	at, err := takeoverTime(c, before)
 	if err != nil {
@@ -113,7 +113,7 @@ func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
 	return treaty.FormatAccordTerms(next, nil), err
 }
 
-// stayingMembers returns the members that --keep-members carries over to the successor without a new card.
+// stayingMembers returns the members that --keep-members carries over to the successor with their current keys.
 func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, error) {
 	if !c.Bool("keep-members") {
 		return nil, nil
@@ -193,7 +193,8 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 	return nil
 }
 
-// accordInForce reads an accord from a file, or fetches it from the node whose URL or folder is at.
+// accordInForce reads an accord from a file, or fetches it from a node. The argument at is the file's path, or the
+// node's URL or folder.
 func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	if !strings.Contains(at, "://") && !isNodeFolder(at) {
 		net, err := document.ReadNetwork(at)
@@ -284,7 +285,8 @@ func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 	return out
 }
 
-// problems returns the lint problems of a as a successor. b is nil if no predecessor was given.
+// problems returns the lint problems that accord a has as a successor. The receiver is nil if the user named no
+// predecessor to compare with.
 func (b *predecessorDiff) problems(a *treaty.Accord) (out []lint.Problem) {
 	switch {
 	case b == nil && a.Follows.IsZero():

@@ -103,9 +103,9 @@ func accordAsk(c *ucli.Context) error {
 	return nil
 }
 
-// weaponsOf returns the weapon classes that a verdict's class may stand for. A verdict on fire has class LAUNCH if the
-// evidence did not identify the heavy weapon (attribution/weapon/classes.go). The judge then tests the clauses against
-// each kind of heavy weapon, and so does accord ask.
+// weaponsOf returns the weapon classes that a verdict's class may stand for. A verdict on fire has the class LAUNCH if
+// the evidence did not identify the kind of heavy weapon (attribution/weapon/classes.go). A node then tests the clauses
+// against each kind of heavy weapon, so `accord ask` must do the same.
 func weaponsOf(act treaty.Act, class treaty.EventClass) []treaty.EventClass {
 	if act == treaty.ActFire && class == treaty.ClassLaunch {
 		return []treaty.EventClass{treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery}

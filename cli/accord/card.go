@@ -31,7 +31,8 @@ func accordCard(c *ucli.Context) error {
 		return term.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
 			c.String("keys"))
 	case !wanted && strings.HasPrefix(c.String("keys"), keyagent.Prefix):
-		// Anybody who can use the agent can copy this key, unlike the others, so listing it is the nation's choice.
+		// Unlike the Ed25519 keys, the ML-DSA-44 key can be copied by anybody who can use the key agent. So the card
+		// lists that key only if the nation asks for it with --post-quantum.
 		keys.PostQuantum = nil
 	}
 	government, err := GovernmentKeys(c, nation)
@@ -61,7 +62,7 @@ func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error)
 	return keys, nil
 }
 
-// WriteCard signs a nation's card, with --address if it is given, and writes it to --out.
+// WriteCard signs a nation's card (its public keys, and --address if given), and writes the card to the file --out.
 func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Keys, government []treaty.Key) error {
 	card, err := treaty.MakeGovernmentCard(nation, name, keys.Treaty, keys.Cosign, keys.Identity(),
 		government)

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// accordDraft drafts an accord from the template and the nations' cards.
+// accordDraft drafts an accord from the template and the nations' cards, which hold their public keys.
 func accordDraft(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the nations' cards"); err != nil {
 		return err
@@ -39,16 +39,17 @@ func accordDraft(c *ucli.Context) error {
 	return nil
 }
 
-// drafted is a drafted accord, with the fingerprints and node addresses from its members' cards.
+// drafted is a drafted accord, with the fingerprints and node addresses from its members' cards (files of public keys).
 type drafted struct {
 	accord    *treaty.Accord
 	prints    [][]string // the cards' fingerprints
 	addresses map[treaty.Nation]string
 }
 
-// draft appends the cards to the unmodified text of the template b, so that errors give the template's line numbers.
-// Members in staying are added unless they have a card. If consults is false and no card has government keys, the
-// accord gets no consultations.
+// draft builds an accord from the template b and the nations' card files, which hold their public keys. It appends the
+// cards to the unmodified template, so that errors give the template's line numbers. Each member in staying is added
+// too, unless its nation has a card. The accord gets no consultations if the argument consults is false and no card has
+// government keys.
 func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
 	file := c.String("template")
 	d = &drafted{addresses: map[treaty.Nation]string{}}
@@ -141,8 +142,8 @@ func printDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	}
 }
 
-// withoutConsultations blanks the sections of an accord file that configure consultations. It keeps the stretches if
-// they name watchers. Line numbers are preserved, because error messages cite them.
+// withoutConsultations blanks the sections of an accord file that configure consultations. It keeps the section
+// "stretches" if any stretch names watchers. Line numbers are preserved, because error messages cite them.
 func withoutConsultations(b []byte) []byte {
 	var doc yaml.Node
 	if yaml.Unmarshal(b, &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {

@@ -127,8 +127,9 @@ func protectLink(c *ucli.Context, before *treaty.Network, l *treaty.Link) ([]byt
 	return cl.Under(c.Context, before.Digest).ProtectEntry(c.Context, before, l.Entry)
 }
 
-// writeLink writes a link, and its post-quantum proof if that is not nil. If the file already holds a valid link for
-// the same entry, perhaps with an earlier checkpoint, it keeps that link and only adds the proof.
+// writeLink writes a link, and also its post-quantum proof unless proof is nil. The file may already hold a valid link
+// for the same ledger entry, perhaps with an earlier checkpoint. In that case writeLink keeps the existing link, and
+// only adds the proof.
 func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.Link, proof []byte) error {
 	if err := term.WriteNew(c, file, treaty.Encode(l), 0o644); err != nil {
 		_, old, _ := document.SplitLinks([]string{file})
@@ -145,7 +146,8 @@ func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.L
 	return term.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
 }
 
-// newLink builds the link from the accord before to its successor, from the governments' handovers or from a node.
+// newLink builds the link from the accord before to its successor. The link's evidence comes from a node, or from
+// handovers: the governments' signed statements that name the successor of a network that has lost its quorum.
 func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error) {
 	l = new(treaty.Link)
 	if l.Founding, err = fileOrNode(c, c.String("next"), "/v1/founding", treaty.MaxFounding); err != nil {
@@ -173,7 +175,8 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	if err != nil {
 		return nil, err
 	}
-	// After a changeover the node's root serves the successor, and the predecessor is under /accords/DIGEST.
+	// Once the successor has taken over, the node's top-level paths serve the successor, and the predecessor is served
+	// under /accords/DIGEST.
 	at := "/accords/" + before.Digest.String() + "/v1/successor/"
 	l.Entry, err = cl.Get(c.Context, at+"entry", treaty.MaxRecord)
 	var answer *client.Status
@@ -188,7 +191,7 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	return l, err
 }
 
-// fileOrNode reads the file at, or fetches path from a node if at is a URL.
+// fileOrNode reads the file that the argument at names. If at is a URL, it fetches path from that node instead.
 func fileOrNode(c *ucli.Context, at, path string, limit int) ([]byte, error) {
 	if !strings.Contains(at, "://") {
 		return term.ReadFile(at, limit)

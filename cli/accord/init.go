@@ -42,7 +42,9 @@ func template(pack, name, origin string, with features, now time.Time) ([]byte, 
 		return nil, term.Usagef("%v", err)
 	}
 	rules = append(rules, guaranteeTemplate...)
-	if with.inquiries || flights { // only an inquiry can rebut a presumed strike
+	// A drone strike can be attributed by presumption from its origin. Only an inquiry can rebut that presumption, so
+	// an accord with clauses on flights needs inquiries.
+	if with.inquiries || flights {
 		rules = append(rules, inquiriesTemplate...)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
@@ -75,15 +77,17 @@ lines:
 	const about = "the version of the tally's rules; every node must support it"
 	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
 	off = "# "
-	if flights || with.inquiries || !exercise { // a plain exercise shows its whole ledger, for learning
+	// Publish only the findings, except in an exercise without flights or inquiries. Such an exercise shows its whole
+	// ledger, so that its users can learn from it.
+	if flights || with.inquiries || !exercise {
 		off = ""
 	}
 	return fmt.Appendf(out, "  %spublish: findings # the public gets the verdicts, and not the ledger, "+
 		"which gives sensors away\n", off), nil
 }
 
-// stretchesTemplate is a format with two arguments: a prefix ("# " to comment the watchers out, or ""), and the list of
-// watchers.
+// stretchesTemplate is a format string with two arguments. The first is a prefix: "# " to comment the watchers out, or
+// else "". The second is the list of watchers.
 const stretchesTemplate = `
 # Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
 # truceline accord lint says what the watchers withstand.

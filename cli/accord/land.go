@@ -45,7 +45,8 @@ type land struct {
 type landmark struct {
 	Name     string          `json:"name,omitempty"`
 	Position treaty.Position `json:"position"`
-	// Side is the party that holds the place. It is empty in a buffer zone, and too near the line to decide.
+	// Side is the party that holds the place. It is empty if the place is in a buffer zone, or is too near the line to
+	// decide.
 	Side treaty.Party `json:"side,omitempty"`
 	Km   float64      `json:"km_from_line"` // rounded to 0.1
 	// Words describes the side and the distance in a sentence.

@@ -102,7 +102,8 @@ func accordLine(c *ucli.Context) error {
 	return nil
 }
 
-// listKinds returns one line of text for each kind whose Held field equals held.
+// listKinds returns one line of text for each kind of polygon in a map. It lists the kinds that were selected as a
+// party's land if held is true, and the other kinds otherwise.
 func listKinds(kinds []edge.Kind, held bool) (text string) {
 	for _, k := range kinds {
 		if k.Held == held {

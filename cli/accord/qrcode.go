@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// pageLink returns a link to the observers' page at addresses[0], which then verifies verdicts against the accord's
-// fingerprint. The fingerprint is in the URL fragment, so the page's server never receives it. The other addresses are
-// nodes to compare with.
+// pageLink returns a link to the observers' page at addresses[0]. The link carries the accord's fingerprint, against
+// which the page verifies verdicts. The fingerprint is in the URL fragment, so the page's server never receives it. The
+// remaining addresses name other nodes, with which the page compares the first.
 func pageLink(addresses []string, accord treaty.Hash) (string, error) {
 	link := ""
 	for i, a := range addresses {

@@ -14,8 +14,9 @@ import (
 	"truceline/treaty"
 )
 
-// chooseRules sets the successor's rules to the newest version that every member's program supports, but never below
-// the version in force. It returns the members that do not support the version that next had before the call.
+// chooseRules lowers the version of the rules in the successor next to the newest version that every member's program
+// supports, but never below the version in force. It returns the members that do not support the version that next
+// originally had.
 func chooseRules(next, before *treaty.Accord, members []view.Member) (older []treaty.Nation) {
 	newest := next.Policy.Rules
 	for _, m := range members {
@@ -32,14 +33,15 @@ func chooseRules(next, before *treaty.Accord, members []view.Member) (older []tr
 	return older
 }
 
-// rulesForAll asks the node at the URL or folder at which rules the members support, and calls chooseRules. If at is a
-// file, or a node that withholds the versions, the successor keeps the rules in force.
+// rulesForAll asks a node which versions of the rules the members support, and then calls chooseRules. The argument at
+// is the node's URL or folder. If it is a file instead, or if the node withholds the versions, the successor keeps the
+// rules in force.
 func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older []treaty.Nation, err error) {
 	newest := next.Policy.Rules
 	if newest <= before.Policy.Rules {
 		return nil, nil
 	}
-	// The server of a public log withholds the members' versions.
+	// If the accord has a public log, a node's public site withholds the members' versions.
 	if canAsk := isNodeFolder(at) || strings.Contains(at, "://") && !before.Policy.HasPublicLog(); !canAsk {
 		next.Policy.Rules = before.Policy.Rules
 		term.Note(c, "It keeps rules %d. For rules %d name your node's folder in place of %s: "+

@@ -17,7 +17,8 @@ type takeover struct {
 	From     treaty.Time `json:"from"`
 	DecideBy treaty.Time `json:"decide_by"`
 	TooLate  bool        `json:"too_late,omitempty"`
-	// Quorum is the number of the predecessor's Members that must support the successor by DecideBy.
+	// Quorum is the number of nations that must support the successor by DecideBy. Members lists the predecessor's
+	// nations, which are the ones that count.
 	Quorum  int             `json:"quorum"`
 	Members []treaty.Nation `json:"members"`
 	// Leaving are the members that the successor drops. They keep their nodes and keys until LateUntil.

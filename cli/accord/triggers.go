@@ -21,7 +21,8 @@ import (
 	"truceline/treaty"
 )
 
-// metTrigger is an occasion on which the replayed verdicts meet a trigger, which would begin a round of a consultation.
+// metTrigger is an occasion on which the replayed verdicts meet a trigger. On a real network, the governments would
+// then be asked to answer a consultation.
 type metTrigger struct {
 	Time    treaty.Time     `json:"time"`
 	Party   treaty.Party    `json:"party"`
@@ -128,7 +129,9 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 	}
 	for _, v := range vs {
 		for now = cmp.Or(now, v.LedgerTime); now < v.LedgerTime; {
-			next := min(now.Add(time.Minute), v.LedgerTime) // a longer step would count as a ledger outage
+			// Advance by at most a minute at a time, because the state machine takes a longer step for an outage of the
+			// ledger.
+			next := min(now.Add(time.Minute), v.LedgerTime)
 			take(state.Advance(now, next, func() int { return net.N }))
 			now = next
 		}

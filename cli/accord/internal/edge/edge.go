@@ -20,10 +20,10 @@ type Ring struct {
 
 // Area is a part of the map that a single contact line cannot represent, such as an enclave.
 type Area struct {
-	Kind   string  `json:"kind"` // held land, hole, or loop of the edge
+	Kind   string  `json:"kind"` // "held land", "hole" or "loop of the edge"
 	Middle Point   `json:"lon_lat"`
 	Km2    float64 `json:"km2"`
-	// LineKm is the distance from its nearest point to the line.
+	// LineKm is the shortest distance from the area to the contact line.
 	LineKm float64 `json:"km_from_line"`
 }
 
@@ -40,8 +40,8 @@ type Line struct {
 	LeftOut  []Area `json:"left_out"` // the nearest first
 }
 
-// NearKm is the distance from a requested end point beyond which the end of a line deserves a warning. Beyond maxOffKm
-// it is an error.
+// NearKm and maxOffKm limit the distance between an end of the line and the end point that the user requested. A
+// distance above NearKm deserves a warning, and a distance above maxOffKm is an error.
 const NearKm, maxOffKm = 5, 50
 
 // ringWithEnds returns the index of the outer ring that is nearest to both ends.
@@ -156,8 +156,8 @@ func touch(a, b, c, d Point) bool {
 	return side(a, b, c)*side(a, b, d) <= 0 && side(c, d, a)*side(c, d, b) <= 0
 }
 
-// side is positive if r lies left of the line from p to q. The conversions prevent fused multiplication, with which the
-// result for r == q would not be zero.
+// side returns a positive number if r lies left of the line from p to q. The float64 conversions stop the compiler from
+// using a fused multiply-add, whose rounding would make the result nonzero for r == q.
 func side(p, q, r Point) float64 {
 	return float64((q[0]-p[0])*(r[1]-p[1])) - float64((q[1]-p[1])*(r[0]-p[0]))
 }

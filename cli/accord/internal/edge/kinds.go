@@ -25,14 +25,15 @@ var (
 		`style(?:map)?hash|.*-opacity|stroke-width|(?:creation|edit)date)$`)
 	// deepStateKey extracts KEY from a name in the DeepState war map: "UKRAINIAN /// ENGLISH /// geoJSON.KEY".
 	deepStateKey = regexp.MustCompile(`/// ?geoJSON\.([\w.-]+)`)
-	// deepStateOccupied lists DeepState's keys for occupied land in Ukraine. Colour is not enough, because that map
-	// draws territories in other countries in the same colour.
+	// deepStateOccupied lists the keys by which the DeepState war map marks occupied land in Ukraine. A polygon's
+	// colour cannot identify that land, because the map draws territories in other countries in the same colour.
 	deepStateOccupied = []string{"status.occupied", "territories.ordlo", "territories.crimea", "territories.tuzla"}
 )
 
-// Select returns the polygons that match the patterns (the held land), and all kinds in the map, the largest first. A
-// pattern is a property's value or KEY=VALUE, and * matches any text. Without patterns the map must be DeepState's, or
-// have only one kind. kinds is valid even if err is not nil.
+// Select returns the polygons that match the patterns, which are the land that one party holds. It also returns all
+// kinds of polygon in the map, the largest area first, even if err is not nil. A pattern is a property's value or
+// KEY=VALUE, and * matches any text. Without patterns, the map must be the DeepState war map, or have only one kind of
+// polygon.
 func (m *Map) Select(patterns []string) (held []Polygon, kinds []Kind, err error) {
 	names := m.kindNames()
 	uniform := len(slices.Compact(slices.Clone(names))) == 1

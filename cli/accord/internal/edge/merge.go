@@ -8,9 +8,9 @@ import (
 	"slices"
 )
 
-// Published maps are drawn by hand: their polygons cross themselves, overlap, and leave hairline gaps. Union in the
-// geometry libraries needs valid polygons and keeps the gaps. Merge instead builds a planar graph of all edges, and
-// returns the outlines of its faces that are not held.
+// Published maps are drawn by hand: their polygons cross themselves, overlap, and leave hairline gaps. The union
+// operation of geometry libraries needs valid polygons, and keeps the gaps. Merge instead builds a planar graph of all
+// polygon edges, and returns the outlines of the faces that lie outside every polygon.
 
 const (
 	// GapM is the widest gap between two polygons that Merge closes, in metres.
@@ -71,8 +71,9 @@ func Merge(polygons []Polygon) (rings []Ring, err error) {
 	return rings, nil
 }
 
-// meanWidthM returns twice a cycle's area over its perimeter, negative if it runs clockwise. The area is planar, since
-// signedKm2 can have the wrong sign for a long sliver.
+// meanWidthM estimates a cycle's mean width in metres, as twice its area divided by its perimeter. The result is
+// negative if the cycle runs clockwise. The area is computed in the plane, because the spherical formula of signedKm2
+// can give the wrong sign for a long sliver.
 func meanWidthM(cycle []Point) float64 {
 	twiceArea := 0.0
 	for i := 2; i < len(cycle); i++ {
@@ -100,8 +101,8 @@ func eachNearPair(segments []segment, margin float64, visit func(s, t segment)) 
 	}
 }
 
-// bridges returns a segment from each vertex to each other polygon within GapM. These segments close the gaps between
-// polygons, which become thin holes.
+// bridges returns a short segment from each vertex to each other polygon that lies within GapM. These segments close
+// off the gaps between polygons, so that each gap becomes a thin hole, which Merge discards.
 func bridges(segments []segment) (out []segment) {
 	type key struct {
 		vertex  Point
@@ -159,9 +160,11 @@ func splitAtCrossings(segments []segment) ([]segment, error) {
 	return nil, errors.New("the polygons cross too often to be merged: dissolve them in a GIS first")
 }
 
-// endsOn returns the ends of t through whose grid cells s passes.
+// endsOn returns the end points of t that lie on s. A point lies on s if s passes through the cell of the coordinate
+// grid around that point.
 func endsOn(s, t segment) (ends []Point) {
-	halfCell := 0.499 * grid * (s.b[0] - s.a[0] + math.Abs(s.b[1]-s.a[1])) // a corner of the cell does not count
+	// The factor is just below 0.5, so that s does not pass through a cell whose corner it only touches.
+	halfCell := 0.499 * grid * (s.b[0] - s.a[0] + math.Abs(s.b[1]-s.a[1]))
 	for _, p := range []Point{t.a, t.b} {
 		between := (p[0]-s.a[0])*(p[0]-s.b[0]) <= 0 && (p[1]-s.a[1])*(p[1]-s.b[1]) <= 0
 		if between && math.Abs(side(s.a, s.b, p)) <= halfCell {
@@ -171,8 +174,9 @@ func endsOn(s, t segment) (ends []Point) {
 	return ends
 }
 
-// cutsBy returns the points at which t cuts s: the ends of t that lie on s, or else their crossing. If an end of either
-// lies on the other, it omits the crossing, which may vanish after that cut.
+// cutsBy returns the points at which segment t cuts segment s: the ends of t that lie on s, or else the point where the
+// two cross. If an end of either segment lies on the other segment, the crossing point is omitted, because the segments
+// may no longer cross once they are split at that end.
 func cutsBy(s, t segment) []Point {
 	if ends := endsOn(s, t); ends != nil || endsOn(t, s) != nil {
 		return ends
@@ -222,7 +226,9 @@ func pointInFace(cycle []Point, anticlockwise bool) (point Point) {
 		b := cycle[(i+1)%len(cycle)]
 		dx, dy := b[0]-a[0], b[1]-a[1]
 		size := math.Hypot(dx, dy)
-		const along, aside = 0.382, 20 * grid // off-centre, where a regular shape is unlikely to have a vertex
+		// Place the point off the segment's centre, because a regular shape is likely to have a vertex in line with the
+		// centre.
+		const along, aside = 0.382, 20 * grid
 		p := Point{a[0] + dx*along - dy/size*aside, a[1] + dy*along + dx/size*aside}
 		if size > longest && Contains(outline, p) == anticlockwise {
 			point, longest = p, size

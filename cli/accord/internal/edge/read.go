@@ -183,7 +183,7 @@ func (m *Map) readKML(b []byte) error {
 	d.CharsetReader = func(name string, r io.Reader) (io.Reader, error) {
 		encoding, err := htmlindex.Get(name)
 		if err != nil || strings.HasPrefix(strings.ToLower(name), "utf") {
-			return r, nil // coordinates are ASCII
+			return r, nil // read the bytes unconverted: the coordinates are ASCII
 		}
 		return encoding.NewDecoder().Reader(bytes.NewReader(b[min(d.InputOffset(), int64(len(b))):])), nil
 	}

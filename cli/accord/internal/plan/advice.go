@@ -13,11 +13,13 @@ import (
 )
 
 const (
-	// pieceKm is the approximate length of a piece: the part of the line in which more microphones are tried.
+	// pieceKm is the approximate length of the pieces into which the line is divided. Extra microphones are simulated
+	// for one piece at a time.
 	pieceKm = 10
-	// weakPieces is the number of weakest pieces that are simulated again with more microphones.
+	// weakPieces is the number of pieces, those with the worst results, that are simulated again with more microphones.
 	weakPieces = 8
-	// minNations is the number of nations that a finding needs where the accord names no watchers: 2e+2 for e = 1.
+	// minNations is the number of nations whose sensors a finding needs where the accord names no watchers. It is 2e+2,
+	// for the local fault bound e = 1.
 	minNations = 4
 )
 
@@ -27,7 +29,8 @@ type Advice struct {
 	FromKm  float64 `json:"from_km"`
 	ToKm    float64 `json:"to_km"`
 	Add     []Site  `json:"add"`
-	// Before and After are the same shots, in the same weather, without and with the added microphones.
+	// Before and After count the results of the same shots in the same weather: Before without the added microphones,
+	// and After with them.
 	Before trial.Count `json:"before"`
 	After  trial.Count `json:"after"`
 }
@@ -72,8 +75,9 @@ func (r *Report) pieces() (all []piece) {
 	return all
 }
 
-// advise tries more microphones in the weakest pieces, and returns the pieces that improve, by descending gain. It
-// draws new shots to avoid selection bias: a piece may have looked weak only because its first shots were unlucky.
+// advise simulates more microphones in the pieces of the line with the worst results. It returns the pieces that
+// improve, the largest improvement first. It generates new shots to avoid selection bias: a piece may have looked weak
+// only because its first shots were unlucky.
 func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 	f := r.field
 	weak := slices.DeleteFunc(r.pieces(), func(p piece) bool { return p.all.Right == p.all.Shots })
@@ -109,8 +113,8 @@ func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 	return helpful, nil
 }
 
-// moreMicrophones spreads Config.Add microphones over both sides of a piece. Each goes to the nation that has the
-// fewest there, because a finding must hold even without the nations that have the most.
+// moreMicrophones spreads Config.Add new microphones over both sides of a piece of the line. Each microphone goes to
+// the nation that has the fewest there, because a finding must hold even if the nations with the most are left out.
 func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
 	f := r.field
 	have := map[treaty.Nation]int{}
@@ -126,7 +130,8 @@ func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
 	for i := range f.Add {
 		owner := slices.MinFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[a], have[b]) })
 		have[owner]++
-		// A low-discrepancy sequence: any run of consecutive microphones is spread evenly, and so are each owner's.
+		// The positions follow a low-discrepancy sequence. Any run of consecutive microphones is therefore spread
+		// evenly, and so are the microphones of each nation.
 		_, along := math.Modf(0.5 + float64(i)*math.Phi)
 		_, across := math.Modf(0.25 + float64(i)*math.Sqrt2)
 		leftM := math.Copysign(600+math.Abs(across-0.5)*2*1900, across-0.5)

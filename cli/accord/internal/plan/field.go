@@ -19,7 +19,8 @@ import (
 	"truceline/treaty"
 )
 
-// earshotM is the radius around a shot within which microphones are simulated. The judge uses those within 15 km.
+// earshotM is the radius around a shot within which microphones are simulated. It exceeds the 15 km within which
+// attribution uses microphones.
 const earshotM = 18_000
 
 // recorderFalsePerHour is the false-alarm rate of a microphone without a classifier, as in the reference night
@@ -34,8 +35,8 @@ type field struct {
 	microphones []feed.Microphone
 	radars      []feed.Radar
 	stops       []treaty.Stop  // the middle of each kilometre
-	world       *feed.Scenario // noise, clocks and air
-	docket      *treaty.Docket // complete and empty: no party has given notice of anything
+	world       *feed.Scenario // the simulation's settings for noise, clocks and air
+	docket      *treaty.Docket // the parties' notices: known to be none, so no notice excuses a shot
 	rng         *rand.Rand
 }
 
@@ -72,8 +73,8 @@ func newField(c Config) (*field, error) {
 	return f, nil
 }
 
-// standIns returns placeholder members for a template: every nation that the template or the sensor list names. Nothing
-// is signed with their keys.
+// standIns returns placeholder members for an accord's template, which has none: one for every nation that the template
+// or the sensor list names. Nothing is signed with their keys.
 func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	var nations []treaty.Nation
 	for _, m := range sensors.Microphones {
@@ -101,7 +102,7 @@ func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	return members
 }
 
-// shot is one simulated round. Its count is filled in by playOne.
+// shot is one simulated shot of a weapon. The method playOne stores its result in the field count.
 type shot struct {
 	feed.Shot
 	stretch, weapon int // indices in Report.Stretches and trial.Weapons
@@ -122,7 +123,7 @@ func (f *field) beside(km, leftM float64) treaty.Position {
 	return p
 }
 
-// drawShots spreads count shots of each weapon over a part of the line.
+// drawShots generates count random shots of each weapon, spread evenly over the line from fromKm to toKm.
 func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots []shot) {
 	part := (toKm - fromKm) / float64(count)
 	for i := range count {
@@ -136,10 +137,12 @@ func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots [
 	return shots
 }
 
-// drawShot draws a random shot in the lengthKm of the line that begin at fromKm. If the accord allows the shot, as in
-// an exercise zone, it draws again, and gives up after a few tries. Where the accord excepts air defence, it also
-// rejects rifle shots, which no sensor can attribute. The round lands beyond the line if air defence is excepted, if
-// there are radars, or if the weapon may be out of earshot.
+// drawShot generates a random shot beside the part of the line that begins at fromKm and is lengthKm long. If the
+// accord allows that shot, as in an exercise zone, drawShot tries again, and gives up after a few tries. Where the
+// accord exempts air defence, it also rejects rifle shots, because no sensor can then attribute them.
+//
+// The shot gets a point of impact beyond the line in three cases: the accord exempts air defence, there are radars, or
+// the weapon may be too far away to be heard.
 func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok bool) {
 	const tries = 8
 	for range tries {
@@ -161,8 +164,8 @@ func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok b
 	return s, false
 }
 
-// breaches returns the party, if any, that breaks a clause by firing w from the given position. airDefence marks the
-// shot as air defence.
+// breaches returns the party that would break a clause by firing weapon w from the given position, and reports whether
+// there is such a party. If airDefence is true, the shot is judged as air defence.
 func (f *field) breaches(at treaty.Position, w trial.Weapon, airDefence bool) (treaty.Party, bool) {
 	const sure = treaty.Whole / 100 * 99
 	did := treaty.Conduct{
@@ -217,7 +220,7 @@ func (f *field) playOne(s *shot) {
 		radarsInRange(slices.Concat(f.radars, s.addedRadars), s.At)...)
 	ev := trial.Evidence(f.net, night)
 	for _, e := range ev {
-		e.Detection.Mode = treaty.ModeReal // a real accord counts nothing else
+		e.Detection.Mode = treaty.ModeReal // an accord that is not an exercise counts only REAL detections
 	}
 	verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
 	for _, row := range feed.Score(night.Truth, verdicts).Rows {

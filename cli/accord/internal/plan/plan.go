@@ -24,9 +24,11 @@ type Config struct {
 	Sensors *Sensors
 	// At is when the shots are fired, which selects the lines and clauses in force.
 	At treaty.Time
-	// Shots is the number of shots per weapon and stretch. Zero means one per kilometre, and at least minShots.
+	// Shots is the number of shots for each weapon and stretch. Zero means one shot per kilometre, but at least
+	// minShots.
 	Shots int
-	// Add is the number of extra microphones to try in each weak piece of the line. Zero tries none.
+	// Add is the number of extra microphones to simulate in each piece of the line that has poor results. If it is
+	// zero, no extra sensors are simulated.
 	Add  int
 	Seed uint64
 	// Progress is called from any goroutine, and may be nil.
@@ -67,8 +69,9 @@ type Stretch struct {
 	watch treaty.Watch
 }
 
-// Trust holds a stretch's local fault bound e (Resilience), and the fewest nations that together can invent or hide a
-// breach there. Hide is 0 where too few watchers have microphones for any finding.
+// Trust describes how many lying nations a stretch withstands. Resilience is its local fault bound e. Invent and Hide
+// are the fewest nations that together can invent or hide a breach there. Hide is 0 if so few watchers have microphones
+// that no finding is possible.
 type Trust struct {
 	Resilience int `json:"resilience"`
 	Invent     int `json:"invent"`
@@ -88,13 +91,15 @@ func newWeaponCounts() (all []WeaponCount) {
 	return all
 }
 
-// minShots is the smallest sample of shots. It estimates a share to within 18 percentage points at 95% confidence.
+// minShots is the smallest sample of shots. A sample of this size estimates the share of correct verdicts to within 18
+// percentage points, at 95% confidence.
 const minShots = 30
 
 // ErrLayout is wrapped by Run's error if the sensor list does not fit the accord.
 var ErrLayout = errors.New("cannot plan")
 
-// Run simulates the shots, and then simulates the weakest pieces of the line again with more microphones.
+// Run simulates the shots. It then simulates the pieces of the line with the worst results again, with more
+// microphones.
 func Run(ctx context.Context, c Config) (*Report, error) {
 	f, err := newField(c)
 	if err != nil {

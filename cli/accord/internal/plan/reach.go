@@ -15,7 +15,8 @@ import (
 const (
 	// reachShots is the number of shots fired from each distance, spread along the whole line.
 	reachShots = 20
-	// minAttributedShare is the share of correct verdicts that a weapon needs to count as attributed.
+	// minAttributedShare is the share of a weapon's shots that must get the correct verdict for the report to count the
+	// weapon as attributed at that distance.
 	minAttributedShare = 0.85
 	// radarKm is the length of line that one nation's proposed weapon radar covers.
 	radarKm = 10
@@ -35,9 +36,11 @@ var reachTrials = []struct {
 // Reach holds the distance behind the line up to which one kind of weapon is attributed.
 type Reach struct {
 	Weapon string `json:"weapon"`
-	// Km is the largest of Distances up to which 85 % of the shots get the right verdict; 0 if there is none.
+	// Km is the largest distance in Distances up to which at least 85 % of the shots get the right verdict. It is 0 if
+	// even the shortest distance falls below that share.
 	Km float64 `json:"km"`
-	// KmWithRadars is Km with the extra radars of Report.AddRadars. It is nil if they were not tried for this weapon.
+	// KmWithRadars is like Km, but simulated with the extra radars of Report.AddRadars. It is nil if this weapon was
+	// not simulated with those radars.
 	KmWithRadars *float64 `json:"km_with_radars"`
 	// Distances holds the results at each distance at which the accord forbids the weapon to fire, in ascending order.
 	Distances []Distance `json:"distances"`
@@ -62,8 +65,8 @@ func reachOf(distances []Distance) (km float64) {
 	return km
 }
 
-// measureReach fills in r.Reach. If guns or rockets are not attributed out to the greatest distance at which they are
-// forbidden, it simulates the same shots again with more weapon radars.
+// measureReach fills in r.Reach: how far behind the line each weapon's fire is still attributed. If guns or rockets are
+// forbidden at a greater distance than that, it simulates the same shots again with more weapon radars.
 func (r *Report) measureReach(ctx context.Context) error {
 	f := r.field
 	count, length := cmp.Or(f.Shots, reachShots), r.Stretches[len(r.Stretches)-1].ToKm
@@ -102,7 +105,8 @@ func (r *Report) measureReach(ctx context.Context) error {
 	return nil
 }
 
-// playDistances simulates the shots and counts their results by distance. Here shot.stretch is an index into km.
+// playDistances simulates the shots, and counts their results by distance behind the line. The field stretch of each
+// shot is reused here as an index into km, the list of distances.
 func (f *field) playDistances(ctx context.Context, step string, shots []shot, km []float64) ([]Distance, error) {
 	if err := f.play(ctx, step, shots); err != nil {
 		return nil, err
@@ -115,8 +119,9 @@ func (f *field) playDistances(ctx context.Context, step string, shots []shot, km
 	return slices.DeleteFunc(distances, func(d Distance) bool { return d.Shots == 0 }), nil
 }
 
-// moreRadars returns the extra weapon radars with which e+2 watchers of each stretch have one every radarKm. Then e
-// watchers may lie or fail, and one more may miss the round. Watchers that already have radars there are preferred.
+// moreRadars returns the weapon radars to add, so that in each stretch e+2 watchers each have a radar every radarKm.
+// With that many, e watchers may lie or fail, and one more may miss the shell. Watchers that already have radars in the
+// stretch are preferred.
 func (r *Report) moreRadars() (added []feed.Radar) {
 	const behindM = 6000
 	f := r.field
@@ -134,7 +139,8 @@ func (r *Report) moreRadars() (added []feed.Radar) {
 		slices.SortStableFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[b], have[a]) })
 		owners = owners[:min(len(owners), s.watch.ResilienceOr(treaty.Resilience(f.net.N))+2)]
 		for k, owner := range owners {
-			missing := max(2, int(math.Ceil((s.ToKm-s.FromKm)/radarKm))) - have[owner] // at least one on each side
+			// Each watcher needs at least two radars, one on each side of the line.
+			missing := max(2, int(math.Ceil((s.ToKm-s.FromKm)/radarKm))) - have[owner]
 			for i := range missing {
 				km := s.FromKm + (s.ToKm-s.FromKm)*(float64(i)+0.5)/float64(missing)
 				added = append(added, feed.Radar{

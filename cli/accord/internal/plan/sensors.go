@@ -152,7 +152,7 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		return fmt.Errorf("%d cells under a header of %d: with decimal commas, separate the cells by semicolons",
 			len(row.Cells), len(row.Header))
 	}
-	at, _ := findColumns(row.Header) // the table was recognized by this header
+	at, _ := findColumns(row.Header) // cannot fail: ReadSensors has accepted this header
 	cell := func(column string) string {
 		if i, ok := at[column]; ok && i < len(row.Cells) {
 			return row.Cells[i]

@@ -13,8 +13,8 @@ import (
 // farMm is the distance from the line beyond which a microphone hears none of the shots.
 const farMm = 25_000_000
 
-// countMicrophones counts each nation's microphones in each stretch, fills in the stretches' Trust, and warns of
-// sensors that the judge will ignore. It fails if no microphone is near the line.
+// countMicrophones counts each nation's microphones in each stretch, and fills in each stretch's field Trust. It warns
+// of sensors that attribution will ignore, and fails if no microphone is near the line.
 func (r *Report) countMicrophones() error {
 	f, a := r.field, r.field.net.Accord
 	var far, foreign []treaty.SensorID
@@ -85,7 +85,7 @@ func (r *Report) assessTrust(s *Stretch) {
 		r.warn("Stretch %s has watchers without a microphone there: %s.", s.ID, join(absent))
 	}
 	if len(present) == 0 {
-		present = s.Watchers[:1] // an empty list would mean that every nation counts
+		present = s.Watchers[:1] // keep one watcher: an empty list would mean that every nation counts
 	}
 	deployed := treaty.Stretch{Watchers: treaty.ListOf(present...), Resilience: uint32(s.watch.Resilience)}
 	x := lint.Exposures(&treaty.Accord{Policy: r.field.Accord.Policy, Stretches: []treaty.Stretch{deployed}})[0]
