@@ -25,7 +25,8 @@ const (
 	MaxShare      = 4 << 10
 )
 
-// field is the group whose scalar field holds the secrets. Its 384 bits fit a 256-bit key in one scalar.
+// field is the P-384 group, whose scalars are used for Shamir's secret sharing. A scalar has 384 bits, so a 256-bit key
+// fits in one.
 var field = group.P384
 
 // Share is one custodian's file: a Shamir share of each key. Fewer than Need shares reveal nothing about the keys.
@@ -53,7 +54,8 @@ func check(part []byte) string {
 	return hex.EncodeToString(h[:4])
 }
 
-// Split returns one share for each of n custodians. Any need of the shares restore the keys.
+// Split splits the keys into one share for each of n custodians. The argument need is the number of shares that are
+// required to restore the keys.
 func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, error) {
 	if need < 2 || n < need || n > MaxCustodians {
 		return nil, fmt.Errorf("%d of %d custodians: the threshold must be at least 2, "+
@@ -89,7 +91,8 @@ func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, erro
 	return shares, nil
 }
 
-// split returns n Shamir shares of a big-endian number, of which need restore it.
+// split splits a big-endian number into n Shamir shares. The argument need is the number of shares that are required to
+// restore it.
 func split(number []byte, need, n int) (parts [][]byte, err error) {
 	secret := field.NewScalar().SetBigInt(new(big.Int).SetBytes(number))
 	for _, s := range secretsharing.New(rand.Reader, uint(need-1), secret).Share(uint(n)) {
@@ -102,7 +105,8 @@ func split(number []byte, need, n int) (parts [][]byte, err error) {
 	return parts, nil
 }
 
-// join restores a number, with leading zeros, from its part in each share.
+// join restores a secret number from Shamir shares, and returns it padded with leading zeros. partOf selects the
+// number's part, in hex, from each custodian's share.
 func join(shares []*Share, partOf func(*Share) string) ([]byte, error) {
 	var parts []secretsharing.Share
 	for _, s := range shares {

@@ -14,7 +14,8 @@ type Secret struct {
 	Bytes []byte
 }
 
-// SecretPart is a custodian's share of one piece of a Secret. A share lists the pieces of each secret consecutively.
+// SecretPart is a custodian's share of one piece of a Secret. A long secret is cut into pieces, and a custodian's file
+// lists the pieces of each secret consecutively.
 type SecretPart struct {
 	Name   string `yaml:"name"`
 	Digest string `yaml:"digest"` // of the whole secret, to recognise a wrong share
@@ -22,8 +23,8 @@ type SecretPart struct {
 	Check  string `yaml:"check"`
 }
 
-// pieceSize is the maximum size of a piece in bytes. It leaves room in a scalar for a leading 1 byte, which preserves
-// the piece's leading zeros.
+// pieceSize is the maximum size in bytes of the pieces into which a secret is cut. Each piece is shared as one P-384
+// scalar. The size leaves room to prefix a byte of value 1, which preserves the piece's leading zeros.
 const pieceSize = 46
 
 func (s Secret) digest() string {

@@ -252,7 +252,7 @@ func showKeys(
 	return nil
 }
 
-// Load is like LoadListed, for an interactive command that has no accord to list the keys.
+// Load is like LoadListed, but for an interactive command that has no accord from which to take the public keys.
 func Load(dir string, nation treaty.Nation) (node.Keys, error) {
 	return LoadListed(dir, nation, nil, keyagent.ForPerson)
 }

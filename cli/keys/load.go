@@ -31,9 +31,10 @@ func Listed(a *treaty.Accord, nation treaty.Nation) []treaty.Key {
 	return nil
 }
 
-// Signer returns a nation's key for role r. keys is a folder, or agent:SOCKET. In an agent it selects the key that
-// listed has for that role or, if there is none, the key with the comment agentComment. within is the agent's timeout;
-// see keyagent.New.
+// Signer returns a nation's key for role r. The argument keys is a folder, or agent:SOCKET for a key agent. The
+// argument listed holds the nation's public keys from the accord. From an agent, Signer selects the key that is listed
+// for the role or, if none is listed, the key whose comment is agentComment. The argument within is the agent's
+// timeout; see keyagent.New.
 func Signer(
 	keys string, nation treaty.Nation, r treaty.KeyRole, listed []treaty.Key, within time.Duration,
 ) (crypto.Signer, error) {
@@ -114,7 +115,8 @@ func keysLoad(c *ucli.Context) error {
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		roles = append(roles, k.Role)
 	}
-	if more.confidential = nil; more.cosign != nil { // skip the confidential key, which is only read from files
+	// Do not load the government's decryption key into the agent, because that key is only ever read from its file.
+	if more.confidential = nil; more.cosign != nil {
 		if err := agent.AddSecret(keyagent.Secret(more.cosign.Bytes()), agentSecretName(nation)); err != nil {
 			return term.BadInput(err)
 		}

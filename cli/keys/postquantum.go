@@ -68,7 +68,9 @@ func keysPostQuantum(c *ucli.Context) error {
 		return slices.Contains(governmentRoles, k.Role)
 	})
 	var made postQuantumKeys
-	if government != 0 { // unless the folder has only a government's keys
+	// The node's keys come first in present, so index 0 means that the folder has only a government's keys, and needs
+	// no cosigning key.
+	if government != 0 {
 		made.cosign, err = ensureCosignKey(dir, nation)
 	}
 	if government >= 0 && err == nil {
@@ -108,7 +110,8 @@ func ensureCosignKey(dir string, nation treaty.Nation) (*postquantum.PrivateKey,
 	return key, createKey(dir, postquantum.KeyFileName, postquantum.EncodeKey(nation, key))
 }
 
-// ensureConfidentialKey returns a folder's hybrid key, which it creates if there is none, and signs its recipient file.
+// ensureConfidentialKey returns the government's post-quantum decryption key (a hybrid age identity) in dir, and
+// creates the key if there is none. It also signs the recipient file, which holds the public key.
 func ensureConfidentialKey(dir string, government *treaty.KeyFile) (*age.HybridIdentity, error) {
 	key, err := Confidential(dir)
 	if key == nil && err == nil {
@@ -172,7 +175,7 @@ func agentSecretName(nation treaty.Nation) string {
 }
 
 // PostQuantum returns a nation's ML-DSA-44 key from a folder or a key agent, or nil if there is none. If the agent has
-// several, it returns the one in listed, or else the last.
+// several such keys, PostQuantum returns the one whose public key is in the slice listed, or else the agent's last.
 func PostQuantum(place string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (crypto.Signer, error) {
 	socket, inAgent := strings.CutPrefix(place, keyagent.Prefix)
 	if !inAgent {

@@ -15,8 +15,9 @@ import (
 	"truceline/treaty"
 )
 
-// accordsOf returns the accords that a status mentions, oldest first: the node's own, the others on its machine, and
-// proposed successors. It returns nil if there is only the node's own, which the status title already shows.
+// accordsOf returns the accords that a status mentions, oldest first: the node's own accord, the other accords on its
+// machine, and proposed successors. It returns nil if there is only the node's own accord, because the status's title
+// already shows that one.
 func accordsOf(s *node.Status) []node.AccordStatus {
 	all := append(slices.Clone(s.Accords), node.AccordStatus{Accord: s.Network.Accord, Runs: true, From: s.Founded})
 	for _, x := range s.Successors {
@@ -76,8 +77,9 @@ func problemHint(a *node.AccordStatus) string {
 	return "; see truceline node status --dir FOLDER/accords/" + a.Accord.Short() + "*"
 }
 
-// printStatusWithoutNode handles `node status` for an accord's subfolder when that accord has no running node but the
-// machine's active node runs. It reports whether it handled the command.
+// printStatusWithoutNode handles `node status` when --dir is the subfolder of an accord whose node is not running,
+// while the node of the machine's active accord is running. It asks that node instead, and reports whether it handled
+// the command.
 func printStatusWithoutNode(c *ucli.Context) (bool, error) {
 	dir := c.String("dir")
 	machine := nodedir.Machine(dir)

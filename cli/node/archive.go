@@ -73,8 +73,9 @@ func noteArchiveLeftOut(c *ucli.Context) {
 		"nations that still hold them. Copy the archive separately (docs/operators/storage.md).\n")
 }
 
-// prepareRestoredArchive initializes a new archive if the old one was inside the node's folder and was lost with it. In
-// other cases an empty folder may be an unmounted disk, so it only advises the operator.
+// prepareRestoredArchive runs after a restore. It initializes a new archive if the old archive was inside the node's
+// folder, and was lost together with that folder. In other cases it only advises the operator, because an empty archive
+// folder may just be an unmounted disk.
 func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
 	root := run.ArchiveRoot(dir, f)
 	if root == "" || node.IsArchive(root) {

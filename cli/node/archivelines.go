@@ -72,8 +72,8 @@ func holderWords(h *node.ArchiveHoldings, archived uint64) string {
 	return strings.Join(groups, "; ")
 }
 
-// heldWords describes the ranges of entries that a nation holds. It omits the end of a range that extends beyond the
-// archived entries, because that end changes constantly.
+// heldWords describes the ranges of ledger entries that a nation stores. If the last range extends beyond the archived
+// entries, its end is omitted, because that end moves as the ledger grows.
 func heldWords(n node.ArchiveHolder, archived uint64) string {
 	const maxShown = 3
 	var parts []string

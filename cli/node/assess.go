@@ -63,7 +63,7 @@ func assessShow(c *ucli.Context) error {
 	return nil
 }
 
-// printCase prints an incident's case file: this node's assessment, the verdict, and the evidence.
+// printCase prints the duty officer's briefing on an incident: this node's assessment, the verdict, and the evidence.
 func printCase(c *ucli.Context, f *node.Briefing) {
 	term.Printf(c, "%sIncident proposed by %s:\n%s\n", exerciseWord(f.Exercise), term.Printable(string(f.Proposer)),
 		f.Incident)
@@ -145,7 +145,8 @@ func printCase(c *ucli.Context, f *node.Briefing) {
 	}
 }
 
-// printWrapped prints text with the indentation in, wrapped to 80 columns. Continuation lines are indented further.
+// printWrapped prints text, wrapped to 80 columns. The argument in is the indentation. Continuation lines are indented
+// further.
 func printWrapped(c *ucli.Context, in, text string) {
 	for i, l := range term.Folded(term.Printable(text), 75-len(in)) {
 		if i > 0 {

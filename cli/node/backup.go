@@ -86,7 +86,7 @@ func nodeBackup(c *ucli.Context) error {
 	if isStopped(c) {
 		err = auditCommandOn(c, nodedir.Machine(dir), take)
 	} else {
-		_, err = take(nil) // the node audits the request
+		_, err = take(nil) // the running node writes the request to the audit log itself
 	}
 	if err != nil {
 		return err
@@ -203,8 +203,9 @@ const backupTimeLayout = "20060102T150405Z"
 // encryptedSuffix follows .tar in the name of an encrypted backup.
 const encryptedSuffix = ".age"
 
-// pruneBackups deletes the nation's oldest automatically named backups in the folder of latest, until keep are left. It
-// never deletes latest, and does nothing if keep is 0.
+// pruneBackups deletes the nation's oldest backups in the folder that holds the file latest, until only the number keep
+// remain. It considers only backups with automatically generated names. It never deletes latest, and does nothing if
+// keep is 0.
 func pruneBackups(latest string, nation treaty.Nation, keep uint) error {
 	if keep == 0 {
 		return nil

@@ -22,8 +22,9 @@ import (
 	"truceline/treaty"
 )
 
-// openAll returns a stream with the backups of all accords in a node's folder, the active one first, followed by the
-// officers and the audit log. If dir is an accord's subfolder, the stream has only that accord's backup.
+// openAll returns a stream with the backups of all accords in a node's folder, the active accord first. The list of
+// officers and the audit log follow at the end. If dir is an accord's subfolder, the stream has only that accord's
+// backup.
 func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, error) {
 	if nodedir.Machine(dir) != dir {
 		digest, err := treaty.ParseHash(f.Accord)

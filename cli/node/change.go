@@ -25,8 +25,8 @@ import (
 	"truceline/treaty"
 )
 
-// nextKeysDir is the subfolder that holds new keys from the time their card is written until the node joins the
-// successor.
+// nextKeysDir is the subfolder that holds the new keys for a successor accord. They stay there from the time their card
+// (the file of public keys) is written until the node joins the successor.
 const nextKeysDir = "next-keys"
 
 func changeCommand() *ucli.Command {
@@ -140,8 +140,8 @@ func (ch *change) showStanding() error {
 	return nil
 }
 
-// writeCard writes the nation's card for the successor (step 1 of a change). It keeps the government's keys unless
-// --government names new ones.
+// writeCard writes the nation's card, the file with its public keys for the successor accord. This is step 1 of `node
+// change`. The card keeps the government's keys unless --government names new ones.
 func (ch *change) writeCard() error {
 	c, before := ch.c, ch.active.Net.Accord
 	place, listed := nodedir.KeyPlace(ch.dir, ch.active.File.Keys), keys.Listed(before, ch.nation)
@@ -172,8 +172,8 @@ func (ch *change) writeCard() error {
 	return accord.WriteCard(c, ch.nation, member.Name, k, government)
 }
 
-// sign signs the successor's draft (step 2 of a change). It first checks that this machine will be able to join the
-// successor.
+// sign signs the successor's draft (step 2 of `node change`). It first checks that this machine will be able to join
+// the successor.
 func (ch *change) sign(draft *treaty.Accord) error {
 	c := ch.c
 	net, err := treaty.NewNetwork(draft)
@@ -232,7 +232,8 @@ func portsFree(listen []string) error {
 	return nil
 }
 
-// supportAndJoin files the nation's support for the successor and joins it (step 3 of a change). It is idempotent.
+// supportAndJoin files the nation's support for the successor accord, and joins that accord (step 3 of `node change`).
+// It is idempotent.
 func (ch *change) supportAndJoin(f founding) error {
 	c := ch.c
 	before, err := f.predecessor(ch.dir, ch.accords)

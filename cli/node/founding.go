@@ -15,8 +15,10 @@ import (
 type founding struct {
 	*treaty.Network
 	document []byte
-	link     []byte // the encoded link if it has governments' handovers, else nil
-	linked   *treaty.Link
+	// link is the encoded link if the governments named this accord by signed handovers, because the predecessor's
+	// network could no longer finalize. Otherwise it is nil.
+	link   []byte
+	linked *treaty.Link
 }
 
 func readFounding(file string) (f founding, err error) {
@@ -34,8 +36,8 @@ func readFounding(file string) (f founding, err error) {
 	return f, term.BadInput(document.Explain(err, file, b, document.Founding))
 }
 
-// predecessor returns the accord in the node's folder that f follows. If f came with a handover link, it verifies the
-// link under that accord.
+// predecessor returns the accord in the node's folder that f succeeds. If f came with a link that the governments
+// signed (a handover), it verifies that link with the predecessor's keys.
 func (f *founding) predecessor(dir string, accords []nodedir.Accord) (*nodedir.Accord, error) {
 	i := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == f.Accord.Follows })
 	if i < 0 {

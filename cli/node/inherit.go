@@ -10,7 +10,8 @@ import (
 )
 
 // inheritSettings copies the settings for reviews, alerts, clock, proxies and maps from the predecessor's folder into a
-// new node.yaml. Sensors are not copied: inheritSensors reads them at each start while the new file has none.
+// new node.yaml. Sensors are not copied. As long as the new node.yaml lists none, the node reads them from the
+// predecessor's folder at each start (inheritSensors in cli/internal/run).
 func inheritSettings(f *nodefile.File, dir, before string, next *founding) error {
 	old, err := nodedir.Read(before)
 	if err != nil {

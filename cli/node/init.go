@@ -100,8 +100,9 @@ func peersFlag() ucli.Flag {
 	return term.Text("peers", "", "the `FILE` with the nations' addresses, written by accord draft")
 }
 
-// peersOf returns the other nations' addresses from --peers, overridden by --peer. own lists the addresses on which
-// this node must listen to be reachable at its own address in the --peers file.
+// peersOf returns the other nations' addresses from the file --peers, overridden by any --peer flags. The result own
+// lists the addresses on which this node must listen, so that the others can reach it at the address that the file
+// gives for it.
 func peersOf(
 	c *ucli.Context, net *treaty.Network, self treaty.Nation,
 ) (peers map[treaty.Nation][]string, own []string, err error) {

@@ -94,8 +94,9 @@ type partFile struct {
 	perm os.FileMode
 }
 
-// writePart creates the accord's subfolder at, and writes files into it. It gives only the new files to the node's
-// account, because a node treats data whose ownership was changed as restored from a backup.
+// writePart creates an accord's subfolder at the path at, and writes files into it. Under root it makes the node's
+// account the owner of the new files only, because a node treats data whose ownership was changed as restored from a
+// backup.
 func writePart(c *ucli.Context, dir, at string, files ...partFile) error {
 	for _, made := range []string{filepath.Dir(at), at} {
 		if _, err := os.Stat(made); err == nil {
@@ -124,9 +125,9 @@ func writeFiles(c *ucli.Context, dir, at string, files ...partFile) error {
 	return nil
 }
 
-// placeKeys returns the value of "keys" for the node.yaml in the accord's subfolder at. It copies the keys there if
-// they are in the node's folder or are the predecessor's. The folder can then be moved, and destroying one accord's
-// keys does not affect another.
+// placeKeys returns the value of the setting "keys" for the node.yaml in an accord's subfolder, whose path is at. If
+// the keys are inside the node's folder, or are the predecessor's keys, it copies them into the subfolder. The node's
+// folder can then be moved, and destroying one accord's keys does not affect another accord.
 func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (string, error) {
 	if err := giveKeys(dir, place); err != nil {
 		return "", term.BadInput(err)
@@ -153,8 +154,8 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 	return nodedir.KeysDir, writePart(c, dir, filepath.Join(at, nodedir.KeysDir), files...)
 }
 
-// newPart returns the node's settings for a successor accord, without writing anything. Keys is the keys' current
-// location.
+// newPart returns the node's settings for a successor accord, without writing anything. The result's field Keys is the
+// place where the keys are now, before placeKeys may copy them.
 func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p nodefile.Part, err error) {
 	dir, f := c.String("dir"), before.File
 	p = nodefile.Part{

@@ -126,7 +126,8 @@ func printAdded(c *ucli.Context, added node.OfficerAdded, tokenFile string) erro
 	return nil
 }
 
-// readCertificate returns the first certificate of a PEM or DER file, as PEM. A private key in the file is not sent.
+// readCertificate returns the first certificate of a PEM or DER file, as PEM. It drops any private key in the file, so
+// that the key is never sent to the node.
 func readCertificate(file string) (string, error) {
 	der, err := term.ReadFile(file, 1<<20)
 	if err != nil {

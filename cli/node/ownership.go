@@ -39,8 +39,8 @@ func giveTo(dir string, written ...string) error {
 	return nil
 }
 
-// giveKeys, when run as root, makes the node's account the owner of keys inside the node's folder. It rejects keys
-// elsewhere that belong to another account.
+// giveKeys acts only when run as root. If the keys are inside the node's folder, it makes the node's account their
+// owner. If they are elsewhere and belong to another account, it returns an error.
 func giveKeys(dir, place string) error {
 	if os.Geteuid() != 0 || strings.HasPrefix(place, keyagent.Prefix) {
 		return nil

@@ -87,7 +87,8 @@ func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, er
 	return q, nil
 }
 
-// printEvent prints an event's id, the assessment of its leading incident, and the state of its most urgent vote.
+// printEvent prints an event (a group of related incidents) that awaits the duty officer's review. It shows the event's
+// id, the assessment of its main incident, and the state of the vote on its most urgent incident.
 func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 	lead, urgent := e.Item(e.Lead), e.MostUrgent()
 	a := &lead.Assessment
@@ -117,7 +118,8 @@ func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 	printWrapped(c, "  ", urgent.Words(english))
 }
 
-// printEventFindings lists the pending findings of the event that a case belongs to, if there are several.
+// printEventFindings lists all findings that await review in the same event (group of related incidents) as f. It
+// prints nothing if there is only one.
 func printEventFindings(c *ucli.Context, f *node.Briefing) {
 	if f.Event == nil || len(f.Event.Items) < 2 {
 		return

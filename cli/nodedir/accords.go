@@ -18,17 +18,17 @@ import (
 
 // Names in the accords subfolder of a node's folder.
 const (
-	// holds one part per accord joined after the first
+	// the folder with one subfolder for each accord that was joined after the first
 	accordsDir = "accords"
-	// digest of the active accord; the first accord if absent
+	// the file with the active accord's digest; if it is absent, the first accord is active
 	currentFile = "current"
-	// digests of the accords that have ended
+	// the file with the digests of the accords that have ended
 	endedFile = "ended"
 )
 
 // Accord is one accord of a node's folder.
 type Accord struct {
-	Dir  string         // the accord's part, or the node's folder for the first accord
+	Dir  string         // the accord's subfolder, or the node's folder for the first accord
 	File *nodefile.File // the machine's settings combined with this accord's
 	Net  *treaty.Network
 	// Ended reports whether the successor has taken over and the period for late evidence has passed.
@@ -49,8 +49,9 @@ func Machine(dir string) string {
 	return dir
 }
 
-// Accords returns all accords in a node's folder, oldest first, and the index of the active one, which has the
-// machine's listeners and sensors. An unreadable inactive accord is omitted, and broken maps its digest to the error.
+// Accords returns all accords in a node's folder, oldest first. current is the index of the active accord, whose node
+// uses the machine's listeners and sensors. An inactive accord that cannot be read is omitted, and the map broken gives
+// the error for its digest.
 func Accords(dir string) (all []Accord, current int, broken map[string]error, err error) {
 	machine, err := readFile(dir)
 	if err != nil {
@@ -101,7 +102,7 @@ func Accords(dir string) (all []Accord, current int, broken map[string]error, er
 }
 
 // joined returns the subfolders of the accords that the node has joined.
-func joined(dir string) ([]string, error) { return partsWith(dir, NodeFile) } // node join writes that file last
+func joined(dir string) ([]string, error) { return partsWith(dir, NodeFile) } // `node join` writes node.yaml last
 
 // partsWith returns the accords' subfolders in dir that contain the given file.
 func partsWith(dir, file string) (parts []string, err error) {
@@ -141,8 +142,8 @@ func Outside(dir string, nation treaty.Nation) (all []*treaty.Network) {
 	return all
 }
 
-// Joined returns the paths of the accords' settings, founding documents and handover links as one string. A running
-// node polls it to detect a newly joined accord.
+// Joined returns one string that lists the paths of every joined accord's node.yaml, founding document and
+// HandoverFile. A running node polls the string for changes, to detect a newly joined accord.
 func Joined(dir string) string {
 	var all []string
 	for _, file := range []string{NodeFile, FoundingFile, HandoverFile} {
@@ -199,8 +200,8 @@ func currentAccord(dir string, machine *nodefile.File) (string, error) {
 	return strings.TrimSpace(string(b)), err
 }
 
-// HandoverFile is the file in an accord's subfolder that holds the link with the governments' handovers, if the accord
-// took over from a lost network.
+// HandoverFile is a file in the subfolder of an accord whose predecessor's network could no longer finalize. It holds
+// the link in which the governments name this accord as the successor.
 const HandoverFile = "handover.link"
 
 // HandoverLink reads an accord's HandoverFile. It returns nil if there is none.
@@ -215,8 +216,8 @@ func HandoverLink(a *Accord) (*treaty.Link, error) {
 	return treaty.DecodeLink(b)
 }
 
-// SetCurrent makes to the active accord from the next start on. It also copies the sensor sources' state, such as the
-// files already read and the owners of observers' links.
+// SetCurrent changes the active accord from the argument "from" to the argument "to", with effect from the next start.
+// It also copies the state of the sensor sources, such as the files already read and the owners of observers' links.
 func SetCurrent(dir string, from, to *Accord) error {
 	state := func(a *Accord) string { return SourcesState(dir, a.File) }
 	if err := copyFolder(state(from), state(to)); err != nil {

@@ -18,8 +18,8 @@ import (
 // partFiles are the files in an accord's subfolder, other than data and keys.
 var partFiles = []string{NodeFile, FoundingFile, HandoverFile}
 
-// FilesOf returns the files of an accord's subfolder for a backup, by their paths relative to dir. If inForce is true,
-// it adds accords/current and accords/ended.
+// FilesOf returns the files of an accord's subfolder that belong in a backup, keyed by their paths relative to dir. If
+// inForce is true, it adds the files accords/current and accords/ended.
 func FilesOf(dir string, a *Accord, inForce bool) (map[string][]byte, error) {
 	var names []string
 	if a.Dir != dir {
@@ -44,8 +44,8 @@ func FilesOf(dir string, a *Accord, inForce bool) (map[string][]byte, error) {
 	return files, nil
 }
 
-// PutBack restores those of the files from FilesOf that dir lacks. It returns the files and folders that it created, in
-// order of creation.
+// PutBack restores the files that FilesOf collected for a backup, and skips any that dir already has. It returns the
+// files and folders that it created, in order of creation.
 func PutBack(dir string, files map[string][]byte) (made []string, err error) {
 	missing := func(name string, do func(string) error) error {
 		name = filepath.Join(dir, name)

@@ -200,7 +200,8 @@ func lock(log *slog.Logger, nodeLocked bool, node, keys, data string) (unlock fu
 	}
 	dirs := []string{node, keys, data}
 	for i, d := range dirs {
-		// A key agent cannot be locked. The other nations detect a second node that shares its keys.
+		// Skip a key agent, which cannot be locked. If a second node uses the same agent's keys, the other nations
+		// detect it.
 		if i == 0 && nodeLocked || strings.HasPrefix(d, keyagent.Prefix) {
 			continue
 		}

@@ -32,7 +32,8 @@ func SourcesState(dir string, f *nodefile.File) string {
 	return filepath.Join(term.Beside(dir, f.Data), "sources")
 }
 
-// LeftOut logs the entries of the inventory's StationXML that cannot be used. inv may be nil.
+// LeftOut logs the unusable entries in the sensor inventory's StationXML (a format that describes seismic stations).
+// inv may be nil.
 func LeftOut(log *slog.Logger, inv *inventory.Inventory) {
 	if inv != nil {
 		sources.LogProblems(log, inv.Problems)

@@ -29,7 +29,8 @@ func (f *File) KeepSeals() (time.Duration, error) {
 	return time.Duration(days) * 24 * time.Hour, nil
 }
 
-// archiveSettings returns the comment and the values of archive and keep, for Encode.
+// archiveSettings returns the settings "archive" and "keep", and the comment that Encode writes above them in
+// node.yaml.
 func (f *File) archiveSettings() (comment string, values any) {
 	comment = "An existing folder, best on another disk. Seals that nothing cites move there when they are older\n" +
 		"than keep (at least 32d). Without it the store keeps every seal. See docs/operators/storage.md."

@@ -11,12 +11,12 @@ import (
 
 // Backup holds the settings for backups of the data.
 type Backup struct {
-	// The time between two backups, such as `7d` or `12h`. The alarm `backup-stale` comes when the last one is older by
-	// a tenth. Default: no alarm.
+	// The time between two backups, such as `7d` or `12h`. The alarm `backup-stale` comes when the last backup is 10 %
+	// older than this. Default: no alarm.
 	Interval string `yaml:"interval,omitempty"`
 	// The age or SSH public keys to which `node backup` encrypts. Default: no encryption.
 	Recipients []string `yaml:"recipients,omitempty"`
-	// A file with further such keys, one in each line.
+	// A file with more public keys to encrypt to, one in each line.
 	RecipientsFile string `yaml:"recipients_file,omitempty"`
 }
 

@@ -22,7 +22,8 @@ type File struct {
 	Keys string `yaml:"keys"`
 	// The data folder. Required.
 	Data string `yaml:"data"`
-	// The folder of this nation's node under the predecessor accord, if that runs as a separate process.
+	// The separate folder of this nation's node under the predecessor accord, if there is one. This process runs that
+	// node too.
 	Before string `yaml:"before,omitempty"`
 	// The libp2p multiaddresses at which peers reach this node, such as `/ip4/0.0.0.0/tcp/4701`. Required.
 	Listen []string `yaml:"listen"`
@@ -58,12 +59,12 @@ type File struct {
 	Archive string `yaml:"archive,omitempty"`
 	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
 	Keep string `yaml:"keep,omitempty"`
-	// The node does not fetch files that are older than the oldest in its archive, and does not report them as lost
+	// The node does not fetch archive files from before its archive's oldest file, and does not report them as lost
 	// (docs/operators/storage.md#cold-storage).
 	SkipOldSeals bool `yaml:"skip_old_seals,omitempty"`
 	// The interval and the encryption of backups (docs/operators/recovery.md#back-up).
 	Backup *Backup `yaml:"backup,omitempty"`
-	// The node does not copy the ledgers from before its nation joined. Its pages then lack their verdicts.
+	// The node does not copy the ledgers from before its nation joined. Its site then lacks those ledgers' verdicts.
 	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
 	// A PMTiles or GeoJSON file that replaces the built-in map (docs/operators/public-site.md#maps-and-place-names).
 	Basemap string `yaml:"basemap,omitempty"`
@@ -127,6 +128,6 @@ type Clock struct {
 	At time.Time `yaml:"at"`
 	// The sensor clock's time at that moment.
 	Base time.Time `yaml:"base"`
-	// The factor by which it runs faster.
+	// The factor by which the sensor clock runs faster than real time.
 	Speed float64 `yaml:"speed"`
 }

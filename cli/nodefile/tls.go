@@ -8,7 +8,7 @@ import (
 type TLS struct {
 	// The PEM file of the server's certificate.
 	Cert string `yaml:"cert"`
-	// The PEM file of its private key.
+	// The PEM file of the certificate's private key.
 	Key string `yaml:"key"`
 	// A PEM file of authorities. Every client then needs a certificate from one of them.
 	ClientCA string `yaml:"client_ca,omitempty"`

@@ -86,7 +86,8 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	return cfg, err
 }
 
-// ObserversConfig returns the settings that a node shares with the archive of an ended accord.
+// ObserversConfig returns the settings for serving a ledger to observers. They apply both to a running node, and to the
+// read-only server of an accord that has ended.
 func ObserversConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
 	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
 	cfg.ArchiveDir, cfg.SkipOldSeals = ArchiveRoot(dir, f), f.SkipOldSeals

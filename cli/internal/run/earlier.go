@@ -17,7 +17,8 @@ import (
 // A node's earlier accords may be in a separate folder, which node.yaml names under "before". That folder's node.yaml
 // may name another, and so on.
 
-// addEarlier prepends the accords of all earlier folders to c.Accords. accords are the accords of f itself.
+// addEarlier follows the setting "before" in node.yaml from folder to folder, and prepends the accords of all those
+// folders to c.Accords. The argument accords holds the accords of f's own folder.
 func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) error {
 	for dir := f.dir; accords[0].File.Before != ""; {
 		earlier := term.Beside(dir, accords[0].File.Before)
@@ -25,7 +26,9 @@ func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) er
 		accords, err = f.addFolder(c, earlier, dir, accords)
 		if err != nil {
 			err = fmt.Errorf("before: %s: %w", earlier, err)
-			if dir == f.dir { // probably a typing error, which the operator should see at once
+			// An error in this folder's own setting is probably a typing error, so fail and let the operator see it at
+			// once.
+			if dir == f.dir {
 				return err
 			}
 			f.log.Error("the accords of an earlier folder do not run; the other nodes continue", slog.Any("error", err))
@@ -52,7 +55,7 @@ func (f *folder) addFolder(
 	successor := later[first].Net.Accord
 	last := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == successor.Follows })
 	if last < 0 {
-		last = active // CheckFollows then explains the mismatch
+		last = active // no accord matches: pick one, so that CheckFollows reports the mismatch
 	}
 	if err := successor.CheckFollows(accords[last].Net.Accord); err != nil {
 		return nil, err
@@ -75,7 +78,8 @@ func (f *folder) addFolder(
 		p := f.newPart(dir, a)
 		p.lastOfEarlier = i == last
 		described := p.describe()
-		if i == active { // clients of that folder still find its node at the same addresses
+		// Keep this accord's running.json and addresses, so that clients of the earlier folder still find its node.
+		if i == active {
 			p.standbyDir = dir
 			described.Observe, described.Operator = a.File.Observe, a.File.Operator
 		}
@@ -85,7 +89,8 @@ func (f *folder) addFolder(
 	return accords, nil
 }
 
-// inheritSensors gives cfg the sensors and silence limits of an earlier folder, unless cfg has sensors already.
+// inheritSensors copies the sensors of an earlier accord's folder to cfg, with the limits on how long each source may
+// be silent. It does nothing if cfg has sensors already.
 func inheritSensors(dir string, a *nodedir.Accord, cfg *node.Config, log *slog.Logger) (err error) {
 	if len(cfg.Sources) > 0 || cfg.Inventory != nil {
 		return nil

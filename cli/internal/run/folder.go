@@ -21,10 +21,11 @@ type folder struct {
 	adversary Adversary
 	log       *slog.Logger
 	joined    string // the result of nodedir.Joined at the last Load
-	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
+	// known holds every accord that Load has read. The process can then return to the previous accord even if the next
+	// Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
-	access   *node.Access // shared by all accords, and kept when they are reopened
+	access   *node.Access // the officers and the audit log; shared by all accords, and kept when their nodes reopen
 }
 
 func newFolder(dir string, adversary Adversary, log *slog.Logger) *folder {
@@ -64,8 +65,8 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	return c, nil
 }
 
-// openAccess opens the list of officers and the audit log. If before names the predecessor's folder, it merges in those
-// of that folder.
+// openAccess opens the list of officers and the audit log. If the argument before names the predecessor's folder, the
+// officers and audit log of that folder are merged in.
 func (f *folder) openAccess(before string) (err error) {
 	if f.access == nil {
 		f.access, err = node.OpenAccess(f.dir)
@@ -85,11 +86,12 @@ func (f *folder) Activate(from, to treaty.Hash) error {
 	return nodedir.SetCurrent(f.dir, f.known[from], f.known[to])
 }
 
-// withoutNode returns the accords that are unreadable or do not have the nation as a member.
+// withoutNode returns the accords in the folder for which no node can run: those that are unreadable, and those of
+// which the nation is not a member.
 func (f *folder) withoutNode(broken map[string]error, nation treaty.Nation) (all []node.AccordNode) {
 	for accord, err := range broken {
 		f.log.Error("an accord in this folder cannot be read; the other nodes continue", slog.Any("error", err))
-		digest, _ := treaty.ParseHash(accord) // nodedir has checked node.yaml and the names of the parts
+		digest, _ := treaty.ParseHash(accord) // cannot fail: package nodedir has checked that these are digests
 		all = append(all, node.AccordNode{Accord: digest, Why: err.Error()})
 	}
 	for _, net := range nodedir.Outside(f.dir, nation) {
@@ -120,18 +122,20 @@ func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 type accordPart struct {
 	nodedir.Accord
 	folder     string
-	standbyDir string // where the node writes running.json as a standby
+	standbyDir string // the folder for running.json while this accord is not the active one
 	adversary  Adversary
 	watchdog   *watchdog
 	access     *node.Access
 	processLog *slog.Logger
 	log        *slog.Logger // processLog with the accord as an attribute
 	keysAt     func() string
-	// lastOfEarlier is true for the last accord of an earlier folder: once it has ended, that folder is obsolete.
+	// lastOfEarlier is true if this is the last accord in a folder that the setting "before" names. Once this accord
+	// has ended, that folder is obsolete.
 	lastOfEarlier bool
 }
 
-// newPart returns the changeover.Part for accord a, which is stored in folder: f's own or an earlier one.
+// newPart returns the changeover.Part for accord a. The argument folder is the node's folder that stores the accord:
+// f's own folder, or that of a predecessor.
 func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
@@ -153,7 +157,8 @@ func (p *accordPart) describe() changeover.Accord {
 func (p *accordPart) dataDir() string { return term.Beside(p.folder, p.File.Data) }
 
 func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
-	// The first accord in a folder gets its subfolder only when it becomes a standby.
+	// A folder's first accord starts without a subfolder. It needs one only when another accord becomes the active one,
+	// so create the subfolder here.
 	if err := os.MkdirAll(nodedir.PartDir(p.folder, p.Net.Digest), 0o700); err != nil {
 		return cfg, nil, err
 	}
@@ -180,7 +185,8 @@ func (p *accordPart) ArchiveConfig() (cfg node.Config, release func(), err error
 		return cfg, nil, err
 	}
 	cfg.Dir, cfg.Net, cfg.Founding, cfg.Nation, cfg.Log = p.dataDir(), p.Net, founding, p.File.Nation, p.log
-	release, err = nodedir.LockBeside(p.log, p.folder, cfg.Dir, cfg.Dir) // the keys may be gone
+	// lock only the data: the keys may have been destroyed
+	release, err = nodedir.LockBeside(p.log, p.folder, cfg.Dir, cfg.Dir)
 	return cfg, release, err
 }
 
@@ -192,7 +198,8 @@ func (p *accordPart) Serve(ctx context.Context, n, active *node.Node) error {
 	return serve(ctx, n, p.running(n, active), p.standbyDir, p.log)
 }
 
-// running returns the contents of running.json. A standby without listeners is reached through the active node's.
+// running returns the contents of running.json for node n. If n belongs to an accord that is not the active one and has
+// no listeners of its own, the addresses point to the listeners of the active node.
 func (p *accordPart) running(n, active *node.Node) nodedir.Running {
 	r := nodedir.Running{
 		Nation: p.File.Nation, PID: os.Getpid(), Accord: p.Net.Digest, Exercise: p.Net.Accord.Exercise,

@@ -76,8 +76,9 @@ func checkHeartbeat(ctx context.Context, file string) (time.Time, error) {
 	}
 }
 
-// abort sends SIGABRT to process pid, but only if it runs this program or a Truceline program in the same folder. If
-// the node runs in a container, its PID may belong to an unrelated process outside.
+// abort sends SIGABRT to process pid, but only if that process runs this program or a Truceline program from the same
+// folder. The check is needed because a node in a container records a PID that may belong to an unrelated process on
+// the host.
 func abort(pid int) error {
 	target, errTarget := os.Stat(fmt.Sprintf("/proc/%d/exe", pid))
 	self, errSelf := os.Executable()

@@ -61,9 +61,9 @@ func CheckKeys(net *treaty.Network, nation treaty.Nation, keys node.Keys) error 
 	return errors.Join(errs...)
 }
 
-// keysLeft returns a function that locates the keys of an ended accord, so that the operator can destroy them. That
-// function returns their folder, or "" if the folder now holds other keys or none. It never queries a key agent, which
-// might prompt a person.
+// keysLeft returns a function that locates the keys of an ended accord, so that the operator can destroy them. The
+// function returns the keys' folder, or "" if the folder now holds other keys or none. The function never queries a key
+// agent, because the agent might prompt a person.
 func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() string {
 	belongToAccord := sync.OnceValue(func() bool {
 		k, err := keys.Load(place, nation)

@@ -47,7 +47,9 @@ func certificatesOf(setting string, l *httptls.Listener) (all []node.Certificate
 	}
 	chain, authorities := l.Certificates()
 	for i, c := range chain {
-		add("cert", c, i == 0) // only the leaf is vital: clients may bypass an expired intermediate
+		// Only the expiry of the leaf certificate locks out all clients, because clients may bypass an expired
+		// intermediate.
+		add("cert", c, i == 0)
 	}
 	for _, c := range authorities {
 		outlasts := func(other *x509.Certificate) bool { return other.NotAfter.After(c.NotAfter) }

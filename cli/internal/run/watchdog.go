@@ -18,17 +18,19 @@ import (
 
 const (
 	heartbeatInterval = 5 * time.Second
-	// hungAfter is the time without a heartbeat after which a node counts as hung. The systemd unit uses the same.
+	// hungAfter is the time without a heartbeat after which a node counts as hung. The systemd unit has the same
+	// timeout.
 	hungAfter = 2 * time.Minute
 )
 
 // A watchdog sends heartbeats for as long as the active node makes progress. It also sends them while no node is open,
-// because a migration may take long, and a restart would only begin it again.
+// because opening may involve a long migration of the data, which a restart would only begin again.
 type watchdog struct {
 	progress atomic.Pointer[func() uint64]
 }
 
-// watch makes the heartbeats depend on a growing counter, until stop is called.
+// watch makes the watchdog send heartbeats only while the counter that progress returns keeps growing. Calling stop
+// removes that condition.
 func (w *watchdog) watch(progress func() uint64) (stop func()) {
 	w.progress.Store(&progress)
 	return func() { w.progress.Store(nil) }
