@@ -58,7 +58,8 @@ func Folder(dir string) Source {
 	}
 }
 
-// readCompressed returns a full or partial entry bundle from a node's archive, which stores only full bundles, gzipped.
+// readCompressed returns an entry bundle (a C2SP file of up to 256 ledger entries) from a node's archive. The archive
+// stores only full bundles, gzipped, so a partial bundle is cut from the full one.
 func readCompressed(dir, path string) ([]byte, error) {
 	tile, err := torchwood.ParseTilePath(path)
 	if err != nil || tile.L != -1 {
@@ -110,8 +111,8 @@ type Summary struct {
 	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
-	// PostQuantum describes the post-quantum checkpoint, which protects the entries below its size. Protected
-	// summarises those entries, if there are any.
+	// PostQuantum describes the checkpoint with ML-DSA-44 cosignatures, which covers the ledger's entries up to its
+	// size. Protected is the summary of only those entries, or nil if there are none.
 	PostQuantum     *offline.Protection `json:"post_quantum"`
 	Protected       *Summary            `json:"-"`
 	PostQuantumNote []byte              `json:"-"`
@@ -124,7 +125,8 @@ type Summary struct {
 // Files that are already in c.Into are not fetched again. The checkpoint is written last, so a folder without one is
 // incomplete.
 func Read(ctx context.Context, c Config) (*Summary, error) {
-	note := fetchNote(ctx, c.From) // fetched first, so that the checkpoint covers at least as many entries
+	// Fetch the post-quantum checkpoint first, so that the ordinary checkpoint covers at least as many entries.
+	note := fetchNote(ctx, c.From)
 	checkpoint, err := c.From(ctx, CheckpointPath, maxCheckpoint)
 	if err != nil {
 		return nil, err
@@ -204,7 +206,8 @@ func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) 
 	return signed.Tree.N, nil
 }
 
-// bundle returns a file of entries, preferring the copy in c.Into. fresh reports whether it was fetched.
+// bundle returns the file of ledger entries at path. It uses the copy in the folder c.Into if there is one. fresh
+// reports whether the file was fetched from c.From instead.
 func (c *Config) bundle(ctx context.Context, path string) (b []byte, fresh bool, err error) {
 	if c.Into != "" {
 		b, err := Folder(c.Into)(ctx, path, maxBundle)

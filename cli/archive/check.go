@@ -16,13 +16,13 @@ type checker struct {
 	Summary
 	net    *treaty.Network
 	state  *tally.State // nil if the verdicts cannot be recomputed
-	due    [][]byte     // derived entries of the last record, which must come next
+	due    [][]byte     // the entries that the tally derived from the last record, which must come next in the ledger
 	signed []*treaty.Signed
 	at     []int64 // the ledger index of each record in signed
 }
 
 func newChecker(net *treaty.Network) *checker {
-	// Scripts read these keys whether or not the ledger holds such a verdict.
+	// Start every outcome at zero, because scripts expect all three keys even if the ledger has no such verdict.
 	verdicts := map[string]int{treaty.Breach.String(): 0, treaty.NoBreach.String(): 0, treaty.Inconclusive.String(): 0}
 	k := &checker{Summary: Summary{Origin: net.Origin(), Verdicts: verdicts, Records: map[treaty.Nation]int64{}}, net: net}
 	if err := net.Accord.CheckRules(); err != nil {
@@ -68,8 +68,9 @@ func (k *checker) take(e []byte) error {
 	return k.signedBy(r.Nation, r.Signed)
 }
 
-// takeUncounted checks only an entry's signature. Rules that this program does not know may allow other records, and
-// derive other entries from them.
+// takeUncounted handles an entry when the tally cannot be replayed. It counts a verdict, and checks only the signature
+// of a record. It checks nothing more, because an unknown version of the rules may allow other records, and derive
+// other entries from them.
 func (k *checker) takeUncounted(e []byte) error {
 	if treaty.IsDerived(e) {
 		if v, err := k.net.ParseVerdict(e); err == nil {
@@ -128,7 +129,8 @@ func (k *checker) verify() error {
 	return nil
 }
 
-// finish checks that no derived entry is missing at the end, and verifies the last batch of signatures.
+// finish checks that the ledger includes all entries that the tally derives from its last record. It also verifies the
+// last batch of signatures.
 func (k *checker) finish() error {
 	if len(k.due) > 0 {
 		return fmt.Errorf("%w: it ends before %d entries that follow from its last record", ErrWrong, len(k.due))

@@ -19,9 +19,10 @@ const (
 	PostQuantumPolicyPath = "v1/post-quantum/policy"
 )
 
-// protector checks a ledger against its post-quantum checkpoint while the entries are read.
+// protector checks a ledger against its post-quantum checkpoint (the one with ML-DSA-44 cosignatures) while the entries
+// are read.
 type protector struct {
-	log        *postquantum.Log // nil if the accord has too few keys
+	log        *postquantum.Log // nil if the accord lists too few ML-DSA-44 keys
 	note       []byte
 	checkpoint *postquantum.Checkpoint // nil if there is no note
 	result     *offline.Protection
@@ -55,7 +56,8 @@ func newProtector(net *treaty.Network, note []byte) (*protector, error) {
 func fetchNote(ctx context.Context, from Source) []byte {
 	note, err := from(ctx, PostQuantumPath, 2*postquantum.MaxNote) // allow for CRLF line endings
 	if note = offline.Restore(note); err == nil {
-		_, err = postquantum.PeekTree(note) // some web servers answer every path with a page
+		// Check that the response is a checkpoint, because some web servers answer every path with an HTML page.
+		_, err = postquantum.PeekTree(note)
 	}
 	if err != nil {
 		return nil
@@ -79,7 +81,8 @@ func (p *protector) afterEntry(s *Summary, t *tree) error {
 	return nil
 }
 
-// save writes the post-quantum policy to dir, and also the post-quantum checkpoint if the ledger reaches its size.
+// save writes the post-quantum policy (the nations' ML-DSA-44 keys and the quorum) to dir. It also writes the
+// post-quantum checkpoint, if all entries that the checkpoint covers have been read.
 func (p *protector) save(dir string) error {
 	if p.log == nil {
 		return nil

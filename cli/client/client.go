@@ -75,7 +75,8 @@ func ledgerOf(dir string) (*Client, error) {
 	return cl, errors.Join(cl.useLocalTLS(dir), cl.Authenticate())
 }
 
-// Log returns the network with the origin and policy of the log that the client reads.
+// Log returns net, adjusted to the log that the client reads: the members' ledger, or the log that the accord
+// publishes. The result has that log's origin (name) and verification policy.
 func (c *Client) Log(net *treaty.Network) *treaty.Network {
 	if c.Ledger {
 		return net.Ledger()
@@ -170,7 +171,7 @@ func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, er
 		status.Text = strings.TrimSpace(string(b[:min(len(b), 200)]))
 	}
 	if ours && status.isClientError() {
-		return b, status // a real node refused the request, so it is not unreachable
+		return b, status // the node itself refused the request, so do not report it as unreachable
 	}
 	return b, term.Unreachable(status)
 }
@@ -308,8 +309,8 @@ func operatorAt(at, dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir = dir
-	// A missing operator's token is not an error yet, because most requests need none and the node's refusal names it.
-	// But an officer who has set a token file must learn at once that it is unusable.
+	// Tolerate a missing operator's token for now: most requests need no token, and if one does, the node's refusal
+	// says so. But if an officer has set TRUCELINE_TOKEN_FILE, report an unusable file at once.
 	if err := cl.Authenticate(); err != nil && os.Getenv(tokenVariable) != "" {
 		return nil, err
 	}

@@ -54,8 +54,8 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 		strings.Join(words, "\n"))
 }
 
-// An id prefix is looked up among the newest someVerdicts verdicts. If a verdict's prefix matches none of them, the
-// search extends to manyVerdicts.
+// These constants limit how many of the newest verdicts are searched for an abbreviated id. The first limit is
+// someVerdicts. If a verdict's abbreviated id is not found within it, the limit rises to manyVerdicts.
 const someVerdicts, manyVerdicts = 2000, 30_000
 
 // VerdictID parses the command's only argument as a verdict's id, or a prefix of one.

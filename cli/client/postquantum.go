@@ -16,8 +16,8 @@ import (
 	"truceline/treaty"
 )
 
-// An export is valid without its post-quantum proof, so the methods below return no error. If they return no proof,
-// the Protection gives the reason.
+// Exported files are valid without a post-quantum proof, so the methods below return no error. If a method returns no
+// proof, the offline.Protection that it returns gives the reason.
 
 const entryProofPath = "/v1/post-quantum/proof/"
 
@@ -53,7 +53,8 @@ func (c *Client) network(ctx context.Context) (*treaty.Network, error) {
 }
 
 // ProveTree returns a verified consistency proof between an ordinary checkpoint and the node's latest post-quantum
-// checkpoint. Either may be the earlier one. The Protection is nil if there is a proof.
+// checkpoint. Either checkpoint may be the earlier one. If there is no proof, the Protection gives the reason;
+// otherwise the Protection is nil.
 func (c *Client) ProveTree(ctx context.Context, net *treaty.Network, checkpoint []byte) ([]byte, *offline.Protection) {
 	proof, err := c.proveTree(ctx, checkpoint)
 	if err == nil {
@@ -86,7 +87,8 @@ func (c *Client) proveTree(ctx context.Context, checkpoint []byte) ([]byte, erro
 	return postquantum.FormatTreeProof(uint64(tree.N), hashes, note), nil
 }
 
-// Under returns a client of the given accord's log, which a machine serves under /accords/DIGEST.
+// Under returns a client of the given accord's log, which a node serves under /accords/DIGEST. It returns c itself if
+// nothing is served there.
 func (c *Client) Under(ctx context.Context, accord treaty.Hash) *Client {
 	under := *c
 	under.Base = new(*c.Base)

@@ -24,8 +24,8 @@ import (
 // may create several clients.
 var loaded sync.Map
 
-// savedLedger returns a client that answers from a folder of truceline ledger save, as a node would. It verifies the
-// ledger and indexes it in memory.
+// savedLedger returns a client that answers requests as a node would, but from a folder that `truceline ledger save`
+// wrote. It verifies the ledger and indexes it in memory.
 func savedLedger(dir string) (*Client, error) {
 	checkpoint, err := archive.Folder(dir)(context.Background(), archive.CheckpointPath, treaty.MaxProof)
 	if err != nil {

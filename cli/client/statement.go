@@ -39,7 +39,7 @@ func GivenText(c *ucli.Context) (string, error) {
 // OneText returns s in the form that is signed, whatever its encoding and line endings. Signed text has no
 // control characters other than line feeds, so tabs become spaces, and page breaks become line feeds.
 func OneText(s string) string {
-	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // reads from memory
+	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // cannot fail: it reads from memory
 	plain := strings.NewReplacer("\r\n", "\n", "\t", " ", "\f", "\n", "\v", "\n")
 	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
 }

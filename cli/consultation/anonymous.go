@@ -9,11 +9,11 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// In an age header, the stanza for an Ed25519 recipient carries a tag of that key. The governments' keys are public, so
-// the tags would reveal the recipients. A tag plays no part in the encryption, so the writer blanks it and the reader
-// tries every stanza.
+// The header of an age-encrypted file has one section, or stanza, for each recipient. The stanza for an Ed25519
+// recipient carries a tag that identifies the key. The governments' keys are public, so the tags would reveal the
+// recipients. A tag plays no part in the encryption, so the writer blanks it and the reader tries every stanza.
 
-// blankTag replaces the key's tag in a stanza.
+// blankTag replaces the tag that would identify a recipient's key in an age header.
 const blankTag = "AAAAAA"
 
 func recipientOf(key ed25519.PublicKey) (*agessh.Ed25519Recipient, error) {
@@ -24,7 +24,7 @@ func recipientOf(key ed25519.PublicKey) (*agessh.Ed25519Recipient, error) {
 	return agessh.NewEd25519Recipient(public)
 }
 
-// untagged is a recipient whose stanza does not name its key.
+// untagged is an age recipient whose stanza (its section of the file's header) does not identify its key.
 type untagged struct{ age.Recipient }
 
 func (r untagged) Wrap(fileKey []byte) ([]*age.Stanza, error) {
@@ -35,8 +35,8 @@ func (r untagged) Wrap(fileKey []byte) ([]*age.Stanza, error) {
 	return stanzas, err
 }
 
-// anonymous returns a recipient list that hides both the identity and the number of the real recipients. It pads them
-// to number with random decoy keys, and shuffles them.
+// anonymous returns a list of age recipients that hides both the identity and the number of the real recipients in
+// told. It adds random decoy keys until the list has the given number of recipients, and shuffles the list.
 func anonymous(told []age.Recipient, number int) ([]age.Recipient, error) {
 	var out []age.Recipient
 	for _, r := range told {
@@ -57,7 +57,8 @@ func anonymous(told []age.Recipient, number int) ([]age.Recipient, error) {
 	return out, nil
 }
 
-// anyStanza is an age identity that tries its key on every stanza, ignoring the tags.
+// anyStanza is an age identity that tries its key on every recipient's stanza in a file's header. It ignores the tags
+// that normally identify the keys.
 type anyStanza struct{ key ed25519.PrivateKey }
 
 func (a anyStanza) Unwrap(stanzas []*age.Stanza) ([]byte, error) {

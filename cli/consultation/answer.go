@@ -23,8 +23,8 @@ import (
 	"truceline/treaty"
 )
 
-// answersFile is the log of a government's answers, in its key folder. Each line has a number, time, consultation and
-// stance. An answer has no effect unless its number is higher than all earlier ones.
+// answersFile is the log of a government's answers, in its key folder. Each line has an answer's sequence number, time,
+// consultation and stance. An answer has no effect unless its number is higher than those of all earlier answers.
 const answersFile = "answers"
 
 const (
@@ -90,7 +90,8 @@ func consultationAnswer(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	answered := map[string]any{"file": out, "nation": nation, "answer": a}
-	if confidential != nil { // written before the answer, which contains its digest
+	// Write the confidential measures before the public answer, because the answer contains their digest.
+	if confidential != nil {
 		confidential.Answer = raw
 		encrypted, err := encrypt(confidential, to)
 		if err == nil {
@@ -144,8 +145,9 @@ func fileHash(path string) (treaty.Hash, error) {
 	return treaty.Hash(h.Sum(nil)), term.BadInput(err)
 }
 
-// signAnswer numbers and signs an answer. The number is higher than after and than the last in dir's answersFile. It is
-// synced to disk before the signature is returned, so that no number is used twice.
+// signAnswer gives a government's answer a sequence number, and signs it. The number exceeds both the argument after
+// and the last number in dir's answersFile. The number is synced to disk before the signature is returned, so that no
+// number is used twice.
 func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.Answer) (treaty.Nation, []byte, error) {
 	nation, key, err := keys.GovernmentSigner(dir, agent, net)
 	if err != nil {
@@ -171,7 +173,8 @@ func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.
 	} else {
 		lines = nil
 	}
-	a.Number = max(last, min(after, 1<<62)) + 1 // the cap prevents overflow; SignAnswer rejects such a number
+	// Capping the argument after prevents overflow. SignAnswer rejects a number as large as the cap.
+	a.Number = max(last, min(after, 1<<62)) + 1
 	a.Number = max(a.Number, uint64(max(0, a.Time.Std().Unix())))
 	raw, err := treaty.SignAnswer(net, nation, key, a)
 	if err != nil {

@@ -18,11 +18,13 @@ import (
 	"truceline/treaty"
 )
 
-// maxEncrypted bounds a file of confidential measures: its content, and a header of 1.6 kB for each government.
+// maxEncrypted is the maximum size of an encrypted file of confidential measures, which a government discloses only to
+// chosen governments. It allows for the content, and a header of 1.6 kB for each government.
 const maxEncrypted = treaty.MaxConfidential + 128<<10
 
-// confidentialOf returns the measures in the file --confidential, and the age recipients of the governments in --to. It
-// returns nil if those flags are not set.
+// confidentialOf returns the measures that a government discloses only to some other governments, from the file
+// --confidential. It also returns the age encryption recipients for the governments in --to. It returns nil if those
+// flags are not set.
 func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential, []age.Recipient, error) {
 	file, to := c.String("confidential"), strings.FieldsFunc(c.String("to"), func(r rune) bool {
 		return r == ',' || r == ' '

@@ -96,8 +96,9 @@ type collector struct {
 	inquiries map[treaty.Hash]bool // the inquiries that produced the verdicts fetched so far
 }
 
-// collect fetches a consultation, and the one under the previous accord that it continues. If policy is nil, it uses
-// the node's.
+// collect fetches a consultation with its proofs. If the consultation continues one from the previous accord, it
+// fetches that one too. policy lists the keys that must have signed the checkpoint; if it is nil, collect uses the
+// node's policy.
 func collect(
 	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte,
 ) (d *offline.Dossier, err error) {
@@ -111,7 +112,8 @@ func collect(
 	if err != nil {
 		return nil, err
 	}
-	// Fetch the hourly counts, then the events, then the checkpoint, so that each covers everything fetched before it.
+	// Fetch in this order: the ledger's hourly counts (treaty.HourlyCount), the consultation's entries, the checkpoint.
+	// The ledger keeps growing, so this order ensures that each response covers everything fetched before it.
 	counts, err := k.counts(func(last treaty.Time) treaty.Time {
 		return min(v.OpenedAt-1, offline.InquiriesSince(k.net.Accord, last))
 	})
@@ -141,7 +143,9 @@ func collect(
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
 	records := map[treaty.Hash]bool{}
-	if !k.net.Accord.Policy.RoundsBind() { // otherwise the entries below name every answer
+	// Under rules 0, take the answers' records from the node's description. Under later rules, the consultation's
+	// entries, which are read below, name every answer.
+	if !k.net.Accord.Policy.RoundsBind() {
 		for _, a := range append(v.Answers, v.Said...) {
 			records[a.Record] = true
 		}
@@ -291,8 +295,9 @@ func (k *collector) record(collection string, id treaty.Hash) (p offline.Proven,
 	return p, err
 }
 
-// breaches fetches the verdicts that met the trigger of told, whose ledger index is before: the breaches of the
-// trigger's clauses that stood at that index. offline.VerifyConsultation later checks that the set is exact.
+// breaches fetches the verdicts that met a trigger. told is the consultation's entry that reports the trigger, and
+// before is that entry's ledger index. The verdicts are the breaches of the trigger's clauses that were neither
+// superseded nor withdrawn at that index. offline.VerifyConsultation later checks that the set is exact.
 func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []offline.Proven, err error) {
 	g := told.Grounds
 	i := slices.IndexFunc(k.net.Accord.Triggers, func(t treaty.Trigger) bool { return t.ID == g.Trigger })
@@ -302,7 +307,7 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 	var verdicts standing.Set
 	views := map[treaty.Hash]view.Verdict{}
 	err = k.eachVerdict(before, func(v view.Verdict) bool {
-		if v.Verdict.LedgerTime < g.From { // older verdicts are about acts before the trigger's period
+		if v.Verdict.LedgerTime < g.From { // stop: this verdict and all older ones predate the trigger's period
 			return false
 		}
 		verdicts.Add(v.ID, v.Verdict)

@@ -20,7 +20,8 @@ func (k *collector) noteInquiry(v *treaty.Verdict) {
 	}
 }
 
-// decidedInquiries fetches the entries that ended the inquiries behind the fetched verdicts, and their determinations.
+// decidedInquiries handles the inquiries that produced any of the verdicts fetched so far. For each inquiry it fetches
+// the ledger entry that ended it, and its determinations.
 func (k *collector) decidedInquiries() (entries, determinations []offline.Proven, err error) {
 	for _, v := range k.views {
 		k.noteInquiry(v.Verdict)

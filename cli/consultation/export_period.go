@@ -12,14 +12,18 @@ import (
 	"truceline/treaty"
 )
 
-// maxPeriod bounds the verdicts of a period, so that their bundle stays below casefolder.MaxBundle.
+// maxPeriod is the maximum number of verdicts that an export includes from a consultation's period. It keeps their file
+// below casefolder.MaxBundle.
 const maxPeriod = 100_000
 
-// period fetches all verdicts since the start of a consultation's period, with their harm and the parties' replies.
-// until is the index of the dossier's last hourly count. It returns nil if there are too many verdicts.
+// period fetches all verdicts since the start of a consultation's period (offline.PeriodStart), with the nations'
+// reports of harm and the parties' replies. until is the ledger index of the last treaty.HourlyCount in d. The result
+// is nil if there are more than maxPeriod verdicts.
 func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint64) (p *offline.PeriodProof, err error) {
 	p, since := new(offline.PeriodProof), uint64(0)
-	if v.Continues == "" { // otherwise the period began under the previous accord
+	// If the consultation continues one from the previous accord, its period began before this ledger did, and all of
+	// this ledger's verdicts are needed.
+	if v.Continues == "" {
 		p.Since, since, err = k.periodStart(d.Told[0].Entry)
 		if err != nil {
 			return nil, err
@@ -71,8 +75,8 @@ func (k *collector) verdictEntry(v *view.Verdict) ([]byte, error) {
 	return p.Entry, err
 }
 
-// periodStart fetches an hourly count from before a consultation's period, or returns nil if there is none. entry is
-// the consultation's first entry.
+// periodStart fetches a treaty.HourlyCount from before the start of a consultation's period (offline.PeriodStart). It
+// returns nil if the ledger has no such count. The argument entry is the consultation's first ledger entry.
 func (k *collector) periodStart(entry []byte) (count *offline.Proven, index uint64, err error) {
 	first, _, _, err := treaty.PeekConsultation(entry)
 	if err != nil {
@@ -87,7 +91,8 @@ func (k *collector) periodStart(entry []byte) (count *offline.Proven, index uint
 	return &since, counts.From.Index, err
 }
 
-// filings fetches the records by which f+1 nations filed each of the given replies, and each reply in an open inquiry.
+// filings fetches the records that prove the parties' replies: the given replies, and those in open inquiries. A party
+// has no key, so a reply counts once f+1 nations have each filed it in a record.
 func (k *collector) filings(replies []view.Reply) (records []offline.Proven, err error) {
 	if k.net.Accord.Inquiries != nil {
 		var open view.InquiryList

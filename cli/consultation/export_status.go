@@ -19,15 +19,18 @@ import (
 // This file fetches the evidence for a consultation's current state: the proof that no entry is missing, and any later
 // verdicts that withdraw or supersede its breaches.
 
-// counts fetches two hourly counts and the entries between them: the last count, with time t, and one from no later
-// than since(t). It returns nil if the node cannot serve them, as under rules 0.
+// counts fetches two hourly counts and the entries between them. An hourly count is a ledger entry with which a list of
+// earlier entries can be checked for completeness. One is the ledger's last count, whose time is t. The other is from
+// no later than since(t). The result is nil if the node cannot serve counts, as under rules 0.
 func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Complete, error) {
-	// The node measures the span back from its last count, whose time is known only from a response. So ask for one
-	// hour first, and widen the span as needed.
+	// The parameter "hours" counts back from the ledger's last hourly count, whose time is known only from a response.
+	// So ask for one hour first, and then for as many hours as needed.
 	for hours, tries := int64(1), 0; tries < 4; tries++ {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(view.Complete)
 		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
-		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
+		// An older node refuses verdicts=0, so retry without it. Such a node always lists the verdicts, and refuses
+		// again if there are too many.
+		if refused(err) {
 			b, err = k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
 		}
 		if refused(err) {
@@ -52,8 +55,8 @@ func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Comp
 	return nil, term.Unreachable(errors.New("the node does not show the ledger's hourly counts: ask another node"))
 }
 
-// completeness fetches inclusion proofs of the hourly counts under the collector's checkpoint, and all entries after
-// the last count.
+// completeness builds the proof that the export lacks no entry. It fetches inclusion proofs of the two hourly counts
+// (treaty.HourlyCount) under the collector's checkpoint, and all entries after the later count.
 func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness, err error) {
 	p = &offline.Completeness{Between: counts.Others}
 	if counts.From != nil {
@@ -80,8 +83,9 @@ func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness
 	return p, nil
 }
 
-// withRecent appends to events the indexes of consultation id's entries that became FINAL after the node listed events.
-// after holds the ledger's entries from index count+1 on.
+// withRecent extends events, the node's list of the ledger indexes of the entries of consultation id. It appends the
+// entries that became FINAL after the node sent that list. The slice after holds the ledger's entries from index
+// count+1 on.
 func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) []uint64 {
 	for i, e := range after {
 		index := count + 1 + uint64(i)
@@ -95,8 +99,9 @@ func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) [
 	return events
 }
 
-// statusAndHarm fetches the verdicts that determine the breaches' current status (withdrawn verdicts that met no
-// trigger, and other verdicts on the same events), and the nations' remarks on the harm done.
+// statusAndHarm fetches the verdicts that determine the current status of the consultation's breaches. These are the
+// withdrawn verdicts that met no trigger, and the other verdicts on the same events as the breaches. It also fetches
+// the nations' reports of the harm done.
 func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offline.Proven, err error) {
 	queue := slices.SortedFunc(maps.Keys(k.views), treaty.CompareHash)
 	fetch := func(ids []treaty.Hash) error {
@@ -137,7 +142,8 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 			term.Note(k.c, "The node says that the later accord %s has superseded verdict %s.\n",
 				later.Accord.Short(), v.ID.Short())
 		}
-		if v.Harm != nil { // a remark may name any verdict or incident of the event
+		// A report of harm may name any verdict or incident of the same event, so follow superseded verdicts too.
+		if v.Harm != nil {
 			remarks, _, err := k.harmAndReplies(v.Verdict.Incident)
 			if err != nil {
 				return nil, nil, err
@@ -154,8 +160,9 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 	return related, harm, nil
 }
 
-// inThisAccord replaces the id of each withdrawn verdict of an earlier accord with the id of the verdict that
-// supersedes it in this accord. It omits the verdict if the node lacks the earlier accord's ledger.
+// inThisAccord translates the ids of withdrawn verdicts. If a verdict belongs to an earlier accord, its id is replaced
+// with the id of the verdict that supersedes it under this accord. Such a verdict is omitted if the node lacks the
+// earlier accord's ledger.
 func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, err error) {
 	if k.net.Accord.Follows.IsZero() {
 		return withdrawn, nil
@@ -178,7 +185,8 @@ func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, er
 	return ids, nil
 }
 
-// harmAndReplies fetches the remarks on harm and the parties' replies about an incident and its verdicts.
+// harmAndReplies fetches the nations' reports of harm, and the parties' replies, that concern an incident or its
+// verdicts.
 func (k *collector) harmAndReplies(incident treaty.Hash) (out []offline.Proven, replies []view.Reply, err error) {
 	path := "/v1/incidents/" + incident.String()
 	for next, seen := path, uint64(0); strings.HasPrefix(next, path); {
@@ -191,7 +199,7 @@ func (k *collector) harmAndReplies(incident treaty.Hash) (out []offline.Proven, 
 			if r.Index <= seen || !k.covers(r.Index) {
 				continue
 			}
-			seen, next = r.Index, page.Next // a page without a new record is the last
+			seen, next = r.Index, page.Next // continue to the next page only if this page has a new record
 			if _, ok := treaty.ReadHarm(r.Remark); !ok {
 				continue
 			}

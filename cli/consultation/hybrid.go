@@ -17,9 +17,10 @@ import (
 	"truceline/treaty"
 )
 
-// hybridRecipients returns the post-quantum recipients of the given governments, from their files in dir. Every
-// government must have one, because a single Ed25519 recipient would expose the file to a quantum computer. Hybrid
-// stanzas do not identify their keys, and decoy keys hide the number of recipients.
+// hybridRecipients returns the post-quantum encryption keys (hybrid age recipients) of the given governments, from
+// their files in dir. Each of those governments must have such a key, because a single Ed25519 recipient would expose
+// the file to a quantum computer. The encrypted file does not identify hybrid keys, and added decoy keys hide the
+// number of recipients.
 func hybridRecipients(dir string, net *treaty.Network, nations []string) (to []age.Recipient, err error) {
 	seen := map[treaty.Nation]bool{}
 	for _, code := range nations {
@@ -56,8 +57,8 @@ func hybridRecipients(dir string, net *treaty.Network, nations []string) (to []a
 	return to, nil
 }
 
-// identityFor returns the identity that can decrypt file: the hybrid key in dir if the file has post-quantum stanzas,
-// or else the government's Ed25519 key.
+// identityFor returns the age identity that can decrypt file. That is the government's post-quantum key in dir if the
+// file is encrypted to post-quantum keys, and otherwise its Ed25519 key.
 func identityFor(file []byte, dir string, government *treaty.KeyFile) (age.Identity, error) {
 	if !bytes.Contains(file, []byte("\n-> mlkem768x25519 ")) {
 		return anyStanza{government.Private}, nil

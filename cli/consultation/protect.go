@@ -58,7 +58,8 @@ func consultationProtect(c *ucli.Context) error {
 	return nil
 }
 
-// protect adds post-quantum proofs to a verified dossier, and returns the result of verifying it with them.
+// protect adds post-quantum proofs to d, an exported consultation that is already verified. It returns the result of
+// verifying d again with those proofs.
 func protect(
 	c *ucli.Context, cl *client.Client, d *offline.Dossier, proven *offline.Consulted,
 ) (*offline.Consulted, error) {

@@ -86,7 +86,7 @@ func plan(c *ucli.Context) error {
 	return nil
 }
 
-// coveredKm formats the ranges of kilometres that are covered: those for which lacking is 0.
+// coveredKm formats the ranges of the line that are covered. Kilometre i is covered if lacking[i] is 0.
 func coveredKm(lacking []int) string {
 	var out []string
 	for i := 0; i < len(lacking); i++ {

@@ -74,7 +74,7 @@ func Includes(accord string) func(string) ([]byte, error) {
 
 // FoundingIn verifies a founding document and returns its network. It returns nil for any other kind of file.
 func FoundingIn(file string, b []byte) (*treaty.Network, error) {
-	if len(b) == 0 || b[0]>>5 != 5 { // not a CBOR map, which only founding documents and links are
+	if len(b) == 0 || b[0]>>5 != 5 { // not a CBOR map, so neither a founding document nor a link
 		return nil, nil
 	}
 	net, err := treaty.VerifyFounding(b)
@@ -84,7 +84,8 @@ func FoundingIn(file string, b []byte) (*treaty.Network, error) {
 	return net, nil
 }
 
-// PolicyIn returns the policy of a founding document, or nil for any other kind of file.
+// PolicyIn returns the verification policy (the nations' keys and the quorum) of a founding document. It returns nil
+// for any other kind of file.
 func PolicyIn(file string, b []byte) ([]byte, error) {
 	net, err := FoundingIn(file, b)
 	if net == nil || err != nil {

@@ -125,7 +125,8 @@ func isText(b []byte) bool {
 // unknown.
 func Wrong(name string, b []byte, want ...Kind) error {
 	is := Of(b)
-	if is == "" && want[0] == Founding && isText(b) { // only a founding document cannot be text
+	// A founding document is binary, so unrecognized text cannot be one. Other wanted kinds may be text.
+	if is == "" && want[0] == Founding && isText(b) {
 		is = "some other text"
 	}
 	if is == "" || slices.Contains(want, is) {
@@ -142,8 +143,8 @@ func Wrong(name string, b []byte, want ...Kind) error {
 	return term.Usagef("%s: this is %s, not %s%s", name, is, strings.Join(kinds, " or "), how)
 }
 
-// Explain improves err, the error from parsing a file. If the file is of the wrong kind, it returns Wrong's error;
-// otherwise it adds the file's name to err. It returns nil if err is nil.
+// Explain improves err, the error from parsing a file. If the file is not of a wanted kind, Explain returns the error
+// from the function Wrong. Otherwise it adds the file's name to err. It returns nil if err is nil.
 func Explain(err error, name string, b []byte, want ...Kind) error {
 	if err == nil {
 		return nil

@@ -150,7 +150,8 @@ func facts(x *treaty.Exhibited) [][]string {
 	if d := x.Detection; d != nil {
 		rows = append(rows, []string{"detection", casefile.Describe(d)}, []string{"measured", d.Time.Value.String()},
 			[]string{"sensor at", d.Pose.Position.String()})
-		for said := range strings.Lines(casefile.Originals(d, "")) { // the values as the recording itself has them
+		// the source's original statements behind the detection
+		for said := range strings.Lines(casefile.Originals(d, "")) {
 			rows = append(rows, []string{"source", strings.TrimSpace(said)})
 		}
 	} else {

@@ -71,7 +71,7 @@ func determine(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	// The node leaves out a retracted exhibit, whose file may be gone.
+	// Do not fetch retracted exhibits: their files may be gone, and the node omits them from the determination.
 	needed := slices.DeleteFunc(slices.Clone(exhibits), func(x api.Exhibit) bool { return x.Retracted })
 	if err := s.fetch(needed); err != nil {
 		return err
@@ -94,8 +94,9 @@ func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 	return d, err
 }
 
-// seenSubject returns the id of the verdict that the officer's determination concerns, or zero for an inquiry into an
-// area. If another verdict has superseded the requested one, it shows that verdict and asks for confirmation.
+// seenSubject returns the id of the verdict that the officer's determination concerns, or zero if the inquiry is about
+// an area. If the verdict for which the inquiry was opened has since been superseded, seenSubject shows the newer
+// verdict and asks the officer to confirm it.
 func (s *session) seenSubject() (treaty.Hash, error) {
 	_, requested := s.Request.Subject()
 	switch named := s.c.String("subject"); {
@@ -112,7 +113,8 @@ func (s *session) seenSubject() (treaty.Hash, error) {
 	return s.Subject.ID, confirm(s.c, "Determine on that verdict?")
 }
 
-// adopt finds the determination that name identifies, by nation or by id, shows it, and asks the officer to confirm.
+// adopt finds another nation's determination, shows it, and asks the officer to confirm adopting it. The argument name
+// is that nation's code, or a prefix of the determination's id.
 func (s *session) adopt(name string) (api.Determination, error) {
 	i := slices.IndexFunc(s.Determinations, func(d api.Determination) bool {
 		return strings.EqualFold(name, string(d.Nation)) || hasPrefix(d.Record, name)

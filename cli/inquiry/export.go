@@ -110,7 +110,8 @@ func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
 	return result, err
 }
 
-// ledger returns a client of the members' ledger of the inquiry's accord, which may be an earlier one.
+// ledger returns a client that reads the full ledger (not the public log) of the inquiry's accord. That accord may be
+// older than the one in force.
 func (s *session) ledger() *client.Client {
 	listener := *s.node
 	listener.Base = new(*s.node.Base)

@@ -30,7 +30,8 @@ func (l *textList) Set(text string) error {
 	return nil
 }
 
-// The flag readers below leave into unchanged if the flag is not set.
+// Each function below parses a flag into its argument "into", and leaves that argument unchanged if the flag is not
+// set.
 
 // wordFlag parses a flag as an enumeration value, in upper or lower case.
 func wordFlag(c *ucli.Context, name string, into encoding.TextUnmarshaler) error {

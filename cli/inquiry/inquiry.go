@@ -50,8 +50,8 @@ type session struct {
 	api.Case
 }
 
-// connect checks that the command has between least and most arguments, and fetches the inquiry that the first one
-// names.
+// connect checks the number of the command's arguments against the limits least and most. It then fetches the inquiry
+// that the first argument names.
 func connect(c *ucli.Context, least, most int, arguments string) (*session, error) {
 	if err := term.ArgCount(c, least, most, arguments); err != nil {
 		return nil, err
@@ -124,7 +124,8 @@ func hasPrefix(id treaty.Hash, prefix string) bool {
 	return len(prefix) >= minPrefix && strings.HasPrefix(id.String(), prefix)
 }
 
-// exhibits returns the exhibits that names identify, by id, by file name, or with the word "all".
+// exhibits returns the exhibits that the given names select. A name is an exhibit's id, its file name, or the word
+// "all".
 func (s *session) exhibits(names []string) (found []api.Exhibit, err error) {
 	if slices.Contains(names, "all") {
 		return s.Exhibits, nil

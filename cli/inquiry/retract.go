@@ -27,7 +27,7 @@ func retract(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	// Another nation's file may have the same name.
+	// Search this nation's own exhibits first, because another nation's file may have the same name.
 	name := c.Args().Get(1)
 	found := s.selectExhibits(func(x api.Exhibit) bool { return x.Nation == s.Nation && x.Name == name })
 	if len(found) != 1 {

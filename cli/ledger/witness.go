@@ -78,8 +78,9 @@ func ledgerWitness(c *ucli.Context) error {
 	return nil
 }
 
-// askWitness sends a checkpoint to the witness, with a consistency proof from the last size that the witness has seen,
-// and returns its signature lines. If that size was wrong, the witness returns the right one, and askWitness retries.
+// askWitness sends a checkpoint to an external C2SP witness, and returns the witness's signature lines. The request
+// includes a consistency proof from the last ledger size that the witness has seen. If askWitness guessed that size
+// wrongly, the witness returns the right size, and askWitness retries.
 func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []byte, size int64) ([]byte, error) {
 	seen := int64(0)
 	for range 3 {
@@ -128,6 +129,6 @@ func consistencyProof(ctx context.Context, cl *client.Client, older, newer int64
 		return "", nil
 	}
 	b, err := cl.Get(ctx, fmt.Sprintf("/v1/consistency/%d/%d", older, newer), treaty.MaxProof)
-	_, proof, _ := strings.Cut(string(b), "\n") // the first line is the root
+	_, proof, _ := strings.Cut(string(b), "\n") // drop the first line, which is a root hash and not part of the proof
 	return proof, err
 }

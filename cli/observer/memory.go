@@ -12,15 +12,16 @@ import (
 	"truceline/treaty"
 )
 
-// Memory persists the largest checkpoint seen. Seen is the stored one, or nil. Remember stores a new one; other is true
-// if that checkpoint conflicts with the stored one, which proves a fork. Remember may be nil.
+// Memory persists the largest checkpoint seen so far. Seen is the stored checkpoint, or nil. Remember, which may be
+// nil, stores a new checkpoint. Its argument other is true if the new checkpoint conflicts with the stored one, which
+// proves a fork.
 type Memory struct {
 	Seen     []byte
 	Remember func(checkpoint []byte, other bool) error
 }
 
-// MemoryIn returns a Memory that stores the checkpoint in file, and a conflicting one in file.other. address is the
-// node's, for the advice printed after a fork.
+// MemoryIn returns a Memory that stores the checkpoint in the given file. A conflicting checkpoint is stored under the
+// same name plus ".other". address is the node's address, which appears in the advice printed after a fork.
 func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 	if m.Seen, err = durable.ReadFile(file, treaty.MaxCheckpointNote); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return m, term.BadInput(err)

@@ -184,7 +184,8 @@ func codeOf(err error) int {
 	return said.Code()
 }
 
-// refuse wraps err with the subject what. If err is a verification failure, it also records it for the Report.
+// refuse prefixes err with the argument what, which names the thing that was being verified. If err is a verification
+// failure, refuse also records the error for the Report.
 func (p *Page) refuse(what string, err error) error {
 	err = fmt.Errorf("%s: %w", what, err)
 	if !isInvalid(err) {
@@ -221,8 +222,8 @@ func (p *Page) ask(r *http.Request, path string, v any) error {
 	return nil
 }
 
-// network serves the node's description of the network, with everything that the accord defines replaced from the
-// trusted accord.
+// network serves the node's description of the network. Every field that the accord defines is overwritten with the
+// value from the trusted accord.
 func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	var v struct {
 		view.Network

@@ -13,7 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// maxSaved is the maximum number of verdicts in one downloaded file, and maxRecords that of records in a dossier.
+// maxSaved is the maximum number of verdicts in one downloaded file. maxRecords is the maximum number of records on a
+// verdict's printable page.
 const maxSaved, maxRecords = 20_000, 2000
 
 // redirectToNode redirects to the node for documents that cannot be verified here, so that the browser's address bar
@@ -88,7 +89,7 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 			p.fail(w, p.refuse("verdict "+v.ID.Short(), err))
 			return
 		}
-		// every page repeats the incident's record first
+		// Every page begins with the incident's own record, so a page with fewer than two records is the last.
 		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, at+"?") {
 			next = ""
 		}
@@ -110,7 +111,8 @@ func (p *Page) render(
 	w http.ResponseWriter, r *http.Request, build func(*page.Site, *page.Request) (*page.Page, error),
 ) {
 	var network view.Network
-	_ = p.ask(r, "/v1/network", &network) // only for the licence; the page reports an unreachable node
+	// This request is only for the data licence. Ignore an error, because the page itself reports an unreachable node.
+	_ = p.ask(r, "/v1/network", &network)
 	site := &page.Site{Net: p.cfg.Net, Licence: network.Licence, Proxied: p.cfg.Address}
 	request := observe.PageRequest(w, r)
 	content, err := build(site, request)

@@ -15,7 +15,7 @@ import (
 
 // postQuantumNote caches the largest post-quantum checkpoint that has been verified against the accord and the ledger.
 type postQuantumNote struct {
-	keys *postquantum.Log // nil if the accord has too few keys
+	keys *postquantum.Log // nil if the accord lists too few ML-DSA-44 keys
 
 	mu   sync.Mutex // also held during requests to the node
 	size uint64
@@ -56,20 +56,22 @@ func (n *postQuantumNote) covering(ctx context.Context, l *ledger, index uint64)
 	return n.size, n.text, nil
 }
 
-// protect replaces the protection that the node claims for a verified verdict with the one that can be verified.
+// protect sets whether a verified verdict has a post-quantum proof. It keeps the node's claim to have such a proof only
+// if the claim can be verified.
 func (p *Page) protect(ctx context.Context, v *view.Verdict) {
 	var covered uint64
 	if v.Protection == view.PostQuantum {
 		var err error
 		if covered, _, err = p.note.covering(ctx, p.ledger, v.Index); err != nil {
-			_ = p.refuse("the post-quantum proof of verdict "+v.ID.Short(), err) // the verdict is still valid
+			// Only record the failure, because the verdict is valid without a post-quantum proof.
+			_ = p.refuse("the post-quantum proof of verdict "+v.ID.Short(), err)
 		}
 	}
 	v.SetProtection(p.note.keys != nil, covered)
 }
 
-// postQuantumProof builds a verdict's post-quantum proof from the verified ledger. For any other entry, or a verdict
-// that is not protected yet, it passes on the node's response unverified.
+// postQuantumProof serves a verdict's post-quantum proof, which it builds from the verified ledger. If the entry is not
+// a verdict, or has no such proof yet, the node's response is passed on unverified.
 func (p *Page) postQuantumProof(w http.ResponseWriter, r *http.Request) {
 	var v view.Verdict
 	id, err := treaty.ParseHash(r.PathValue("id"))

@@ -14,13 +14,13 @@ import (
 	"truceline/treaty"
 )
 
-// Whole is the progress of reading the entire ledger. No proof can show that a node withholds no verdict, so the only
-// check is to read every entry.
+// Whole is the progress of reading the entire ledger. Reading every entry is the only way to detect that a node
+// withholds a verdict, because no inclusion proof can show that.
 type Whole struct {
-	Read int64 `json:"read"` // entries read so far, out of Of
+	Read int64 `json:"read"` // the number of entries read so far; the field Of is the total
 	Of   int64 `json:"of"`
-	// Until is the signing time of the last checkpoint that was read completely and compared with the node's list of
-	// verdicts, or zero before the first. Verdicts counts the verdicts in the 24 hours before Until.
+	// Until is the signing time of the last checkpoint whose entries were all read and compared with the node's list of
+	// verdicts. It is zero before the first comparison. Verdicts counts the verdicts in the 24 hours before Until.
 	Until    treaty.Time `json:"until,omitzero"`
 	Verdicts int         `json:"verdicts"`
 }
@@ -39,8 +39,8 @@ type ledgerVerdict struct {
 	verdict *treaty.Verdict
 }
 
-// readInterval is the time between passes of ReadAll. It also gives the node time to index new entries before its list
-// is checked.
+// readInterval is the time between passes of ReadAll. The pause also lets the node index new entries before ReadAll
+// checks the node's list of verdicts.
 const readInterval = 5 * time.Second
 
 // ReadAll reads the whole ledger, follows it as it grows, and checks that the node's list of verdicts omits none. It
@@ -95,8 +95,8 @@ func (p *Page) readNew(ctx context.Context) (size uint64, signed treaty.Time, er
 	return uint64(tree.N), signed, p.ledger.classify(c.Err())
 }
 
-// compareList checks the first page of the node's list against the verdicts read below index size, and updates the
-// progress.
+// compareList checks that the first page of the node's list of verdicts omits none of the verdicts that were read from
+// the ledger's first size entries. It then updates the progress.
 func (p *Page) compareList(ctx context.Context, size uint64, signed treaty.Time) error {
 	b, err := p.cfg.Node.Get(ctx, "/v1/verdicts?limit=100", maxAnswer)
 	if err != nil {
@@ -122,8 +122,9 @@ func (p *Page) compareList(ctx context.Context, size uint64, signed treaty.Time)
 	return nil
 }
 
-// reportOmitted records a verification failure for each verdict that a page of the node's list omits, between the
-// page's oldest verdict and index below.
+// reportOmitted records a verification failure for each verdict that is in the ledger, but missing from one page of the
+// node's list. The page should cover the ledger indexes from its oldest verdict up to, but not including, the argument
+// below.
 func (p *Page) reportOmitted(list *view.VerdictList, below uint64) {
 	shown, last := map[treaty.Hash]bool{}, uint64(0)
 	for _, v := range list.Verdicts {
@@ -149,8 +150,8 @@ func (p *Page) reportOmitted(list *view.VerdictList, below uint64) {
 	}
 }
 
-// wholeBelow reports whether a query asks for a page of the unfiltered list, and returns the index below which that
-// page begins.
+// wholeBelow reports whether a query asks for a page of the unfiltered list of verdicts. If so, it also returns the
+// page's upper bound: all its verdicts have a lower ledger index.
 func wholeBelow(q url.Values) (below uint64, ok bool) {
 	below = 1 << 62
 	for name := range q {

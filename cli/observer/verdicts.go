@@ -38,8 +38,8 @@ func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty
 	return v, entry, err
 }
 
-// view verifies the node's description v of a verdict, and overwrites its fields with the verified values. If v claims
-// that another verdict supersedes it, view verifies that verdict too.
+// view verifies v, the node's description of a verdict, and overwrites the fields of v with the verified values. If v
+// claims that another verdict supersedes it, the superseding verdict is verified too.
 func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	var err error
 	if v.Verdict, _, err = p.prove(ctx, v.ID, v.Index); err != nil {
@@ -77,7 +77,7 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	return nil
 }
 
-// views returns those of the verdicts that pass verification. The others are recorded for the Report.
+// views verifies the given verdicts, and returns those that pass. The failures are recorded for the Report.
 func (p *Page) views(ctx context.Context, all []view.Verdict) ([]view.Verdict, error) {
 	var some errgroup.Group
 	some.SetLimit(8) // concurrent requests, to hide the latency of a distant node
@@ -149,7 +149,8 @@ func (p *Page) verdict(w http.ResponseWriter, r *http.Request) {
 
 func (p *Page) entry(w http.ResponseWriter, r *http.Request) {
 	if v, ok := p.find(w, r); ok {
-		plain(w, "application/octet-stream", p.cfg.Net.VerdictEntry(v.Verdict)) // the encoding is canonical
+		// The encoding is canonical, so encoding the verdict again yields exactly its ledger entry.
+		plain(w, "application/octet-stream", p.cfg.Net.VerdictEntry(v.Verdict))
 	}
 }
 

@@ -7,7 +7,8 @@ import (
 )
 
 // VerifyAnchored verifies a verdict of an earlier accord using only the keys of the later accord net. It checks that a
-// quorum of net's nations signed an anchor of the earlier log, and that the verdict is in that log.
+// quorum of net's nations signed an anchor, which states the final size and root of the earlier accord's log. It then
+// checks that the verdict is in that log.
 func VerifyAnchored(entry []byte, p *treaty.AnchorProof, net *treaty.Network) (*Verified, error) {
 	anchored, by, _, err := treaty.PeekAnchored(p.Entry)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Breach is a breach behind a consultation, with the status and harm that a dossier proves.
+// Breach is one of the breaches that a consultation is about, with the status and harm that the export proves.
 type Breach struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
@@ -18,9 +18,10 @@ type Breach struct {
 	Latest       *treaty.Verdict   `json:"latest,omitempty"`
 	Withdrawn    bool              `json:"withdrawn,omitempty"`
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
-	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
+	// Overturned is true if an inquiry has cleared the accused party. The breach then also counts as withdrawn.
 	Overturned bool `json:"overturned,omitempty"`
-	// Group identifies the trigger that the breach met. Consulted.Breaches is sorted by it.
+	// Group is the index of the consultation's entry whose trigger the breach met. Breaches that met no trigger have
+	// higher numbers. Consulted.Breaches is sorted by Group.
 	Group int `json:"-"`
 }
 
@@ -29,9 +30,9 @@ func (b *Breach) setFate(fate standing.Entry) {
 	b.Withdrawn, b.Overturned = fate.Annuls(b.Verdict), fate.Overturns(b.Verdict)
 }
 
-// breaches returns the breaches of a dossier whose entries are already verified, and verifies its related verdicts and
-// remarks on harm. It also updates the status of the breaches in before, the previous accord's consultation, which this
-// accord may have annulled.
+// breaches returns the breaches of an exported consultation, whose entries must be verified already. It verifies the
+// export's related verdicts and reports of harm. The argument before is the previous accord's consultation, or nil. The
+// status of its breaches is updated too, because this accord may have annulled them.
 func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	out, withdrawn := []Breach{}, map[treaty.Hash]bool{}
 	var verdicts standing.Set
@@ -90,7 +91,9 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 				verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
 				b.setFate(verdicts.Fate(id))
 			}
-			// Under rules 2, released pages ignore such an announcement, and their bytes must not change.
+			// An entry of this consultation may announce that the earlier accord's breach is withdrawn. Honour that
+			// only from rules 3 on: under rules 2, released programs ignore it, and the bytes of their pages must not
+			// change.
 			b.Withdrawn = b.Withdrawn || withdrawn[id] && c.net.Accord.Policy.AllowsInquiries()
 		}
 	}
@@ -101,11 +104,11 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	for i := range out {
 		b := &out[i]
 		b.setFate(verdicts.Fate(b.ID))
-		event := map[treaty.Hash]bool{} // the ids by which a remark can refer to this breach
+		event := map[treaty.Hash]bool{} // the ids by which a report of harm can refer to this breach
 		for _, e := range verdicts.Chain(b.ID) {
 			event[e.ID], event[e.Verdict.Incident] = true, true
-			// An announced withdrawal of b, or of a verdict that supersedes b, counts even if the folder lacks the
-			// withdrawal itself.
+			// If an entry of the consultation announces the withdrawal of b, or of a verdict that supersedes b, then b
+			// is withdrawn even if the export lacks the withdrawing verdict.
 			b.Withdrawn = b.Withdrawn || event[b.ID] && withdrawn[e.ID]
 		}
 		var said []treaty.SaidHarm
@@ -125,7 +128,7 @@ type harmRemark struct {
 	index uint64
 }
 
-// harmRemarks proves remarks on harm, and returns them in the ledger's order.
+// harmRemarks verifies the inclusion proofs of the nations' reports of harm, and returns the reports in ledger order.
 func (c *checked) harmRemarks(records []Proven) (out []harmRemark, err error) {
 	for _, p := range records {
 		name := treaty.HashOf(p.Entry).Short()

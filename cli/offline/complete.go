@@ -11,23 +11,23 @@ import (
 	"truceline/treaty"
 )
 
-// Completeness is a proof that a dossier has all of a ledger's consultation entries, from an hourly count up to a
-// checkpoint.
+// Completeness is a proof that an exported consultation includes all of a ledger's consultation entries, from an hourly
+// count up to a checkpoint.
 //
-// An hourly count is a ledger entry with running hashes of the derived entries so far, so two counts determine the
-// derived entries between them. No count covers the time after the last one, so the proof includes every later entry,
-// and the verifier recomputes the checkpoint's root from them.
+// An hourly count is a ledger entry with running hashes of the entries that the tally has derived so far. Two counts
+// therefore determine the derived entries between them. No count covers the time after the last count, so the proof
+// includes every later entry, and the verifier recomputes the checkpoint's root from those entries.
 type Completeness struct {
-	// Since is a count from before the consultation opened; nil stands for the beginning of the ledger.
+	// Since is an hourly count from before the consultation opened; nil stands for the beginning of the ledger.
 	Since *Proven
-	// Between are the derived entries between the two counts, other than verdicts.
+	// Between holds the entries that the tally derived between the hourly counts Since and Until, other than verdicts.
 	Between [][]byte
 	Until   Proven
 	// After are all entries after Until.
 	After [][]byte
 }
 
-// complete checks that a dossier has every entry of its consultation in a ledger of the given size.
+// complete checks that the export d includes every entry that its consultation has in a ledger of the given size.
 func (c *checked) complete(d *Dossier, size uint64) error {
 	opened, err := c.prove(d.Told[0].Proven)
 	if err != nil {
@@ -61,7 +61,8 @@ func (c *checked) complete(d *Dossier, size uint64) error {
 	return nil
 }
 
-// checkCompleteness checks that p covers the ledger from index opened up to size.
+// checkCompleteness checks that the proof p covers the ledger from the consultation's first entry, whose index is
+// opened, up to the given ledger size.
 func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error {
 	var running treaty.RunningCount
 	if p.Since != nil {
@@ -99,8 +100,9 @@ func (c *checked) hourlyCount(p Proven) (index uint64, count *treaty.HourlyCount
 	return index, count, err
 }
 
-// endsWith reports whether after are exactly the entries that follow first, a verified entry at index, by recomputing
-// the checkpoint's root. The caller has checked their number.
+// endsWith reports whether the ledger ends with exactly the entries in the slice after. They must directly follow
+// first, a verified entry at the given index. The check recomputes the checkpoint's root. The caller has checked the
+// number of entries.
 func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 	_, texts, _, err := splitProof(first.Proof)
 	if err != nil {
@@ -113,8 +115,8 @@ func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 		}
 	}
 	leaves := append([][]byte{first.Entry}, after...)
-	// root returns the hash of the subtree [lo, hi). Subtrees left of index come from the inclusion path, whose last
-	// hash is nearest the root.
+	// root returns the hash of the subtree [lo, hi). The hashes of subtrees to the left of index come from the
+	// inclusion path. The path's last hash is the one nearest to the tree's root.
 	var root func(lo, hi uint64, path []tlog.Hash) tlog.Hash
 	root = func(lo, hi uint64, path []tlog.Hash) tlog.Hash {
 		if hi-lo == 1 {

@@ -20,37 +20,42 @@ type Proven struct {
 	Entry, Proof []byte
 }
 
-// Told is one of a consultation's ledger entries. If it reports a met trigger, Verdicts are the breaches that met it.
+// Told is one of a consultation's ledger entries. If the entry reports that a trigger was met, Verdicts holds the
+// breaches that met the trigger.
 type Told struct {
 	Proven
 	Verdicts []Proven
 }
 
-// Dossier is the content of an exported consultation. All its proofs lead to Checkpoint. Accord is the accord file,
-// which needs no signature because the entries and the policy contain its digest.
+// Dossier is the content of an exported consultation. All its inclusion proofs lead to Checkpoint. Policy lists the
+// nations' keys and the quorum. Accord is the accord file, which needs no signature because the entries and the policy
+// contain its digest.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
 	Told                       []Told   // in the ledger's order
 	Answers                    []Proven // the records that deliver the governments' answers
-	// Related are the verdicts that supersede a breach or were superseded by one, and Harm the nations' remarks on the
-	// harm that the breaches did.
+	// Related holds the verdicts that supersede one of the breaches, or that one of the breaches superseded. Harm holds
+	// the nations' reports of the harm that the breaches did.
 	Related, Harm []Proven
-	// Complete proves that Told lacks no entry. It is nil in folders of earlier versions, and under rules 0.
+	// Complete proves that the field Told lacks no entry. It is nil in exports by earlier versions, and under rules 0.
 	Complete *Completeness
-	// Period proves both parties' verdicts. It is nil in folders from before version 1.1, and ignored without Complete.
+	// Period proves the verdicts about both parties during the consultation's period. It is nil in exports from before
+	// version 1.1, and is ignored if Complete is nil.
 	Period *PeriodProof
-	// Inquiries are the entries that ended the inquiries behind the verdicts, and Determinations the records that they
-	// name. Other is the last entry of a consultation about the other party, or nil. Folders before version 1.2 have none.
+	// Inquiries holds the final entry of each inquiry that produced one of the verdicts. Determinations holds the
+	// records that those entries name. Other is the last entry of a consultation about the other party, or nil. Exports
+	// from before version 1.2 have none of the three.
 	Inquiries, Determinations []Proven
 	Other                     *Proven
-	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is ignored,
-	// because this accord's digest of its predecessor determines the policy.
+	// Before is the previous accord's consultation that this one continues, or nil. Before.Policy is ignored: this
+	// accord contains its predecessor's digest, so the policy is derived from the predecessor accord itself.
 	Before *Dossier
-	// PostQuantum ties Checkpoint to a checkpoint with ML-DSA-44 cosignatures. It may be nil.
+	// PostQuantum is a consistency proof between Checkpoint and a checkpoint with ML-DSA-44 cosignatures. It may be
+	// nil.
 	PostQuantum []byte
 }
 
-// Consulted holds the facts that a dossier proves.
+// Consulted holds the facts that a Dossier (an exported consultation) proves.
 type Consulted struct {
 	Valid    bool                     `json:"valid"`
 	ID       treaty.Hash              `json:"id"`
@@ -66,7 +71,8 @@ type Consulted struct {
 	Origin   string                   `json:"origin"`
 	Accord   treaty.Hash              `json:"accord"`
 	Epoch    uint32                   `json:"epoch"`
-	// Fingerprint is the policy's fingerprint. If it matches one from a trusted source, the result can be trusted.
+	// Fingerprint is the fingerprint of the policy, which lists the nations' keys. The result can be trusted if this
+	// matches a fingerprint from a trusted source.
 	Fingerprint string `json:"policy_fingerprint"`
 	Checkpoint  uint64 `json:"checkpoint_size"`
 	Signers     int    `json:"signers"`
@@ -74,23 +80,23 @@ type Consulted struct {
 	Signed      string `json:"signed"`
 	// NotRecounted is the reason why breaches and answers were not checked for completeness; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
-	// Complete reports whether the dossier proves that no entry of the consultation is missing up to Signed.
+	// Complete reports whether the export proves that no entry of the consultation is missing, up to the time Signed.
 	Complete bool `json:"complete"`
 	// LastEntry is the ledger time of the last entry in the dossier.
 	LastEntry treaty.Time `json:"last_entry"`
 	Breaches  []Breach    `json:"breaches"` // those that met a trigger or were withdrawn, each once
-	// Before is the consultation under the previous accord that this one continues.
+	// Before is the previous accord's consultation that this one continues, or nil.
 	Before *Consulted `json:"before,omitempty"`
-	// Inquiries are those that produced the dossier's verdicts. Other is the latest consultation about the other party,
-	// or nil.
+	// Inquiries holds the inquiries that produced any of the exported verdicts. Other is the latest consultation about
+	// the other party, or nil.
 	Inquiries   []Decided          `json:"inquiries,omitempty"`
 	Other       *OtherConsultation `json:"other_consultation,omitempty"`
 	PostQuantum *Protection        `json:"post_quantum"`
-	// Grounds are those of the last trigger that was met, or nil.
+	// Grounds describes the breaches that met the most recent trigger. It is nil if no trigger was met.
 	Grounds *treaty.Grounds `json:"-"`
-	// Period is nil unless the dossier proves it.
+	// Period holds both parties' verdicts during the consultation's period. It is nil unless the export proves them.
 	Period *Period `json:"-"`
-	// Net and Last are the accord and the last entry, parsed.
+	// Net is the parsed accord, and Last is the consultation's last entry.
 	Net  *treaty.Network      `json:"-"`
 	Last *treaty.Consultation `json:"-"`
 }
@@ -100,16 +106,19 @@ type Answered struct {
 	Nation treaty.Nation `json:"nation"`
 	treaty.Answer
 	Record treaty.Hash `json:"record"`
-	// Received is the ledger time at which the answer arrived, and Late reports whether no round was open then. Under
-	// rules 0 the ledger records neither, and Received is the time in the delivering nation's record.
+	// Received is the ledger time at which the answer arrived. Late reports whether the consultation had no open round
+	// of answers at that time. Under rules 0 the ledger records neither fact, and Received is the time in the record of
+	// the nation that delivered the answer.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
-	// Current reports whether this is the government's latest answer, and no new round has begun since.
+	// Current reports whether this is the government's latest answer, and the governments have not been asked again
+	// since.
 	Current bool `json:"current"`
 	at      uint64
 }
 
-// Fingerprint returns a policy's fingerprint, for comparison over the phone.
+// Fingerprint returns the fingerprint of a policy (the list of the nations' keys), in a form that people can compare
+// over the phone.
 func Fingerprint(policy []byte) string { return treaty.HashOf(policy).Fingerprint() }
 
 // IndexOf returns the ledger index that a proof names.
@@ -118,8 +127,9 @@ func IndexOf(proof []byte) (uint64, error) {
 	return index, err
 }
 
-// checked is an accord and a checkpoint whose cosignatures have been verified. Further proofs are compared with that
-// checkpoint's text, so they are checked only for the log's signature, and not again for the cosignatures.
+// checked is an accord, and a checkpoint whose cosignatures have been verified. Every further inclusion proof must
+// contain exactly that checkpoint's text. Such a proof is then checked only for the log's own signature, so that the
+// cosignatures need not be verified again.
 type checked struct {
 	net    *treaty.Network
 	text   string
@@ -141,7 +151,8 @@ func (c *checked) prove(p Proven) (index uint64, err error) {
 	return index, nil
 }
 
-// proveAll checks that everything in a dossier is in the ledger, and returns the last entry about the consultation.
+// proveAll checks that the consultation's entries, breaches and answers in d are all in the ledger. It returns the
+// consultation's last entry.
 func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 	all := slices.Clone(d.Answers)
 	for _, t := range d.Told {
@@ -155,9 +166,10 @@ func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 	return c.net.ParseConsultation(all[len(all)-1].Entry)
 }
 
-// VerifyConsultation verifies a dossier offline. It checks that the nations signed the checkpoint, that it includes all
-// the entries, that these form one consultation with no round missing, and that the breaches are exactly those that met
-// its triggers. If the dossier has a proof of completeness, it also checks that no entry is missing.
+// VerifyConsultation verifies an exported consultation offline. It checks that the nations signed the checkpoint, and
+// that the checkpoint covers all entries in d. The entries must form one consultation in which no round of answers is
+// missing. The breaches must be exactly those that met the consultation's triggers. If d has a proof of completeness,
+// VerifyConsultation also checks that no entry is missing.
 func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if len(d.Told) == 0 {
 		return nil, fmt.Errorf("%w: there is no entry of a consultation", treaty.ErrMalformed)
@@ -253,8 +265,9 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	return out, nil
 }
 
-// verifyPredecessor verifies d, the consultation under the previous accord that is continued by the consultation whose
-// first entry is began. No link is needed, because the trusted accord next contains its predecessor's digest.
+// verifyPredecessor verifies d, a consultation under the previous accord. The argument began is the first entry of the
+// consultation that continues d under the trusted accord next. No link is needed, because next contains its
+// predecessor's digest.
 func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
 	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
 	if err != nil {
@@ -276,7 +289,8 @@ func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultati
 	return out, err
 }
 
-// checkEntries checks the entries in order, and returns the last.
+// checkEntries checks that the consultation's entries in d are proven, in order and without gaps. It returns the last
+// entry.
 func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Consultation, err error) {
 	before, round := uint64(0), uint32(0)
 	answered, received := treaty.RunningCount{}, map[treaty.Hash]*treaty.Consultation{}
@@ -315,7 +329,8 @@ func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Con
 	return last, out.checkAnswers(d.Answers, last, before, received, under)
 }
 
-// checkGrounds checks that verdicts are exactly the breaches that, according to entry c at index at, met its trigger.
+// checkGrounds checks that the given verdicts are exactly the breaches that met a trigger, according to the
+// consultation's entry c. The argument at is that entry's ledger index.
 func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
 	g := c.Grounds
 	if g == nil {
@@ -354,8 +369,9 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 	return nil
 }
 
-// checkAnswers verifies the governments' signatures on the answers, and that no answer named by the last entry is
-// missing. told is that entry's ledger index. received maps an answer's record to the entry that reports it.
+// checkAnswers verifies the governments' signatures on the answers. It also checks that every answer that the
+// consultation's last entry names is present. The argument told is that entry's ledger index. The map received gives,
+// for the id of an answer's record, the consultation's entry that reports the answer.
 func (out *Consulted) checkAnswers(
 	records []Proven, last *treaty.Consultation, told uint64, received map[treaty.Hash]*treaty.Consultation,
 	under *checked,

@@ -12,7 +12,7 @@ type Decided struct {
 	ID       treaty.Hash `json:"id"`
 	Question string      `json:"question"`
 	Verdict  treaty.Hash `json:"verdict"`
-	// Determinations are in the order of the nations.
+	// Determinations are sorted by nation.
 	Determinations []NationDetermination `json:"determinations"`
 }
 
@@ -31,8 +31,8 @@ type OtherConsultation struct {
 	Due treaty.Time `json:"due,omitempty"`
 }
 
-// decided verifies the entries that ended inquiries. It requires every determination that such an entry names, so that
-// an exporter cannot omit a dissent.
+// decided verifies the final entries of the inquiries in d. It requires every determination that such an entry names,
+// so that the exporter cannot omit a dissent.
 func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 	determinations := map[treaty.Hash]*treaty.Determination{}
 	for _, p := range d.Determinations {
@@ -70,8 +70,8 @@ func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 	return list, nil
 }
 
-// other returns the latest consultation about the party that is not own, or nil. It prefers the entries in d.Complete,
-// which must be verified already, and uses d.Other only if those include none.
+// other returns the latest consultation about the opponent of the party own, or nil. It prefers the entries in
+// d.Complete, which must be verified already. It uses d.Other only if those entries include no such consultation.
 func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error) {
 	var entries [][]byte
 	if d.Other != nil {

@@ -25,17 +25,18 @@ type Covered struct {
 	Signed     string         `json:"signed"`
 	Records    int            `json:"records"`
 	Classes    []CoveredClass `json:"classes"`
-	// DenseHours gives, for each piece of the line, the number of hours in which fire was too dense to judge. It is nil
-	// if there were none.
+	// DenseHours gives, for each 10 km piece of the line, the number of hours in which fire was too dense to judge. It
+	// is nil if there were no such hours.
 	DenseHours []int `json:"too_dense_hours,omitempty"`
-	// PostQuantum is set by Protect.
+	// PostQuantum is the result of checking the post-quantum proof. The method Protect sets it.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
-	// Note is the cosigned checkpoint, and end the index after the last record.
+	// Note is the cosigned checkpoint. The field end is the ledger index after the last record.
 	Note []byte `json:"-"`
 	end  uint64
 }
 
-// CoveredClass gives, for each piece of the line, the number of hours in which fire of a class would have been found.
+// CoveredClass gives, for each 10 km piece of the line, the number of hours in which fire of one class would have been
+// detected.
 type CoveredClass struct {
 	Class treaty.EventClass `json:"class"`
 	Hours []int             `json:"hours"`
@@ -92,8 +93,8 @@ func (v *Covered) Protect(net *treaty.Network, proof []byte) (err error) {
 	return err
 }
 
-// openProven checks that a record is in the ledger, and that its nation signed it. It skips the second check for a
-// public log's statement, which has no signature of its own.
+// openProven checks that a record is in the ledger, and that its nation signed it. It skips the signature check for an
+// entry of the public log, because the public form of a record has no signature of its own.
 func openProven(p *treaty.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*treaty.Record, error) {
 	var path tlog.RecordProof
 	for _, text := range p.Path {

@@ -11,7 +11,7 @@ import (
 // ErrMissing means that the chain of links has a gap. The error names the accord at which it ends.
 var ErrMissing = errors.New("a link between accords is missing")
 
-// Step is an accord of a history.
+// Step is one accord in a History, the chain of accords that succeed each other.
 type Step struct {
 	Accord  treaty.Hash     `json:"accord"`
 	Name    string          `json:"name"`
@@ -19,11 +19,12 @@ type Step struct {
 	Epoch   uint32          `json:"epoch"`
 	From    treaty.Time     `json:"from"`
 	Members []treaty.Nation `json:"members"`
-	// Confirmed reports whether the predecessor's ledger names this accord. It is false if that network had lost its
-	// quorum and a quorum of its governments named the accord instead. It is true for the first, trusted accord.
+	// Confirmed reports whether the predecessor's ledger names this accord as its successor. It is false if the
+	// predecessor's network had lost its quorum, and a quorum of governments named this accord instead. It is true for
+	// the first accord, which is trusted.
 	Confirmed bool `json:"confirmed"`
-	// PostQuantum is the protection of the link to this accord, as set by History.Protect. It is nil for the first
-	// accord.
+	// PostQuantum reports whether the link to this accord has a post-quantum proof. History.Protect sets it. It is nil
+	// for the first accord.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
@@ -34,8 +35,9 @@ type History struct {
 }
 
 // Walk follows links from a trusted accord as far as they lead. Links may come in any order and may repeat. If two
-// start at one accord, the link that the ledger confirms takes precedence. An invalid link is an error unless a valid
-// one starts at the same accord. A link that is never reached yields ErrMissing.
+// links start at the same accord, the link that is proven by that accord's ledger takes precedence over one that only
+// governments signed. An invalid link is an error unless a valid link starts at the same accord. A link that is never
+// reached yields ErrMissing.
 func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	to := map[*treaty.Link]*treaty.Accord{}
 	for _, l := range links {
@@ -73,8 +75,8 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	return h, nil
 }
 
-// follow returns the successor of last that the links prove, or nil if there are no links. sure reports whether last's
-// ledger confirms that successor.
+// follow returns the successor that the links prove for the accord last, or nil if there are no links. The result sure
+// reports whether that accord's ledger names the successor, and not only its governments.
 func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, sure bool, err error) {
 	var confirmed, other []*treaty.Network
 	for _, l := range links {

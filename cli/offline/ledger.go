@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Ledger is a log's checkpoint that a quorum of a policy's nations has signed. Reading all its entries reveals every
-// verdict, so the server cannot omit one.
+// Ledger is a log's checkpoint, verified to be signed by a quorum of the nations. A client that reads all entries under
+// the checkpoint sees every verdict, so the server cannot omit one.
 type Ledger struct {
 	Tree   tlog.Tree
 	Signed string // the time of signing, as in Verified.Signed
@@ -26,8 +26,8 @@ type Listed struct {
 	Index        uint64
 	Verdict      *treaty.Verdict
 	SupersededBy treaty.Hash
-	Withdrawn    bool        // SupersededBy is a withdrawal
-	Standing     treaty.Hash // the earlier verdict that this INCONCLUSIVE did not supersede
+	Withdrawn    bool        // the verdict in SupersededBy withdraws this one
+	Standing     treaty.Hash // for an INCONCLUSIVE: the earlier verdict on the same event that remains in force
 }
 
 // OpenLedger verifies a cosigned checkpoint, as returned by GET /checkpoint, against a policy.

@@ -16,12 +16,12 @@ type Convicted struct {
 	Reporter treaty.Nation           `json:"reporter"`
 	Accord   treaty.Hash             `json:"accord"`
 	Exercise bool                    `json:"exercise"`
-	// Final reports whether a proof leads to a cosigned checkpoint. The fields below are zero otherwise.
+	// Final reports whether an inclusion proof shows that the entry is FINAL. Otherwise the fields below are zero.
 	Final      bool   `json:"final"`
 	Index      uint64 `json:"index,omitempty"`
 	Checkpoint uint64 `json:"checkpoint_size,omitempty"`
 	Signers    int    `json:"signers,omitempty"`
-	// PostQuantum is set by the caller.
+	// PostQuantum is the result of checking the post-quantum proof. The caller of VerifyMisbehaviour sets it.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
@@ -62,9 +62,9 @@ func VerifyMisbehaviour(net *treaty.Network, entry, proof []byte) (*Convicted, e
 	return out, nil
 }
 
-// convicts verifies the accused nation's signatures, and describes the misbehaviour that they prove. A public log's
-// entry omits those signatures and relies on the quorum that checked them, so it is accepted only with an inclusion
-// proof.
+// convicts verifies the accused nation's signatures, and describes the misbehaviour that they prove. An entry of the
+// public log omits those signatures, and relies on the quorum of nations that checked them. Such an entry is therefore
+// accepted only with an inclusion proof.
 func convicts(net *treaty.Network, r *treaty.Record, withProof bool) (text string, err error) {
 	if m := r.Misbehaviour; r.Signed == nil {
 		if !withProof {

@@ -43,8 +43,9 @@ func Sort(files [3][]byte) ([3][]byte, error) {
 	return [3][]byte{files[3-proof-policy], files[proof], files[policy]}, nil
 }
 
-// OtherNetwork returns an error that names both ledgers if the policy is another network's. It returns nil if the
-// policy is the verdict's, or if entry and proof disagree about their network: then Verify's error applies.
+// OtherNetwork returns an error that names both ledgers if the policy (the list of keys) belongs to a different network
+// than the verdict. It returns nil if the policy is the right one. It also returns nil if the entry and the proof
+// disagree about their network, because the error from Verify then describes the problem.
 func OtherNetwork(entry, proof, policy []byte) error {
 	_, checkpoint, _ := strings.Cut(string(proof), "\n\n")
 	origin, _, _ := strings.Cut(checkpoint, "\n")
@@ -83,7 +84,8 @@ func Rewritten(err error, name string, b []byte) error {
 		return nil
 	case damage != nil:
 		what = damage.Error()
-	case changed > 0 && (text || changed == ends): // a binary entry may have a CRLF by chance, but not at every LF
+	// A binary entry may contain CRLF by chance, so it counts as converted only if every LF follows a CR.
+	case changed > 0 && (text || changed == ends):
 		what = "its line ends were changed to those of Windows (CRLF)"
 	case text && bytes.HasPrefix(b, []byte("\uFEFF")):
 		what = "an editor has put a byte-order mark before it"

@@ -20,7 +20,7 @@ import (
 	"truceline/treaty"
 )
 
-// Verified holds the facts that a verdict's three files prove.
+// Verified holds the facts that a verdict's three files prove: its ledger entry, its inclusion proof and the policy.
 type Verified struct {
 	Valid    bool           `json:"valid"`
 	ID       treaty.Hash    `json:"id"`
@@ -29,8 +29,8 @@ type Verified struct {
 	Origin   string         `json:"origin"`
 	Accord   treaty.Hash    `json:"accord"`
 	Epoch    uint32         `json:"epoch"`
-	// Founded reports whether the policy was derived from the founding document, so that the keys are the accord's. A
-	// policy alone could pair any accord's digest with any keys.
+	// Founded reports whether the policy (the list of keys) was derived from the founding document. Only then are the
+	// keys known to be the accord's, because a policy file alone could pair any accord's digest with any keys.
 	Founded    bool   `json:"founded"`
 	Index      uint64 `json:"index"`
 	Checkpoint uint64 `json:"checkpoint_size"`
@@ -40,22 +40,24 @@ type Verified struct {
 	// a verdict that supersedes this one.
 	Signed  string          `json:"signed"`
 	Verdict *treaty.Verdict `json:"verdict"`
-	// History leads from the trusted accord to the verdict's, if they differ.
+	// History is the chain of accords from the trusted accord to the verdict's accord, if the two differ.
 	History []Step `json:"history,omitempty"`
-	// AnchoredBy is the later accord whose nations vouch for the verdict, if its own accord's keys were not used.
-	// Origin, Signers, Witnesses and Signed are then that accord's.
+	// AnchoredBy is set if the verdict was verified with the keys of a later accord, instead of its own accord's keys.
+	// It is that later accord's digest. Origin, Signers, Witnesses and Signed then describe the later accord.
 	AnchoredBy treaty.Hash `json:"anchored_by,omitzero"`
-	// PostQuantum is set by the caller, who has the founding document.
+	// PostQuantum is the result of checking the post-quantum proof. The caller of Verify sets it, because that check
+	// needs the founding document.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
 // Verify verifies a verdict's ledger entry, inclusion proof and policy. It needs no network and no clock.
 //
-// treaty.VerifyEntry checks that the proof leads to a checkpoint that satisfies the policy. Verify is stricter: the
-// files must be exactly as a Truceline node writes them, every signature on the checkpoint must be valid and from a key
-// in the policy, and the policy must demand the quorum of the entry's own accord. C2SP lets a verifier ignore unknown
-// signatures, but evidence may be changed in transit, so Verify ignores no byte. ownPolicy skips the checks of the
-// policy's form, for a policy that the observer wrote.
+// treaty.VerifyEntry checks that the proof leads to a checkpoint that satisfies the policy. Verify is stricter in three
+// ways. The files must be exactly as a Truceline node writes them. Every signature on the checkpoint must be valid and
+// from a key in the policy. The policy must demand the quorum of the entry's own accord. C2SP lets a verifier ignore
+// unknown signatures, but evidence may be changed in transit, so Verify ignores no byte.
+//
+// If ownPolicy is true, the observer wrote the policy by hand, and Verify skips the checks of the policy's form.
 func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 	size, index, err := treaty.VerifyEntry(entry, proof, policy)
 	if err != nil {
@@ -124,7 +126,7 @@ func readPolicy(b []byte) (*policyFile, error) {
 // verified.
 const policyTitle = "# Truceline policy (C2SP tlog-policy): "
 
-// checkCanonical checks that b is the canonical policy of these witnesses under this accord.
+// checkCanonical checks that b is exactly the policy text that a node would write for p's keys under the given accord.
 func (p *policyFile) checkCanonical(b []byte, accord treaty.Hash, epoch uint32) error {
 	title, rest, _ := strings.Cut(string(b), "\n")
 	if !strings.HasPrefix(title, policyTitle) {
@@ -201,7 +203,8 @@ func splitProof(proof []byte) (index uint64, hashes []string, checkpoint string,
 	return index, lines[2:], checkpoint, nil
 }
 
-// cosigned is like signers, for a checkpoint alone. texts are further base64 strings that must be canonical.
+// cosigned is like the function signers, but takes a checkpoint without an inclusion proof. The argument texts holds
+// further base64 strings that must be in canonical form.
 func cosigned(checkpoint string, texts []string, p *policyFile) (count int, at string, err error) {
 	body, signatures, ok := strings.Cut(checkpoint, "\n\n")
 	if !ok || strings.Count(body, "\n") != 2 {

@@ -15,7 +15,8 @@ import (
 
 var packedTypes = [3]string{"TRUCELINE VERDICT", "TRUCELINE PROOF", "TRUCELINE POLICY"}
 
-// anchorType is the PEM type of the extra block with an anchor proof, for a verdict whose accord has ended.
+// anchorType is the PEM type of the extra block for a verdict whose accord has ended. The block holds an anchor proof,
+// which proves the verdict with a later accord's keys.
 const anchorType = "TRUCELINE ANCHOR"
 
 // PackAnchor returns the PEM block for an encoded treaty.AnchorProof, to be appended to a packed verdict.
@@ -23,7 +24,8 @@ func PackAnchor(anchor []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: anchorType, Bytes: anchor})
 }
 
-// UnpackAnchor returns the anchor proof in a packed verdict or in a file of its own, or nil for any other file.
+// UnpackAnchor returns the anchor proof in b, which proves a verdict with a later accord's keys. b may be a packed
+// verdict or a separate proof file. For any other file the result is nil.
 func UnpackAnchor(b []byte) *treaty.AnchorProof {
 	for block, rest := pem.Decode(packedText(b)); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type == anchorType {

@@ -12,15 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// PeriodProof is a proof that a dossier has all verdicts since before its consultation's period began, so that an
-// exporter cannot omit either party's breaches. It extends the dossier's Completeness.
+// PeriodProof is a proof that an exported consultation includes all verdicts since before the consultation's period
+// began (see PeriodStart). The exporter therefore cannot omit either party's breaches. The proof extends the export's
+// Completeness.
 type PeriodProof struct {
-	// Since is an hourly count from before the period; nil stands for the beginning of the ledger.
+	// Since is a treaty.HourlyCount from before the period, from which the list of verdicts is checked for
+	// completeness. A nil value stands for the beginning of the ledger.
 	Since *Proven
 	// Verdicts are the entries of all verdicts between Since and Completeness.Until.
 	Verdicts [][]byte
-	// Harm and Replies are the nations' records on harm, and the parties' replies. No hourly count covers them, so the
-	// proof does not show that they are complete.
+	// Harm holds the nations' reports of harm, and Replies the records of the parties' replies. The ledger's hourly
+	// counts do not count such records, so the proof does not show that they are complete.
 	Harm, Replies []Proven
 }
 
@@ -30,9 +32,9 @@ type Period struct {
 	// Verdicts include all those decided between From minus PeriodMargin and the checkpoint, and may include earlier
 	// ones.
 	Verdicts []events.Judged
-	// Inquiries are those that are open at the checkpoint.
+	// Inquiries holds the inquiries that are still open at the checkpoint.
 	Inquiries []*treaty.Inquiry
-	// Replies are those that f+1 nations have filed, oldest first.
+	// Replies holds the parties' replies that at least f+1 nations have filed, oldest first.
 	Replies []treaty.Reply
 }
 
@@ -40,8 +42,9 @@ type Period struct {
 // under way.
 const PeriodMargin = time.Hour
 
-// PeriodStart returns the start of the day on which a consultation opened, or on which its first trigger began to
-// count. first is its first entry.
+// PeriodStart returns the start of a consultation's period: the time for which an export shows both parties' verdicts.
+// The period starts on the day on which the consultation opened or, if earlier, on the day from which its first trigger
+// counted breaches. The argument first is the consultation's first entry.
 func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	start := first.LedgerTime
 	if first.Grounds != nil {
@@ -95,8 +98,8 @@ func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error
 	return p, err
 }
 
-// countBefore verifies an hourly count, and checks that its time is not after latest. For a nil p it returns the empty
-// count at the start of the ledger.
+// countBefore verifies p, a ledger entry that holds a treaty.HourlyCount, and checks that the count is not later than
+// the time latest. If p is nil, it returns the empty count at the start of the ledger.
 func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCount, error) {
 	if p == nil {
 		return new(treaty.HourlyCount), nil
@@ -109,8 +112,8 @@ func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCoun
 	return count, err
 }
 
-// yieldsText ends the signed summary of an INCONCLUSIVE verdict that does not supersede an earlier one. It is the only
-// way to recognize such a verdict, because a folder has no incident records.
+// yieldsText ends the signed summary of an INCONCLUSIVE verdict that leaves an earlier verdict in force. This text is
+// the only way to recognize such a verdict offline, because an export does not include the incidents' records.
 const yieldsText = " stands; this does not supersede it."
 
 // add applies a verdict or an inquiry's entry to p, and ignores any other entry.
@@ -136,7 +139,8 @@ func (p *Period) add(net *treaty.Network, entry []byte) error {
 	return nil
 }
 
-// addHarm sets each verdict's harm from the remarks on any verdict or incident in its chain of superseding verdicts.
+// addHarm sets each verdict's harm from the nations' reports. A report counts for a verdict if it names any verdict or
+// incident in the same chain of superseding verdicts.
 func (p *Period) addHarm(net *treaty.Network, remarks []harmRemark) {
 	var set standing.Set
 	for _, j := range p.Verdicts {
@@ -156,7 +160,8 @@ func (p *Period) addHarm(net *treaty.Network, remarks []harmRemark) {
 	}
 }
 
-// replies proves the filings of replies, and returns the replies that f+1 nations have filed.
+// replies verifies the records in which nations filed the parties' replies. It returns the replies that at least f+1
+// nations have filed.
 func (c *checked) replies(filings []Proven) (replies []treaty.Reply, err error) {
 	filers, latest := map[treaty.Reply][]treaty.Nation{}, map[treaty.Reply]uint64{}
 	for _, p := range filings {

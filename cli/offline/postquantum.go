@@ -37,7 +37,7 @@ type Protection struct {
 	index      uint64 // the entry's ledger index, set by ProtectEntry
 }
 
-// Unprotected returns a Protection that is false, with the formatted reason.
+// Unprotected returns a Protection whose field Protected is false, with the formatted reason.
 func Unprotected(format string, args ...any) *Protection {
 	return &Protection{Reason: fmt.Sprintf(format, args...)}
 }
@@ -102,8 +102,9 @@ func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protect
 	})
 }
 
-// ProtectTree verifies a proof that ties an ordinary checkpoint to a post-quantum one. The result is protected if the
-// latter covers all entries below index end. proof may be nil.
+// ProtectTree verifies a consistency proof between an ordinary checkpoint and a checkpoint with ML-DSA-44 cosignatures.
+// The result is protected if the ML-DSA-44 checkpoint covers all entries whose index is less than end. The proof may be
+// nil.
 func ProtectTree(net *treaty.Network, checkpoint []byte, end uint64, proof []byte) (*Protection, error) {
 	return withLog(net.LogOf(checkpoint), func(log *postquantum.Log) (*Protection, error) {
 		if proof == nil {
@@ -131,9 +132,9 @@ func CheckpointOf(proof []byte) []byte {
 	return checkpoint
 }
 
-// Protect verifies the post-quantum proofs of a history's links. Without them, an attacker who breaks Ed25519 could
-// forge the last accord, including its ML-DSA-44 keys. It records the results in h.Steps, and returns the Protection of
-// the first unprotected link, or nil.
+// Protect verifies the post-quantum proofs of the links in a chain of accords. Without those proofs, an attacker who
+// breaks Ed25519 could forge the last accord, including its ML-DSA-44 keys. Protect records the results in h.Steps. It
+// returns the Protection of the first link that lacks a proof, or nil.
 func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protection, err error) {
 	for i := 1; i < len(h.nets); i++ {
 		before, next := h.nets[i-1], h.nets[i]
@@ -156,8 +157,8 @@ func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protectio
 	return gap, nil
 }
 
-// RestOnPostQuantum replaces the signers, time and position in v, which only Ed25519 cosignatures prove, with those
-// from the post-quantum proof.
+// RestOnPostQuantum makes v report only what the post-quantum proof shows. It replaces the signers, the signing time
+// and the ledger position, which came from the Ed25519 cosignatures.
 func (v *Verified) RestOnPostQuantum() {
 	p := v.PostQuantum
 	if v.Signers, v.Signed = p.Signers, p.Signed; v.AnchoredBy.IsZero() {
@@ -165,7 +166,8 @@ func (v *Verified) RestOnPostQuantum() {
 	}
 }
 
-// protect checks a verified dossier's post-quantum proof. before is the result for its predecessor, or nil.
+// protect checks the post-quantum proof of an exported consultation that is otherwise verified. The argument before is
+// the result for the previous accord's consultation, or nil.
 func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, error) {
 	p, err := ProtectTree(net, d.Checkpoint, d.end(), d.PostQuantum)
 	if err == nil && p.Protected && before != nil && !before.PostQuantum.Protected {
@@ -174,11 +176,12 @@ func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, 
 	return p, err
 }
 
-// end returns the index after the last entry on which the result of a verified dossier depends.
+// end returns the ledger index after the last entry on which the result of verifying d depends. d must be verified
+// already.
 func (d *Dossier) end() (end uint64) {
 	all := slices.Concat(d.Answers, d.Related, d.Harm, d.Inquiries, d.Determinations)
 	for _, t := range d.Told {
-		all = append(all, t.Proven) // an entry's verdicts have lower indexes
+		all = append(all, t.Proven) // t.Verdicts precede t in the ledger, so they cannot be last
 	}
 	if d.Other != nil {
 		all = append(all, *d.Other)
@@ -202,8 +205,9 @@ func (d *Dossier) end() (end uint64) {
 	return end
 }
 
-// RestOnPostQuantum lowers v.Signed, the time up to which no entry is missing, to the time of the dossier's last hourly
-// count. An attacker who breaks Ed25519 could drop the later entries, and forge any signing time.
+// RestOnPostQuantum makes v report only what the post-quantum proof shows. v.Signed is the time up to which no entry is
+// missing, and is lowered to the time of the export's last treaty.HourlyCount. An attacker who breaks Ed25519 could
+// drop the entries after that count, and forge any signing time.
 func (v *Consulted) RestOnPostQuantum(d *Dossier) {
 	at := v.LastEntry
 	if d.Complete != nil {
@@ -217,7 +221,8 @@ func (v *Consulted) RestOnPostQuantum(d *Dossier) {
 	}
 }
 
-// ReadPostQuantum reads a proof, and undoes harmless changes to it. It returns nil if the file does not exist.
+// ReadPostQuantum reads a post-quantum proof from a file, and undoes harmless changes such as converted line endings.
+// It returns nil if the file does not exist.
 func ReadPostQuantum(path string) ([]byte, error) {
 	b, err := durable.ReadFile(path, 3*postquantum.MaxProof) // an editor may have saved it as UTF-16
 	if errors.Is(err, fs.ErrNotExist) {
@@ -248,8 +253,8 @@ func UnpackPostQuantum(b []byte) (proofs [][]byte) {
 	return proofs
 }
 
-// IsPostQuantum reports whether b, a result of Restore, is an inclusion proof with ML-DSA-44 cosignatures. It
-// recognizes them by their length.
+// IsPostQuantum reports whether b is an inclusion proof with ML-DSA-44 cosignatures, which it recognizes by their long
+// lines. b must have passed through Restore.
 func IsPostQuantum(b []byte) bool {
 	const longestEd25519Line = 512
 	return bytes.HasPrefix(b, []byte(proofHeader)) &&

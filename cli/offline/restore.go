@@ -16,9 +16,9 @@ import (
 	"truceline/treaty"
 )
 
-// Mail programs, editors and git change the files that they take for text. Signatures cover a checkpoint's text and
-// the hashes, not the layout of the file, so the layout can be restored. The result is then verified as strictly as
-// any other file: a wrong restoration cannot make a false proof pass.
+// Mail programs, editors and git alter files that they treat as text. The signatures cover a checkpoint's text and the
+// hashes, not the layout of the file, so the layout can be restored. The result is then verified as strictly as any
+// other file, so a wrong restoration cannot make a false proof pass.
 
 const proofHeader = "c2sp.org/tlog-proof"
 

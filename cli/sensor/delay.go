@@ -169,7 +169,8 @@ func pickOnsets(
 	return blast.RockOf(net.Accord.Policy), out, nil
 }
 
-// pickedChannel returns the channel of a station's entry in which onsets are picked.
+// pickedChannel returns the seismic channel in which the arrival times of waves are measured, according to a station's
+// entry in node.yaml.
 func pickedChannel(l waveform.Listen) string {
 	if len(l.Channels) > 0 {
 		return l.Channels[0]

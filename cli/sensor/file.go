@@ -32,7 +32,7 @@ type sensorFile struct {
 	total   int64       // size in bytes, for the progress bar; 0 if unknown
 	stdin   io.Reader   // for "-" and named pipes
 	passed  unusedMessages
-	undated error // why a recording's start time is unknown, if it is
+	undated error // the reason why a recording's start time is unknown; nil if it is known
 }
 
 // formatFlags returns the flags that control how a sensor file is read.
@@ -287,7 +287,8 @@ func (f *sensorFile) all(do func(item) error) error {
 
 func (f *sensorFile) decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	if f.unplacedSound() {
-		return f.reading.Decoder.Decode(raw) // Read would refuse a detection without a position
+		// Call the decoder directly, because sensorio.Read would refuse a detection without a position.
+		return f.reading.Decoder.Decode(raw)
 	}
 	return sensorio.Read(f.reading.Decoder, raw)
 }

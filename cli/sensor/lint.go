@@ -217,7 +217,7 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 		}
 	}
 	if list.Node != nil && inv != nil {
-		// node run reports an unreadable founding document
+		// Skip this check if the founding document is unreadable: `node run` reports that error.
 		if net, _, unread := nodedir.Founding(dir, list.Node); unread == nil {
 			err = errors.Join(err, checkPositions(inv, net))
 		}

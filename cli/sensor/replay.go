@@ -166,8 +166,8 @@ func move(d *treaty.Detection, by time.Duration) {
 	}
 }
 
-// One POST carries the detections that are due within gather, up to maxPost bytes and maxPostLine lines. Both are well
-// below the node's limits.
+// One POST carries the detections that are due within the interval gather, up to maxPost bytes and maxPostLine lines.
+// Both limits are well below those of the node.
 const (
 	gather      = 100 * time.Millisecond
 	maxPost     = 1 << 20

@@ -40,7 +40,8 @@ func (a *similarProblems) add(line int, reason string) bool {
 	return a.kinds[i].number <= maxSimilar
 }
 
-// rest calls tell for each kind of problem that had hidden occurrences, with its first line and the number hidden.
+// rest calls tell for each kind of problem that occurred more than maxSimilar times. It passes the line of the first
+// occurrence, and the number of occurrences that were not shown.
 func (a *similarProblems) rest(tell func(line, more int)) {
 	for _, k := range a.kinds {
 		if k.number > maxSimilar {

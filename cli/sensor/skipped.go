@@ -11,7 +11,7 @@ import (
 // unusedMessages counts the valid messages that yield no detection, by reason.
 type unusedMessages struct {
 	Reasons []passedFor
-	others  int                  // messages with reasons beyond maxReasons
+	others  int                  // number of messages whose reason is not among the first maxReasons
 	parts   sensorio.UnusedNames // ignored fields of messages that did yield detections
 }
 

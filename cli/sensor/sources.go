@@ -18,7 +18,8 @@ type sourceView struct {
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Sample string `json:"sample"` // an entry of sources in node.yaml
-	// Extensions are a format's file extensions. Files reports whether inspect and replay can read it from a file.
+	// Extensions are a format's file extensions. Files reports whether `sensor inspect` and `sensor replay` can read
+	// the format from a file.
 	Extensions []string `json:"extensions,omitempty"`
 	Files      bool     `json:"files"`
 }

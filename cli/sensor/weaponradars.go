@@ -14,10 +14,11 @@ import (
 
 const roundsAdvice = "send plots with a track number and a height, or each origin with its predicted impact"
 
-// roundFormats are the formats that can carry the trajectory of a round tracked by a weapon radar.
+// roundFormats are the formats that can carry the trajectory of a shell or rocket that a weapon radar has tracked.
 var roundFormats = []string{"asterix", "sapient", "cot", "ndjson", "cbor", "signed"}
 
-// weaponRadarWarnings returns a warning for each weapon radar of a source whose format cannot carry a round.
+// weaponRadarWarnings returns a warning for each weapon radar of a source, if the source's format cannot carry the
+// trajectory of a projectile.
 func weaponRadarWarnings(s *sensorio.SourceConfig) (warnings []string) {
 	name := s.Decoder.Name()
 	if slices.ContainsFunc(roundFormats, func(f string) bool { return strings.Contains(name, f+"/") }) {
@@ -36,9 +37,10 @@ func weaponRadarWarnings(s *sensorio.SourceConfig) (warnings []string) {
 // roundCheck finds weapon radars whose reports never yield a complete trajectory. It joins their reports as a node
 // would.
 type roundCheck struct {
-	stream   *thinning.Stream
-	now      treaty.Time
-	hasRound map[treaty.SensorID]bool // has a key for each weapon radar with measurements
+	stream *thinning.Stream
+	now    treaty.Time
+	// for each weapon radar that has reported: whether it yielded a complete trajectory
+	hasRound map[treaty.SensorID]bool
 }
 
 func newRoundCheck() *roundCheck {

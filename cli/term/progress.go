@@ -25,7 +25,7 @@ type Display struct {
 	drawn   int       // number of lines of the block on the screen
 	shown   time.Time // when the block was last drawn
 	latest  func(width int) []string
-	percent map[string]int // without a terminal: the last tenth printed, by bar label
+	percent map[string]int // without a terminal: the last 10% step printed for each bar, by label
 }
 
 // redraw is the minimum interval between redraws.
@@ -79,8 +79,8 @@ func (d *Display) Line(format string, args ...any) {
 	d.draw()
 }
 
-// Show sets the function that renders the progress block. Because redraws are rate-limited, block may be called late,
-// or never if another replaces it first or there is no terminal.
+// Show sets the function that renders the block of progress lines. Redraws are rate-limited, so the function may be
+// called late. It is never called if another function replaces it first, or if there is no terminal.
 func (d *Display) Show(block func(width int) []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

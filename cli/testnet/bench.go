@@ -50,7 +50,7 @@ func BenchCommand() *ucli.Command {
 	}
 }
 
-// benchAnswer is the output of --json. testnet/peers reads its field points.
+// benchAnswer is the output of --json. The code in testnet/peers depends on the JSON field "points".
 type benchAnswer struct {
 	Machine     bench.Machine     `json:"machine"`
 	RecordBytes int               `json:"record_bytes,omitempty"`
@@ -59,8 +59,8 @@ type benchAnswer struct {
 	Idle        *bench.Idle       `json:"idle,omitempty"`
 }
 
-// Limits of a benchmark. A record below minRecordBytes cannot hold a signed remark, and the record pool refuses more
-// than maxInFlight records.
+// Limits of a benchmark. A record smaller than minRecordBytes cannot hold the signed free-text statement that the
+// benchmark sends. A node's pool of waiting records refuses more than maxInFlight records.
 const (
 	minRecordBytes = 230
 	maxRecordBytes = 4000
@@ -209,8 +209,8 @@ func benchAttribution(c *ucli.Context, d *term.Display) (*accuracy.Solving, erro
 	return &s, err
 }
 
-// The idle benchmark waits idleSettle for start-up work to end. It then measures for idleOver, which spans several
-// leaders of the finality rounds.
+// The idle benchmark first waits for idleSettle, so that start-up work can end. It then measures for idleOver, which is
+// long enough for several nations to take their turn at leading a round of finality.
 const (
 	idleNations = 7
 	idleSettle  = 10 * time.Second

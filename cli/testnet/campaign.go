@@ -58,7 +58,7 @@ type campaignLine struct {
 	Seconds float64     `json:"seconds"`
 	Figures sim.Figures `json:"figures"`
 	Log     string      `json:"log,omitempty"`
-	// Promises and Story are set in a rehearsal.
+	// Promises and Story are set only in a rehearsal of a whole ceasefire: the promises checked, and the timeline.
 	Promises []sim.Promise `json:"promises,omitempty"`
 	Story    []string      `json:"story,omitempty"`
 }

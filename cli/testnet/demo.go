@@ -163,7 +163,7 @@ func (v *nightView) watch() testnet.Watch {
 			}
 		},
 		Step: func(label string, done, total int64, unit, note string) {
-			if label == "starting" && !v.d.Live() { // too brief for a log
+			if label == "starting" && !v.d.Live() { // without a terminal, skip this step: it is too brief to log
 				return
 			}
 			v.d.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: unit, Note: note})

@@ -100,7 +100,8 @@ func runEvaluate(c *ucli.Context) error {
 	return nil
 }
 
-// printOutcomes prints the rows that count a kind of act as a table of shares.
+// printOutcomes prints a table with one line for each kind of act, which gives the percentage of each outcome. It skips
+// rows that do not count outcomes.
 func printOutcomes(c *ucli.Context, rows []accuracy.Row) {
 	t := term.Table{Head: []string{rows[0].Group + ", %", "n", "named", "presumed", "origin", "undecided", "missed", "wrong"}}
 	for _, r := range rows {

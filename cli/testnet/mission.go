@@ -14,8 +14,9 @@ import (
 	"truceline/testnet/feed"
 )
 
-// playsMission reports whether demo plays the scenario "mission". Without --scenario, the flags --nations, --seed and
-// --speed select the default scenario instead, because the mission's steps depend on its own sensor layout.
+// playsMission reports whether `demo` plays the scenario "mission", which it does if no scenario is named. But if
+// --nations, --seed or --speed is given without --scenario, `demo` plays the simulator's default scenario, because the
+// mission's steps depend on its own sensor layout.
 func playsMission(c *ucli.Context) bool {
 	if c.IsSet("scenario") {
 		return c.String("scenario") == testnet.MissionScenario

@@ -36,8 +36,8 @@ func hideHelp(commands []*ucli.Command) {
 // violationsShown is the number of violations that one run prints per promise. The run's log has all of them.
 const violationsShown = 3
 
-// printStory prints a rehearsal's timeline, and then its violations. Unless whole is true, the timeline stops at the
-// first violation that is not a known fault.
+// printStory prints a rehearsal's timeline, and then the violations of the promises that the rehearsal checks. Unless
+// the argument whole is true, the timeline stops at the first violation that no known, documented fault excuses.
 func printStory(d *term.Display, r sim.Result, whole bool) {
 	var failures, known []string
 	until := ""
@@ -67,12 +67,13 @@ func printStory(d *term.Display, r sim.Result, whole bool) {
 	}
 }
 
-// promiseRow sums up one promise over the runs of a campaign.
+// promiseRow sums up the checks of one promise (docs/governments/trust.md#the-promises) over a series of rehearsals.
 type promiseRow struct {
 	Promise    string `json:"promise"`
 	Checks     int    `json:"checks"`
 	CloseCalls int    `json:"close_calls,omitempty"`
-	// Known lists the seeds of runs that hit only a known fault, and Broken those with any other violation.
+	// Known lists the seeds of the runs whose violations are all excused by a known fault. Broken lists the seeds of
+	// the runs with any other violation.
 	Known  []uint64 `json:"known,omitempty"`
 	Broken []uint64 `json:"broken,omitempty"`
 }

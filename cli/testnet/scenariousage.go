@@ -7,8 +7,9 @@ import (
 	"truceline/testnet/scenarios"
 )
 
-// scenarioUsage lists the built-in scenarios in several groups, because the help would wrap one long list in the middle
-// of a name. Scripts parse the first group, so no name may be removed from it.
+// scenarioUsage returns the help text that lists the built-in scenarios. It splits them into several groups, because
+// the help would wrap one long list in the middle of a name. Scripts parse the first group, so no name may be removed
+// from that group.
 func scenarioUsage() string {
 	further := []string{"peace", "shelling"}
 	inquiries := []string{"deep-strike", "false-flag", "howitzers", "mission"}

@@ -22,8 +22,8 @@ import (
 	"truceline/treaty"
 )
 
-// Command returns the command `truceline testnet`. newApp returns the whole program, whose commands a rehearsal's
-// simulated users run.
+// Command returns the command `truceline testnet`. newApp returns the whole program, so that the simulated users in a
+// rehearsal can run its commands.
 func Command(newApp func() *ucli.App) *ucli.Command {
 	dir := term.Text("dir", "testnet", "the testnet's folder")
 	one := func(name, usage string, do func(context.Context, *testnet.Processes, testnet.Seat) error) *ucli.Command {
@@ -127,7 +127,7 @@ func Command(newApp func() *ucli.App) *ucli.Command {
 	}
 }
 
-// nodeFileOf returns the node.yaml for one nation's seat in a testnet.
+// nodeFileOf returns the node.yaml for one nation's node in a testnet.
 func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
 	f := &nodefile.File{
 		Nation: s.Nation, Accord: accord.String(), Founding: testnet.FoundingName, Keys: testnet.KeysName,
@@ -351,7 +351,7 @@ type seatStatus struct {
 	Nation   treaty.Nation `json:"nation"`
 	Name     string        `json:"name"`
 	Running  bool          `json:"running"`
-	Nodes    int           `json:"nodes"` // running processes; 2 for a nation that clones its node
+	Nodes    int           `json:"nodes"` // running processes; 2 for a hostile nation that runs a copy of its node
 	Observe  string        `json:"observe"`
 	Operator string        `json:"operator"`
 	Leader   string        `json:"leader,omitempty"`

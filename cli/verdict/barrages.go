@@ -33,7 +33,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 			return err
 		}
 		term.Note(c, "The files were not checked here: truceline verdict verify does that.\n")
-		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // all are of one accord
+		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // VerdictsIn has checked that all share one accord
 		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Matches(j.Verdict) })
 	} else {
 		cl, err := client.New(c.String("from"))

@@ -78,7 +78,8 @@ func verdictDossier(c *ucli.Context) error {
 		if err := cl.Read(c.Context, next, &page); err != nil {
 			return err
 		}
-		// A page with fewer than two records is the last: the first is the incident itself, except in a public log.
+		// Each page begins with the incident's own record, except in a public log. A page with fewer than two records
+		// is therefore the last.
 		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, "/v1/incidents/") {
 			next = ""
 		}
@@ -125,7 +126,8 @@ func verdictDossier(c *ucli.Context) error {
 	return err
 }
 
-// verifyProtection replaces the protection that the node claims for a verdict with the one that it can prove.
+// verifyProtection sets whether v has a post-quantum proof. It ignores the node's claim, and fetches and verifies the
+// proof.
 func verifyProtection(ctx context.Context, cl *client.Client, net *treaty.Network, entry []byte, v *view.Verdict) {
 	keys, _ := postquantum.NewLog(net) // nil under an accord with too few keys
 	var covered uint64

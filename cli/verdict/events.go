@@ -82,7 +82,8 @@ func showEvents(c *ucli.Context, list []view.Event) {
 			basis, bases[e.Basis] = e.Basis.String(), true
 		}
 		class := e.Class.String()
-		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() { // the node is untrusted
+		// Check for nil, because the untrusted node may omit the event's main verdict.
+		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() {
 			class, blasts = blast, true
 		}
 		t.Rows = append(t.Rows, []string{

@@ -86,19 +86,19 @@ func verdictExport(c *ucli.Context) error {
 	}
 	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "verified": v}
 	if file := filepath.Join(dir, id.String()+".anchor"); anchor != nil {
-		// Overwrite any anchor under an older accord.
+		// Overwrite an existing anchor proof, which an older accord may have signed.
 		if err := outfile.Write(c.Context, file, anchor, 0o644); err != nil {
 			return term.BadInput(err)
 		}
 		files, written["anchor"] = append(files, file), file
-		if anchorProof == nil { // remove the proof of an older anchor
+		if anchorProof == nil { // remove the post-quantum proof of the overwritten anchor
 			if err := os.Remove(file + offline.PostQuantumSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return term.BadInput(err)
 			}
 		}
 	}
-	// Do not list the post-quantum proofs in files: scripts pass that list to older programs. verdict verify finds them
-	// by name.
+	// Do not add the post-quantum proofs to the slice files, because scripts pass that list to older programs. `verdict
+	// verify` finds the proofs by their file names.
 	for key, proof := range map[string][]byte{"entry": ownProof, "anchor": anchorProof} {
 		if proof == nil {
 			continue

@@ -161,7 +161,8 @@ func explainBases(c *ucli.Context, shown map[treaty.Basis]bool) {
 	}
 }
 
-// statusOf returns a verdict's status for readers. In JSON a withdrawn verdict is SUPERSEDED, with withdrawn set.
+// statusOf returns the status that a table shows for a verdict. A withdrawn verdict is shown as WITHDRAWN, although the
+// JSON gives its status as SUPERSEDED and sets the field "withdrawn".
 func statusOf(v *view.Verdict) string {
 	if v.Withdrawn {
 		return "WITHDRAWN"

@@ -67,7 +67,7 @@ type matcher struct {
 	places   *gazetteer.List
 	rules    *match.Matcher
 
-	tooRecent int // unconfirmed rows that reach beyond end
+	tooRecent int // number of unconfirmed allegations whose period extends past the field end
 }
 
 func verdictMatch(c *ucli.Context) error {

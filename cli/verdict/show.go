@@ -77,11 +77,11 @@ func verdictShow(c *ucli.Context) error {
 	return nil
 }
 
-// lateAnswers returns the assessments that the verdict's missing nations attested after it was reached. They are not
-// verified.
+// lateAnswers returns the late assessments of the nations that had not attested when the verdict was reached. The
+// assessments are not verified.
 func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[treaty.Nation]*treaty.Assessment, error) {
 	late := map[treaty.Nation]*treaty.Assessment{}
-	// Attestations answer the incident, not a withdrawal or an inquiry.
+	// Attestations concern an incident, so a withdrawal or an inquiry's verdict has no late attestations.
 	if len(v.Missing) == 0 || v.Withdrawn || v.Basis == treaty.BasisInquiry {
 		return late, nil
 	}
@@ -105,7 +105,7 @@ func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[tre
 // maxIncidentPages limits the pages read about an incident, because a lying node could serve them endlessly.
 const maxIncidentPages = 20
 
-// showVerdict prints a verdict, with the late attestations of its missing nations.
+// showVerdict prints a verdict, with the attestations that arrived after the verdict was reached.
 func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*treaty.Assessment) {
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not a real event\n")
@@ -186,7 +186,8 @@ func basisRows(v *treaty.Verdict) [][]string {
 	}
 }
 
-// independent names the independent nations, or counts them where the accord does not publish their names.
+// independent names the nations whose own evidence supports a verdict. If the accord does not publish their names, it
+// returns their number.
 func independent(v *treaty.Verdict) string {
 	if v.Witnesses > 0 {
 		return term.Count(int(v.Witnesses), "nation") + ", not named"
@@ -204,8 +205,8 @@ func outcomeColour(f treaty.Finding) term.Colour {
 	return term.Good
 }
 
-// noteLaterVerdicts warns if the node reports that another verdict supersedes this one, or stands in its place. A
-// verdict's own proof cannot show that.
+// noteLaterVerdicts warns if the node reports that a later verdict supersedes this one, or that an earlier verdict
+// remains in force instead. A verdict's own proof can show neither.
 func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)

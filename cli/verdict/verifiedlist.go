@@ -91,7 +91,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	bar.Close()
 	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}}
 	for _, f := range slices.Backward(found) {
-		all.Exercise = f.Verdict.Exercise // Ledger.Verdicts has checked that all agree
+		all.Exercise = f.Verdict.Exercise // Ledger.Verdicts has checked that all verdicts agree on this
 		if !chosen.Matches(f.Verdict) {
 			continue
 		}
@@ -111,7 +111,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	}
 	term.Note(c, "VERIFIED: all %d verdicts of a ledger of %d entries, as of %s, when the nations signed it.\n",
 		len(found), l.Tree.N, l.Signed)
-	signed, _ := time.Parse(time.RFC3339, l.Signed) // zero without timestamps
+	signed, _ := time.Parse(time.RFC3339, l.Signed) // the zero time if the cosignatures have no timestamps
 	return &verifiedLedger{all, signed}, nil
 }
 
@@ -137,8 +137,8 @@ func withProgress(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) 
 	}
 }
 
-// noteFailure wraps remember so that a failure to save the checkpoint is only a warning. The user did not ask for that
-// file, and the list is verified without it.
+// noteFailure wraps the function remember, so that a failure to save the checkpoint is only a warning. The user did not
+// ask for the checkpoint file, and the list of verdicts is verified without it.
 func noteFailure(c *ucli.Context, remember func([]byte, bool) error) func([]byte, bool) error {
 	return func(checkpoint []byte, other bool) error {
 		if err := remember(checkpoint, other); err != nil {

@@ -27,7 +27,8 @@ func verdictWithdraw(c *ucli.Context) error {
 		"this nation no longer stands by verdict "+id.Short()+": it is withdrawn once enough nations have said so")
 }
 
-// addVerdict adds an earlier accord's verdict, as verdict export wrote it, to the remark that withdraws it.
+// addVerdict reads an earlier accord's verdict from a file that `verdict export` wrote. It adds that verdict to the
+// remark, which is the nation's statement that withdraws the verdict.
 func addVerdict(remark *treaty.Remark, file string) error {
 	entry, err := term.ReadFile(file, treaty.MaxRecord)
 	if err != nil {

@@ -61,7 +61,8 @@ const (
 const readMe = "Read " + BriefingName + ". It also says how to answer.\n" +
 	PageName + " is the page for signing machines with version 1.0 or 1.1, and may show less.\n"
 
-// MaxBundle bounds a bundle: about ten hours of the ledger of 35 nations.
+// MaxBundle is the maximum size of a bundle, which is a file of length-prefixed ledger entries. It fits about ten hours
+// of the ledger of 35 nations.
 const MaxBundle = 256 << 20
 
 // folderWriter writes files below a folder, and keeps the first error.
@@ -100,7 +101,8 @@ func (w *folderWriter) bundle(dir, name string, entries [][]byte) {
 	w.file(filepath.Join(dir, name), b)
 }
 
-// Write saves a dossier and its pages in dir. The policy is written last, so an unfinished folder has none.
+// Write saves an exported consultation and its HTML pages in dir. The file policy.txt is written last, so a folder
+// without that file is unfinished.
 func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 	if d.Before != nil {
 		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, Pages{periodDir: periodDir}); err != nil {
@@ -129,7 +131,8 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 		w.bundle(completeDir, "after.bundle", p.After)
 	}
 	if p, sub := d.Period, pages.periodDir; p != nil {
-		// The other files can be absent or empty, and some mail programs drop empty files and folders.
+		// The README ensures that the subfolder survives e-mail. Its other files can be absent or empty, and some mail
+		// programs drop empty files and folders.
 		w.file(filepath.Join(sub, "README.txt"), []byte("Both parties' verdicts. "+BriefingName+" shows them.\n"))
 		if p.Since != nil {
 			w.pair(filepath.Join(sub, "since"), ".entry", *p.Since)
@@ -194,8 +197,8 @@ func (r *folderReader) pair(name, ending string) offline.Proven {
 	}
 }
 
-// withDamage adds to the verification error failed the name of the first file in dir that was altered in transit, for
-// example by a mail program. It returns failed if there is none.
+// withDamage extends the verification error that is passed as failed. It names the first file in dir that was altered
+// in transit, for example by a mail program. If there is no such file, it returns the error unchanged.
 func withDamage(failed error, dir string) error {
 	named := failed
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // unreadable files were reported before
@@ -244,7 +247,8 @@ func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
 	return entries
 }
 
-// since reads the hourly count at which the proof in a subfolder begins, or returns nil if it has none.
+// since reads the file since.entry in a subfolder: the treaty.HourlyCount at which that subfolder's proof of
+// completeness begins. It returns nil if the file is absent.
 func (r *folderReader) since(dir string) *offline.Proven {
 	name := filepath.Join(dir, "since")
 	if !r.has(name + ".entry") {
@@ -253,7 +257,7 @@ func (r *folderReader) since(dir string) *offline.Proven {
 	return new(r.pair(name, ".entry"))
 }
 
-// Read loads the dossier in dir without verifying it.
+// Read loads the exported consultation in dir without verifying it.
 func Read(dir string) (*offline.Dossier, error) {
 	r, d := &folderReader{dir: dir}, new(offline.Dossier)
 	d.Policy = offline.Restore(r.file(policyName, treaty.MaxPolicy))

@@ -18,17 +18,19 @@ import (
 	"truceline/treaty"
 )
 
-// A case folder has two HTML pages. BriefingName is for people. PageName is for versions 1.0.0 and 1.1.0, which compare
-// it with their own rendering before they sign an answer, so it has the format of the oldest release that supports the
-// accord's rules. Later versions skip a page whose format they do not know.
+// The folder of an exported consultation has two HTML pages. The file BriefingName is for people to read. The file
+// PageName is for program versions 1.0.0 and 1.1.0, which compare it with their own rendering before they sign an
+// answer. That file therefore has the format of the oldest release that supports the accord's rules. Later versions
+// skip a page whose format they do not know.
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
 const maxPage = 64 << 20
 
-// Page returns the content of the page for a verified dossier.
+// Page returns the content of the HTML page for a verified consultation.
 func Page(done *offline.Consulted) *casepage.Case { return pageOf(done, false) }
 
-// pageOf is like Page. With byID it lists each trigger's breaches by id, as versions up to 1.1.0 do when they verify.
+// pageOf is like Page. If byID is true, it sorts each trigger's breaches by id, as program versions up to 1.1.0 do when
+// they verify a page.
 func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	page := &casepage.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
@@ -70,8 +72,9 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	return page
 }
 
-// periodOf returns a consultation's period, joined to the period of the consultation that it continues. It returns nil
-// unless both are proven without a gap, because a partial period could omit either party's breaches.
+// periodOf returns the verdicts of a consultation's period. If the consultation continues one from the previous accord,
+// the two periods are joined. The result is nil unless the whole time is proven without a gap, because a partial period
+// could omit either party's breaches.
 func periodOf(done *offline.Consulted) *casepage.Period {
 	if done.Period == nil {
 		return nil
@@ -91,13 +94,13 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 
 // Pages are the rendered pages of a folder.
 type Pages struct {
-	briefing, page []byte // page is nil if no single page satisfies all releases
-	// periodDir is the subfolder for both parties' verdicts: the constant periodDir if case.html shows them, or else
-	// eventsDir.
+	briefing, page []byte // page is nil if releases 1.0.0 and 1.1.0 would render it differently
+	// periodDir names the subfolder that holds both parties' verdicts. It is the constant periodDir if case.html shows
+	// those verdicts, and otherwise the constant eventsDir.
 	periodDir string
 }
 
-// Render returns the pages of a verified dossier in a language.
+// Render returns the HTML pages of a verified consultation in a language.
 func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	p.periodDir = periodDir
 	if p.briefing, err = Page(done).HTML(casepage.Current, language); err != nil {
@@ -114,7 +117,8 @@ func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	if format == casepage.Format2 || old.Period != nil && format4Misleads(old) {
 		old.Period, p.periodDir = nil, eventsDir
 	}
-	// Version 1.1.0 shows that a later accord has withdrawn a breach, and 1.0.0 does not.
+	// If a later accord has withdrawn a breach, version 1.1.0 shows that on the page and version 1.0.0 does not. No
+	// page would verify under both versions, so omit case.html.
 	withdrawnLater := func(b casepage.Breach) bool { return b.Latest != nil && !b.Latest.EarlierAccord.IsZero() }
 	if format == casepage.Format2 && slices.ContainsFunc(old.Breaches, withdrawnLater) {
 		return p, nil
@@ -123,8 +127,9 @@ func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	return p, err
 }
 
-// format4Misleads reports whether a page of format 4 would count victims twice, or show more breaches for the party
-// that fired less. That format ignores the size of an event, and counts harm per verdict.
+// format4Misleads reports whether a page in format 4 would count victims twice, or show more breaches for the party
+// that fired less. Both can happen because format 4 counts harm once per verdict, and ignores how many shots an event
+// has.
 func format4Misleads(c *casepage.Case) bool {
 	then := events.Count(c.Net.Accord, c.Events(casepage.Format4))
 	now := events.Measure(c.Net.Accord, c.Events(casepage.Current))
@@ -139,7 +144,7 @@ func (v *Result) checkPages(dir string) error {
 	for _, name := range []string{PageName, BriefingName} {
 		stored, err := term.ReadFile(filepath.Join(dir, name), maxPage)
 		if errors.Is(err, os.ErrNotExist) {
-			continue // the first versions wrote no page, and a user may have deleted one
+			continue // a page is optional: the first releases wrote none, and a user may have deleted it
 		}
 		if err != nil {
 			return err
@@ -170,7 +175,8 @@ func (v *Result) checkPages(dir string) error {
 	return nil
 }
 
-// matchesRendering reports whether stored equals the page rendered in the given format from the dossier in dir.
+// matchesRendering reports whether the stored page equals the page that the exported consultation in dir yields in the
+// given format.
 func (v *Result) matchesRendering(stored []byte, format casepage.Format, dir string) bool {
 	if format >= casepage.Format5 {
 		return isPage(stored, Page(v.Consulted), format)
@@ -190,7 +196,8 @@ var languageTag = regexp.MustCompile(`<html lang="(\w+)"`)
 // isPage reports whether page equals c rendered in the page's language, ignoring line endings and a byte-order mark.
 func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
 	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
-		return false // no release wrote such a page, and format 1 would hide the basis of a breach
+		// No release wrote so old a format under these rules, and format 1 would hide the basis of a breach.
+		return false
 	}
 	if format < casepage.Format4 && c.Period != nil {
 		return false // the page would hide the other party's breaches

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Result holds the facts that a case folder proves, and the checks that could not be made.
+// Result holds the facts that the folder of an exported consultation proves, and the checks that could not be made.
 type Result struct {
 	*offline.Consulted
 	// Totals counts both parties' events since PeriodFrom. It is nil if the folder does not prove them.
@@ -19,8 +19,8 @@ type Result struct {
 	NotChecked []string       `json:"not_checked,omitempty"`
 }
 
-// NewResult returns the result for a verified dossier. It lists in NotChecked the checks for which the dossier lacks
-// proofs.
+// NewResult returns the Result for a verified consultation. It lists in NotChecked the checks for which the export
+// lacks proofs.
 func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done}
 	if page := Page(done); page.Period != nil {
@@ -38,7 +38,8 @@ func NewResult(done *offline.Consulted) *Result {
 	return v
 }
 
-// Verify verifies the dossier d, which was read from dir, and checks that the pages in dir were rendered from it.
+// Verify verifies the exported consultation d, which was read from dir. It also checks that the HTML pages in dir were
+// rendered from d.
 func Verify(dir string, d *offline.Dossier) (*Result, error) {
 	done, err := offline.VerifyConsultation(d)
 	if err != nil {
@@ -60,7 +61,8 @@ func PartyName(done *offline.Consulted) string {
 	return string(done.Party)
 }
 
-// BreachStatus counts the breaches behind a consultation by status; it returns "" if there are none.
+// BreachStatus returns a line that counts a consultation's breaches by status: standing, withdrawn, superseded or
+// overturned. It returns "" if there are no breaches.
 func BreachStatus(v *offline.Consulted) string {
 	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
 	for _, b := range all {

@@ -26,7 +26,7 @@ type Determination struct {
 // reasonsAtOnce is the number of the majority's distinct reasons that the page shows; the rest are collapsed.
 const reasonsAtOnce = 3
 
-// decidedInquiry is an inquiry on the page. Nations that gave the same reasons share a card.
+// decidedInquiry is an inquiry as the page shows it. Nations that gave the same reasons share one box (a card).
 type decidedInquiry struct {
 	Title, Question, Exhibits, Note string
 	Reasons, MoreReasons, Dissents  []card
@@ -34,7 +34,8 @@ type decidedInquiry struct {
 	at treaty.Time
 }
 
-// decidedInquiries returns the inquiries whose verdicts stand and concern the case, the latest act first.
+// decidedInquiries returns the inquiries whose verdicts are current and appear on the page. They are sorted by the time
+// of the act, the latest first.
 func (p *page) decidedInquiries() (list []decidedInquiry) {
 	standing := map[treaty.Hash]*treaty.Verdict{}
 	for _, b := range p.Breaches {
@@ -94,7 +95,8 @@ func (p *page) reasonCards(all []Determination, dissent bool) (cards []card) {
 		var names []string
 		for _, d := range g {
 			name := string(d.Nation)
-			if m, ok := p.Net.Member(d.Nation); ok { // it may have left with the previous accord
+			// The nation may have been a member of the previous accord only. The page then shows its code.
+			if m, ok := p.Net.Member(d.Nation); ok {
 				name = m.Name
 			}
 			names = append(names, name)
@@ -112,7 +114,8 @@ func (p *page) reasonCards(all []Determination, dissent bool) (cards []card) {
 	return cards
 }
 
-// exhibits counts the different files on which some determinations rely, by kind.
+// exhibits returns a sentence that counts, by kind of exhibit, the distinct files on which the given determinations
+// rely.
 func (p *page) exhibits(all []Determination) string {
 	seen, counts := map[treaty.Hash]bool{}, map[treaty.ExhibitKind]int{}
 	for _, d := range all {

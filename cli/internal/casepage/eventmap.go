@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// maxShots bounds the lines from origin to target, so that a busy period stays legible.
+// maxShots limits the lines that the map draws from a firing position to its target, so that a busy period stays
+// legible.
 const maxShots = 40
 
 // shot links an event's origin to its target.
@@ -16,8 +17,8 @@ type shot struct {
 	from, to treaty.Position
 }
 
-// drawEvents returns the map of format 5. It draws each breach's number of acts at the point of impact if that is
-// known, or else at the origin.
+// drawEvents returns the map for page format 5. Each breach is a circle that shows its number of acts, such as shots or
+// strikes. The circle is at the point of impact if that is known, and otherwise at the origin.
 func (p *page) drawEvents(breaches []events.Event) string {
 	slices.SortStableFunc(breaches, func(a, b events.Event) int { return events.ByGravity(&a, &b) })
 	var clusters []cluster

@@ -45,7 +45,7 @@ func (p *page) placeFormat1(at treaty.Position) string {
 	const northPerE7 = 0.0111319 // metres
 	eastPerE7 := northPerE7 * math.Cos(float64(at.LatE7)/1e7*math.Pi/180)
 	name, leastM := coordinates(at), 100_000.0
-	if eastPerE7 < northPerE7/100 { // at a pole
+	if eastPerE7 < northPerE7/100 { // near a pole, where longitude gives no usable distance
 		return name
 	}
 	for _, t := range basemap.NaturalEarth().Towns {

@@ -13,7 +13,8 @@ import (
 // shownAtOnce is the number of a party's events that the page shows; the rest are collapsed.
 const shownAtOnce = 8
 
-// comparison is the part of format 4 that shows both parties' events of the period.
+// comparison is the section of the page that shows both parties' events in the consultation's period. Page format 4
+// introduced it.
 type comparison struct {
 	From, Until string
 	Totals      events.Totals
@@ -28,7 +29,7 @@ type side struct {
 	events.PartyTotals
 	Name        string
 	Triggering  int // number of events that met a trigger
-	Verdicts    int // number of BREACH verdicts, which shows how long the events lasted
+	Verdicts    int // number of BREACH verdicts; an event that lasts longer has more of them
 	First, Rest []card
 }
 
@@ -36,7 +37,7 @@ type side struct {
 type card struct {
 	Title, Quote string
 	Tags         []string
-	Trigger      string // the tag of an event that met a trigger
+	Trigger      string // the label that marks an event that met a trigger; "" for other events
 	Lines        []string
 	Harm         string // set only in format 5 and later
 	Note         string
@@ -74,7 +75,8 @@ func (p *page) compare() *comparison {
 	return c
 }
 
-// triggering returns the standing verdicts that met a trigger, or replace one that did.
+// triggering returns the set of current verdicts that met a trigger, or that supersede a verdict that did. A verdict is
+// in the set only if it is not withdrawn and still accuses the consultation's party.
 func (p *page) triggering() map[treaty.Hash]bool {
 	met := map[treaty.Hash]bool{}
 	for _, b := range p.Breaches {
@@ -169,7 +171,8 @@ func (p *page) agreement(v *treaty.Verdict) string {
 	return text
 }
 
-// subjectOf names the subject of a reply. It returns "" for a subject that is not part of the case.
+// subjectOf names the consultation, inquiry or verdict with the given id, to which a party has replied. It returns ""
+// if the id is of nothing on the page.
 func (p *page) subjectOf(id treaty.Hash) string {
 	if id == p.ID || id == p.Continues {
 		return p.Text("reply.consultation")

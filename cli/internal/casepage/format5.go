@@ -10,12 +10,12 @@ import (
 	"truceline/treaty"
 )
 
-// OtherConsultation is the state of a consultation about the other party.
+// OtherConsultation is the state of a consultation about the opponent of the party that the page is about.
 type OtherConsultation struct {
 	ID    treaty.Hash
 	Party treaty.Party
 	State treaty.ConsultationState
-	Due   treaty.Time // zero if the deadline has passed
+	Due   treaty.Time // the last deadline for the governments' answers; zero if it has passed
 }
 
 // briefing is the part of format 5 that earlier formats lack.
@@ -84,12 +84,15 @@ func (p *page) other() string {
 	}
 }
 
-// compareSizes is like compare, with each party's gravest events first.
+// compareSizes builds the comparison of both parties' events for page format 5. Unlike the method compare, it lists
+// each party's gravest events first.
 func (p *page) compareSizes() *comparison {
 	accord, b := p.Net.Accord, p.Briefing
 	end, ended := p.periodEnd()
 	for _, j := range p.Period.Verdicts {
-		if !ended { // an exercise's clock can run ahead of the signatures' time
+		// Extend the period to its last verdict, because an exercise's simulated clock can run ahead of the time in the
+		// checkpoint's signatures.
+		if !ended {
 			end = max(end, j.Verdict.LedgerTime)
 		}
 	}
@@ -158,7 +161,8 @@ func (p *page) gravest() *events.Event {
 	return e
 }
 
-// sizedCard describes an event, the target first. It names the weapon and the firing position only for a breach.
+// sizedCard returns the box that describes an event and its size, with the target before the origin. It names the
+// weapon and the firing position only if the event is a breach.
 func (p *page) sizedCard(e *events.Event) card {
 	when, v := p.minute(e.Time), e.LeadVerdict()
 	if last := p.minute(e.Last); last != when {
@@ -229,7 +233,8 @@ func (p *page) SizeText(s events.Size) string {
 	return strings.Join(parts, ", ")
 }
 
-// countedWithEvents returns the verdicts whose harm the page reports once for their whole event, and not per verdict.
+// countedWithEvents returns the set of verdicts whose harm the page reports once for the whole event that they belong
+// to, instead of once for each verdict.
 func (p *page) countedWithEvents() map[treaty.Hash]bool {
 	counted := map[treaty.Hash]bool{}
 	for _, e := range p.events {

@@ -21,7 +21,7 @@ type cluster struct {
 	town         *gazetteer.Town // may be nil
 	name         string
 	lat, lon     float64
-	hollow       bool // format 5 and later: drawn hollow, because no impact is known
+	hollow       bool // from page format 5 on: the circle is not filled, because no point of impact is known
 }
 
 // clusters groups breaches by party and town, the largest group first.
@@ -30,7 +30,9 @@ func (p *page) clusters(breaches []*treaty.Verdict) (all []cluster) {
 		party := p.Net.Accord.Party(v.Party)
 		town, _, _ := nearestTown(v.Position)
 		i := slices.IndexFunc(all, func(c cluster) bool { return c.party == party && c.town == town })
-		if i < 0 || p.Format >= Format4 { // no averaging: a gun and its target lie on opposite sides
+		// From format 4 on, each breach keeps its own position. A gun and its target lie on opposite sides of the line,
+		// so their mean position would mislead.
+		if i < 0 || p.Format >= Format4 {
 			i, all = len(all), append(all, cluster{party: party, town: town})
 		}
 		c := &all[i]
@@ -140,7 +142,8 @@ func (d *drawing) water() {
 	}
 }
 
-// line draws a line and the bands along it, each on the side of the party that it binds.
+// line draws a contact line and the accord's zones that run along it as bands. Each band is drawn on the side of the
+// party that it restricts.
 func (d *drawing) line(l *treaty.Line, number int) {
 	path := d.Path(l.Vertices)
 	for i, z := range d.Net.Accord.Zones {
@@ -206,7 +209,7 @@ func (d *drawing) circles(clusters []cluster) {
 	}
 	least := 9.0
 	if d.Format >= Format4 {
-		least = 13 // legible on a phone
+		least = 13 // a larger minimum radius, so that the number is legible on a phone
 	}
 	radius := func(c circle) float64 { return max(least, largest*math.Sqrt(float64(c.count)/float64(most))) }
 	for i := range all {

@@ -2,10 +2,12 @@
 //
 // A verifier renders the page again from the folder's proofs and compares the bytes, so the output of a released format
 // must never change. The package therefore has its own template, styles, messages and rules for place names. It shares
-// only geometry, the built-in map data and package events with other pages, and its tests pin all three.
+// only three things with other pages: the geometry, the built-in map data and the package "events". Its tests fail if
+// any of them changes the output.
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
-// from format N on. A new language needs a new format too. Pin a format at its release, as TestFormat4 does.
+// from format N on. A new language needs a new format too. When a format is released, add a test that fixes its output,
+// like TestFormat4.
 package casepage
 
 import (
@@ -32,7 +34,9 @@ const (
 	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
 	Format3                   // states its format, the basis of a breach, and the licences of the map
 	Format4                   // release 1.1.0: adds both parties' events, replies and open inquiries
-	Format5                   // adds sizes, the gravest event, the guarantee, inquiries' reasons and how to answer
+	// Format5 adds the events' sizes, the gravest event, the wording of the guarantee, the reasons given in inquiries,
+	// and instructions for answering.
+	Format5
 
 	Current = Format5
 )
@@ -49,24 +53,24 @@ func StatedFormat(page []byte) (f Format, ok bool) {
 	return Format(n), err == nil
 }
 
-// Case is the content of a page.
+// Case is an exported consultation, as its page presents it.
 type Case struct {
 	ID       treaty.Hash
 	Net      *treaty.Network
 	Last     *treaty.Consultation // the latest entry
 	Breaches []Breach             // including those of the consultation that this one continues
 	Answers  []Answer             // oldest first
-	// Continues is the consultation under the previous accord, or zero.
+	// Continues is the id of the previous accord's consultation that this one continues, or zero.
 	Continues treaty.Hash
-	// Size and Signed are the size and the time of the checkpoint that proves the content.
+	// Size is the size of the checkpoint that proves the content, and Signed is the time at which it was signed.
 	Size   uint64
 	Signed string
 	// Complete reports whether the folder proves that no entry is missing up to Signed.
 	Complete bool
-	// Period is nil if the folder has only the breaches that met a trigger.
+	// Period holds both parties' verdicts. It is nil if the export has only the breaches that met a trigger.
 	Period *Period
-	// Grounds are those of the last trigger that was met, or nil. Other is the latest consultation about the other
-	// party, or nil.
+	// Grounds describes the breaches that met the most recent trigger, or is nil. Other is the latest consultation
+	// about the other party, or nil.
 	Grounds *treaty.Grounds
 	Other   *OtherConsultation
 	Decided []Decided
@@ -77,8 +81,8 @@ type Breach struct {
 	ID      treaty.Hash
 	Verdict *treaty.Verdict
 	Harm    *treaty.HarmCount // nil if none was reported
-	Accord  *treaty.Accord    // the earlier accord under which it was judged, or nil
-	// Latest is the verdict that supersedes it, or nil.
+	Accord  *treaty.Accord    // the accord under which the breach was judged if that is an earlier one, or else nil
+	// Latest is the latest verdict that supersedes the breach, or nil.
 	Latest    *treaty.Verdict
 	LatestID  treaty.Hash
 	Withdrawn bool
@@ -89,8 +93,9 @@ type Answer struct {
 	Nation   treaty.Nation
 	Answer   treaty.Answer
 	Received treaty.Time // ledger time
-	Late     bool        // received while no round was open
-	// Current reports whether this is the government's latest answer, and no new round has begun since.
+	Late     bool        // received while the consultation had no open round of answers
+	// Current reports whether this is the government's latest answer, and the governments have not been asked again
+	// since.
 	Current bool
 }
 
@@ -110,7 +115,7 @@ var (
 	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
 )
 
-// page is a case in one format and language. The template reads its exported names.
+// page is a Case in one format and language. The HTML template reads its exported fields and methods.
 type page struct {
 	*Case
 	Format     Format
@@ -123,7 +128,7 @@ type page struct {
 	Briefing   *briefing
 
 	words  *words.Words
-	events []events.Event // of the period, the gravest first; only format 5 sets them
+	events []events.Event // the events of the consultation's period, the gravest first; set only in format 5
 }
 
 // HTML renders the case as one self-contained page.

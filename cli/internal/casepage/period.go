@@ -31,8 +31,9 @@ func (c *Case) periodEnd() (end treaty.Time, ended bool) {
 	return signed, false
 }
 
-// Events returns the events that have an act in the period, newest first, joined as the given format joins them. A
-// breach found by an inquiry is dated as it is for triggers (Verdict.TriggerTime). c.Period must not be nil.
+// Events returns the events that have an act in the consultation's period, newest first. The format determines how
+// verdicts are grouped into events. Each verdict is dated by Verdict.TriggerTime, so a breach that an inquiry was the
+// first to find has the time of its verdict. c.Period must not be nil.
 func (c *Case) Events(format Format) []events.Event {
 	end, ended := c.periodEnd()
 	inPeriod := func(m events.Member) bool {

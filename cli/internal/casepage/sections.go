@@ -37,7 +37,8 @@ func (p *page) sections() []section {
 
 func (c *Case) countAnswers() consult.Counted {
 	stances := c.Last.Answers
-	if !c.Net.Accord.Policy.RoundsBind() { // under rules 0 an answer counts even without an entry
+	// Under rules 0 an answer counts even if no entry of the consultation reports it, so count the answers themselves.
+	if !c.Net.Accord.Policy.RoundsBind() {
 		stances = nil
 		for _, a := range c.Answers {
 			if a.Current {
@@ -48,8 +49,8 @@ func (c *Case) countAnswers() consult.Counted {
 	return consult.Count(stances, c.Last.LedgerTime)
 }
 
-// progress returns the section with the counts of answers and the deadlines. leavingKey names the message for retracted
-// affirmations.
+// progress returns the section with the counts of the governments' answers and the deadlines. leavingKey is the key of
+// the message that counts the governments that have retracted their affirmation.
 func (p *page) progress(n consult.Counted, affirmed int, leavingKey string) section {
 	counts := []string{p.Text("consultation.needed", "a", affirmed, "needed", p.Net.ToAffirm())}
 	add := func(key string, n int) {

@@ -46,7 +46,7 @@ func (p *page) summary() *summary {
 		}
 	}
 	s.Parties = accord.In(p.Language).Parties
-	if p.Format < Format4 || p.Period == nil { // otherwise the comparison has the map
+	if p.Format < Format4 || p.Period == nil { // otherwise the map is in the section that compares the parties
 		s.Map = template.HTML(p.drawMap(standing))
 	}
 	return s
@@ -76,7 +76,7 @@ func (p *page) ballot() *summary {
 	return s
 }
 
-// Boxes returns the CSS class of each government's box.
+// Boxes returns a CSS class for each government's box in the row that shows the answers: yes, open or no.
 func (s *summary) Boxes() []string {
 	return slices.Concat(slices.Repeat([]string{"yes"}, s.Yes), slices.Repeat([]string{"open"}, s.Open),
 		slices.Repeat([]string{"no"}, s.No))

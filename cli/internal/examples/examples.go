@@ -13,7 +13,8 @@ import (
 //go:embed examples.txt
 var text string
 
-// width leaves room in 80 columns for the help's indentation and a trailing backslash.
+// width is the maximum length of an example's line. It leaves room in 80 columns for the help's indentation and a
+// trailing backslash.
 const width = 75
 
 // Lines returns all examples, without the program's name.

@@ -80,14 +80,16 @@ func verifyClient(chain []*x509.Certificate, own *x509.Certificate, authorities 
 	return err
 }
 
-// Local returns the configuration of a client that can read the listener's own files.
+// Local returns the TLS configuration for a client on the node's machine, which can read the listener's own certificate
+// and key.
 func Local(listener Files) (*tls.Config, error) {
 	own, err := listener.keyPair()
 	if err != nil {
 		return nil, err
 	}
 	return &tls.Config{
-		// The pinned certificate replaces the usual verification, because it need not name the local address.
+		// Skip the usual verification, because the listener's certificate need not name the local address.
+		// VerifyConnection instead requires exactly that certificate.
 		InsecureSkipVerify: true,
 		VerifyConnection: func(c tls.ConnectionState) error {
 			if !c.PeerCertificates[0].Equal(own.Leaf) {

@@ -20,7 +20,8 @@ import (
 // KeyFileName is the name of the private key in a government's key folder.
 const KeyFileName = "confidential.key"
 
-// MaxRecipient bounds a recipient file: a key of 1,959 characters, a signature and a title.
+// MaxRecipient is the maximum size of a recipient file, which holds a government's public encryption key of 1,959
+// characters, a signature and a title.
 const MaxRecipient = 8 << 10
 
 // RecipientFileName returns the name of a government's recipient file.

@@ -66,7 +66,8 @@ func HashFile(path string) (treaty.Hash, error) {
 	return treaty.Hash(h.Sum(nil)), err
 }
 
-// checkFiles matches the files to the exhibits by content, so a file that was obtained later may have any name.
+// checkFiles matches the files in the folder to the inquiry's exhibits by their hashes. A file that the user adds to
+// the folder later may therefore have any name.
 func (r *Result) checkFiles(dir string) error {
 	list, err := os.ReadDir(filepath.Join(dir, Files))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

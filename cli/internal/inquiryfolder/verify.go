@@ -15,14 +15,14 @@ import (
 	"truceline/treaty"
 )
 
-// Result is the verified content of a case folder.
+// Result is the verified content of an exported inquiry's folder.
 type Result struct {
 	Valid       bool        `json:"valid"`
 	ID          treaty.Hash `json:"id"`
 	Accord      treaty.Hash `json:"accord"`
-	Fingerprint string      `json:"fingerprint"` // of the observers' policy
+	Fingerprint string      `json:"fingerprint"` // of the verification policy, which lists the nations' keys
 	*treaty.Inquiry
-	// Verdicts holds the inquiry's verdict, and then those in the folder that superseded it.
+	// Verdicts holds the inquiry's verdict, followed by any verdicts in the folder that superseded it.
 	Verdicts       []*treaty.Verdict   `json:"verdicts,omitempty"`
 	Exhibits       []Exhibit           `json:"exhibits"`
 	Determinations []Determination     `json:"determinations"`
@@ -39,7 +39,7 @@ type Exhibit struct {
 	Nation treaty.Nation `json:"nation"`
 	*treaty.InquiryExhibit
 	Present bool `json:"present"`
-	// Notes are the filer's statements on custody, and its retraction.
+	// Notes are later statements by the nation that filed the exhibit: its chain of custody, and any retraction.
 	Notes []treaty.ExhibitNote `json:"notes,omitempty"`
 }
 
@@ -50,8 +50,8 @@ type Determination struct {
 	*treaty.Determination
 }
 
-// Verify checks a case folder under an accord that the caller trusts. A missing file is reported in the result; a
-// missing entry or an altered file is an error.
+// Verify checks the folder of an exported inquiry under an accord that the caller trusts. An exhibit's missing file is
+// only reported in the result. A missing ledger entry or an altered file is an error.
 func Verify(dir string, net *treaty.Network) (*Result, error) {
 	entries, checkpoints, err := readEntries(dir, net.Ledger().Policy())
 	if err != nil {
@@ -85,10 +85,11 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	return r, r.checkFiles(dir)
 }
 
-// protect checks that the folder's post-quantum proof covers the entries below index end under each of the checkpoints.
+// protect checks the folder's post-quantum proof against each of the given checkpoints. The proof must cover all ledger
+// entries whose index is less than end.
 func protect(dir string, net *treaty.Network, checkpoints []string, end uint64) (p *offline.Protection, err error) {
 	proof, err := offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
-	for _, checkpoint := range checkpoints { // an unmodified export has only one
+	for _, checkpoint := range checkpoints { // an unmodified export has only one checkpoint
 		if err == nil && (p == nil || p.Protected) {
 			p, err = offline.ProtectTree(net, []byte(checkpoint), end, proof)
 		}
@@ -171,7 +172,8 @@ func (r *Result) checkID(id treaty.Hash) error {
 	return nil
 }
 
-// checkComplete compares the folder with the inquiry's last entry, which names the verdict and every vote.
+// checkComplete checks that the folder holds the verdict and every determination that the inquiry's last ledger entry
+// names.
 func (r *Result) checkComplete(net *treaty.Network) error {
 	if r.Inquiry == nil {
 		return errors.New("the entry that opened the inquiry is missing")

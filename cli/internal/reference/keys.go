@@ -49,7 +49,7 @@ func Names[E Enum]() (names []string) {
 
 func values[E Enum]() string { return strings.Join(Names[E](), ", ") }
 
-// A section is the table of one struct. Its title is the first key that has that type.
+// A section is the table that documents one struct. Its title is the first YAML key whose value has that struct type.
 type section struct{ title, typeName string }
 
 type keyWriter struct {
@@ -116,7 +116,8 @@ func (w *keyWriter) writeKeys(typeName string) {
 	}
 }
 
-// describe returns the description of a key's type. For a struct that is a link to its section.
+// describe returns the description of a YAML key's type. For a struct type, the description is a link to the struct's
+// section.
 func (w *keyWriter) describe(key string, t ast.Expr) string {
 	switch t := t.(type) {
 	case *ast.StarExpr:

@@ -33,7 +33,7 @@ func Pages(root string, app *ucli.App) (map[string]string, error) {
 	}, errors.Join(nodeErr, accordErr)
 }
 
-// page marks a text as generated, and turns the manual's paths in it into links.
+// page prefixes text with a notice that it is generated, and turns the paths of manual pages in the text into links.
 func page(source, text string) string {
 	return "<!-- Generated from " + source + " by `go generate ./cli`. Do not edit. -->\n" +
 		docPath.ReplaceAllString(text, "[details](../$1)")

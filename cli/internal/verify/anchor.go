@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// splitAnchor finds an anchor proof in the files at paths, either inside a packed verdict or as a separate file. It
-// returns the paths without the separate file.
+// splitAnchor finds an anchor proof, which proves a verdict with the keys of a later accord. The proof may be inside a
+// packed (single-file) verdict, or be a separate file among paths. rest is paths without that separate file.
 func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err error) {
 	for _, path := range paths {
 		b, err := term.ReadFile(path, maxProofFile)
@@ -30,8 +30,9 @@ func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err
 	return rest, anchor, nil
 }
 
-// verifyAnchored verifies a verdict from an earlier accord than the trusted one, using its anchor proof. If the trusted
-// accord is not later than the verdict's, done is false, and the caller must use the verdict's own proof.
+// verifyAnchored verifies a verdict whose accord is older than the trusted accord. It uses the anchor proof, in which
+// the later accord's nations vouch for the older ledger. If the trusted accord is not later than the verdict's accord,
+// done is false, and the caller must use the verdict's own proof.
 func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files [][]byte) (done bool, err error) {
 	var trusted *treaty.Network
 	for i, b := range files {
@@ -61,8 +62,8 @@ func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files 
 	return true, nil
 }
 
-// followAnchor follows links from the trusted accord to the accord that made the anchor, and verifies the verdict under
-// that accord.
+// followAnchor follows links from the trusted accord to the accord that signed the anchor (its statement of an earlier
+// log's final root). It then verifies the verdict with that accord's keys.
 func followAnchor(
 	entry []byte, anchor *treaty.AnchorProof, trusted *treaty.Network, links []*treaty.Link,
 ) (v *offline.Verified, history *offline.History, err error) {

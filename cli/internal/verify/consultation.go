@@ -81,7 +81,7 @@ func PolicyFlag(c *ucli.Context) ([]byte, error) {
 	return offline.Restore(b), nil
 }
 
-// ShowConsultation prints a verified case folder.
+// ShowConsultation prints the result of verifying an exported consultation.
 func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	term.Printf(c, "consultation about %s, %s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
 		term.ExerciseMark(v.Exercise), term.Printable(v.Summary))
@@ -94,7 +94,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	}
 	if v.Before != nil {
 		if v.Triggers == 0 && v.NotRecounted == "" {
-			rows = nil // all its breaches belong to the consultation that it continues
+			rows = nil // no trigger was met under this accord: all breaches are the earlier consultation's
 		}
 		rows = append(rows, []string{"continues", fmt.Sprintf("consultation %s under accord %s", v.Before.ID.Short(),
 			v.Before.Accord.Short())})

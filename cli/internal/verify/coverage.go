@@ -112,7 +112,8 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		"The absence of a verdict does not prove that nobody fired.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
-// runs formats each run of consecutive pieces of the line that have the same, nonzero number of hours.
+// runs formats the hours of coverage, given for each 10 km piece of the line. It joins consecutive pieces that have the
+// same number of hours, and omits pieces with none.
 func runs(hours []int) (out []string) {
 	km := int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for i := 0; i < len(hours); {

@@ -27,7 +27,8 @@ func describeHistory(h *offline.History) string {
 	return strings.Join(words, ", then ")
 }
 
-// linkedPolicy follows links from the trusted accord to that of a verdict, and returns the latter's policy.
+// linkedPolicy follows links from the trusted accord to the accord of a verdict. It returns the chain of accords, and
+// the verification policy (keys and quorum) of the verdict's accord.
 func linkedPolicy(
 	entry, proof []byte, trusted *treaty.Network, links []*treaty.Link,
 ) (*offline.History, []byte, error) {

@@ -40,7 +40,7 @@ func NoteProtection(c *ucli.Context, p *offline.Protection) {
 	term.Note(c, "%s\n", strings.Join(term.Folded("Post-quantum proof: "+term.Printable(p.String())+".", 78), "\n  "))
 }
 
-// Proofs holds the post-quantum proofs of single entries that came with a command's files.
+// Proofs holds the post-quantum proofs that were found among a command's files. Each proves one ledger entry.
 type Proofs struct {
 	names []string
 	files [][]byte
@@ -80,8 +80,8 @@ func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 	return rest, proofs, nil
 }
 
-// checkAbout returns an error if a proof matches none of the entries and links, which means that a file is forged or
-// damaged.
+// checkAbout returns an error if one of the post-quantum proofs is about none of the given entries and links. Such a
+// proof means that a file is forged or damaged.
 func (p *Proofs) checkAbout(links []*treaty.Link, entries ...[]byte) error {
 	for _, l := range links {
 		entries = append(entries, l.Entry)
@@ -95,7 +95,7 @@ func (p *Proofs) checkAbout(links []*treaty.Link, entries ...[]byte) error {
 	return nil
 }
 
-// ProtectHistory checks the post-quantum proofs of all links of a history.
+// ProtectHistory checks the post-quantum proofs of all links in a chain of accords.
 func (p *Proofs) ProtectHistory(c *ucli.Context, h *offline.History, links []*treaty.Link) error {
 	gap, err := h.Protect(links, p.files)
 	return cmp.Or(err, p.checkAbout(links), Demand(c, cmp.Or(gap, &offline.Protection{Protected: true})))

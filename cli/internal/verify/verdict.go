@@ -181,8 +181,9 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 // maxProofFile bounds any of the files that prove a verdict.
 const maxProofFile = max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding, treaty.MaxAnchorProof)
 
-// readProofFiles reads files, and undoes harmless changes such as converted line endings. A packed verdict yields its
-// entry and proof, and also its policy if it is the only file. names[i] is the path that files[i] came from.
+// readProofFiles reads a verdict's files, and undoes harmless changes such as converted line endings. A packed
+// (single-file) verdict is split into its entry and its proof. The policy inside it is used only if no other file is
+// given. names[i] is the path that files[i] came from.
 func readProofFiles(paths []string) (names []string, files [][]byte, err error) {
 	for _, path := range paths {
 		b, err := term.ReadFile(path, maxProofFile)

@@ -42,7 +42,8 @@ func App() *ucli.App {
 	}))
 }
 
-// printResult prints the result of a check as JSON or, if the check failed, the reason.
+// printResult prints the result of a check as JSON. If the check failed, it prints the reason as JSON instead, and
+// returns term.ErrAnswerIsNo.
 func printResult(c *ucli.Context, result any, failure error) error {
 	if failure == nil {
 		return term.PrintJSON(c, result)

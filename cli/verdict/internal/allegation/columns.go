@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// Roles are the meanings that a column can have.
+// Roles are the meanings that a column in a list of allegations can have.
 var Roles = []string{
 	"date", "time", "end-date", "end-time", "zone", "place", "raion", "oblast", "lat", "lon", "kind", "accused", "victim",
 }
@@ -47,8 +47,9 @@ var specificWords = byWord(map[string]string{
 		"victime touchée opfer betroffene ofiara poszkodowana",
 })
 
-// genericWords maps words that decide a role only in a heading without a specific word: "side" is the accused, but
-// "side affected" is not. Words mapped to "" are filler.
+// genericWords maps vague words in headings to column roles. Such a word decides the role only if the heading has no
+// word from specificWords. For example, the heading "side" means the accused party, but "side affected" does not. Words
+// that map to "" are filler.
 var genericWords = byWord(map[string]string{
 	"kind":    "kind type вид тип art rodzaj",
 	"accused": "party side by actor сторона partie partei seite strona",

@@ -18,8 +18,9 @@ var timeRoles = []string{"date", "time", "end-date", "end-time"}
 
 // dateConventions are a list's date conventions, which can be inferred only from all its rows together.
 type dateConventions struct {
-	// orders holds the date orders that the unambiguous dates show, by separator. They may differ, because a
-	// spreadsheet program rewrites only the dates that it understands, with its own separator.
+	// orders maps each date separator to the order of day and month that the list's unambiguous dates show. The order
+	// may differ between separators, because a spreadsheet program rewrites only the dates that it understands, and
+	// gives them its own separator.
 	orders map[string]DateOrder
 	// dayOnly marks the time columns in which every row has midnight, and which therefore give only a day.
 	dayOnly map[string]bool

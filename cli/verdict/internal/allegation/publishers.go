@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// publisher describes the export format of a public dataset, for which guessing roles from the headings would fail. All
-// headings are normalized.
+// publisher describes the export format of a known public dataset, whose columns cannot be guessed from their headings.
+// All headings in a publisher are in the form that normalize returns.
 type publisher struct {
 	about     string
-	signature []string          // the headings that identify it; "|" separates alternatives
+	signature []string          // the headings that identify the dataset; "|" separates alternatives
 	roles     map[string]string // by heading
 	extra     map[string]string // the headings that adjust reads, with their use
 	// adjust applies the dataset's conventions to a row. cell returns the row's text under a heading.
@@ -117,7 +117,8 @@ var viina = &publisher{
 	},
 }
 
-// VIINA's labels for events that are neither fire nor a strike, and for harm by an unspecified weapon.
+// The labels of the VIINA conflict dataset for events that are neither fire nor a strike, and for harm by an
+// unspecified weapon.
 var (
 	viinaOtherActs = []string{"t airalert", "t arrest", "t cyber", "t san", "t occupy", "t retreat", "t control"}
 	viinaHarms     = []string{"t property", "t hospital", "t civcas", "t milcas"}

@@ -38,7 +38,8 @@ var (
 	ErrOutOfScope = errors.New("the event is neither fire nor a strike")
 )
 
-// fields holds a row's text by role, and the adjustments that its publisher's conventions require.
+// fields holds a row's text, keyed by the role of each column. It also holds the adjustments that the conventions of
+// the list's publisher require.
 type fields struct {
 	text                   map[string]string
 	regionOnly, outOfScope bool
@@ -129,8 +130,8 @@ func (r *Reader) accused(f *fields) (treaty.Party, error) {
 
 var (
 	unknownActor = regexp.MustCompile(`^(?:$|n ?a$|unknown|unidentified|невідом|неизвест|inconnu|unbekannt|nieznan)`)
-	// stateOrgan matches words such as "army of" around a state's name, with which it still means the state. Other
-	// words are not stripped: "Freedom of Northland Legion" may be Northland's enemy.
+	// stateOrgan matches words such as "army of" before or after a state's name. They are stripped, because the phrase
+	// still means that state. Other words are kept: "Freedom of Northland Legion" may be Northland's enemy.
 	stateOrgan = regexp.MustCompile(`^(?:(?:(?:military|armed|police) )?forces|army|government) of (?:the )?|` +
 		` (?:(?:armed )?forces|army|military|government)$`)
 	// regimeYears matches the years and the unit that ACLED appends to a state's forces.

@@ -15,8 +15,8 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// MaxFile bounds a list, and a workbook when it is unpacked. A whole export of 300,000 rows has about 250 MB as CSV,
-// and twice that as a sheet.
+// MaxFile is the maximum size of a list of allegations, and of an XLSX workbook once it is unzipped. A public dataset's
+// whole export of 300,000 rows has about 250 MB as CSV, and twice that as an unzipped sheet.
 const MaxFile = 1 << 30
 
 // maxTitleLines is the maximum number of lines above the header row.

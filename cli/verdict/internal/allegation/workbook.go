@@ -137,7 +137,9 @@ func (t *Table) formatDates(from1904 bool) {
 	for _, role := range timeRoles {
 		for _, row := range t.Rows {
 			days, err := strconv.ParseFloat(t.cell(row.Cells, role), 64)
-			isSerial := days >= 0 && days < 1 || days >= 10_000 && days < 200_000 // unlike 14.30 or 20261220
+			// Accept only plausible serial numbers, so that a time such as 14.30 or a date such as 20261220 stays
+			// unchanged.
+			isSerial := days >= 0 && days < 1 || days >= 10_000 && days < 200_000
 			if err != nil || !isSerial {
 				continue
 			}
