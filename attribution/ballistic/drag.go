@@ -8,7 +8,8 @@ import (
 // knot is one row of a drag table.
 type knot struct{ mach, cd float64 }
 
-// Curve gives the drag coefficient by Mach number. It is linear between its knots and constant beyond them.
+// Curve gives the drag coefficient by Mach number. It interpolates linearly between the rows of a drag table (knots),
+// and is constant outside the table.
 type Curve struct{ knots []knot }
 
 // CD returns the drag coefficient at a Mach number, and its derivative there.
@@ -32,8 +33,8 @@ func (c *Curve) CD(mach float64) (cd, slope float64) {
 	return k[lo].cd + float64(slope*(mach-k[lo].mach)), slope
 }
 
-// DragK returns the drag constant K = form·π·diameter²/(8·mass), in m²/kg. The deceleration is K times the air's
-// density, the drag coefficient and the squared airspeed.
+// DragK returns the drag constant K = form·π·diameter²/(8·mass), in m²/kg, where `form` is the projectile's form
+// factor. The deceleration is the product of K, the air's density, the drag coefficient and the squared airspeed.
 func DragK(form, diameter, mass float64) (float64, error) {
 	if !within(form, 0.1, 10) || !within(diameter, 0.001, 2) || !within(mass, 0.001, 10_000) {
 		return 0, fmt.Errorf("shell of %g m and %g kg with form factor %g: "+

@@ -7,8 +7,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// fix extrapolates the fitted trajectory to the ground at both ends. misfit is the fit's reduced chi-squared. If misfit
-// exceeds 1, the covariance is multiplied by it.
+// fix extrapolates the fitted trajectory to the ground at both ends. `misfit` is the fit's reduced chi-squared. If it
+// exceeds 1, the covariance is scaled up by that factor.
 func (f *fit) fix(misfit float64) (*Fix, error) {
 	cov, ok := invert(&f.normal)
 	if !ok {
@@ -60,8 +60,8 @@ func (f *fit) ends() (first, last int) {
 	return first, last
 }
 
-// toGround integrates fl in steps of dt to the given height, and returns that point with its covariance. It returns
-// ErrVague if the point's error in metres reaches the limit given in vaguest.
+// toGround integrates the flight fl in steps of dt until it reaches the given height, and returns that point with its
+// covariance. It returns ErrVague if the point's error is `vaguest` metres or more.
 func (f *fit) toGround(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
 	from := fl.state()
 	if err := f.w.cross(fl, b, dt, height, false); err != nil {
@@ -75,7 +75,8 @@ func (f *fit) toGround(fl *flight, b Shell, dt, height, vaguest float64, cov *[n
 	if !(math.Abs(x[5]) > 1) {
 		return Place{}, ErrVague
 	}
-	// An error in height moves the ground point along the trajectory.
+	// If the trajectory is too high or too low, it meets the ground further on or sooner. `slope` converts such an
+	// error to a horizontal shift: it holds the metres east and north for each metre of height.
 	slope := [2]float64{x[3] / x[5], x[4] / x[5]}
 	var g [2][nPar]float64
 	for i := range 2 {

@@ -13,7 +13,9 @@ const (
 	maxFlightS       = 400  // longest integration, forwards or backwards
 	earthRadiusM     = 6_371_000
 	earthRateRadPerS = 7.292115e-5 // earth's rotation rate
-	params           = 9           // number of parameters: position (3), velocity (3), ln K, wind (2)
+	// params counts the parameters of a trajectory: position (3), velocity (3), the logarithm of the drag constant K,
+	// and wind (2).
+	params = 9
 )
 
 // ErrNoGround is returned if a trajectory does not reach the requested height within the model's bounds.
@@ -49,8 +51,8 @@ type State struct {
 // wind.
 type Shell struct{ K, WindEast, WindNorth float64 }
 
-// flight is the integrator's state: position and velocity x at time t, and optionally their partial derivatives g with
-// respect to the parameters.
+// flight is the integrator's state. x holds the position and velocity at time t. The optional g holds their partial
+// derivatives with respect to the trajectory's parameters.
 type flight struct {
 	t float64
 	x [6]float64
@@ -111,7 +113,8 @@ func (w *World) gravity(sinLatitude, h float64) float64 {
 	return float64(9.780327 * (1 + float64(0.0053024*num.Sq(sinLatitude))) * (1 - float64(2*h/earthRadiusM)))
 }
 
-// rateOf evaluates the equations of motion into r, and also their variational equations if f.g is not nil.
+// rateOf evaluates the equations of motion at the state f, and stores the time derivatives in r. If f has partial
+// derivatives (f.g is not nil), it also stores the time derivatives of those.
 func (w *World) rateOf(f *flight, b Shell, r *rate) {
 	x := &f.x
 	up := w.heightAbove(x[0], x[1], x[2])
@@ -265,8 +268,8 @@ func (w *World) seek(s State, b Shell, dt, height float64, apex bool) (State, er
 	return f.state(), nil
 }
 
-// cross integrates f in steps of dt until it drops through the given height or, if apex is set, until it stops
-// climbing.
+// cross integrates the flight f in steps of dt until it drops through the given height. If `apex` is true, it stops at
+// the highest point instead.
 func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
 	radius, _ := w.earth()
 	left := func(f *flight) float64 {

@@ -6,8 +6,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// solve fits the trajectory to the plots that f.used marks, with up to twelve damped Gauss-Newton steps. It reports
-// whether the estimate is valid.
+// solve fits the trajectory to the plots for which f.used is true, with up to twelve damped Gauss-Newton steps. It
+// reports whether the estimate is valid.
 func (f *fit) solve() bool {
 	cost, damp := f.linearize(), 1e-9
 	for range 12 {
@@ -51,7 +51,7 @@ func (f *fit) solve() bool {
 }
 
 // invert inverts a positive definite matrix by Cholesky decomposition, after scaling it to a unit diagonal. ok is false
-// if it is singular.
+// if the matrix is singular.
 func invert(m *[nPar][nPar]float64) (out [nPar][nPar]float64, ok bool) {
 	var l [nPar][nPar]float64
 	var d [nPar]float64

@@ -16,8 +16,9 @@ const (
 	gateChi2  = 16.27 // 99.9 % quantile of chi-squared with three degrees of freedom
 	// unseenArcError is the model's error as a fraction of the extrapolated distance.
 	unseenArcError = 0.0025
-	// dragShapeSigma is the error of ln K (see DragK) at Mach numbers that the track did not cover. Real shells deviate
-	// from the standard drag curve G7: for the 155 mm M101 shell, ln(Cd/G7) varies by 0.25. This is half of that.
+	// dragShapeSigma is the error of ln K, the logarithm of the drag constant, at Mach numbers that the track did not
+	// cover. The error arises because real shells deviate from the standard drag curve G7. For the 155 mm M101 shell,
+	// the logarithm of the ratio of the real to the standard drag varies by 0.25, and this sigma is half of that range.
 	dragShapeSigma = 0.12
 	maxErrorM      = 3000 // largest accepted error of an extrapolated origin or impact
 )
@@ -82,9 +83,11 @@ const (
 
 // fit is the working state of the least-squares fit of one track.
 type fit struct {
-	w            *World
-	tr           *Track
-	estimate     [nPar]float64 // state at the first plot, ln K, wind, and north error
+	w  *World
+	tr *Track
+	// estimate holds the position and velocity at the first plot, the logarithm of the drag constant, the wind, and the
+	// error of the radar's north alignment.
+	estimate     [nPar]float64
 	used         []bool
 	normal       [nPar][nPar]float64
 	right        [nPar]float64
@@ -209,8 +212,8 @@ func (f *fit) start() bool {
 	return !math.IsInf(best, 1)
 }
 
-// through sets the estimate to the trajectory through plots a and b, by the shooting method, and reports whether it is
-// valid.
+// through sets the estimate to the trajectory that passes through the plots a and b, and reports whether that
+// trajectory is valid. It finds the initial velocity by repeated correction (the shooting method).
 func (f *fit) through(a, b *Plot) bool {
 	from, to, d := a.point(), b.point(), b.T-a.T
 	s := State{T: a.T, P: from}
@@ -256,11 +259,12 @@ func (f *fit) launch() flight {
 	return fl
 }
 
-// linearize builds the normal equations of the priors and the used plots, and returns their chi-squared.
+// linearize builds the least-squares normal equations from the priors and the plots that are not outliers. It returns
+// the chi-squared of the current estimate.
 func (f *fit) linearize() float64 { return f.measure(true) }
 
-// measure computes every plot's Mahalanobis distance from the estimated trajectory. If partials is true, it also builds
-// the normal equations, and returns the chi-squared.
+// measure computes every plot's Mahalanobis distance from the estimated trajectory. If `partials` is true, it also
+// builds the normal equations, and returns the chi-squared.
 func (f *fit) measure(partials bool) float64 {
 	f.normal, f.right = [nPar][nPar]float64{}, [nPar]float64{}
 	cost := 0.0
@@ -373,8 +377,8 @@ func (f *fit) enough() bool {
 	return n >= minPlots && 10*n >= 6*len(f.used) && f.tr.Plots[last].T-f.tr.Plots[first].T >= 1
 }
 
-// dof returns the fit's degrees of freedom. Only position and velocity are subtracted, because each other parameter has
-// a prior.
+// dof returns the fit's degrees of freedom: the number of measured values, minus six for the position and velocity. The
+// other parameters are not subtracted, because each has a prior, which counts as one more measured value.
 func (f *fit) dof() float64 {
 	n := -6
 	for i, u := range f.used {

@@ -29,7 +29,7 @@ const vertexGapM = 3000
 // the cost of a query does not depend on the line's length.
 type Airspace struct{ near Map }
 
-// Airspace returns an excerpt of the map in force at time t. The excerpt gives exact answers within radius metres of
+// Airspace returns an excerpt of the map in force at time t. The excerpt gives exact answers within `radius` metres of
 // the origin of the frame f.
 func (m *Atlas) Airspace(f *Frame, t treaty.Time, radius float64) *Airspace {
 	away := func(v Vec) float64 { o := v.Sub(f.origin); return o.Dot(o) }
@@ -68,8 +68,8 @@ func (m *Atlas) eachLine(t treaty.Time, do func(*treaty.Line, []Vec)) {
 	}
 }
 
-// Side returns on whose side a point lies, or Unsure if an error of margin metres could change the answer. depth is the
-// point's distance from the nearest line in metres, positive on the line's left.
+// Side returns on whose side a point lies, or Unsure if an error of `margin` metres could change the answer. The result
+// `depth` is the point's distance from the nearest line in metres, positive on the line's left.
 func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
 	p := pointOf(at)
 	depth, s := a.near.nearest(p, true)
@@ -102,7 +102,8 @@ func (a *Airspace) Sides(at Vec) (near, far Side) {
 	return s.sideAt(depth), s.sideAt(-depth)
 }
 
-// sideAt returns the holder of the segment's left side if depth is positive, and of its right side otherwise.
+// sideAt returns who holds the ground at the signed distance `depth` from the segment. A positive distance is on the
+// segment's left, and any other on its right.
 func (s *segment) sideAt(depth float64) Side {
 	side := Right
 	if depth > 0 {
@@ -117,8 +118,8 @@ func (s *segment) sideAt(depth float64) Side {
 // joinedM is the greatest gap between the ends of two lines that count as one line.
 const joinedM = 200
 
-// LineAround returns points along the lines in force, at most step metres apart and within radius metres of the origin
-// of f. The result named ends is true if a line stops within that radius without joining another line.
+// LineAround returns points along the lines in force, at most `step` metres apart and within `radius` metres of the
+// origin of the frame f. The result `ends` is true if a line stops within that radius without joining another line.
 //
 // Deprecated: no finding depends on how well the line was watched.
 func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {

@@ -9,7 +9,8 @@ import (
 
 // Atlas holds all lines and zones of an accord, and the times at which they change. It is immutable.
 type Atlas struct {
-	// Redrawn holds the times at which a line or zone changes. Changed also holds those at which a clause changes.
+	// The field Redrawn holds the times at which a line or zone changes. The field Changed holds the same times, and
+	// also those at which a clause changes.
 	Redrawn, Changed Times
 	// Watches maps each place to the nations whose evidence counts there.
 	Watches *treaty.WatchMap
@@ -63,7 +64,7 @@ func (m *Atlas) addSegments(g *Map, l *treaty.Line, ps []point) {
 	}
 }
 
-// addArea adds a zone to a map if it is in force.
+// addArea adds the zone with the given index to the map g, if that zone is in force at time t.
 func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
 	if z := &m.accord.Zones[zone]; inForce(z.From, z.Until, t) {
 		a := area{zone: zone, kind: z.Kind, ring: flatten(f, m.rings[zone]), band: z.Band}
@@ -72,7 +73,7 @@ func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
 	}
 }
 
-// inForce reports whether t lies in [from, until).
+// inForce reports whether t lies in the interval [from, until). An end of 0 means that the interval never ends.
 func inForce(from, until, t treaty.Time) bool { return t >= from && (until == 0 || t < until) }
 
 // maxStepE7 is the longest edge that is not subdivided, in 1e-7 degree: 2 km of latitude. Long edges are subdivided

@@ -105,8 +105,8 @@ func (f *Frame) Axes(p treaty.Position) (east, north Vec) {
 func (f *Frame) Local(p treaty.Position) Vec { return f.FromECEF(ECEF(p)) }
 
 // Position converts a local point to a geodetic position, by six Newton steps that start at the frame's origin. For a
-// point 10 km away, each step multiplies the error by at most 1e-3, and that factor grows with the distance. The result
-// is accurate to 1 mm within a few hundred kilometres.
+// point 10 km away, each step reduces the error at least a thousandfold. More distant points converge more slowly, but
+// the result is accurate to 1 mm within a few hundred kilometres.
 func (f *Frame) Position(v Vec) treaty.Position {
 	target := f.origin
 	for i := range 3 {

@@ -10,7 +10,7 @@ import (
 // point is a position in a frame's plane, in whole millimetres, so that geometric tests are exact.
 type point struct{ x, y int64 }
 
-// farMm bounds coordinates to 1,000 km, so that products of differences stay below 2^63.
+// farMm bounds coordinates to 1,000 km, so that the product of two coordinate differences fits in an int64.
 const farMm = 1_000_000_000
 
 // cross returns twice the signed area of the triangle a, b, p. It is positive if p lies left of the line from a to b.
@@ -29,12 +29,13 @@ type segment struct {
 
 func (s *segment) isBorder() bool { return s.foreign != [2]bool{} }
 
-// area is a zone in force: a polygon (ring), or a band along the contact line. zone is its index in the accord.
+// area is a zone in force: either a polygon (`ring`) or a band along the contact line. The field `zone` is its index in
+// the accord.
 type area struct {
 	zone int
 	kind treaty.ZoneKind
 	ring []point
-	low  point // low and high are the corners of the ring's bounding box
+	low  point // `low` and `high` are the corners of the polygon's bounding box
 	high point
 	band *treaty.Band
 }
@@ -57,8 +58,8 @@ func (s *segment) distance(p point) (d2, off2 float64) {
 	return num.Sq(ax-num.Mul(u, bx)) + num.Sq(ay-num.Mul(u, by)), off2
 }
 
-// near returns a smaller map for queries within radius metres of p. It keeps only the segments that could be nearest to
-// such a query, either among all lines or among the contact lines.
+// near returns a smaller map that answers queries about points within `radius` metres of p. It keeps a segment only if,
+// for some such point, it could be the nearest segment of any line or the nearest segment of a contact line.
 func (g *Map) near(p point, radius float64) *Map {
 	best, contact := math.Inf(1), math.Inf(1)
 	d := make([]float64, len(g.segments))
@@ -118,9 +119,10 @@ func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	return dist, at
 }
 
-// cropAreas simplifies the zones' polygons for queries inside the box from low to high. It drops the polygons that miss
-// the box. It also drops a vertex if the vertex and both its neighbours lie beyond the same edge of the box. This saves
-// time, because a polygon may follow a line for hundreds of kilometres while the queries lie close together.
+// cropAreas simplifies the zones' polygons for queries inside the box with the corners `low` and `high`. It drops the
+// polygons that miss the box. It also drops a vertex if the vertex and both its neighbours lie beyond the same edge of
+// the box. This saves time, because a polygon may follow a line for hundreds of kilometres while the queries lie close
+// together.
 func (g *Map) cropAreas(low, high point) {
 	var areas []area
 	for _, a := range g.areas {
@@ -160,7 +162,8 @@ func (a *area) holds(p point) bool {
 	return a.band == nil && p.x >= a.low.x && p.x <= a.high.x && p.y >= a.low.y && p.y <= a.high.y && inside(a.ring, p)
 }
 
-// inside reports whether p lies in a closed ring, by an exact crossing count. The lower and left edges count as inside.
+// inside reports whether p lies in a closed polygon, by counting exactly how many edges a ray from p crosses. Points on
+// the polygon's lower and left edges count as inside.
 func inside(ring []point, p point) bool {
 	in := false
 	for i := 1; i < len(ring); i++ {

@@ -29,8 +29,8 @@ func (s *Spot) Treaty() treaty.Spot {
 	return out
 }
 
-// A Gaussian is integrated on a lattice of latticeRings rings of equal probability, each with latticeTurns evenly
-// spaced points.
+// An uncertain position is a two-dimensional Gaussian, which is sampled on latticeRings concentric rings. Each ring
+// stands for the same probability, and has latticeTurns evenly spaced points.
 const (
 	latticeRings = 24
 	latticeTurns = 16
@@ -40,9 +40,9 @@ const (
 // SpotsEach is the number of samples that [Map.Spread] produces for one position.
 const SpotsEach = latticeRings * latticeTurns
 
-// lattice holds the sample points of a standard two-dimensional Gaussian. Each point has a third component, which
-// samples the position error of the accord's line, in sigmas. It is needed because a distance from the line is no more
-// certain than the line itself.
+// lattice holds the sample points of a standard two-dimensional Gaussian. Each point also has a third component, which
+// samples the position error of the accord's line, in sigmas. That component lets a distance from the line reflect the
+// uncertainty of the line as well as that of the position.
 type lattice [latticeRings * latticeTurns][3]float64
 
 func newLattice() *lattice {
@@ -56,15 +56,15 @@ func newLattice() *lattice {
 			l[int(r*latticeTurns)+k] = [3]float64{num.Mul(rho, ca), num.Mul(rho, sa)}
 		}
 	}
-	// Fill each third component with the x of another point, which serves as an independent Gaussian sample.
+	// The third component needs an independent Gaussian sample, so borrow the first component of an unrelated point.
 	for k := range l {
 		l[k][2] = l[(int(k*187)+117)%len(l)][0]
 	}
 	return &l
 }
 
-// Spread samples the map around an uncertain position, and appends the samples to out. The position is a Gaussian whose
-// mean is the argument at (metres in the map's frame) and whose covariance is cov. The samples' weights sum to weight.
+// Spread samples the map around an uncertain position, and appends the samples to `out`. The position is a Gaussian
+// with the mean `at` (metres in the map's frame) and the covariance cov. The samples' weights sum to the given weight.
 func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []Spot {
 	// Cholesky factor of the 2x2 covariance.
 	l11 := math.Sqrt(max(cov[0][0], 1e-9))
@@ -90,7 +90,7 @@ func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []S
 }
 
 // Points samples the map at the given points (metres in its frame) with the given weights, and appends the samples to
-// out.
+// `out`.
 func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 	ps := make([]point, len(at))
 	for i, v := range at {
@@ -122,8 +122,8 @@ func (g *Map) Depth(at Vec, party int) float64 {
 // Here samples the map at the origin of its frame.
 func (g *Map) Here() Spot { return g.read(point{}, 1, 0) }
 
-// read returns the map's sample at p, with weight w. To measure the distance to the contact line, it first shifts that
-// line by off sigmas of the line's position error.
+// read returns the map's sample at p, with weight w. Before it measures the distance to the contact line, it shifts
+// that line by `off` times the sigma of the line's position.
 func (g *Map) read(p point, w, off float64) Spot {
 	s := Spot{weight: w}
 	d, at := g.nearest(p, true)
@@ -172,7 +172,7 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	mid := point{num.Round(float64(x * 1000)), num.Round(float64(y * 1000))}
 	radius := float64(sigmas * math.Sqrt(ee+nn))
 	near := g.near(mid, radius)
-	const longRing = 64 // number of vertices above which cropping saves time
+	const longRing = 64 // number of vertices above which cropping a polygon saves time
 	if slices.ContainsFunc(g.areas, func(a area) bool { return len(a.ring) > longRing }) {
 		mm := num.Round(float64(min(radius+1, farMm/1000) * 1000))
 		near.cropAreas(point{mid.x - mm, mid.y - mm}, point{mid.x + mm, mid.y + mm})
@@ -198,8 +198,9 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	return out
 }
 
-// widen makes the samples' distances to the line allow for the line's own error, which is off metres. It stretches the
-// distances around that of the first sample, so that off is added in quadrature to their largest deviation.
+// widen spreads out the samples' distances to the line, to allow for an error of `off` metres in the line's own
+// position. The first sample is the centre. Every sample's deviation from the centre is scaled by one factor, which
+// makes the largest deviation d grow to √(d² + off²).
 func widen(spots []Spot, off float64) {
 	from, most := spots[0].lineDistanceM, 0.0
 	for i := range spots {
