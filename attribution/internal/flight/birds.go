@@ -31,9 +31,10 @@ const maxSigns = 4096
 // signsOf returns evidence that a passage is a drone and not birds (rule F3 in doc.go). The result has one report from
 // each nation that saw the object with a sensor other than a radar, or heard its engine or radio.
 //
-// The result is empty unless the reports together determine a position. Bearings in one direction are not enough,
-// because receivers stand along the line, so a distant drone often lies in the same direction as a flock. Even crossing
-// bearings are not enough if an honest nation's nearby receiver detects drones only in other directions.
+// The result is empty unless the reports together determine a position. Parallel bearings are not enough: the radio
+// receivers stand along the line, so they often see a distant drone in the same direction as a nearby flock. Even
+// intersecting bearings are not enough if an honest nation has a receiver near the passage that detects drones only in
+// other directions.
 func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
 		func(s sign, t treaty.Time) int { return cmp.Compare(s.Detection.Time.Value, t) })
@@ -109,8 +110,8 @@ func (g *Passage) isDrone() bool {
 }
 
 // isFlock reports whether a passage is a flock of birds. The passage must be slow and not be confirmed as a drone. In
-// addition, an honest nation's radar must have classified as birds an object that coincides with one of the tracks in
-// legs. That radar need not have tracked the object over the line.
+// addition, an honest nation's radar must have classified the object as birds, on a track that coincides with one of
+// the given tracks of the flight (`legs`). That radar need not have tracked the object over the line.
 func (p *Picture) isFlock(g *Passage, legs []*track) bool {
 	if g.isDrone() || measure(g.tracks(), g.Time, g.Watch).speed >= birdSpeedMps {
 		return false
@@ -135,8 +136,9 @@ func (tr *track) calledBirds() bool {
 	return isRadar(tr.sensor.modality) && other > len(tr.plots)-other
 }
 
-// confirms reports whether the predicate fits accepts the passage's tracks of enough nations to include an honest one.
-// If any one track sufficed, a liar could invent a track that links a distant drone's radio signal to a flock of birds.
+// confirms reports whether the passage's tracks satisfy the given predicate for so many nations that one of them must
+// be honest. If a single track sufficed, a liar could invent a track that links a distant drone's radio signal to a
+// flock of birds.
 func (g *Passage) confirms(fits func(*track) bool) bool {
 	var by []treaty.Nation
 	for _, c := range g.best {

@@ -12,9 +12,11 @@ import (
 // sides records on which sides of the line a track has been confirmed.
 type sides struct {
 	origin, current ground.Side
-	currentAt       int         // index of the last plot that was clearly on the current side
-	pending         ground.Side // side of the last plot that was clearly off the line; it may be unconfirmed
-	redrawn         int         // how many times a line or zone had changed before the last plot
+	currentAt       int // index of the last plot that was clearly on the current side
+	// pending is the side of the last plot that lay clearly on one side. It becomes the current side once it is
+	// confirmed.
+	pending ground.Side
+	redrawn int // how many times a line or zone had changed before the last plot
 }
 
 var noSides = sides{origin: ground.Unsure, current: ground.Unsure, pending: ground.Unsure}
@@ -25,8 +27,8 @@ func (s *sides) differs(o *sides) bool {
 	return s.origin != ground.Unsure && o.origin != ground.Unsure && (s.origin != o.origin || s.current != o.current)
 }
 
-// farSigmas is the distance from the line, in sigmas, at which a single plot confirms a side. Radars have outliers, but
-// none so large.
+// farSigmas is the distance from the line, in sigmas of a plot's error, beyond which one plot suffices to confirm the
+// track's side. Radars have outliers, but none so large.
 const farSigmas = 15
 
 // noteSide updates the track's side from its newest plot, and records a crossing if the side changed. A change needs
@@ -73,7 +75,8 @@ func (c *crossing) sealed() bool { return c.before.source.Independent && c.after
 
 func (c *crossing) position() treaty.Position { return c.track.sensor.position(c.at, c.before.height) }
 
-// crossing interpolates the point at which the track went over the line between the plots at two indices.
+// crossing interpolates the point at which the track went over the line. The arguments are the indices of a plot on the
+// old side and of a plot on the new side.
 func (tr *track) crossing(before, after int) *crossing {
 	c := &crossing{track: tr, before: tr.plots[before], after: tr.plots[after]}
 	c.from, c.to = c.before.side, c.after.side

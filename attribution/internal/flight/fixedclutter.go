@@ -17,7 +17,8 @@ import (
 // reported at the same place all the time.
 
 const (
-	// A place is busy if a nation has plots within busyRadiusM of it in at least busySlots time slots before a shot.
+	// A place counts as busy with clutter if a nation keeps reporting plots within busyRadiusM of it. The time before a
+	// shot is divided into slots of slotLength, and at least busySlots of them must have such a plot.
 	busyRadiusM, busySlots = 150, 3
 	slotLength             = 30 * time.Second
 	// tallestTurbineM is the greatest height of a turbine blade's tip.
@@ -51,8 +52,8 @@ func (tr *track) between(from, until treaty.Time) []*plot {
 	return tr.plots[tr.index(from):tr.index(until)]
 }
 
-// plotsAround returns a nation's plots in [from, until) that may lie within busyRadiusM of one of the given plots
-// (own).
+// plotsAround returns the nation's plots in the interval [from, until) that may lie within busyRadiusM of any plot in
+// `own`.
 func (p *Picture) plotsAround(own []*plot, nation treaty.Nation, from, until treaty.Time) (around []*plot) {
 	reach := 0.0
 	for _, q := range own {
@@ -76,8 +77,8 @@ func isWithin(a, b *plot, radiusM float64) bool {
 	return v.Dot(v) <= num.Sq(radiusM)
 }
 
-// isBusy reports whether plots near q occur in at least busySlots time slots. It searches the slice around, and the
-// first slot begins at the time from.
+// isBusy reports whether the given plots recur near the plot q, as clutter does. They must do so in at least busySlots
+// time slots, of which the first begins at the time `from`.
 func isBusy(q *plot, around []*plot, from treaty.Time) bool {
 	var slots uint
 	for _, o := range around {

@@ -31,7 +31,7 @@ func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Natio
 	return nationsOf(slices.DeleteFunc(p.roundsOf(shot, w), other), (*track).nation)
 }
 
-// roundsOf returns the fast tracks that lead back to a shot.
+// roundsOf returns the tracks of a shot's projectile: the fast tracks that extrapolate back to the shot's position.
 func (p *Picture) roundsOf(shot *event.Event, w treaty.Watch) (rounds []*track) {
 	for _, tr := range p.tracks {
 		seen := motion.Elapsed(shot.Time, tr.first().t)
@@ -54,9 +54,9 @@ func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
 	return p.hits(g.tracks())
 }
 
-// hits returns the nations that saw one of the given projectile tracks end at another object that the same nation
-// tracked. A track without heights appears to hit everything that it flies over, so it counts only if its nation has no
-// track of the projectile with heights.
+// hits returns the nations that saw an interception: one of the given projectile tracks ends at another object that the
+// same nation tracked. A track without heights appears to hit everything that it flies over. Such a track is therefore
+// ignored if its nation also tracked the projectile with heights.
 func (p *Picture) hits(rounds []*track) []treaty.Nation {
 	hit := func(round *track) bool {
 		better := func(tr *track) bool { return tr.nation() == round.nation() && tr.last().hasHeight }
@@ -73,8 +73,8 @@ func (p *Picture) hits(rounds []*track) []treaty.Nation {
 		(*track).nation)
 }
 
-// endsAt reports whether the projectile's track tr, extrapolated from its end, meets the track target. Their velocities
-// must differ, because otherwise both tracks show the same object.
+// endsAt reports whether the projectile's track tr, extrapolated from its end, meets the target's track. The two
+// velocities must differ, because otherwise both tracks show the same object.
 func (tr *track) endsAt(target *track) bool {
 	t := tr.last().t
 	if target == tr || !target.covers(t, overhangS) {
@@ -95,9 +95,11 @@ func (tr *track) endsAt(target *track) bool {
 const groundHeightM = 100
 
 // HitsGround reports whether at least two honest nations tracked a passage down to the ground at a blast. An
-// interceptor that explodes at a low target looks the same, so the result is false if an honest nation tracked another
-// object there. The argument assumed lists the nations whose plots are incomplete. They count as having seen any such
-// object that another nation tracked.
+// interceptor that explodes at a low target looks the same, so the result is false if an honest nation tracked a
+// possible target there.
+//
+// `assumed` lists the nations whose plots are incomplete. If any nation tracked a possible target, these nations count
+// as having tracked it too.
 func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Nation) bool {
 	own := g.tracks()
 	var dives []*track

@@ -23,18 +23,18 @@ const (
 	roadSpeedMps, treeHeightM = 50, 30
 	// freeFallMps2 is the downward acceleration above which a flight is ballistic: half of gravity.
 	freeFallMps2 = 5
-	// Speed and height at a given time are measured from the plots before and after it. Each side covers measuredPlots
-	// plots or measuredForS seconds, whichever is longer.
+	// Speed and height at a given time are measured from the plots around that time. Both before and after it, the
+	// measurement uses measuredPlots plots or measuredForS seconds of track, whichever is longer.
 	measuredPlots, measuredForS = 6, 15
 )
 
-// classes lists the classifications by a sensor that indicate a kind of flight.
+// classes lists the classes that a sensor can report for a flying object, and from which the kind of flight is derived.
 var classes = [...]treaty.EventClass{
 	treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile,
 }
 
-// commonClass returns the most frequent class among the tracks' plots. Plots with a class that indicates no kind of
-// flight are counted together, and if they are the largest group the result is 0.
+// commonClass returns the most frequent class among the tracks' plots. All plots without the class of a flying object,
+// such as unclassified ones, count as one group. If that group is the largest, the result is 0.
 func commonClass(tracks ...*track) treaty.EventClass {
 	var votes [len(classes) + 1]int
 	for _, tr := range tracks {
@@ -79,11 +79,12 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	return float64(2*(after-before)) / motion.Elapsed(first.t, last.t), true
 }
 
-// excludesFreeFall reports whether the vertical acceleration a differs from gravity by more than the noise of the plots
-// ps explains. The noise matters because a few seconds of a falling rocket's track often seem to have no acceleration.
+// excludesFreeFall reports whether the vertical acceleration `a` differs from that of a free fall by more than the
+// noise of the given plots explains. The noise matters because a few seconds of a falling rocket's track often seem to
+// have no acceleration.
 func excludesFreeFall(a float64, ps []*plot, noise float64) bool {
 	const gravity, sigmas = 9.81, 2.5
-	// Over a span of one second, verticalAcceleration multiplies the plots' noise by 4·√6.
+	// The error of verticalAcceleration is 4·√6 times the plots' noise, divided by the square of their time span.
 	const gain = 9.8
 	sigma := num.Mul(gain, noise) / num.Sq(motion.Elapsed(ps[0].t, ps[len(ps)-1].t))
 	return a+gravity > num.Mul(sigmas, sigma)
@@ -96,8 +97,8 @@ func (tr *track) measured(t treaty.Time) []*plot {
 	return tr.plots[tr.index(from):tr.index(until+1)]
 }
 
-// measurement combines several nations' tracks of one flight. Liars cannot inflate its speed or height: at least one
-// honest nation measured that much or more.
+// measurement combines several nations' tracks of one flight. Liars cannot inflate the speed or the height, because at
+// least one honest nation measured each value or a higher one.
 type measurement struct {
 	watch         treaty.Watch
 	speed, height float64
@@ -136,8 +137,9 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 	return m
 }
 
-// honestMaximum returns the largest value that enough nations' readings reach to include an honest nation's, or 0 if
-// there is none. It sorts readings in place.
+// honestMaximum returns the highest reading that liars cannot have inflated. It goes through the readings from the
+// highest down, and stops when the nations so far must include an honest one. It returns 0 if that never happens. It
+// sorts the readings in place.
 func honestMaximum(readings []reading, w treaty.Watch) float64 {
 	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(b.value, a.value) })
 	var by []treaty.Nation

@@ -28,8 +28,8 @@ type Passage struct {
 	signs     []*event.Evidence // non-radar evidence of a drone, one report per nation
 }
 
-// maxCrossings bounds the crossings of one nation in one Picture. It is four times the number that the busiest nation
-// has on a day of 20,000 passages.
+// maxCrossings bounds how many of one nation's tracked crossings of the line a Picture holds. The limit is four times
+// as many as the busiest nation needs on a day of 20,000 passages.
 const maxCrossings = 1024
 
 // findPassages groups the crossings into passages (rule F2 in doc.go), starting with the crossing that most nations
@@ -120,8 +120,8 @@ func neighbours(byTime []*crossing) [][]*crossing {
 	return near
 }
 
-// gather forms a passage from the crossing seed and the nearby crossings that belong to no passage yet. It returns nil
-// unless they come from enough nations to include two honest ones.
+// gather forms a passage from the crossing `seed` and the nearby crossings that belong to no passage yet. It returns
+// nil unless those crossings come from enough nations to include two honest ones.
 func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	w := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
 	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool {
@@ -147,7 +147,8 @@ func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	return g
 }
 
-// separationM returns the distance between two crossings, with their time difference converted to metres of flight.
+// separationM returns how far apart two crossings are in space and time, in metres. Their time difference counts as the
+// distance that the object flies in that time.
 func (c *crossing) separationM(o *crossing) float64 {
 	return num.Norm3(distance(c.at, o.at), num.Mul(c.track.course.Speed(), motion.Elapsed(c.t, o.t)), 0)
 }
@@ -156,9 +157,9 @@ func (g *Passage) hasSensor(s *sensor) bool {
 	return slices.ContainsFunc(g.crossings, func(c *crossing) bool { return c.track.sensor == s })
 }
 
-// chooseBest selects one crossing per nation. It prefers a crossing that was sealed too early to be a copy. Among
-// equals it takes the crossing that was complete first, so that later evidence does not change the choice. It sets
-// g.middle to the selected crossing nearest to all others.
+// chooseBest selects one crossing per nation. It prefers a crossing whose plots were sealed before they could have been
+// copied from another nation. Among equals it takes the crossing that was complete first, so that later evidence does
+// not change the choice. It sets g.middle to the selected crossing nearest to all others.
 func (g *Passage) chooseBest() {
 	for _, k := range g.Nations {
 		var best *crossing
@@ -188,10 +189,11 @@ func (g *Passage) chooseBest() {
 }
 
 // repeats reports whether g duplicates an earlier passage: the two are close, and no honest nation has a sensor that
-// saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
+// saw them as two objects. This keeps one flight from becoming two breaches when sensors disagree on its position, or
+// when liars add false reports between the differing positions.
 func (g *Passage) repeats(earlier *Passage) bool {
-	// highest is an upper bound on any flight's height, in metres. It rejects distant passages without the cost of
-	// measuring their height.
+	// `highest` is an upper bound on any flight's height, in metres. The distance allowed below grows with the height,
+	// so this bound rejects distant passages without the cost of measuring their height.
 	const highest = 50_000
 	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
 		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+highest {
@@ -259,8 +261,8 @@ func (p *Picture) Find(e *event.Event) (found *Passage) {
 		if !event.Within(g.Time, e.Time, sameshot.SightingWindow) {
 			continue
 		}
-		// One detection can hold the trajectory of a flight out and of its return, and so match two passages equally
-		// well. The passage nearer in time then wins.
+		// One detection can hold a trajectory that crosses the line and comes back. It then matches two passages
+		// equally well, and the passage nearer in time wins.
 		m := event.Match(g.Event().Members, cites)
 		nearer := found != nil && g.Time.Sub(e.Time).Abs() < found.Time.Sub(e.Time).Abs()
 		if m >= sameshot.MinOverlap && (m > most || m == most && nearer) {

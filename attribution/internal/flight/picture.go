@@ -34,7 +34,8 @@ type Picture struct {
 	statuses []*event.Evidence // status and outage reports of air-surveillance sensors
 }
 
-// Follow returns the air picture of sorted evidence. It has passages only if a clause needs them.
+// Follow tracks the flying objects in the evidence, which must be sorted. It looks for passages only if a clause of the
+// accord needs them.
 func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 	p := &Picture{Finder: f}
 	sensors, land := map[sensorKey]*sensor{}, newTiles(f.atlas)
@@ -83,8 +84,8 @@ func isRadar(m treaty.Modality) bool {
 }
 
 // watchAt returns whose evidence counts at a place, and how many of those nations may lie. If the accord names no
-// watchers, the number of possible liars is derived from the number of nations present. These are the nations that saw
-// the object (saw), and all others with a sensor in range, even if they reported nothing.
+// watchers, the number of possible liars is derived from the number of nations present. Present are the nations that
+// saw the object, which `saw` lists, and all others with a sensor in range, even if they reported nothing.
 func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.Watch {
 	w := p.atlas.Watches.At(at, t)
 	if w.Named() {
@@ -135,8 +136,8 @@ func (f *Finder) party(s ground.Side) treaty.Party {
 	return ""
 }
 
-// surface returns the earth-centred point of the ellipsoid below a position. All positions in this package are such
-// points, so that sensors with and without a height can be compared.
+// surface returns the point of the ellipsoid directly below a position, in earth-centred coordinates. This package
+// projects all positions in this way, so that it can compare sensors that measure height with those that do not.
 func surface(p treaty.Position) ground.Vec {
 	p.HAEmm = 0
 	return ground.ECEF(p)

@@ -40,7 +40,7 @@ type sensor struct {
 	reports  []*event.Evidence // raw detections, until readAll converts them
 	plots    []plot
 	pose     treaty.Position
-	frame    *ground.Frame // local frame at pose; nil before the first plot
+	frame    *ground.Frame // local frame at the sensor's position; nil before the first plot
 }
 
 const (
@@ -103,7 +103,8 @@ func locationSigma(l *treaty.Location) float64 {
 	return math.Sqrt(float64(max(l.Covariance.EE, l.Covariance.NN))) / 1000
 }
 
-// located completes a plot from a reported position. A height of exactly zero means that the sensor measures none.
+// located fills in the plot p from a reported position. A height of exactly zero means that the sensor does not measure
+// height.
 func (s *sensor) located(p plot, at treaty.Position, sigma float64) plot {
 	p.at, p.noise = surface(at), sigma
 	p.height, p.hasHeight = float64(at.HAEmm-s.pose.HAEmm)/1000, at.HAEmm != 0
@@ -185,8 +186,8 @@ func (m *tiles) at(s *sensor, p *plot) *tile {
 		anchor.HAEmm = 0
 		t := &tile{frame: ground.NewFrame(anchor)}
 		t.air = m.atlas.Airspace(&t.frame, p.t, tileReachM)
-		// The anchor is computed in the sensor's frame, so it is inaccurate if the sensor is on the far side of the
-		// earth. Do not cache such a tile, because other sensors would use it.
+		// `anchor`, the origin of the tile's frame, was computed in the sensor's frame. It is inaccurate if the sensor
+		// is on the far side of the earth. Do not cache such a tile, because other sensors would use it.
 		if distance(surface(anchor), p.at) > tileSizeM {
 			return t
 		}

@@ -22,7 +22,7 @@ const (
 	diveHeightM = 100
 	// legGapS is the longest gap between two consecutive tracks that may still be joined as one object's flight.
 	legGapS = 20
-	// Two tracks of one sensor that overlap for resolvedForS are different objects.
+	// If one sensor has two tracks at once for at least resolvedForS seconds, the tracks show different objects.
 	resolvedForS = 5
 	// maxLegs bounds the tracks of one nation that are considered when a flight is traced back from a blast.
 	maxLegs = 64
@@ -55,7 +55,7 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	if s.Kind == 0 {
 		return nil
 	}
-	for i, tr := range dives { // dives is sorted by nation
+	for i, tr := range dives { // the tracks are sorted by nation
 		if i == 0 || dives[i-1].nation() != tr.nation() {
 			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
 		}
@@ -86,8 +86,8 @@ func (tr *track) endsIn(blast *event.Event) bool {
 	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAccelMps2/2*num.Sq(gap))
 }
 
-// fliesOn reports whether an object kept flying after time t, although the tracks in lost ended. At least one honest
-// nation must have continued to track the object.
+// fliesOn reports whether an object kept flying after time t, although the given tracks of it ended. At least one
+// honest nation must have continued to track the object.
 func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range p.tracks {
@@ -101,17 +101,17 @@ func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	return w.Honest(by) > 0
 }
 
-// legs is the graph of the tracks that may be parts (legs) of a flight into a blast. The field dives counts the tracks
-// that end in the blast itself; they come first in the slice.
+// legs is a graph of the tracks that may be consecutive parts of one flight into a blast. The tracks that end in the
+// blast itself come first, and the field `dives` is their number.
 type legs struct {
 	tracks  []*track
 	dives   int
 	earlier [][]int // for each track, the indices of the tracks that it may continue
 }
 
-// traceBack starts at the tracks that end in a blast (dives), and repeatedly adds the earlier tracks that they may
-// continue. It stops as soon as the tracks lead to a passage, because every further step may bring in the tracks of
-// another object nearby.
+// traceBack follows a flight backwards from a blast. It starts with `dives`, the tracks that end in the blast, and
+// repeatedly adds earlier tracks that may show the same object. It stops as soon as the tracks lead to a passage,
+// because every further step may bring in the tracks of another object nearby.
 func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) bool) (*legs, *Passage) {
 	g := &legs{tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
 	taken := map[treaty.Nation]int{}
@@ -128,7 +128,8 @@ func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) 
 	return g, g.passage(w)
 }
 
-// extend adds to g the earlier tracks that g.tracks[i] may continue. taken counts the added tracks by nation.
+// extend adds to g the earlier tracks that may show the same object as g.tracks[i]. The map `taken` counts how many
+// tracks of each nation have been added.
 func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[treaty.Nation]int) {
 	for _, tr := range all {
 		if !tr.precedes(g.tracks[i]) || !counts(tr) {
@@ -145,7 +146,7 @@ func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[t
 	}
 }
 
-// precedes reports whether next, a later track, may show the same object as tr. Tracks that overlap in time must
+// precedes reports whether the later track `next` may show the same object as tr. Tracks that overlap in time must
 // coincide at both ends of the overlap. If there is a gap between them, each track's course must extrapolate across the
 // gap to the other track.
 func (tr *track) precedes(next *track) bool {
@@ -179,9 +180,10 @@ func (g *legs) ambiguous(w treaty.Watch) bool {
 	return honest(w, twice) > 0
 }
 
-// passage returns the passage to which the tracks lead back from the blast, or nil. At least one chain of tracks must
-// be free of liars. The function therefore collects chains that share no nation, until they outnumber the possible
-// liars among their nations. It tries the chains of single nations first.
+// passage returns the passage to which the tracks lead back from the blast, or nil. A chain of tracks proves the link
+// only if no liar contributed to it. The function therefore collects chains of which no two share a nation, so that
+// each liar can spoil only one. It succeeds when the chains outnumber the possible liars among their nations. It first
+// tries the chains that consist of one nation's tracks.
 func (g *legs) passage(w treaty.Watch) *Passage {
 	var spent []treaty.Nation
 	chains, in := map[*Passage]int{}, map[*Passage][]treaty.Nation{}
@@ -206,7 +208,7 @@ func (g *legs) passage(w treaty.Watch) *Passage {
 }
 
 // chain finds the shortest chain of tracks from the blast back to a passage, and returns that passage and the chain's
-// nations. It uses only the tracks of nations that the predicate may accepts.
+// nations. It uses only the tracks of nations that satisfy the given predicate.
 func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
 	next := map[int]int{} // each track's successor towards the blast; -1 for the last
 	var queue []int

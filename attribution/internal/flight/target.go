@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// minTargetTrackS is the duration below which a slow radar track may be false. False tracks that the radar has
-	// classified are shorter than this, so a liar cannot create an air-defence target by copying one. Unclassified
-	// false tracks can last longer, and stray.go handles them.
+	// minTargetTrackS is the duration below which a slow radar track may be a false alarm. If a radar gives a false
+	// track a class, such as drone, that track is shorter than this. A liar who copies it therefore cannot create a
+	// target for air defence. False tracks without a class can last longer, and stray.go handles them.
 	minTargetTrackS = 20
 	// targetAfterS is the latest time after a shot at which its target may first be plotted.
 	targetAfterS = 15
@@ -38,8 +38,8 @@ type Aim struct {
 	IgnoreFixedClutter bool
 }
 
-// HasTarget reports whether the shot may have been aimed at a flying object (rule F6 in doc.go). The argument assumed
-// lists the nations whose plots are incomplete. They count as if they had tracked a target.
+// HasTarget reports whether the shot may have been aimed at a flying object (rule F6 in doc.go). `assumed` lists the
+// nations whose plots are incomplete. They count as if they had tracked a target.
 func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
 	var lasting, brief []*track
 	at := surface(aim.Shot.Position)
@@ -53,8 +53,8 @@ func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bo
 			lasting = appendWithinLimit(lasting, tr)
 		}
 	}
-	// A lasting track needs one honest nation. A brief radar track may be clutter that liars have copied, so it needs
-	// two.
+	// An object with a long track is a target if one honest nation tracked it. A brief radar track may be clutter that
+	// liars have copied, so two honest nations must have tracked such an object.
 	return confirmed(lasting, assumed, w, 1) || confirmed(slices.Concat(lasting, brief), assumed, w, event.Backing)
 }
 
@@ -67,8 +67,8 @@ func appendWithinLimit(list []*track, tr *track) []*track {
 	return append(list, tr)
 }
 
-// confirmed reports whether at least the given number of honest nations tracked the same object. The nations listed in
-// the argument assumed count as having tracked every object.
+// confirmed reports whether at least the given number of honest nations tracked the same object. The nations in
+// `assumed` count as having tracked every object.
 func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations int) bool {
 	for _, seed := range tracks {
 		by := slices.Clone(assumed)
@@ -84,8 +84,8 @@ func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations
 	return w.Honest(assumed) >= nations
 }
 
-// comesNear reports whether the track has a plot within aim.Reach of the shot, whose position is the argument at. A
-// plot counts only if it was sealed too early to be a copy.
+// comesNear reports whether the track has a plot within aim.Reach of `at`, the shot's position. A plot counts only if
+// its nation sealed it before it could have been copied from another nation.
 func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	t := aim.Shot.Time
 	recent := tr.between(t.Add(-aim.Within), motion.Later(t, targetAfterS))

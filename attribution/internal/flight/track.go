@@ -57,7 +57,7 @@ func topSpeed(c treaty.EventClass) float64 {
 }
 
 // follow associates the sensor's plots into tracks of at least two plots. It also returns the plots that it dropped
-// because maxOpen tracks were open.
+// because the sensor had reached its limit of simultaneous tracks (maxOpen).
 func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 	slices.SortStableFunc(s.plots, func(a, b plot) int { return cmp.Compare(a.t, b.t) })
 	s.markContinued()
@@ -123,9 +123,9 @@ func (tr *track) lost(t treaty.Time) bool {
 	return motion.Elapsed(tr.last().t, t) > idle
 }
 
-// associate returns the open track that p continues, or nil, and the tracks that stay open. Longer tracks have
-// priority. If p fits several established tracks that come from different sides of the line, the association is
-// ambiguous, and all those tracks end.
+// associate returns the active track that the plot p continues, or nil. It also returns the tracks that remain active.
+// Longer tracks have priority. If p fits several tracks of three or more plots, and those come from different sides of
+// the line, the association is ambiguous, and all those tracks end.
 func associate(open []*track, p *plot) (best *track, stillOpen []*track) {
 	var candidates []*track
 	least, tier := 0.0, 0
@@ -160,8 +160,8 @@ func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 	if l.continued || dt == 0 || dt < minStepS && l.name != p.name {
 		return 0, false
 	}
-	// If both the sensor's track number and the class differ from the last plot's, p belongs to one of the radar's many
-	// false tracks, and not to this one.
+	// Radars report many false tracks. If p differs from the last plot in both the sensor's track number and the class,
+	// assume that p belongs to such a false track, and not to tr.
 	if l.name.number != "" && p.name.number != l.name.number && p.source.Detection.Class != l.source.Detection.Class {
 		return 0, false
 	}
@@ -183,9 +183,10 @@ func (tr *track) add(p *plot, redrawn int) {
 	tr.noteSide(redrawn)
 }
 
-// endWith adds a track's final plot p, although p follows the previous plot within minStepS. The plot matters because a
-// missile flies a kilometre in that time. p replaces the previous plot, so that the steps stay long enough to fit a
-// course. If the two plots lie on different sides of the line, both are kept.
+// endWith adds a track's final plot p, although p comes sooner after the previous plot than the minimum interval
+// (minStepS) allows. The final plot matters because a missile flies a kilometre in that time. p replaces the previous
+// plot, so that the intervals stay long enough to fit a course. If the two plots lie on different sides of the line,
+// both are kept.
 func (tr *track) endWith(p *plot, redrawn int) {
 	switch l := tr.last(); {
 	case len(tr.plots) < 2:
@@ -225,7 +226,8 @@ func (tr *track) around(t treaty.Time, n int) []*plot {
 	return tr.plots[max(0, i-n):min(len(tr.plots), i+n)]
 }
 
-// covers reports whether t lies between the track's ends, give or take margin seconds.
+// covers reports whether t lies between the times of the track's first and last plots, give or take the given margin in
+// seconds.
 func (tr *track) covers(t treaty.Time, margin float64) bool {
 	return motion.Elapsed(t, tr.first().t) <= margin && motion.Elapsed(tr.last().t, t) <= margin
 }
@@ -239,7 +241,7 @@ const (
 	minGateM, clockErrorS, maxGateSigmaM = 50, 0.5, 400
 )
 
-// gate returns the greatest distance, in metres, between two sensors' positions of one object.
+// gate returns how far apart two sensors' positions may be, in metres, and still belong to one object.
 func gate(sigma1, sigma2, speed float64) float64 {
 	sigma := num.Norm3(min(sigma1, maxGateSigmaM), min(sigma2, maxGateSigmaM), 0)
 	return minGateM + num.Mul(3, sigma) + num.Mul(clockErrorS, speed)

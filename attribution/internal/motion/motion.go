@@ -24,22 +24,24 @@ type Fix struct {
 	Noise, Bias float64
 }
 
-// Course is the least-squares line through a sequence of fixes.
+// Course is a straight path at constant velocity, fitted by least squares to a sequence of measured positions (fixes).
 type Course struct {
 	Velocity ground.Vec
 	// Noise is the mean noise of the fixes, and Bias their largest bias.
 	Noise, Bias float64
 
-	mid, end treaty.Time // the mean time of the fixes, and the time of the last
-	place    ground.Vec  // position at the time mid
+	mid, end treaty.Time // the mean time of the measured positions, and the time of the last
+	place    ground.Vec  // position at the mean time
 	n        float64
-	spread   float64 // sum of the squared differences between each fix's time and mid, s²
+	spread   float64 // sum of the squared differences between each fix's time and the mean time, s²
 }
 
-// minSpreadS2 is the value of Course.spread up to which the fixes are too close in time to give a velocity.
+// minSpreadS2 is a threshold for Course.spread, which measures how widely the times of the fixes differ. At or below
+// it, the fixes are too close in time to give a velocity.
 const minSpreadS2 = 0.25
 
-// Fit returns the course through n > 0 fixes in ascending time.
+// Fit returns the course through n measured positions, which the callback supplies in order of time. n must be
+// positive.
 func Fit(n int, fix func(i int) Fix) Course {
 	first := fix(0).Time
 	c := Course{n: float64(n)}
@@ -78,13 +80,14 @@ func (c *Course) Sigma(t treaty.Time) float64 {
 	return num.Mul(c.Noise, math.Sqrt(1/c.n+num.Sq(Elapsed(c.mid, t))/c.spread))
 }
 
-// Gate returns how far from At(t) a fix with the given noise may lie, if the object accelerates by up to agility m/s².
+// Gate returns how far a measured position with the given noise may lie from the course's prediction for time t. It
+// assumes that the object accelerates by at most `agility` m/s².
 func (c *Course) Gate(t treaty.Time, noise, agility float64) float64 {
 	turn := float64(agility / 2 * math.Abs(Elapsed(c.end, t)) * math.Abs(Elapsed(c.mid, t)))
 	return num.Mul(GateSigmas, math.Sqrt(num.Sq(noise)+num.Sq(c.Sigma(t)))) + turn
 }
 
-// Advance returns from + k·by.
+// Advance returns the point `from`, displaced by k times the vector `by`.
 func Advance(from, by ground.Vec, k float64) ground.Vec {
 	return ground.Vec{from[0] + num.Mul(k, by[0]), from[1] + num.Mul(k, by[1]), from[2] + num.Mul(k, by[2])}
 }
