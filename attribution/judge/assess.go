@@ -48,8 +48,8 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	if a.Finding != treaty.Breach {
 		return Result{a, q.awaitsLanding}
 	}
-	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If the other event is
-	// a breach, e must not count as a second breach.
+	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
+	// duplicate of the event e is a breach, e must not count as a second breach.
 	for _, twin := range slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e)) {
 		if j.newExamination(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
@@ -94,8 +94,8 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	if !j.satisfiesWatch(&a, q.nations, q.watch.Resilience) {
 		base.reasons[treaty.ReasonNotResilient] = true
 	}
-	// A blast near a drone may be the drone's own explosion. Small-arms fire is not tested for that, because it is fire
-	// at the drone.
+	// A blast near a drone may be the drone's own explosion. Small-arms fire is exempt from this test, because it
+	// cannot be such an explosion: it is fire aimed at the drone.
 	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out) {
 		hits := j.movers.Dived(countedEvidence(q.scene.dronesNear(&out), q.watch), &out)
 		if len(hits) >= q.watch.Resilience+event.Backing {
@@ -131,9 +131,9 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 // poorMisfit is the reduced chi-squared above which the sounds' arrival times fit a shot's position poorly.
 const poorMisfit = 3
 
-// isFragment reports whether e is probably not a shot of its own, but made of the sounds and echoes of a stronger event
-// nearby. found is e as the judge has located it again. Two conditions must hold: some sounds that fit e belong to a
-// stronger event, and found either fits poorly or rests mostly on other detections than e.
+// isFragment reports whether the event e is probably not a shot of its own, but made of the sounds and echoes of a
+// stronger event nearby. `found` is the result of locating e again. Two conditions must hold. First, some sounds that
+// fit e belong to a stronger event. Second, the new result either fits poorly or shares few of e's detections.
 func isFragment(e, found *event.Event) bool {
 	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
 	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
@@ -170,8 +170,8 @@ func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 	return true
 }
 
-// checkCorroboration checks that enough nations and sensor types support the assessment, and adds a reason to the set
-// why for each shortfall. heardBy is the number of nations that detected the event, including those that sealed their
+// checkCorroboration checks that enough nations and sensor types support the assessment. For each shortfall, it adds a
+// reason to the set `why`. heardBy is the number of nations that detected the event, including those that sealed their
 // evidence late enough to have copied it.
 func (j *Judge) checkCorroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
 	n, honest := len(a.Contributors), w.Honest(a.Contributors)

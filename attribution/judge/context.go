@@ -21,14 +21,14 @@ type Context struct {
 	Sightings []*event.Evidence
 	// SightingsMissing is set if Sightings does not cover the whole event.SightingLookback.
 	SightingsMissing bool
-	// Omitted holds a sample of the plots and sightings that were discarded because their nation exceeded its quota. It
-	// has at least one for each affected sensor in every omittedSpan.
+	// Omitted holds a sample of the plots and sightings that were discarded because their nation exceeded its quota.
+	// For each affected sensor, the sample has at least one detection in every period of length omittedSpan.
 	Omitted []*event.Evidence
 }
 
 const (
-	// omittedSpan is the period that one detection in Context.Omitted stands for: for so long after it, other
-	// detections of the same sensor may be missing.
+	// omittedSpan is the period that one sampled detection in Context.Omitted represents. During this period after the
+	// sample, other detections of the same sensor may have been discarded too.
 	omittedSpan = 20 * time.Second
 	// A sensor within airSensorRangeM of an event may have seen a relevant flight. A sensor within groundSensorRangeM
 	// may have seen an intruder from across the line.
@@ -41,8 +41,8 @@ func (c *Context) nationsMissingPlots(e *event.Event, before time.Duration) []tr
 	return c.nationsWithOmitted(event.Airborne, e, before, airSensorRangeM)
 }
 
-// nationsWithOmitted returns the nations that have a detection in c.Omitted that satisfies the predicate kind, and
-// comes from a sensor within radiusM of e.
+// nationsWithOmitted returns the nations that had detections near the event e discarded, according to c.Omitted. A
+// detection counts if it satisfies the given predicate, and comes from a sensor within radiusM of e.
 func (c *Context) nationsWithOmitted(
 	kind func(*treaty.Detection) bool, e *event.Event, before time.Duration, radiusM float64,
 ) (nations []treaty.Nation) {

@@ -8,10 +8,12 @@ import (
 	"truceline/treaty"
 )
 
-// minProofNats is the log odds of being real that an event must reach to be a breach, both with all nations and with
-// some left out. It is close to the search's own threshold. When the judge locates an event again, it accepts a lower
-// score (Params.LookScore), which is too weak for a breach: a liar may have added detections to coincident noise so
-// that the search finds an event. With that liar left out, the noise must not pass.
+// minProofNats is the lowest score at which an event can be a breach, both with all nations and with some left out. The
+// score is the natural log odds that the event is real. This minimum is close to the search's own threshold.
+//
+// The minimum is needed because the judge accepts a lower score (Params.LookScore) when it locates an event again. A
+// liar may add detections to a chance coincidence of noise, so that the search finds an event. With that liar left out,
+// the noise alone could still reach the lower score, and must not count as a breach.
 const minProofNats = 6.5
 
 // thresholds holds the accord's probability thresholds for a finding.
@@ -32,13 +34,13 @@ type chargeSummary struct {
 	nearThreshold bool    // set if the result for some clause is too close to a threshold to call
 }
 
-// decide sets the finding and reasons of c, by applying the accord's thresholds to each clause's probabilities
-// (charges).
+// decide sets the finding and the reasons of the outcome c. It applies the accord's thresholds to `charges`, which
+// holds the probabilities for each clause.
 //
-// A breach needs a high likelihood, which is a product of several factors. Each factor must be high too, because the
-// product can pass although one factor, such as the side, is in doubt. A run that leaves nations out has less evidence,
-// so its likelihood need only reach the lower threshold for a single factor. A value very close to a threshold (within
-// Policy.Guard) gives INCONCLUSIVE, so that rounding never changes a finding.
+// A breach needs a high likelihood, which is a product of several factors. Each factor must also pass a threshold of
+// its own, because the product can pass although one factor, such as the side, is in doubt. With some nations left out
+// there is less evidence, so the product then need only reach the lower threshold that applies to a single factor. A
+// value very close to a threshold (within Policy.Guard) gives INCONCLUSIVE, so that rounding never changes a finding.
 func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) {
 	p := j.accord.Policy
 	t := thresholds{p.MinLikelihood.Float(), p.MinFactor.Float(), p.Guard.Float()}
@@ -46,8 +48,8 @@ func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) 
 		t.minLikelihood = t.minFactor
 	}
 	happened := num.Logistic(c.shot.Score())
-	// A shot that is located only as a set of sample points was heard by few sensors. Score would then count the shot's
-	// own sounds as background noise, whereas Proof excludes them.
+	// If the shot's position is only a set of sample points, few sensors heard it. The method Score would then count
+	// the shot's own sounds as background noise, and so underrate the shot. The method Proof does not.
 	if c.shot.Points() {
 		happened = num.Logistic(c.shot.Proof())
 	}
@@ -62,9 +64,9 @@ func (j *Judge) decide(c *outcome, cls weapon.Classes, charges []treaty.Charge) 
 	c.addReasons(cls.Fire(), sum, t)
 }
 
-// chooseCharge makes c a BREACH of the highest-ranking clause whose probabilities pass the thresholds, if there is one.
-// Otherwise it sets c.likelihood to the highest likelihood among the top-level clauses. happened is the probability
-// that the event is real.
+// chooseCharge makes the outcome c a BREACH of the highest-ranking clause whose probabilities pass the thresholds, if
+// there is one. Otherwise it sets c.likelihood to the highest likelihood among the top-level clauses. `happened` is the
+// probability that the event is real.
 func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float64, t thresholds) (sum chargeSummary) {
 	provenFire := c.shot.Proof() >= minProofNats && !c.shot.Landed() && !c.mayHaveLanded
 	control := [2]float64{c.control.A.Float(), c.control.B.Float()}
@@ -101,7 +103,7 @@ func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float
 	return sum
 }
 
-// add includes the probabilities for one clause in the summary. happened is the probability that the event is real.
+// add includes the probabilities for one clause in the summary. `happened` is the probability that the event is real.
 func (s *chargeSummary) add(ch *treaty.Charge, happened float64) {
 	class, perhaps := ch.Class.Float(), ch.Maybe.Float()
 	s.area, s.exempt = max(s.area, ch.Area.Float()), max(s.exempt, num.Mul(class+perhaps, ch.Exempt.Float()))
@@ -111,7 +113,7 @@ func (s *chargeSummary) add(ch *treaty.Charge, happened float64) {
 	s.anyBreach = max(s.anyBreach, float64(happened*(class+perhaps)*notExempt))
 }
 
-// addReasons records why c is not a breach. fire is the probability that the blast came from a weapon.
+// addReasons records why the outcome c is not a breach. `fire` is the probability that the blast came from a weapon.
 func (c *outcome) addReasons(fire float64, sum chargeSummary, t thresholds) {
 	switch {
 	case fire < noBreachBelow:

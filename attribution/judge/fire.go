@@ -33,8 +33,9 @@ const (
 	// gunReachM and missileReachM are the ranges of anti-aircraft guns and of interceptor missiles.
 	gunReachM, missileReachM = 3000, 20_000
 	// A shot is treated as a possible interceptor missile if its probability of being a rocket reaches
-	// rocketMayBeInterceptor. A lower value would excuse howitzers: their sound can score this high, and where drones
-	// fly daily, some drone is nearly always within missileReachM.
+	// rocketMayBeInterceptor. A lower threshold would excuse howitzers, whose sound can get a rocket probability of
+	// almost this size. They would also nearly always seem to have a target, because where drones fly daily, some drone
+	// is usually within an interceptor's range.
 	rocketMayBeInterceptor = 0.2
 	// If a shot sounds like a howitzer, but its probability of being a rocket reaches rocketDoubtsHowitzer, further
 	// evidence must rule out air defence. A third of the simulated howitzer shots with a full propellant charge exceed
@@ -46,8 +47,8 @@ const (
 )
 
 // judgeFire checks whether an apparent breach may be air defence or an intruder's fire, by the rules at the top of this
-// file. The breach must already hold with nations left out. If the rules change the finding, judgeFire updates the
-// assessment a and the outcome base.
+// file. The breach must already hold with nations left out. If the rules change the finding, judgeFire updates both the
+// assessment and `base`, the outcome with all nations.
 func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
 	if q.trackedOverLine(base, shot) || q.watch.Honest(q.landingTrackers(base)) > 0 {
 		return
@@ -81,7 +82,8 @@ func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event
 
 // trackedOverLine reports whether radars show that the shot was aimed beyond the line (rule 1 at the top of this file).
 func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
-	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
+	// Extrapolate the track to its landing only for a shell. A rocket may be an interceptor, which explodes in the air,
+	// so the radars must have seen the rocket itself beyond the line.
 	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
 	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) < event.Backing {
 		return false
@@ -107,8 +109,9 @@ func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 }
 
 // excludesDefence reports whether air defence can be ruled out for a shot: either there was no flying target, or the
-// weapon was a howitzer (rule 5 at the top of this file). The blast of a small rocket motor lasts as long as that of a
-// large gun. A howitzer's sound is therefore not enough if a rocket remains plausible, or if radars saw a missile rise.
+// weapon was a howitzer (rule 5 at the top of this file). An interceptor can sound like a howitzer, because the blast
+// of a small rocket motor lasts as long as that of a large gun. A howitzer's sound is therefore not enough if a rocket
+// remains plausible, or if radars saw a missile rise.
 func (q *examination) excludesDefence(base *outcome, shot *event.Event) bool {
 	if !q.hasTarget(base, flight.Aim{Shot: shot, Reach: airDefenceReachM(base), Within: event.Lookback}) {
 		return true
@@ -131,9 +134,9 @@ func (q *examination) hasTarget(base *outcome, aim flight.Aim) bool {
 	return q.scene.air.HasTarget(aim, q.watch, q.context.nationsMissingPlots(aim.Shot, aim.Within))
 }
 
-// hasRecentTarget is like hasTarget, but looks back only for recentTarget, and ignores tracks that look like a wind
-// turbine or road traffic. A hovering drone looks the same, so use this function only if other evidence shows that the
-// projectile crossed the line.
+// hasRecentTarget is like hasTarget, but considers only the short period recentTarget before the shot. It also ignores
+// tracks that look like a wind turbine or road traffic. That may discard a hovering drone too, so use this function
+// only if other evidence shows that the projectile crossed the line.
 func (q *examination) hasRecentTarget(base *outcome, shot *event.Event, reachM float64) bool {
 	return q.hasTarget(base, flight.Aim{Shot: shot, Reach: reachM, Within: recentTarget, IgnoreFixedClutter: true})
 }

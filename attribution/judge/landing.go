@@ -19,7 +19,7 @@ type flightBounds struct {
 }
 
 var (
-	// mortarFlight is wide enough for every flight in the mortar range table of package attribution/barrage.
+	// mortarFlight holds bounds that admit every flight in the mortar range table of package attribution/barrage.
 	mortarFlight = flightBounds{9000, 300, 60 * time.Second}
 	shellFlight  = flightBounds{25_000, fastestRoundMps, event.LandingWait}
 )
@@ -45,7 +45,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	})
 }
 
-// impacts returns the blasts that satisfy the predicate fit: at most maxLandings, highest score first.
+// impacts returns the blasts that satisfy the given predicate, highest score first. It returns at most maxLandings.
 func (q *examination) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
 	events := q.blasts()
 	for i := range events {
@@ -93,8 +93,8 @@ type landing struct {
 	predicted bool
 }
 
-// isLanding reports whether the blast is an impact on the opposing party's ground, and remains so with nations left
-// out. The strike of a drone or missile does not count. Results are cached.
+// isLanding reports whether the blast is an impact on the ground of the firing party's opponent. The answer must also
+// hold with the possible liars left out. The strike of a drone or missile does not count. Results are cached.
 func (q *examination) isLanding(l landing) bool {
 	is, known := q.landings[l]
 	if !known {
@@ -114,7 +114,8 @@ func (q *examination) testLanding(l landing) bool {
 	if !landed(base) {
 		return false
 	}
-	if classes := base.Classes(); classes.Heavy() <= noBreachBelow { // a quarry blast, thunder or a grenade
+	// not a heavy weapon, but perhaps a quarry, thunder or a grenade
+	if classes := base.Classes(); classes.Heavy() <= noBreachBelow {
 		return false
 	}
 	r.prepareLeaveOut(base)

@@ -12,17 +12,19 @@ import (
 // that at least one run contains no liar. If a finding holds in all runs of any one family, it is therefore the honest
 // nations' finding, whatever the liars sent.
 
-// maxSubsets bounds the subsets of nations that one test of a finding tries. For comparison, ten nations have 1,023
-// subsets, and more nations are split into at most three groups (panels.go) with maxPanelRuns subsets each.
+// maxSubsets bounds how many subsets of the nations are tried in one test of a finding. The limit is ample: ten nations
+// have 1,023 subsets. More nations are split into at most three groups, and each group needs at most maxPanelRuns
+// subsets (see panels.go).
 const maxSubsets = 2048
 
-// A family enumerates subsets of the nations, of which at least one contains no liar. It calls test for each subset
-// until a call fails, and reports whether all passed. keep marks the nations in the subset.
+// A family enumerates subsets of the nations, of which at least one contains no liar. It calls `test` for each subset
+// until a call fails, and reports whether all calls passed. The mask `keep` is true for the nations in the subset.
 type family func(test func(keep []bool) bool) bool
 
-// leaveOut recomputes the finding of base with nations left out in turn. If the finding holds, it is copied to the
-// assessment a, which is otherwise INCONCLUSIVE. If the recomputations differ only in the clause, the assessment names
-// the most specific clause that contains all of theirs.
+// leaveOut checks whether the finding of `base`, the outcome with all nations, still holds when nations are left out in
+// turn. If so, it copies the finding to the assessment. Otherwise the assessment is INCONCLUSIVE. If the recomputations
+// agree on the breach but name different clauses, the assessment names the most specific clause that contains all of
+// those clauses.
 func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	a.Finding, a.Party = base.finding, base.party
 	if a.Finding == treaty.Inconclusive {
@@ -51,8 +53,8 @@ func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	}
 }
 
-// partialResilience returns how many nations can be left out without changing a finding. It is for a finding that does
-// not hold with the full e nations left out.
+// partialResilience returns how many nations can be left out without changing a finding. It is called only if the
+// finding fails with all e possible liars left out.
 func (q *examination) partialResilience(base *outcome) (e uint32) {
 	stands := func(keep []bool) bool {
 		_, same := q.rerun(base, keep)
@@ -67,8 +69,8 @@ func (q *examination) partialResilience(base *outcome) (e uint32) {
 	return e
 }
 
-// inEveryRun reports whether the predicate has is true for the outcome with all nations (base), and also with any
-// possible liars left out. Each of those recomputations must also reach the same finding as base.
+// inEveryRun reports whether the given predicate is true for `base`, the outcome with all nations, and stays true when
+// the possible liars are left out in turn. Each of those recomputations must also reach the same finding as `base`.
 func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	if !has(base) {
 		return false
@@ -80,8 +82,9 @@ func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	return held
 }
 
-// passesLeaveOut reports whether test passes with the possible liars left out. It tries each family (list of subsets of
-// nations) until test passes for all subsets of one family. It returns the results for the last family tried.
+// passesLeaveOut reports whether the given test passes with the possible liars left out. There are several ways to
+// leave them out, each a list of subsets of the nations (a family). The test must pass for every subset of one such
+// list. The results are those for the last list that was tried.
 func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (results []T, held bool) {
 	for _, runAll := range q.families() {
 		results = results[:0]
@@ -97,11 +100,11 @@ func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (re
 	return results, held
 }
 
-// families returns the alternative ways to leave out the possible liars, cheapest first. A finding needs to pass only
-// one of them.
+// families returns the alternative ways to leave out the possible liars, cheapest first. Each way (a family) is a list
+// of subsets of the nations. A finding needs to hold for all subsets of only one list.
 //
-// Near the edge of a watched area, the watchers of neighbouring areas count too, and some of them may lie in addition
-// to e of the area's own watchers. One family then uses only the area's own watchers. Another uses both groups, and
+// Near the edge of a watched area, the watchers of neighbouring areas count too. Some of them may lie, in addition to e
+// of the area's own watchers. The first way then uses only the area's own watchers. The second uses both groups, and
 // leaves out the possible liars of each.
 func (q *examination) families() []family {
 	var own, neighbours []treaty.Nation
@@ -123,12 +126,15 @@ func (q *examination) families() []family {
 	return []family{q.without(home), q.without(home, abroad)}
 }
 
-// crowdFamilies is like families, for when there are too many nations to leave out every subset.
+// crowdFamilies returns the ways to leave out the possible liars when there are too many nations to try every subset.
 //
-// The first family leaves out the nations that most support each part of the finding. These are chosen only among the
-// nations that heard the shot, so the family locates the shot by sound alone. Otherwise one camera of another nation,
-// which is never left out, could decide between two mirror-image positions. The second family is for findings that need
-// more than sound. It splits all nations into smaller groups (panels.go).
+// The first way leaves out the nations that most support each part of the finding, such as the position or the weapon.
+// It picks them only among the nations that heard the shot, so it must also locate the shot by sound alone. Otherwise a
+// nation with just a camera would never be left out, and could decide between two mirror-image positions that fit the
+// sounds equally well.
+//
+// The second way is for findings that need more than sound. It splits all nations into smaller groups, each of which
+// must confirm the finding (see panels.go).
 func (q *examination) crowdFamilies(liars int) (families []family) {
 	shot := q.review.Doubted
 	if sets := shot.MostSupporting(liars); sets != nil {
@@ -146,8 +152,9 @@ func (q *examination) crowdFamilies(liars int) (families []family) {
 	})
 }
 
-// without returns the family that leaves out every choice of e teams of nations from each of the given panels. The
-// teams with the most detections of the event are left out first, because that usually exposes a failing finding
+// without returns an enumeration of the subsets of nations with which a finding must be recomputed. Each given panel is
+// a group of nations that is divided into teams. A subset omits e teams from each panel, and every such choice occurs.
+// The teams with the most detections of the event are left out first, because that usually exposes a failing finding
 // soonest.
 func (q *examination) without(ps ...panel) family {
 	told := q.review.Doubted.Told()
@@ -186,10 +193,10 @@ type runKey struct {
 	byEar bool
 }
 
-// rerun judges the event again with only the nations that keep marks. It returns the outcome, and whether that agrees
-// with base, the outcome with all nations. The thresholds are lower than for base: see decide and sound.Shot.Disagree.
-// If the shot's own sounds do not confirm the finding, rerun adds those of other shots from the same place. Failing
-// that, it tries the radar tracks alone (trackedround.go).
+// rerun judges the event again with only the nations for which `keep` is true. It returns the new outcome, and whether
+// it agrees with `base`, the outcome with all nations. The thresholds are more lenient than with all nations: see
+// [Judge.decide] and [sound.Shot.Disagree]. If the shot's own sounds do not confirm the finding, rerun adds the sounds
+// of other shots from the same place. If that fails too, it tries the radar tracks alone (see trackedround.go).
 //
 // Few sensors hear a rifle, so the remaining sounds may fit a position on each side of the line, and liars could select
 // the wrong one. For small arms, rerun therefore considers every position that fits.
@@ -234,8 +241,8 @@ func (q *examination) allBut(all, set []treaty.Nation) []bool {
 	return keep
 }
 
-// sameFinding reports whether c, an outcome with some nations left out, has the same finding as base, for a shot at the
-// same place.
+// sameFinding reports whether c, an outcome with some nations left out, agrees with `base`, the outcome with all
+// nations. The finding, the party and the shot's place must be the same.
 func sameFinding(base, c *outcome) bool {
 	return c.shot != nil && c.finding == base.finding && c.party == base.party && !c.reasons[treaty.ReasonPoorFit] &&
 		base.shot.SamePlace(c.shot)

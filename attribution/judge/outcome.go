@@ -41,7 +41,8 @@ type examination struct {
 	changes ground.Times // times at which a line, zone, clause or notice changes
 
 	// prepareLeaveOut sets these fields.
-	watch   treaty.Watch    // whose evidence counts here, and how many may lie; set even without named watchers
+	// whose evidence counts here, and how many may lie; set even if the accord names no watchers
+	watch   treaty.Watch
 	nations []treaty.Nation // nations whose evidence may have influenced the finding
 	runs    map[runKey]*outcome
 
@@ -49,12 +50,12 @@ type examination struct {
 	airDefence    bool    // set while the shot is judged as air defence
 	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
 
-	searched []event.Event // cached result of the method blasts
+	searched []event.Event // cached result of [examination.blasts]
 	landings map[landing]bool
 
 	frame  ground.Frame        // local frame at the event
 	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed
-	spots  []ground.Spot       // spots and places are scratch buffers, reused to avoid allocations
+	spots  []ground.Spot       // `spots` and `places` are scratch buffers, reused to avoid allocations
 	places []treaty.Spot
 }
 
@@ -67,8 +68,8 @@ func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, 
 	}
 }
 
-// prepareLeaveOut prepares q to judge the event again with nations left out. shot is the event as located from the
-// evidence of all nations.
+// prepareLeaveOut prepares q to judge the event again with nations left out. The argument is the shot as located from
+// the evidence of all nations.
 func (q *examination) prepareLeaveOut(shot *sound.Shot) {
 	contributors, _ := shot.Contributors()
 	q.review.Doubted, q.nations, q.runs = shot, q.review.Influential(shot), map[runKey]*outcome{}
@@ -85,7 +86,7 @@ func (q *examination) judgeAsBaseRun(shot *sound.Shot) outcome {
 	return q.judgeShot(shot)
 }
 
-// findAndJudge locates the event from the evidence of the nations for which keep is true, and judges it.
+// findAndJudge locates the event from the evidence of the nations for which `keep` is true, and judges it.
 func (q *examination) findAndJudge(keep []bool) outcome { return q.judgeShot(q.review.Find(keep)) }
 
 // judgeShot classifies a shot and applies the accord to it. A nil shot is INCONCLUSIVE.
@@ -150,7 +151,8 @@ func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t tre
 	return c
 }
 
-// readMap samples the map in force at t over the error distribution of each place, and appends the samples to out.
+// readMap samples the map in force at time t around each candidate position, according to that position's error. It
+// appends the samples to `out`.
 func (q *examination) readMap(out []ground.Spot, places []sound.Place, t treaty.Time) []ground.Spot {
 	m := q.mapAt(t)
 	out = slices.Grow(out, int(len(places)*ground.SpotsEach))
@@ -161,7 +163,7 @@ func (q *examination) readMap(out []ground.Spot, places []sound.Place, t treaty.
 	return out
 }
 
-// readPoints samples the map in force at t at each exact point, and appends the samples to out.
+// readPoints samples the map in force at time t, once at each of the given points. It appends the samples to `out`.
 func (q *examination) readPoints(out []ground.Spot, points []sound.Place, t treaty.Time) []ground.Spot {
 	at, weights := make([]ground.Vec, len(points)), make([]float64, len(points))
 	for i := range points {
@@ -198,8 +200,9 @@ func spansBothSides(spots []ground.Spot, places []sound.Place) bool {
 	return sides[0] && sides[1]
 }
 
-// conduct describes a shot as input for the accord's rules: fire by the party that holds the place. spots are the map's
-// samples at the shot. They are converted and appended to the buffer places, which the result uses.
+// conduct describes a shot as input for the accord's rules: fire by the party that holds the place. `spots` holds
+// samples of the map around the shot. They are converted and appended to the buffer `places`, whose memory the result
+// shares.
 func conduct(
 	places []treaty.Spot, spots []ground.Spot, cls weapon.Classes, t treaty.Time, missile bool,
 ) *treaty.Conduct {

@@ -14,22 +14,23 @@ type panel struct {
 
 // With few nations, the judge leaves out every possible set of liars. With many nations, that would take too many
 // recomputations. The nations are then split into groups (panels) of about panelSize, each of which must confirm the
-// finding. Within a panel, nations are left out in teams, which are large enough to need at most maxPanelRuns
-// recomputations.
+// finding. Within a panel, nations are left out in teams and not singly. The teams are made so large that a panel needs
+// at most maxPanelRuns recomputations.
 const (
 	panelSize    = 13
 	maxPanelRuns = 600
 )
 
-// panels divides the nations into groups, so that a finding that holds in every group tolerates the given number of
-// liars (need).
+// panels divides the nations into groups (panels), so that a finding that holds in every group tolerates `need` liars
+// in all.
 //
-// Each panel tolerates its own e liars, and the values of e+1 sum to more than need. Some panel therefore has at most e
-// liars. Those liars are in at most e of that panel's teams, so leaving out those teams leaves only honest nations.
-// This holds for any assignment, even if the liars choose their teams.
+// Each panel has its own number e of liars that it tolerates, so it takes e+1 liars to defeat a panel. The numbers are
+// chosen so that defeating every panel would take need+1 liars, one more than there are. Some panel therefore has at
+// most e liars. A panel's nations are left out in teams, and those liars are in at most e teams. Leaving out those
+// teams leaves only honest nations. This holds for any assignment, even if the liars choose their teams.
 func panels(all []treaty.Nation, need int) []panel {
 	n := max(1, (len(all)+int(panelSize/2))/panelSize)
-	// More panels are unnecessary: if they outnumber the liars, one of them has no liar at all.
+	// Use at most one panel more than there are liars. That already guarantees a panel without any liar.
 	n = min(n, need+1)
 	out := make([]panel, n)
 	held := 0

@@ -57,7 +57,7 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 }
 
 // hitsGround reports whether a passage ended in a blast on the ground beyond the line, which rules out an interceptor.
-// lacking lists the nations whose plots are incomplete.
+// `lacking` lists the nations whose plots are incomplete.
 func (q *examination) hitsGround(g *flight.Passage, lacking []treaty.Nation) bool {
 	return slices.ContainsFunc(q.blasts(), func(blast event.Event) bool {
 		if blast.Act != 0 || blast.Time < g.Time || !q.scene.air.HitsGround(g, &blast, lacking) {
@@ -128,8 +128,8 @@ type flightFinding struct {
 	reason     treaty.Reason // why no party is accused; 0 for a BREACH
 }
 
-// weighFlight returns the finding for a passage or a strike. happened is the probability that it occurred. A BREACH
-// names the most specific subclause that is broken. The thresholds are the same as in [Judge.decide].
+// weighFlight returns the finding for a passage or a strike. `happened` is the probability that the event is real. A
+// BREACH names the most specific subclause that is broken. The thresholds are the same as in [Judge.decide].
 func (j *Judge) weighFlight(charges []treaty.Charge, party int, happened float64, someLeftOut bool) flightFinding {
 	p := j.accord.Policy
 	least := (p.MinLikelihood + p.Guard).Float()

@@ -16,14 +16,14 @@ import (
 
 // Scene is evidence that has been preprocessed for a search and any number of assessments. It is immutable.
 type Scene struct {
-	// Sounds holds the evidence itself.
+	// Sounds holds all evidence of the scene, prepared for the search for shots.
 	Sounds *sound.PreparedEvidence
 
 	acts []*sight.JointAct
 	air  *flight.Picture
 
-	// drones holds the sightings of drones, and onGround those of people and vehicles. They are kept separately because
-	// nearly every assessment searches them.
+	// The field `drones` holds the sightings of drones, and onGround those of people and vehicles. They are stored
+	// apart from the other evidence because nearly every assessment searches them.
 	drones, onGround []*event.Evidence
 
 	dropped []treaty.Ref // sightings that the search for forbidden acts ignored because of its limits
@@ -45,8 +45,8 @@ func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	return s
 }
 
-// dronesNear returns the drone reports within 30 s and about 5 km of a blast. It is a coarse filter that saves work for
-// sight.Finder.Dived.
+// dronesNear returns the drone reports within 30 s and about 5 km of a blast. This coarse filter saves work for
+// [sight.Finder.Dived], which looks for a drone that flew into the blast.
 func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 	const margin = 30 * time.Second
 	index := func(t treaty.Time) int {
@@ -163,8 +163,8 @@ func notConfirmed(e *event.Event) treaty.Assessment {
 	}
 }
 
-// listReasons returns the given set of reasons as a sorted list. A reason that the accord's version of the rules does
-// not define is replaced by the nearest one that it does.
+// listReasons returns the given set of reasons as a sorted list. If the accord's version of the rules does not define a
+// reason, the closest defined reason replaces it.
 func (j *Judge) listReasons(why map[treaty.Reason]bool) (reasons []treaty.Reason) {
 	for r := treaty.Reason(1); r.Valid(); r++ {
 		if why[r] {

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// AssessSeen judges an act that sensors saw, such as a crossing. acts is the result of sight.Finder.JointActs for ev.
+// AssessSeen judges an act that sensors saw, such as a crossing. `acts` holds the forbidden acts that
+// [sight.Finder.JointActs] found in ev.
 //
 // Each nation's track is judged on its own. A finding needs e+2 nations to agree, so two remain if any e are left out.
 // The object's owner is decided by a separate count, because the nations that track the object over the line are often
@@ -84,8 +85,8 @@ func seenConfidence(a *treaty.Assessment) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// matchingJointAct returns the element of groups that shares the most detections with e. It returns nil if none shares
-// at least the fraction sameshot.MinOverlap.
+// matchingJointAct returns the forbidden act, among the given ones, that shares the most detections with the event e.
+// It returns nil if none shares at least the fraction sameshot.MinOverlap.
 func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
 	cites := treaty.NewCites(e.Members)
 	var best *sight.JointAct
@@ -99,15 +100,16 @@ func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sigh
 	return best
 }
 
-// accuse sets the finding of the assessment a. It is a BREACH of the most specific subclause on which enough nations
-// agree, or NO_BREACH if they agree that an exception applies. need is the number of nations that may lie.
+// accuse sets the assessment's finding for the forbidden act g. The finding is a BREACH of the most specific subclause
+// on which enough nations agree, or NO_BREACH if they agree that an exception applies. `need` is the number of nations
+// that may lie.
 func (j *Judge) accuse(
 	a *treaty.Assessment, g *sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
 ) {
 	p := j.accord.Policy
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
-	// An object's markings can be faked, so they do not identify its owner if the tracks show it coming from the other
-	// side.
+	// Markings can be faked. Ignore them if the tracks show the object coming from the side opposite to its supposed
+	// owner's.
 	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need {
 		owner = -1
 	}
@@ -166,8 +168,9 @@ func (j *Judge) accuse(
 	}
 }
 
-// jointProbability combines the nations' probabilities ps. need is the number of nations that may lie, so that many of
-// the highest probabilities are discarded. It returns 0 unless at least two of the rest reach the accord's threshold.
+// jointProbability combines the nations' probabilities ps into one. `need` is the number of nations that may lie. To
+// allow for them, it first discards the `need` highest probabilities. It returns 0 unless at least two of the remaining
+// probabilities reach the accord's threshold.
 func (j *Judge) jointProbability(ps []float64, need int) float64 {
 	slices.Sort(ps)
 	ps = ps[:max(0, len(ps)-need)]

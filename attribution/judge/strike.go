@@ -10,7 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// strike identifies the passage that ended in a blast: the index of its party of origin, and its kind.
+// strike describes the flight that ended in a blast: the index of the party from whose ground it came, and the kind of
+// flying object.
 type strike struct {
 	party int
 	kind  treaty.FlightKind
@@ -56,8 +57,8 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 }
 
 // joinPassage records in f that a strike at time t came from the passage g. It reports whether the party from whose
-// ground the flight came can be accused. For a missile or a glide bomb, that requires that the passage itself was
-// judged a breach. No party is accused of an aircraft's crash or of an interceptor.
+// ground the flight came can be accused. For a missile or a glide bomb, the passage itself must have been judged a
+// breach. No party is accused if the blast was the crash of an aircraft or the explosion of an interceptor.
 func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
 	f.CameFrom, f.Towards = g.CameFrom, g.Towards
 	judged := new(treaty.Passage)

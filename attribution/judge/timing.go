@@ -38,8 +38,8 @@ func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 	return slices.Compact(out)
 }
 
-// checkTiming makes c INCONCLUSIVE if the finding varies within the uncertainty of the shot's time. The callback at(t)
-// judges the shot as if it had happened at time t.
+// checkTiming makes the outcome c INCONCLUSIVE if the finding varies within the uncertainty of the shot's time. The
+// callback judges the shot as if it had happened at a given time.
 func (q *examination) checkTiming(c *outcome, at func(t treaty.Time) outcome) {
 	from, until := c.shot.When()
 	changes := q.changes.Between(from, until)

@@ -34,7 +34,8 @@ func (q *examination) landingTrackers(c *outcome) (nations []treaty.Nation) {
 }
 
 // trackedToOwnGround reports whether the projectile fell on the firing party's own ground, as on a training range. At
-// least one honest nation must have tracked it there, and have no track of it that ends elsewhere.
+// least one honest nation must have tracked the projectile to that ground. A nation does not count if it also has a
+// track of the projectile that ends elsewhere.
 func (q *examination) trackedToOwnGround(c *outcome) bool {
 	shot := &c.shot.Places[0]
 	var short, other []treaty.Nation
@@ -66,8 +67,8 @@ func (q *examination) proveByLanding(c outcome) outcome {
 	return q.judgeShot(c.shot)
 }
 
-// judgeByTracks judges the shot from the radar tracks of the nations that keep marks. It uses only the tracks that end
-// in an impact that microphones heard.
+// judgeByTracks judges the shot from the radar tracks of the nations for which `keep` is true. It uses only the tracks
+// that end in an impact that microphones heard.
 func (q *examination) judgeByTracks(base *outcome, keep []bool) outcome {
 	return q.judgeShot(q.review.Traced(keep, func(t sound.Track) bool { return q.trackEndsInBlast(base, t) }))
 }

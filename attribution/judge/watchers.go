@@ -88,8 +88,8 @@ func plotPosition(d *treaty.Detection) treaty.Position {
 	return ground.Shifted(d.Pose.Position, num.Mul(metres, east), num.Mul(metres, north), 0)
 }
 
-// Witnessed reports whether enough of the nations that detected e are watchers of its place: all of them, or at least
-// event.Backing.
+// Witnessed reports whether enough of the nations that detected the event e are watchers of its place. Either all of
+// them must be watchers, or at least two (event.Backing).
 func (j *Judge) Witnessed(e *event.Event) bool {
 	w, n := j.atlas.Watches.At(e.Position, e.Time), 0
 	for _, k := range e.Nations {
@@ -100,7 +100,8 @@ func (j *Judge) Witnessed(e *event.Event) bool {
 	return n >= min(len(e.Nations), event.Backing)
 }
 
-// countedEvidence returns the evidence of the nations that count under w. It does not change ev.
+// countedEvidence returns the evidence of the nations that w accepts as watchers. If the accord names no watchers, that
+// is all evidence. It does not change ev.
 func countedEvidence(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
 	if !w.Named() {
 		return ev
@@ -114,9 +115,12 @@ func countedEvidence(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
 	return out
 }
 
-// satisfiesWatch reports whether an assessment meets the accord's requirements at its final position: the evidence of
-// every nation used must count there, and e must cover the liars tolerated there. The nations and e were chosen for the
-// position that the search first estimated, which may lie in a neighbouring area with other watchers.
+// satisfiesWatch reports whether an assessment meets the accord's requirements at the event's final position. Every
+// nation whose evidence was used must count as a watcher there. In addition e, the number of liars that the assessment
+// allowed for, must be at least the number that the accord requires there.
+//
+// The check is needed because the nations and e were chosen for the position that the search first estimated. That
+// position may lie in a neighbouring area with other watchers.
 func (j *Judge) satisfiesWatch(a *treaty.Assessment, used []treaty.Nation, e int) bool {
 	w := j.atlas.Watches.At(a.Position, a.Time)
 	return e >= w.Resilience && !slices.ContainsFunc(used, func(k treaty.Nation) bool { return !w.Counts(k) })
