@@ -39,8 +39,8 @@ const (
 	// citedPlots is the number of plots that an act cites as evidence: the plots that confirm it, and equally many from
 	// just before.
 	citedPlots = confirmPlots + confirmPlots
-	// marginSigmas sizes the error region around a position, which must lie entirely in the forbidden area. The sigmas
-	// combine the sensor's error with that of the accord's line.
+	// marginSigmas is the radius, in sigmas, of the error region around an object's position. That whole region must
+	// lie in the forbidden area. A sigma here combines the sensor's error with the error of the accord's line.
 	marginSigmas = 2.5
 	// maxActs bounds the forbidden acts that one sensor can contribute to one search. maxTracked bounds the plots of
 	// one sensor that are tracked.
@@ -104,9 +104,9 @@ func (j *Finder) owner(tr *track) int {
 	return slices.IndexFunc(j.accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == who })
 }
 
-// acts forms tracks from a sensor's plots, and returns the forbidden acts that the tracks show. marks has a sighting
-// for each plot that is part of an act, or whose object's owner is known from its markings. dropped lists the plots
-// that exceed the limits for one sensor.
+// acts forms tracks from a sensor's plots, and returns the forbidden acts that the tracks show. The result `marks` has
+// a sighting for each plot that is part of an act, and for each plot of an object whose markings identify its owner.
+// The result `dropped` lists the plots that exceed the limits for one sensor.
 //
 // A crossing or an entry into a zone can start an event only if the track begins outside the forbidden area. A vehicle
 // that is lost and reacquired beyond the line therefore does not cross twice. A forbidden flight or a parked weapon
@@ -197,8 +197,8 @@ func (a *Act) Modality() treaty.Modality { return a.sensor.modality }
 // isEntry reports whether the act is a crossing of a line or a movement into a zone.
 func (a *Act) isEntry() bool { return a.What == treaty.ActCrossing || a.What == treaty.ActMovement }
 
-// surer reports whether a is better evidence than b, an act that the same nation saw. An act whose plots were sealed
-// too early to be copies wins. Otherwise the more probable act wins.
+// surer reports whether the act `a` is better evidence than b, which the same nation saw. An act wins if its plots were
+// sealed before they could have been copied from another nation. If both or neither were, the more probable act wins.
 func (a *Act) surer(b *Act) bool {
 	return a.Sealed && !b.Sealed || a.Sealed == b.Sealed && a.probability > b.probability
 }
@@ -211,13 +211,13 @@ func (a *Act) cite(ps []plot) {
 	}
 }
 
-// matchClause returns the probability that a clause forbids the sighting a, or 0, and fills in a.What and a.Conduct.
-// home is the index of the party on whose ground the track started.
+// matchClause returns the probability that a clause forbids what the sighting shows, or 0. It fills in a.What and
+// a.Conduct. `home` is the index of the party on whose ground the track started.
 //
 // Only an object's markings establish its owner, because an unmarked object that crosses the line may be returning to
-// its own side. Without markings, the clauses are tested as if the object belonged to the party home. A match then
-// makes an event, but no accusation. A parked weapon counts against the holder of the ground, unless it came from the
-// other side.
+// its own side. Without markings, the clauses are tested as if the object belonged to the party on whose ground it
+// started. If a clause then applies, the act becomes an event, but accuses no party. A parked weapon counts against the
+// holder of the ground, unless it came from the other side.
 func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, home int, moved bool) (odds float64) {
 	a.Conduct = treaty.Conduct{Time: a.t, Weapons: ks}
 	for i := range spots {

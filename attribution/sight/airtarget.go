@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// A target must be detected no later than targetAfter after the shot. A lost track is extrapolated for up to
-	// droneLost (drones) or missileLost (missiles). The extrapolation uses the course of the track's final period, of
-	// length lastLeg.
+	// The target of a shot must be detected at most targetAfter later than the shot. A lost track is extrapolated for
+	// up to droneLost if it is a drone's, and missileLost if it is a missile's. The extrapolation follows the course
+	// that the track had during its final period of length lastLeg.
 	targetAfter, droneLost, missileLost, lastLeg = 15 * time.Second, 5 * time.Minute, time.Minute, time.Minute
 	// targetHistory is how far back a target is tracked to find its take-off.
 	targetHistory = 30 * time.Minute
@@ -26,8 +26,8 @@ const (
 )
 
 // AirTargets returns how many nations detected a possible target of a shot from a party's ground. A target is a drone,
-// a bomb or a missile within reach metres of the shot, which is over that party's ground or heading for it. party is an
-// index into the accord's parties.
+// a bomb or a missile that is over that party's ground or heading for it, within `reach` metres of the shot. `party` is
+// an index into the accord's parties.
 //
 // Deprecated: the judge no longer uses it, because one liar can create a target by copying a radar's false track.
 func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, reach float64) int {

@@ -14,9 +14,9 @@ var extrapolated = treaty.Original{Field: "trajectory.launch_point", Value: "ext
 // ascent give its origin to a few hundred metres, but its impact only to a few kilometres.
 const maxImpactErrorM = 6000
 
-// Extrapolate adds the missing origin and impact to a trajectory whose points show an unpowered ballistic flight. The
-// judge fits only MaxFlights trajectories per nation itself. For any further trajectories, it relies on the origin and
-// impact that the detection reports.
+// Extrapolate adds the missing origin and impact to a trajectory whose points show an unpowered ballistic flight. They
+// are needed because the judge itself fits only MaxFlights trajectories per nation. For any further trajectories, the
+// judge relies on the origin and impact that the detection reports.
 func Extrapolate(d *treaty.Detection) {
 	t := d.Trajectory
 	if !MayBeBallistic(d) || t.Launch != nil && t.Impact != nil {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// After an intruder is sighted, a shot within contestedRadiusM may be the intruder's, for the duration
-	// contestedFor.
+	// For the period contestedFor after an intruder is sighted, a shot within contestedRadiusM of the sighting may be
+	// the intruder's.
 	contestedRadiusM, contestedFor = 500, event.SightingLookback
 	// intruderReachM is the distance from a shot within which people and vehicles are tracked.
 	intruderReachM = 10_000
@@ -36,7 +36,7 @@ func (j *Finder) Intruders(ev []*event.Evidence, shot *event.Event, party int) (
 }
 
 // IntruderWitnesses returns the nations that saw an intruder near a shot. An intruder is a person or a vehicle that has
-// come over the line onto the given party's ground. party is an index into the accord's parties.
+// come over the line onto the given party's ground. `party` is an index into the accord's parties.
 func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, party int) (nations []treaty.Nation) {
 	var seen []*event.Evidence
 	for _, e := range ev {
@@ -62,7 +62,7 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	slices.SortStableFunc(tracks, func(a, b *track) int { return cmp.Compare(a.plots[0].t, b.plots[0].t) })
 	isNear := func(p plot) bool { return s.near(&p, contestedRadiusM) && s.depth(&p) > 0 }
-	last := -1 // index of the last track near the shot; the origins of later tracks do not matter
+	last := -1 // index of the last track that comes near the shot; later tracks need not be examined
 	for i, tr := range tracks {
 		s.extrapolate(tr, tracks[i+1:])
 		if slices.ContainsFunc(tr.plots, isNear) {
@@ -122,7 +122,7 @@ func (s *surroundings) cameOver(tr *track, enemy treaty.Party) bool {
 	})
 }
 
-// continues reports whether tr may be the object of the earlier track, lost and reacquired.
+// continues reports whether tr may show the same object as the earlier track, after the sensor lost and reacquired it.
 func (tr *track) continues(earlier *track) bool {
 	first := &tr.plots[0]
 	return slices.ContainsFunc(earlier.plots, func(p plot) bool {

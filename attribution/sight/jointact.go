@@ -21,8 +21,9 @@ const (
 	// continuationWindow is the longest gap between a nation's sightings of one act. After a longer gap, a matching
 	// sighting starts a new act.
 	continuationWindow = 50 * time.Second
-	// presenceWindow replaces continuationWindow for a parked weapon. After a longer gap, [Finder.StillThere]
-	// recognizes the weapon instead.
+	// presenceWindow is the longest gap between a nation's sightings of one parked weapon, and replaces
+	// continuationWindow for that act. After a longer gap a new event forms, which [Finder.StillThere] recognizes as
+	// the same weapon.
 	presenceWindow = time.Hour
 	// settleTime is the time after an act by which every sensor that will confirm it has done so.
 	settleTime = sameshot.SightingWindow
@@ -48,7 +49,7 @@ type sighting struct {
 	owner      int
 	t          treaty.Time
 	place      ground.Vec // earth-centred
-	varianceM2 float64    // sum of the east and north variances of place
+	varianceM2 float64    // sum of the position's east and north variances
 	speedMps   float64    // m/s
 	ref        treaty.Ref
 	confirmed  bool // set once confirmPlots consecutive plots show the act
@@ -56,7 +57,8 @@ type sighting struct {
 
 // mayBeSame reports whether two sightings may show the same object in the same act. They must be two vehicles, two
 // drones or two people. The exact class may differ, because one sensor may see a tank where another sees a lorry. Their
-// owners must not conflict, and their distance must be within about 1.5 times the object's travel between them.
+// owners must not conflict. They may lie at most sameActRadiusM apart, plus about 1.5 times the distance that the
+// object travels in the time between them.
 func mayBeSame(a, b *sighting) bool {
 	o := a.place.Sub(b.place)
 	way := num.Mul(num.Mul(1.5, max(a.speedMps, b.speedMps))+2, seconds(a.t.Sub(b.t).Abs()))
@@ -64,32 +66,34 @@ func mayBeSame(a, b *sighting) bool {
 		(a.owner < 0 || b.owner < 0 || a.owner == b.owner) && num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM+way
 }
 
-// continuesIn reports whether the act a merely continues the act that the same nation saw in the earlier sighting m. It
-// is false if the nation tracked the two objects at the same time in different places.
+// continuesIn reports whether the given act merely continues the act that the same nation saw in the earlier sighting
+// m. It is false if the nation tracked the two objects at the same time in different places.
 func (m *sighting) continuesIn(a *Act) bool {
 	d := a.t.Sub(m.t)
 	return m.confirmed && d > 0 && (d <= continuationWindow || a.What == treaty.ActPresence && d <= presenceWindow) &&
 		mayBeSame(m, &a.sighting) && !m.awayFrom(&a.sighting) && !a.awayFrom(m)
 }
 
-// awayFrom reports whether m's object was being tracked elsewhere at the time of the sighting o.
+// awayFrom reports whether, at the time of the sighting o, the track of the sighting m was somewhere other than o's
+// position.
 func (m *sighting) awayFrom(o *sighting) bool {
 	on, followed := o.onTrack(m.sensor, m.track)
 	return followed && !on
 }
 
-// newActs returns the forbidden acts that each sensor saw, grouped by nation. Within a nation, the acts that were seen
-// to begin come first. An act does not count as beginning if another sensor of the nation was already tracking it.
+// newActs returns the forbidden acts that each sensor saw, grouped by nation. Within a nation, the acts whose beginning
+// was seen come first. A sensor has not seen the beginning if another sensor of its nation was already tracking the
+// act.
 //
-// ownerClues are the sightings that indicate an owner: those with markings, from any sensor, and confirmed crossings of
-// the line. dropped are the plots of the acts that exceed a limit.
+// ownerClues holds the sightings that indicate an object's owner: any sighting with markings, and confirmed crossings
+// of the line. `dropped` lists the plots of the acts that exceed a size limit.
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting, dropped []treaty.Ref) {
 	by := map[treaty.Nation][]*sensor{}
 	var ws []*sensor
 	if !slices.ContainsFunc(j.accord.Clauses, isOnSeenAct) {
 		return nil, nil, nil
 	}
-	// Unless a clause concerns drones, discard them, because tracking them would take most of the search's time.
+	// Discard the plots of drones unless a clause concerns drones. Tracking them would take most of the search's time.
 	if !j.bindsDrones() {
 		ev = slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return flies(e.Detection.Class) })
 	}
@@ -139,8 +143,8 @@ func (j *Finder) bindsDrones() bool {
 // isOnSeenAct reports whether a clause forbids an act that this package finds.
 func isOnSeenAct(c treaty.Clause) bool { return !c.Act.IsFlight() && c.Act != treaty.ActFire }
 
-// JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of it. If the
-// act is a parked weapon, the field Over lists the nations that may have seen this weapon come over the line.
+// JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of the act. If
+// the act is a parked weapon, the field Over lists the nations that may have seen this weapon come over the line.
 type JointAct struct {
 	Acts []Act
 	Over []treaty.Nation
@@ -152,13 +156,14 @@ type JointAct struct {
 	clues    []ownerClue
 }
 
-// Middle returns one nation's act to represent g: the median in time, among the nations that saw the act begin. The
-// median is used because liars have the least influence on it.
+// Middle returns one nation's view of the act, to represent all nations in g. Among the nations that saw the act begin,
+// it takes the one with the median time, because liars have the least influence on a median.
 func (g *JointAct) Middle() *Act { return &g.middle }
 
 // groupActs groups different nations' sightings of the same act, and returns the groups with the most nations first. An
 // act that only one nation saw makes no event: it could accuse no party, and a liar could flood the ledger with such
-// acts. dropped are the plots of the acts that remain when maxJointActs is reached.
+// acts. `dropped` lists the plots of the acts that are still ungrouped when the limit of maxJointActs groups is
+// reached.
 func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dropped []treaty.Ref) {
 	used := make([]bool, len(as))
 	for {
@@ -209,9 +214,12 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 	}
 }
 
-// findMiddle sets g.middle, the act that represents g. Among the acts that match more than half of g.Acts, it picks the
-// one nearest the median time. The match is required because g may hold another object's acts too: an act with a late
-// time matches distant places, since the object could have travelled there.
+// findMiddle chooses the nation's act that represents the group g, and stores it in g.middle. It picks the act nearest
+// to the median time, among those that match more than half of the group.
+//
+// The median alone is not enough, because the group may include acts of another object. That happens if the group was
+// formed around an act with a late time. Such an act matches even distant acts, since the object had time to travel the
+// distance.
 func (g *JointAct) findMiddle() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	g.middle = g.Acts[(len(g.Acts)-1)/2]
@@ -233,8 +241,8 @@ func (g *JointAct) findMiddle() {
 	}
 }
 
-// add adds the act a to g. It keeps only the best act of each nation, so that a nation with more sensors does not get
-// more votes.
+// add adds one sensor's act to g. It keeps only the best act of each nation, so that a nation with more sensors does
+// not get more votes.
 func (g *JointAct) add(a *Act) {
 	i := slices.IndexFunc(g.Acts, func(b Act) bool { return b.Nation == a.Nation })
 	switch {
@@ -245,9 +253,9 @@ func (g *JointAct) add(a *Act) {
 	}
 }
 
-// addWitnesses adds to g the other nations' acts that lie on the tracks already in g. It marks acts that merely
-// continue g as used, so that they make no separate event. It reports whether g is a new act, which is so unless more
-// than e nations had already seen the act earlier.
+// addWitnesses adds to g the other nations' acts that lie on the tracks already in g. For an act that merely continues
+// g, it sets the flag in `used`, so that the act makes no separate event. It reports whether g is a new act. g is not
+// new if more than e nations had already seen the act earlier.
 func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {
@@ -273,8 +281,8 @@ func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	return before <= w.ResilienceOr(treaty.Resilience(len(began)+before))
 }
 
-// trackVotes compares the sighting m with the track of each act, at the time of m. yes counts the tracks that were at
-// m's position, and no counts those that were elsewhere.
+// trackVotes compares the sighting m with the track of each act, at the time of m. It returns how many tracks were at
+// m's position (`yes`), and how many were elsewhere (`no`).
 func trackVotes(acts []Act, m *sighting) (yes, no int) {
 	for i := range acts {
 		switch on, there := m.onTrack(acts[i].sensor, acts[i].track); {
@@ -287,9 +295,9 @@ func trackVotes(acts []Act, m *sighting) (yes, no int) {
 	return yes, no
 }
 
-// addOwnerClues attaches to g the evidence of who owns the object. For each nation and each alleged owner, it keeps one
-// sighting of markings: the one that the fewest tracks place on another object. It also fills g.Over with the nations
-// that saw a parked weapon come over the line.
+// addOwnerClues attaches to g the sightings of markings that show who owns the object. It keeps one sighting for each
+// pair of a reporting nation and an alleged owner. It prefers the sighting that the fewest of g's tracks attribute to a
+// different object. It also fills g.Over with the nations that saw a parked weapon come over the line.
 func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	m, read := g.Middle(), map[treaty.Nation]int{}
 	for i := range ownerClues {
@@ -374,9 +382,9 @@ func (g *JointAct) Event() event.Event {
 	return e
 }
 
-// StillThere reports whether the event e only repeats an earlier breach, whose assessment is the argument was. That is
-// so if e shows the same parked weapon at any later time, or the same act so close in time that a search would merge
-// the sightings.
+// StillThere reports whether the event e only repeats an earlier breach, whose assessment is `was`. That is so if e
+// shows the same parked weapon at any later time. It is also so if e shows the same act so close in time that a search
+// would merge the sightings.
 func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	i := slices.IndexFunc(j.accord.Clauses, func(c treaty.Clause) bool { return c.ID == was.Clause })
 	if e.Act == 0 || i < 0 || j.accord.Clauses[i].Act != e.Act || speedOf(e.ClassGuess) != speedOf(was.Class) {
@@ -400,9 +408,9 @@ func (a *Act) covariance() treaty.Covariance {
 	return event.RoundCovariance([3][3]float64{{a.course.ee, a.course.en, 0}, {a.course.en, a.course.nn, 0}, {0, 0, 1}})
 }
 
-// Onlookers returns how many nations should have seen the act m. They are the nations that did see it (saw), and those
-// that report a radar, camera or direction finder in range. Nations that saw nothing must count too, because all
-// nations that report the act could be liars.
+// Onlookers returns how many nations should have seen the act m. These are the nations that did see it, which `saw`
+// lists, and those that report a radar, camera or direction finder in range. Nations that saw nothing must count too,
+// because all nations that report the act could be liars.
 func (j *Finder) Onlookers(ev []*event.Evidence, m *Act, saw []treaty.Nation) int {
 	all := slices.Clone(saw)
 	for _, e := range ev {

@@ -12,29 +12,31 @@ import (
 // [Line.Residuals] compares the measurement with a hypothesis.
 type Line struct {
 	End    End
-	At     ground.Vec // the sensor's position, or the shot's if hasPosition is set
+	At     ground.Vec // the sensor's position, or the shot's position if hasPosition is set
 	T      float64    // seconds
 	SigmaT float64
 	Flight *Flight // the shell's fitted trajectory, or nil
 
-	earlyS, lateS  float64 // how long before and after T the shot may have been, apart from the wave's travel time
+	// earlyS and lateS bound how many seconds before and after T the shot may have been fired, once the wave's travel
+	// time is subtracted from T.
+	earlyS, lateS  float64
 	speed, spread  float64 // speed of the sensed wave in m/s (0 for light), and its relative sigma
 	east, north    ground.Vec
 	az, sigmaAz    float64 // azimuth and its sigma, radians
 	r, sigmaR      float64 // range and its sigma, metres
 	logRange       bool    // set if r and sigmaR describe the logarithm of an estimated range
-	hasPosition    bool    // set if At is the shot's position
+	hasPosition    bool    // set if the field At is the shot's position
 	seismic        bool    // set if the measurement comes from a seismic station
 	rangePerLagMps float64 // metres of range for each second by which the seismic S wave lags the P wave
 	ownSigmaR      float64 // the part of sigmaR that is independent of other stations
-	ee, en, nn     float64 // covariance of At if hasPosition is set, m²
+	ee, en, nn     float64 // covariance of the shot's position if hasPosition is set, m²
 	round          *round  // the projectile's flight, if a track or a crater shows it
 
-	// The caller that collects the sight lines sets the remaining fields.
+	// The caller that collects the measurements of a shot sets the remaining fields.
 	Evidence int     // index of the source detection
 	Nation   int     // index of the reporting nation
-	ID       int     // index of this sight line
-	InFit    int     // number of the same nation's sight lines in the shot's fit
+	ID       int     // index of this measurement
+	InFit    int     // number of the same nation's measurements (Lines) in the shot's fit
 	Interval float64 // mean time between such reports by the nation, seconds
 }
 
@@ -65,8 +67,8 @@ type Residual struct {
 // MaxResiduals is the greatest number of residuals of one Line: azimuth, range and time, or east, north and time.
 const MaxResiduals = 3
 
-// Residuals writes to out the differences between the measurement w and the values that the guess g predicts. It
-// returns their number.
+// Residuals writes to `out` the differences between the measurement w and the values that the guess g predicts. It
+// returns the number of differences.
 func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 	n := 0
 	add := func(r, sigma, span float64) *Residual {
@@ -128,8 +130,8 @@ func (w *Line) Residuals(g *Guess, out *[MaxResiduals]Residual) int {
 const clutterSpanM = 50_000.0
 
 // mahalanobis2 returns the squared Mahalanobis distance between the measurement w and a guess, and its degrees of
-// freedom. cov is the guess's covariance of east, north and time, and wind is the wind's sigma in m/s. The residuals
-// are applied one at a time, as in a Kalman update.
+// freedom. cov is the guess's covariance of east, north and time, and `wind` is the sigma of the wind in m/s. The
+// residuals are applied one at a time, as in a Kalman update.
 func (w *Line) mahalanobis2(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numbers int) {
 	travel := 0.0
 	if w.speed > 0 {
@@ -168,7 +170,7 @@ func (w *Line) mahalanobis2(g *Guess, cov *[3][3]float64, wind float64) (d2 floa
 	return d2, n
 }
 
-// Agrees reports whether the measurement w is consistent with the guess g, by a chi-squared test. down is true if the
+// Agrees reports whether the measurement w is consistent with the guess g, by a chi-squared test. `down` is true if the
 // guess is an impact and not a launch.
 func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) bool {
 	if w.End == Muzzle && down || w.End == Landing && !down {

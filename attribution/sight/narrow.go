@@ -10,10 +10,12 @@ import (
 // that it matches both. Any e+1 nations include an honest one, so an event accepts only acts that match the acts of e+1
 // nations.
 
-// narrow removes from a group the acts that only a liar's report may have linked to it. group holds indices into the
-// slice as, and was formed around an act of the nation named by first. narrow picks one act from each of e further
-// nations, and keeps the acts that match them all. Each pick keeps as many nations as possible, so that a liar cannot
-// split the group.
+// narrow removes from a group of acts those that only a liar's report may have linked to it. `group` holds indices into
+// the slice `as`, and was formed around an act of the nation `first`.
+//
+// narrow picks one act from each of e further nations, so that at least one of the e+1 nations is honest. It keeps only
+// the acts that match every picked act. Each time, it picks the act that keeps the most nations in the group, so that a
+// liar cannot split the group.
 func narrow(as []Act, group []int, first treaty.Nation, e int) []int {
 	asked := []treaty.Nation{first}
 	for range e {
@@ -39,7 +41,7 @@ func narrow(as []Act, group []int, first treaty.Nation, e int) []int {
 	return group
 }
 
-// nationsOf returns the number of nations in a group, whose acts must be ordered by nation.
+// nationsOf returns the number of nations among the acts that `group` indexes. Those acts must be ordered by nation.
 func nationsOf(as []Act, group []int) (n int) {
 	for i, k := range group {
 		if i == 0 || as[group[i-1]].Nation != as[k].Nation {

@@ -33,8 +33,8 @@ func (tr *track) courseAtTime(t treaty.Time) (c course, ok bool) {
 	return c, true
 }
 
-// onTrack reports whether the sighting m matches the position of tr, a track of the sensor w, at the time of m. The
-// result followed is false if the track does not cover that time.
+// onTrack reports whether the sighting m lies where the track tr was at the time of m. w is the track's sensor. The
+// result `followed` is false if the track does not cover that time.
 func (m *sighting) onTrack(w *sensor, tr *track) (yes, followed bool) {
 	c, ok := tr.courseAtTime(m.t)
 	if !ok {
@@ -44,9 +44,9 @@ func (m *sighting) onTrack(w *sensor, tr *track) (yes, followed bool) {
 	return num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM+num.Mul(marginSigmas, math.Sqrt(c.ee+c.nn+m.varianceM2)), true
 }
 
-// markingsApply reports whether the owner's markings seen in m belong to the act's object, according to the sensor that
-// saw the act. m must lie on the act's track. In addition, that sensor must have read the same markings itself, or have
-// tracked no other object at m's position.
+// markingsApply reports whether the owner's markings in the sighting m belong to the object that committed the act,
+// according to the sensor that saw the act. m must lie on the act's track. In addition, that sensor must have read the
+// same markings itself, or have tracked no other object at m's position.
 func (a *Act) markingsApply(m *sighting) (yes, followed bool) {
 	if yes, followed = m.onTrack(a.sensor, a.track); !yes || a.track.owner >= 0 {
 		return yes && a.track.owner == m.owner, followed
@@ -70,9 +70,12 @@ func (tr *track) isDistinctFrom(o *track) bool {
 		tr.plots[0].t < o.last().t && !tr.travelsWith(o)
 }
 
-// ownerClue is a sighting of an owner's markings. yes counts the nations whose tracks place the markings on the object
-// that committed the act, and no counts those whose tracks place them elsewhere. yes need not exceed e, because few
-// nations track an object for long: requiring that would lose one finding in twenty.
+// ownerClue is a sighting of an owner's markings, with the nations' votes on which object bore them. The field `yes`
+// counts the nations whose tracks place the markings on the object that committed the act. The field `no` counts the
+// nations whose tracks place them elsewhere.
+//
+// The votes in favour need not outnumber the e possible liars. Few nations track an object for long, so that
+// requirement would lose one finding in twenty.
 type ownerClue struct {
 	sighting
 	yes, no int
@@ -91,10 +94,10 @@ func (g *JointAct) voteOn(m *sighting) ownerClue {
 	return t
 }
 
-// Owner returns the index of the party that owns the object, or -1 if it is unknown. need is the number of nations that
-// may lie. At least need+2 nations must have seen that party's markings, and no more nations than may lie can have seen
-// the other party's. A sighting of markings counts only if most tracks place it on this object, and no more nations
-// than may lie place it elsewhere.
+// Owner returns the index of the party that owns the object, or -1 if the owner is unknown. `need` is the number of
+// nations that may lie. At least need+2 nations must have seen that party's markings, and at most `need` nations the
+// other party's. A sighting of markings counts only if most tracks place it on this object, and at most `need` nations
+// place it elsewhere.
 func (g *JointAct) Owner(need int) int {
 	var by [2][]treaty.Nation
 	for i := range g.clues {
@@ -110,10 +113,12 @@ func (g *JointAct) Owner(need int) int {
 	return -1
 }
 
-// Contradicting returns how many nations' tracks suggest that the object does not belong to owner, the party whose
-// markings it bears. A track does so if it starts on the other party's ground and moves towards the owner's. A drone
-// crosses the line unseen more easily, so for a drone either condition suffices. However, the direction alone does not
-// count if the drone was seen to take off.
+// Contradicting returns how many nations' tracks suggest that the object's markings are false. `owner` is the index of
+// the party that the markings name. A track contradicts the markings if it starts on the other party's ground and also
+// moves towards the supposed owner's ground.
+//
+// A drone crosses the line unseen more easily, so for a drone either condition suffices. However, the direction alone
+// does not count if the drone was seen to take off.
 func (j *Finder) Contradicting(g *JointAct, owner int) (nations int) {
 	for i := range g.Acts {
 		a := &g.Acts[i]

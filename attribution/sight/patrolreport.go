@@ -106,7 +106,8 @@ func (j *Finder) reportedAct(e *event.Evidence) (a Act, ok bool) {
 	return a, a.probability > 0 && max(a.Holds[0], a.Holds[1]) >= minProbability
 }
 
-// reportsAround returns a JointAct that holds each nation's best report of the weapon that the report seed describes.
+// reportsAround returns a JointAct that holds each nation's best report of one weapon. The report `seed` identifies
+// that weapon.
 func reportsAround(seed *Act, acts []Act) *JointAct {
 	g := &JointAct{}
 	for i := range acts {
@@ -136,8 +137,9 @@ func (a *Act) distance(b *Act) float64 {
 	return num.Norm3(o[0], o[1], o[2])
 }
 
-// findMiddleReport sets g.middle, which represents all the reports. It takes the position of the report nearest to all
-// others, the median time, and the most frequent class. A liar cannot change any of these three much.
+// findMiddleReport sets g.middle to one act that represents all the patrols' reports in g. That act has the position of
+// the report nearest to all others, the median time, and the most frequent class. A liar cannot change any of these
+// three much.
 func (g *JointAct) findMiddleReport() {
 	slices.SortStableFunc(g.Acts, func(a, b Act) int { return cmp.Compare(a.t, b.t) })
 	least, most, class := math.Inf(1), 0, g.Acts[0].class

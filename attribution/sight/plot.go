@@ -116,8 +116,8 @@ func (w *sensor) plotOf(e *event.Evidence) plot {
 	return p
 }
 
-// actTimeMargin is three times actTimeSigma. If a line, zone or clause changes within this margin of an act, it is
-// unknown which came first.
+// actTimeMargin is three sigmas of an act's time (actTimeSigma). If a line, zone or clause changes within this margin
+// of an act, it is unknown whether the act or the change came first.
 const actTimeMargin = 22500 * time.Millisecond
 
 // splitAtChanges splits a sensor's plots at each time when a line, zone or clause changes, so that no track spans a

@@ -89,7 +89,7 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		}
 		switch {
 		case event.Heard(d):
-			w.SigmaT = 0 // omit the time, which the acoustic fit already uses
+			w.SigmaT = 0 // omit the time, which the fit of the microphones' arrival times already uses
 		case w.speed == s.Sound: // a bullet's shock wave comes from its path, not from the gun
 			return w, false
 		}
@@ -99,8 +99,9 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		w.setPlace(s, &d.Location.Position, d.Location.Covariance)
 		w.End = EndSaid(d)
 	case d.Thermal != nil:
-		// The variance is that of a uniform distribution over the pixel, plus the satellite's own error. It is doubled,
-		// because fires burn for hours and many are not caused by weapons.
+		// A satellite has detected a fire. The position's variance is that of a uniform distribution over the pixel,
+		// plus the satellite's own error. The variance is doubled, because fires burn for hours and many are not caused
+		// by weapons.
 		t := d.Thermal
 		w.At, w.hasPosition = s.Frame.Local(t.Position), true
 		w.ee = float64(2 * (num.Sq(float64(t.ScanM))/12 + num.Sq(75)))
@@ -114,9 +115,10 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 	return w, true
 }
 
-// readReport converts a human report to a Line. A crater (observation FOUND, with the azimuth from which the shell
-// came) points to the gun within 5 degrees at best (US Army manual ATP 3-09.12). Listeners underestimate distances, and
-// their relative error is a third (report ARL-TR-6520). Times in a log book are accurate to a few minutes.
+// readReport converts a human report to a Line. Its errors depend on the kind of report. A crater (observation FOUND)
+// shows the direction from which the shell came, within 5 degrees at best (US Army manual ATP 3-09.12). Listeners
+// underestimate distances, and their relative error is a third (report ARL-TR-6520). Times in a log book are accurate
+// to a few minutes.
 func (w *Line) readReport(d *treaty.Detection) (Line, bool) {
 	h := d.Human
 	w.earlyS, w.lateS = 300, 300
@@ -147,8 +149,9 @@ func (w *Line) setPlace(s *Reader, p *treaty.Position, c treaty.Covariance) {
 // ends returns the origin and impact of a radar track: from the fitted trajectory f, or else as the radar reports them.
 func (s *Reader) ends(d *treaty.Detection, f *Flight) []Line {
 	out := s.endpoints(d, f)
-	// Record the projectile's flight, so that ShowsFire can check it. A launch point with neither plots nor an impact
-	// has no flight to check, and is accepted as reported.
+	// Record the projectile's flight, so that [Line.ShowsFire] can check that it is outgoing fire. If the radar reports
+	// only a launch point, without plots or an impact, there is no flight to check, and the launch is accepted as
+	// reported.
 	if len(out) > 1 || len(out) == 1 && len(d.Trajectory.Points) > 0 {
 		r := &round{rose: climbs(d), landsSigmaM: -1}
 		if last := &out[len(out)-1]; last.End == Landing {
@@ -176,7 +179,8 @@ func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	if len(t.Points) > 0 {
 		first = t.Points[0].Time
 	}
-	// A radar acquires a shell a few seconds after the shot, and does not report the time of flight.
+	// A radar first sees a shell a few seconds after the shot, so the launch is dated 4 s earlier. The radar does not
+	// report the time of flight, so the impact gets no measured time.
 	if l := t.Launch; l != nil {
 		add(Muzzle, first, l.Position, float64(l.Covariance.EE)/1e6, float64(l.Covariance.EN)/1e6,
 			float64(l.Covariance.NN)/1e6, 5)

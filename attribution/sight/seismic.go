@@ -91,8 +91,8 @@ func (s *Reader) tremor(p, after *treaty.Detection) (w Line, ok bool) {
 	}, true
 }
 
-// Own removes from a seismic measurement the errors that all stations share, and leaves those of its own station. A
-// caller that combines stations then adds the shared errors once, with SharedErrors.
+// Own removes from a seismic measurement's sigmas the errors that all stations share, so that only the errors of its
+// own station remain. A caller that combines stations then adds the shared errors once, with [SharedErrors].
 func (w *Line) Own() {
 	if w.seismic {
 		w.sigmaR, w.spread = w.ownSigmaR, pathSigma

@@ -22,7 +22,8 @@ type round struct {
 const (
 	// sharpTimeS is the largest time error (sigma) at which a bearing can still be assigned to one particular blast.
 	sharpTimeS = 2
-	// footprintSigmas is the size, in sigmas, of the error region of a report without a position or a precise time.
+	// footprintSigmas is the size, in sigmas, of the region in which the source of a vague report may lie. A report is
+	// vague if it has neither a position nor a precise time.
 	footprintSigmas = 2.5
 	// earshotM is the greatest assumed range of a report without a distance.
 	earshotM = 15_000
@@ -33,9 +34,9 @@ const (
 // Vague reports whether the measurement w has neither a position nor a precise time, so that it may fit several blasts.
 func (w *Line) Vague() bool { return !w.NamesPlace() && (w.SigmaT == 0 || w.SigmaT > sharpTimeS) }
 
-// ShowsFire reports whether w, a measurement that reports fire, is evidence that the party on whose ground the blast
-// lies has fired. The callback overLine returns how far a point lies beyond the contact line, in metres, as seen from
-// that party's ground.
+// ShowsFire reports whether the measurement w proves that a blast was outgoing fire, and not an impact. w must be a
+// measurement that claims fire at the blast. The callback overLine returns how far a point lies beyond the contact
+// line, in metres, as seen from the side on which the blast lies.
 func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	if w.round != nil {
 		return w.round.rose || w.LandsOver(overLine)
@@ -56,8 +57,8 @@ func (w *Line) LandsOver(overLine func(ground.Vec) float64) bool {
 	return r != nil && r.landsSigmaM >= 0 && overLine(r.lands) > float64(2*r.landsSigmaM)
 }
 
-// Lands returns the projectile's point of impact and that point's sigma in metres. known is false unless w measures the
-// projectile's origin and also knows its impact.
+// Lands returns the projectile's point of impact and that point's sigma in metres. The result `known` is true only if w
+// is a measurement of the projectile's origin that also includes its impact.
 func (w *Line) Lands() (at ground.Vec, sigma float64, known bool) {
 	if r := w.round; r != nil && r.landsSigmaM >= 0 && w.End == Muzzle {
 		return r.lands, r.landsSigmaM, true

@@ -44,7 +44,7 @@ type nationTracks struct {
 }
 
 // tracks associates the plots and trajectories in ev into tracks, grouped by nation. It drops plots more than radiusM
-// from the shot. The callback home returns the index of the party on whose ground a plot lies.
+// from the shot. The callback `home` returns the index of the party on whose ground a plot lies.
 func (s *surroundings) tracks(ev []*event.Evidence, radiusM float64, home func(*plot) int) (out []nationTracks) {
 	add := func(n treaty.Nation, tracks ...*track) {
 		i := slices.IndexFunc(out, func(x nationTracks) bool { return x.nation == n })

@@ -22,8 +22,8 @@ type track struct {
 }
 
 const (
-	// A track is dropped after lostAfter without a plot, or walkerLost for a person on foot. After a longer gap, a new
-	// plot may be a different object.
+	// A track ends if it gets no plot for the period lostAfter, or for walkerLost if the object is a person on foot.
+	// After a longer gap, a new plot may be a different object.
 	lostAfter, walkerLost = 10 * time.Second, 30 * time.Second
 	// Plots less than scanInterval apart belong to one scan: they are different objects, or duplicates.
 	scanInterval = time.Second
@@ -79,8 +79,8 @@ func (tr *track) before(p *plot) []plot {
 	return tr.plots
 }
 
-// follow associates the sensor's plots into tracks. The callback home returns the index of the party on whose ground a
-// plot lies.
+// follow associates the sensor's plots into tracks. The callback `home` returns the index of the party on whose ground
+// a plot lies.
 //
 // The association is ambiguous if a plot fits tracks from different sides of the line, or if two plots compete for a
 // track of unknown origin. Those tracks then end, and new ones start without a history, so that opposing vehicles that
@@ -106,8 +106,8 @@ func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 		}), best == nil && candidates[0].startParty < 0:
 			own = &track{plots: []plot{*p}, startParty: home(p)}
 			open = slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(candidates, tr) })
-			// A plot that a candidate track has already received in this scan is ambiguous too, so it starts a new
-			// track.
+			// If one of the ending tracks has already received a plot in this sensor scan, that plot is ambiguous too.
+			// Move it to a new track.
 			for _, tr := range candidates {
 				if n := len(tr.before(p)); n < len(tr.plots) {
 					other := &track{plots: slices.Clone(tr.plots[n:]), startParty: home(tr.last())}
@@ -115,7 +115,8 @@ func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 					open, out = append(open, other), append(out, other)
 				}
 			}
-		// Every candidate track already has a plot in this scan, so p is another object from the same side.
+		// Every track that p fits already has a plot from this sensor scan. So p is a further object, which came from
+		// the same side as those tracks.
 		case best == nil:
 			own = &track{plots: []plot{*p}, startParty: candidates[0].startParty}
 		default:
@@ -156,7 +157,8 @@ func (tr *track) travelsWith(o *track) bool {
 		!flies(tr.last().class) && tr.startParty >= 0 && tr.startParty == o.startParty && tr.endParty == o.endParty
 }
 
-// repeats reports whether p duplicates the track's last plot. Video produces many plots per second.
+// repeats reports whether p duplicates the track's last plot. Duplicates arise because video produces many plots per
+// second.
 func (tr *track) repeats(p *plot) bool {
 	l := tr.last()
 	dt := p.t.Sub(l.t)

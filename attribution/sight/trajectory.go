@@ -15,8 +15,8 @@ import (
 // number of tracks. These limits bound the work. For further tracks, the judge uses the launch point that the radar
 // reports.
 const (
-	// MaxFlights is the most trajectories of one nation that are fitted at a time. They take about 25 ms on a slow
-	// core.
+	// MaxFlights is the greatest number of one nation's trajectories that are fitted at a time. That many fits take
+	// about 25 ms on a slow core.
 	MaxFlights  = 8
 	flightPlots = 16 // plots per fit, spread evenly over the track
 	flightStepS = 0.25
@@ -124,7 +124,8 @@ func MayBeBallistic(d *treaty.Detection) bool {
 			max(rise, -rise) >= max(int64(minClimbM*1000), int64(4*(first.SigmaMm+last.SigmaMm)))
 	}
 	chord := num.Mul(float64(last.Position.HAEmm-first.Position.HAEmm), before/(before+after))
-	// Require only a quarter of the bend in a vacuum, because drag straightens a shell's fall.
+	// Require only a quarter of the bend that the track would have in a vacuum, because drag straightens a shell's
+	// fall.
 	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4
 }
 
