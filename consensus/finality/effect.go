@@ -6,17 +6,18 @@ import (
 	"truceline/treaty"
 )
 
-// Effect is an action that the machine's caller, the driver, must perform in the order returned. Exactly one field is
-// set.
+// Effect is an action that the machine's caller must perform. The caller performs effects in the order returned.
+// Exactly one field is set.
 type Effect struct {
-	// Persist is the state to store. It must be durable before the driver performs any later effect.
+	// Persist is the state to store. It must be durable before the caller performs any later effect.
 	Persist *State
-	// Say is a message to sign and send. The driver also passes this nation's own votes and wishes back to Step, once
+	// Say is a message to sign and send. The caller also passes this nation's own votes and wishes back to Step, once
 	// they are durable.
 	Say *Say
-	// Certified is a new commit certificate. The driver stores three things together: the certificate, the ledger up to
+	// Certified is a new commit certificate. The caller stores three things together: the certificate, the ledger up to
 	// its checkpoint, and a note that this checkpoint is to be cosigned. It then calls [Machine.Settled], and only that
-	// call starts the next height. If the ledger lacks the certified entries, the driver fetches them first.
+	// call starts the agreement on the next checkpoint. If the ledger lacks the certified entries, the caller fetches
+	// them first.
 	Certified *treaty.Certificate
 	// Cosigned holds q cosignatures of one certified checkpoint, which is therefore FINAL.
 	Cosigned []*treaty.Cosignature

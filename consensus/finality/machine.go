@@ -16,7 +16,7 @@ type View interface {
 	Frontier() treaty.Checkpoint
 	// Boundaries returns the checkpoints above the certified one that this node could agree to, in ascending size.
 	Boundaries() []treaty.Checkpoint
-	// Holds reports whether the entries that this node has applied begin with exactly those of the checkpoint.
+	// Holds reports whether the checkpoint's entries are a prefix of the entries that this node has applied.
 	Holds(treaty.Checkpoint) bool
 	// Objection returns the reason why this node refuses to vote for a checkpoint although it has the entries, or "".
 	// One such reason is that the leader has left a record out for too long.
@@ -30,7 +30,8 @@ type Config struct {
 	View View
 	// Timeout is how long round 0 may take before this nation wishes for round 1. See roundTimeout for later rounds.
 	Timeout time.Duration
-	// Connected reports whether this node has a connection to a nation. If it is nil, all nations count as connected.
+	// Connected reports whether this node has a connection to a nation. If the field is nil, all nations count as
+	// connected.
 	Connected func(treaty.Nation) bool
 	// State is the last stored voting state, and Last is the last stored commit certificate. Both are nil on the first
 	// start.
@@ -63,7 +64,7 @@ const maxNextHeight = 6
 // Machine is one nation's state machine for finality. It is not safe for concurrent use.
 type Machine struct {
 	cfg   Config
-	state State // durable once the driver has performed the returned effects
+	state State // durable once the caller has performed the returned effects
 
 	last     *treaty.Certificate // the last commit certificate that the caller has stored
 	pending  *treaty.Certificate // a commit certificate that the caller has yet to store
@@ -79,10 +80,11 @@ type Machine struct {
 	prepared  *treaty.Certificate // this round's prepare certificate, if a peer has forwarded one
 	votes     map[voteKey]map[treaty.Nation]Vote
 	wishes    map[treaty.Nation]SignedWish // each nation's highest wish at this height
-	// roundWishes holds the wishes for exactly state.Round, even if their signers have since wished for a later round.
+	// roundWishes holds the wishes for exactly the round state.Round, even if their signers have since wished for a
+	// later round.
 	roundWishes map[treaty.Nation]SignedWish
 	// openingWishes holds the q wishes that opened the current round, which a proposal must enclose. They are copied
-	// here because the map wishes keeps only each nation's latest wish.
+	// here because Machine.wishes keeps only each nation's latest wish.
 	openingWishes    []SignedWish
 	heightSeen       map[treaty.Nation]uint64        // the highest height seen from each nation
 	nextHeight       map[treaty.Nation][]Message     // buffered messages from nations that are one height ahead
@@ -117,7 +119,7 @@ type voteKey struct {
 	step  treaty.Step
 }
 
-// New returns a machine for the height after cfg.Last. now and all later times are readings of one monotonic clock.
+// New returns a machine for the height after cfg.Last. `now` and all later times are readings of one monotonic clock.
 func New(cfg Config, now time.Duration) (*Machine, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -164,7 +166,9 @@ func (m *Machine) beginHeight(height uint64) {
 		m.round = s.Round
 		voted := s.Prepared != nil && s.Prepared.Round == s.Round || s.Committed != nil && s.Committed.Round == s.Round
 		if !voted && s.Round > 0 {
-			m.round-- // this nation had wished for s.Round but not voted in it, so it waits for q wishes again
+			// This nation had wished for s.Round but had not voted in it. So it resumes in the round before, and waits
+			// for q wishes again.
+			m.round--
 		}
 	}
 	m.statuses = map[treaty.Nation]treaty.Status{}
@@ -200,7 +204,7 @@ func (m *Machine) Deadline() (time.Duration, bool) {
 	return d, d != 0
 }
 
-// Lead sets the current Raft leader. leader is empty if this node knows of none.
+// Lead sets the current Raft leader. `leader` is empty if this node knows of none.
 func (m *Machine) Lead(now time.Duration, leader treaty.Nation) []Effect {
 	m.now, m.leader = now, leader
 	m.applyRules()

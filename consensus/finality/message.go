@@ -38,7 +38,7 @@ func (msg Message) repeats(o Message) bool {
 	return false
 }
 
-// Proposal is a proposal together with its parsed wishes.
+// Proposal is a round's proposed checkpoint, together with the parsed form of the wishes that it encloses.
 type Proposal struct {
 	treaty.Proposal
 	Opened []SignedWish // the parsed form of each element of Wishes

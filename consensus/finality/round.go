@@ -78,18 +78,18 @@ func (m *Machine) wishFor(r uint64) {
 	m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
 }
 
-// resendWish sends a wish for round r, so that other nations can still enter r. This nation has already entered r, or
-// has wished for a later round. The voting state does not change, so this nation still votes in no round below
-// state.Round.
+// resendWish sends a wish for round r, to help other nations collect the q wishes that they need to enter r. This
+// nation itself has already entered r, or has wished for a later round. The voting state does not change, so this
+// nation still votes in no round below state.Round.
 func (m *Machine) resendWish(to treaty.Nation, r uint64) {
 	if lock := m.state.Lock; lock == nil || lock.Round < r {
 		m.send(Say{To: to, Wish: &treaty.Wish{Height: m.state.Height, Round: r, Prepared: lock}})
 	}
 }
 
-// answerLowerWishes helps the nations that wish for a round above the current one but below the round that this nation
-// wishes for. It sends each of them a wish for that nation's round. A round opens only with q wishes for exactly that
-// round, so this nation's wish may be needed.
+// answerLowerWishes helps the nations whose wishes lag behind this nation's own. Such a nation wishes for a round r
+// after the current one, while this nation already wishes for a round after r. It is sent a wish for r, because a round
+// opens only with q wishes for exactly that round.
 func (m *Machine) answerLowerWishes() {
 	for _, n := range m.cfg.Net.Nations() {
 		if w, ok := m.wishes[n]; ok && n != m.cfg.Self && w.Round > m.round && w.Round < m.state.Round {

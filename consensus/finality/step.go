@@ -105,8 +105,8 @@ func (m *Machine) dispatch(msg Message) {
 	}
 }
 
-// Settled notifies the machine that the certificate from an Effect.Certified is durable, and starts the next height.
-// mine is this nation's durable cosignature of the checkpoint, or nil if there is none.
+// Settled notifies the machine that the certificate from an Effect.Certified is durable, and starts the agreement on
+// the next checkpoint. `mine` is this nation's durable cosignature of the checkpoint, or nil if there is none.
 func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty.Cosignature) []Effect {
 	m.now = now
 	if m.last != nil && c.Height <= m.last.Height {
@@ -184,7 +184,8 @@ func (m *Machine) sendVote(step treaty.Step, c *Cast) {
 	}})
 }
 
-// onStatus stores a nation's report of its ledger size, if the report is for the current height.
+// onStatus stores a nation's report of its ledger size, if the report is for the current height (the checkpoint that is
+// now being agreed).
 func (m *Machine) onStatus(from treaty.Nation, s treaty.Status) {
 	if s.Height == m.state.Height {
 		m.statuses[from] = s
@@ -232,7 +233,8 @@ func (m *Machine) onLaterHeight(from treaty.Nation, height uint64) {
 	}
 }
 
-// leftBehind reports whether f+1 nations, and so at least one honest nation, are two or more heights ahead.
+// leftBehind reports whether f+1 nations, and so at least one honest nation, are two or more certified checkpoints
+// ahead of this node.
 func (m *Machine) leftBehind() bool {
 	ahead := 0
 	for _, h := range m.heightSeen {

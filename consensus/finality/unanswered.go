@@ -13,8 +13,9 @@ type unansweredCosignature struct {
 	oldest   *treaty.Cosignature // the oldest own cosignature that lacks a quorum, or nil
 	repeatAt time.Duration
 	// overdue is true once the oldest cosignature has waited for half of Config.Timeout. New cosignatures are then
-	// broadcast too, instead of being sent to the nation that gathers them. A quorum must cosign the same checkpoint,
-	// and each nation's timer may expire at a different checkpoint.
+	// broadcast too, instead of being sent to the nation that gathers them. If each nation broadcast only when its own
+	// timer expired, the nations might broadcast cosignatures of different checkpoints, and no checkpoint would get a
+	// quorum.
 	overdue bool
 	// latestAt is when the latest cosignature was made.
 	latestAt time.Duration

@@ -9,8 +9,8 @@ import (
 )
 
 // propose broadcasts a proposal if this nation is the round's proposer. If the wishes that opened the round carry
-// prepare certificates, it must propose the checkpoint of the one with the highest round. Otherwise chooseCheckpoint
-// selects the checkpoint.
+// prepare certificates, the proposer must propose the checkpoint of the certificate with the highest round. Otherwise
+// chooseCheckpoint selects the checkpoint.
 func (m *Machine) propose() {
 	if m.proposed || m.wishing() || m.deadline == 0 || m.proposer() != m.cfg.Self {
 		return
@@ -43,8 +43,9 @@ func (m *Machine) propose() {
 
 // chooseCheckpoint returns the checkpoint to propose when no earlier prepare certificate dictates one. Round 0
 // optimistically proposes all applied entries, which the other nations also have unless the Raft log has forked. Later
-// rounds consider only the checkpoints up to the ledger size that q nations have reported. Each round halves that
-// range, because after a fork q nations share only a shorter prefix of the log.
+// rounds consider only the checkpoints up to the ledger size that q nations have reported. With each further round the
+// proposed checkpoint extends only half as far into that range, because after a fork q nations may agree only on a
+// short prefix of the log.
 func (m *Machine) chooseCheckpoint() (treaty.Checkpoint, bool) {
 	reach := m.cfg.View.Frontier().Size
 	if m.round > 0 {
@@ -85,10 +86,10 @@ func (m *Machine) reachedByQuorum() (uint64, bool) {
 // prepare votes for the round's proposal if this node has applied exactly the proposed entries and has no objection to
 // them.
 //
-// Both conditions are waived if the proposal encloses a prepare certificate from an earlier round. At least f+1 honest
-// nations then hold the entries, and that checkpoint may be the only one that can still be certified. Without the
-// waiver, finality would halt for ever if those entries came from a forked log, or if nations later objected to the
-// checkpoint.
+// Both conditions are waived if the proposal encloses a prepare certificate from an earlier round. The certificate
+// proves that at least f+1 honest nations hold the entries, and its checkpoint may be the only one that can still be
+// certified. Without the waiver, finality would halt for ever if too many other nations refused that checkpoint,
+// because their Raft log had forked or because they had since come to object to it.
 func (m *Machine) prepare() {
 	p := m.proposal
 	if p == nil || m.wishing() {
@@ -130,7 +131,7 @@ func (m *Machine) commit() {
 	m.sendVote(treaty.StepCommit, m.state.Committed)
 }
 
-// certify builds the commit certificate once any one round has q commits for the same checkpoint.
+// certify builds a commit certificate as soon as q nations have voted to commit the same checkpoint in the same round.
 func (m *Machine) certify() {
 	var rounds []uint64
 	for k := range m.votes {
@@ -156,7 +157,8 @@ func (m *Machine) forwardCollected(c *treaty.Certificate) {
 	}
 }
 
-// certificateOf returns a certificate of the votes for round and step k, or nil unless q of them name one checkpoint.
+// certificateOf returns a certificate of the votes in the round and step that k identifies. It returns nil unless q of
+// these votes name the same checkpoint.
 func (m *Machine) certificateOf(k voteKey) *treaty.Certificate {
 	byNation := m.votes[k]
 	if !m.quorum(len(byNation)) {
@@ -166,7 +168,8 @@ func (m *Machine) certificateOf(k voteKey) *treaty.Certificate {
 	for _, v := range byNation {
 		counts[v.Checkpoint]++
 	}
-	for _, n := range m.cfg.Net.Nations() { // at most one checkpoint can have q votes; take it in roster order
+	// At most one checkpoint can have q votes. Iterating in roster order makes the result deterministic.
+	for _, n := range m.cfg.Net.Nations() {
 		v, ok := byNation[n]
 		if !ok || !m.quorum(counts[v.Checkpoint]) {
 			continue
@@ -236,8 +239,8 @@ func (m *Machine) Late(now time.Duration, from treaty.Nation, size uint64) []Eff
 	return m.takeEffects()
 }
 
-// onLateCosignature handles a cosignature that this node no longer needs. A nation that sends such a cosignature twice
-// still lacks a quorum of cosignatures, so this node replies with those that it has.
+// onLateCosignature handles a cosignature that this node no longer needs. A nation resends a cosignature only while it
+// lacks a quorum of them. So on a repetition this node replies with the cosignatures that it has collected.
 func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	if from == m.cfg.Self || m.ownCosignature == nil {
 		return
@@ -248,14 +251,15 @@ func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
 	case !repeated:
 	case m.ownCosignature.Size <= m.cosigned:
 		m.sendCertificate(from)
-	// This node's own latest cosignature has no quorum yet. A hostile proposer can keep it so for ever, so do not wait:
-	// send the last complete quorum of cosignatures.
+	// This node's own latest cosignature has no quorum yet, and a hostile proposer can prevent a quorum indefinitely.
+	// So do not wait: send the cosignatures of the last checkpoint that did get a quorum.
 	case len(m.latestCosigned) > 0 && m.allowCatchUpReply(from):
 		m.send(Say{To: from, Cosigned: m.latestCosigned})
 	}
 }
 
-// tryCosigned emits Effect.Cosigned if this node has certified the given size and holds q cosignatures of it.
+// tryCosigned emits Effect.Cosigned if this node has certified the checkpoint of the given size and holds q
+// cosignatures of that checkpoint.
 func (m *Machine) tryCosigned(size uint64) {
 	root, known := m.roots[size]
 	if !known || size <= m.cosigned {

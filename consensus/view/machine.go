@@ -21,8 +21,8 @@ type Config struct {
 	Nations []treaty.Nation
 	Self    treaty.Nation
 	F, Q    int
-	// Record is how long a record may wait under one leader to be ordered. Finality is how long it may wait under one
-	// leader to become FINAL.
+	// Record is the longest time that a record may wait to be ordered under one leader. Finality is the longest time
+	// that a record may wait to become FINAL under one leader.
 	Record, Finality time.Duration
 	// Silence is how long a leader may stay silent. A disconnected leader gets a quarter of that time.
 	Silence time.Duration
@@ -39,12 +39,13 @@ type Look struct {
 	// zero if no record waits.
 	Oldest treaty.Hash
 	Waited time.Duration
-	// Final is the number of FINAL entries. Unsettled is true if the ledger has further entries. Idle is true if no
-	// record waits to be ordered or to become FINAL.
+	// Final is the number of FINAL entries. Unsettled is true if the ledger also has entries that are not FINAL yet.
+	// Idle is true if no record waits to be ordered or to become FINAL.
 	Final     uint64
 	Unsettled bool
 	Idle      bool
-	// Backlog is the age of the latest moment up to which every record that this node could order has become FINAL.
+	// Backlog measures how long records wait to become FINAL. It is the time since the latest moment for which this
+	// holds: every record that this node could have ordered at that moment is now FINAL.
 	Backlog time.Duration
 	// Silent is the time since the leader's last message. Gone is true if there is no connection to the leader.
 	Silent time.Duration
@@ -52,9 +53,9 @@ type Look struct {
 	// Cut is true if fewer than a quorum of nations are connected. Behind is true if this node lacks entries that
 	// others have, so that it cannot judge whether the leader omits records.
 	Cut, Behind bool
-	// Spent is true if the leader has ordered the maximum number of entries for one view.
+	// Spent is true if the leader has ordered the maximum number of entries that one view allows.
 	Spent bool
-	// Forked is true if f+1 nations hold a Raft log of this view that differs from this node's.
+	// Forked is true if f+1 nations hold a Raft log for this view that differs from this node's log.
 	Forked bool
 	// Unfit is true if this nation cannot lead, or would slow the others down as their leader.
 	Unfit bool
@@ -130,15 +131,15 @@ type Machine struct {
 	oldestWait  time.Duration // how long the oldest waiting record has waited under this leader
 	final       uint64        // Look.Final at the last Step
 	stalledFor  time.Duration // how long finality has made no progress under this leader
-	backlog     time.Duration // the part of Look.Backlog that has passed under this leader
+	backlog     time.Duration // the backlog's age (Look.Backlog), counting only time under this leader
 	progressed  bool          // an entry became FINAL in this view, or the ledger was idle
 	failedViews int           // number of consecutive views without progress
 
 	nextResignAt time.Duration // the earliest time at which this nation may resign as leader again
 }
 
-// maxDoubling bounds how often the timeouts double. maxStep caps how far the leader's timers advance between two calls
-// of Step, so that a pause of this node is not blamed on the leader.
+// maxDoubling bounds how often the timeouts double. maxStep caps how far the timers that measure the leader's delays
+// advance between two calls of Step, so that a pause of this node is not blamed on the leader.
 const (
 	maxDoubling = 5
 	maxStep     = time.Second
@@ -176,7 +177,8 @@ func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.chan
 // Led returns the time since this node entered the current view.
 func (m *Machine) Led() time.Duration { return m.now - m.enteredAt }
 
-// Backlog returns how much of the last reported Look.Backlog has passed under the current leader.
+// Backlog returns how long records have waited to become FINAL (the last Look.Backlog), counting only the time under
+// the current leader.
 func (m *Machine) Backlog() time.Duration { return m.backlog }
 
 // Wanting returns the nations that have signed a change to a view after the current one.
@@ -211,7 +213,7 @@ func (m *Machine) Step(now time.Duration, l Look) (es []Effect) {
 	return es
 }
 
-// Hear processes a verified vote for a view change. from is the sender, which is either the signer or a nation that
+// Hear processes a verified vote for a view change. `from` is the sender, which is either the signer or a nation that
 // forwards the vote.
 func (m *Machine) Hear(now time.Duration, from treaty.Nation, c Change) (es []Effect) {
 	m.now = max(now, m.now)
