@@ -24,8 +24,8 @@ func (s *State) findAnchors(epoch uint32) (int, bool) {
 	})
 }
 
-// maxAnchored is the number of preceding accords whose logs the nations can anchor (confirm by size and root). It
-// bounds the state, however many accords came before.
+// maxAnchored limits how far back a nation may confirm the size and Merkle root of an earlier accord's log: only for
+// this many preceding accords. The limit bounds the state, however many accords came before.
 const maxAnchored = 256
 
 // takeAnchor counts nation i's statement of the size and root of an earlier accord's log. It derives a ledger entry
@@ -61,7 +61,7 @@ func (s *State) takeAnchor(i int, a *treaty.Anchor, now treaty.Time, res *Result
 }
 
 // FiledAnchor returns nation k's latest statement of the size and root of an earlier accord's log, or the zero value.
-// epoch is the number of that accord.
+// `epoch` is the number of that accord.
 func (s *State) FiledAnchor(k treaty.Nation, epoch uint32) treaty.Anchor {
 	if at, found := s.findAnchors(epoch); found && s.net.Index(k) >= 0 {
 		return s.anchors[at].Filed[s.net.Index(k)]

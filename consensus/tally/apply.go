@@ -159,9 +159,9 @@ func (s *State) decideExpired(now treaty.Time, res *Result) {
 	}
 }
 
-// prune drops the state that is older than the horizon. The age of a seal or notice is measured from the end of its
-// period, and that of an incident and its amendments from their last verdict. The age of a passage is measured from the
-// latest time at which the object could still be flying.
+// prune drops the state that is older than the horizon. A seal or notice ages from the end of the period that it
+// covers. An incident and its amendments age from their last verdict. A passage ages from the latest time at which the
+// object could still be flying.
 func (s *State) prune(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for i := range s.nations {
@@ -179,7 +179,8 @@ func (s *State) prune(now treaty.Time) {
 		c := s.pruneQueue[0]
 		s.pruneQueue[0] = decidedCase{}
 		s.pruneQueue = s.pruneQueue[1:]
-		// Skip the entry if the case has a later verdict or an undecided incident, or was already dropped.
+		// Skip this queue entry if the incident or one of its amendments has a later verdict, is undecided, or was
+		// already dropped.
 		if c.eventCase.LastAt == c.at && c.eventCase.pending() == 0 && s.incidents[c.eventCase.Incidents[0].ID] != nil {
 			s.dropCase(c.eventCase)
 		}

@@ -46,8 +46,8 @@ type attestation struct {
 }
 
 // storedCitations returns the number of cited detections that count against the quota of the attestation's author. It
-// is zero unless the attestation is a BREACH, because the tally does not store the citations of other attestations, and
-// the incident's proposer chose them.
+// is zero unless the attestation is a BREACH. The tally does not store the citations of other attestations, and their
+// authors should not be charged for detections that the incident's proposer chose.
 func (a *attestation) storedCitations() int {
 	if a.Finding != treaty.Breach {
 		return 0

@@ -41,7 +41,8 @@ func (s *State) checkCases() error {
 	return nil
 }
 
-// checkCase validates a case and its incidents. It adds them to caseOf, which maps each incident seen to its case.
+// checkCase validates k, an incident with its amendments. It adds these incidents to caseOf, which maps each incident
+// seen so far to the eventCase that holds it.
 func (s *State) checkCase(k *eventCase, caseOf map[treaty.Hash]*eventCase) error {
 	switch {
 	case k == nil || len(k.Incidents) == 0:

@@ -9,15 +9,15 @@ import (
 	"truceline/treaty"
 )
 
-// seal is an accepted seal with at least one detection. An empty seal only extends its author's chain, and is not
-// stored because it cannot be cited.
+// seal is an accepted seal with at least one detection. An empty seal only serves as the predecessor of its author's
+// next seal. It is not stored, because it cannot be cited.
 type seal struct {
 	id, digest treaty.Hash
 	nation     int
 	window     treaty.Window
 	count      uint32
 	late       bool
-	at         treaty.Time // ledger time before it was applied
+	at         treaty.Time // ledger time just before the seal was applied
 	// citations maps the index of a detection to its citations, in ledger order. They are pruned with the seal.
 	citations map[uint32][]citation
 }
@@ -56,9 +56,9 @@ func (e *seal) citedIndexes() []uint32 {
 	return slices.Sorted(maps.Keys(e.citations))
 }
 
-// citedTooOften reports whether a new proposal would exceed the nation's limit of MaxUses incidents. The limit applies
-// to its incidents that cite any one detection. For an amendment it also applies to the nation's incidents among the
-// original incident and its amendments.
+// citedTooOften reports whether a new proposal by the nation `by` would exceed one of two limits. At most MaxUses of
+// the nation's incidents may cite the same detection. And at most MaxUses of its incidents may belong to one case (an
+// original incident and its amendments).
 func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *incident) bool {
 	for r := range cites.All() {
 		k := 0
@@ -84,11 +84,11 @@ func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *inci
 }
 
 // sameEvent returns the earliest incident that blocks a new proposal because its event would be judged twice, or nil.
-// cites holds the detections of the proposal. A case is an incident together with its amendments. An incident of
+// `cites` holds the detections of the proposal. A case is an incident together with its amendments. An incident of
 // another case blocks the proposal if all of these conditions hold:
 //
 //   - The incident is the first of its case. The first incident defines the event, whereas an amendment may also cite
-//     anything else.
+//     unrelated detections.
 //   - The proposal cites more than half of the incident's detections. So an incident blocks at most one event, and a
 //     Byzantine nation cannot block many events with one incident that cites detections of each.
 //   - If the case's current verdict is a BREACH, the proposal shares that BREACH's evidence. So a proposal that is too
@@ -119,9 +119,9 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 	return found
 }
 
-// binds reports whether a nation that has attested a BREACH to c is barred from attesting a BREACH on the same
-// detections in another case (another incident and its amendments). The bar applies once c's case has a finding. From
-// rules 2 on it remains after that finding is withdrawn.
+// binds reports whether the BREACH votes on incident c can no longer be moved. A nation that cast such a vote may then
+// not attest a BREACH on the same detections in another case (another incident and its amendments). This bar applies
+// once c's case has a finding. From rules 2 on it remains after that finding is withdrawn.
 //
 // Before there is a finding, a nation may move its vote. If it could not, Byzantine nations could suppress an event by
 // splitting the votes over two cases.
@@ -130,10 +130,10 @@ func (c *incident) binds() bool {
 	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
 }
 
-// findBindingBreach returns an incident whose BREACH vote bars the nation from attesting a BREACH to c, or nil. Such a
-// vote is the nation's own, cites one of the given detections, and is in another case that has reached a finding (see
-// incident.binds). Within c's own case (the original incident and its amendments) the nation may repeat its BREACH,
-// because a case has only one current verdict.
+// findBindingBreach returns an incident on which the nation has cast a BREACH vote that bars it from attesting a BREACH
+// to c, or nil. Such a vote cites one of the given detections, and belongs to another case that has reached a finding
+// (see incident.binds). A case is an original incident with its amendments. Within c's own case the nation may repeat
+// its BREACH, because a case has only one current verdict.
 func (s *State) findBindingBreach(nation int, c *incident, cites treaty.Cites) *incident {
 	for r := range cites.All() {
 		for _, cit := range s.seals[r.Seal].citations[r.Index] {
@@ -148,8 +148,9 @@ func (s *State) findBindingBreach(nation int, c *incident, cites treaty.Cites) *
 // withdrawOtherBreaches cancels the nation's BREACH votes on the given detections, except in c's own case (the original
 // incident and its amendments). The caller has checked with findBindingBreach that these votes may still move.
 //
-// A nation's BREACH thus counts in one case at a time, and two cases can both reach a quorum only if an honest nation
-// found two events. Unused citations are deleted, so moving a vote repeatedly costs no memory.
+// A nation's BREACH thus counts in one case at a time. Any two quorums share an honest nation, so two cases can both
+// reach a quorum only if an honest nation found two separate events. Citations that no vote or incident uses any more
+// are deleted, so moving a vote repeatedly costs no memory.
 func (s *State) withdrawOtherBreaches(nation int, c *incident, cites treaty.Cites) {
 	for r := range cites.All() {
 		e := s.seals[r.Seal]

@@ -71,8 +71,8 @@ func (s *State) AnswerDeadline() treaty.Time {
 	return s.LedgerTime().Add(left)
 }
 
-// RefusesAnswer returns the reason why a government's answer would be rejected now, or "". spare is true if the answer
-// is signed with the government's spare key.
+// RefusesAnswer returns the reason why a government's answer would be rejected now, or "". `spare` is true if the
+// answer is signed with the government's spare key.
 func (s *State) RefusesAnswer(nation treaty.Nation, a *treaty.Answer, spare bool) (why string) {
 	if i := s.net.Index(nation); s.consult != nil && i >= 0 {
 		_, why = s.consult.Refuses(s.LedgerTime(), i, a, spare)

@@ -25,9 +25,10 @@ type outcome struct {
 
 // support summarizes the evidence behind a group of attestations.
 type support struct {
-	// independent is the set of nations that contribute independent evidence. Such evidence was sealed before it could
-	// be copied. At least f+1 of the attestations must cite a nation's evidence, so that an honest nation has accepted
-	// it. If the accord names watchers for the place, only they and their neighbours can be in the set.
+	// independent is the set of nations that contribute independent evidence, that is, evidence that was sealed before
+	// it could be copied. A nation is included only if at least f+1 of the attestations cite its evidence, so that at
+	// least one honest nation has accepted that evidence. If the accord names watchers for the place, only they and
+	// their neighbours can be in the set.
 	independent set
 	// modalities is the set of sensor kinds, such as acoustic or radar, that at least f+1 of the attestations name.
 	modalities set
@@ -35,7 +36,7 @@ type support struct {
 	resilience int
 }
 
-// countVotes counts the attestations to one incident. all has at most one from each nation.
+// countVotes counts the attestations to one incident. The list holds at most one from each nation.
 func (s *State) countVotes(all []*attestation) outcome {
 	for _, p := range s.net.Accord.Parties {
 		if g := withFinding(all, treaty.Breach, p.Code); len(g) >= s.net.Q {
@@ -50,7 +51,8 @@ func (s *State) countVotes(all []*attestation) outcome {
 	return outcome{}
 }
 
-// countBreach evaluates a quorum g of attestations to a BREACH by party p. The BREACH becomes a verdict if:
+// countBreach evaluates the attestations g, in which a quorum accuses party p of a BREACH. The BREACH becomes a verdict
+// if:
 //
 //   - at least e+1 nations, and never fewer than 2, contribute evidence that was sealed before it could be copied;
 //   - the evidence comes from at least 2 kinds of sensor, or from Policy.OneModalityNations nations;
@@ -109,8 +111,8 @@ func (s *State) supportOf(g []*attestation) support {
 	return e
 }
 
-// watchOf returns the watchers and their fault bound at the median place and time of the attestations. The verdict
-// reports the same medians.
+// watchOf returns the watchers of the place of an act, and the local fault bound e that applies there. It takes the
+// median place and time of the attestations, which the verdict also reports.
 func (s *State) watchOf(g []*attestation) treaty.Watch {
 	if len(g) == 0 || !s.net.Watches.Any() {
 		return treaty.Watch{}

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Describe returns the state as text, for tests and operators. name formats an id; if it is nil, ids are shortened to
-// 12 characters.
+// Describe returns the state as text, for tests and operators. The function `name` formats an id; if it is nil, ids are
+// shortened to 12 characters.
 func (s *State) Describe(name func(treaty.Hash) string) string {
 	if name == nil {
 		name = treaty.Hash.Short

@@ -62,7 +62,8 @@ type storedNation struct {
 	Notices []filing `cbor:"12,keyasint,omitempty"`
 	// Remarks is absent before rules 2.
 	Remarks uint32 `cbor:"13,keyasint,omitempty"`
-	// Waited is absent before rules 4.
+	// Waited is the time until which the nation reports having waited for other nations' seals. It is absent before
+	// rules 4.
 	Waited treaty.Time `cbor:"14,keyasint,omitempty"`
 }
 
@@ -75,7 +76,7 @@ const (
 	// (1).
 	sealSize = 85
 	// breachSize is the size of a packed BREACH citation: position of the seal in its nation's list (4 bytes), index of
-	// the detection (4), Order of the incident (8), set of accusing nations (8).
+	// the detection (4), incident.Order (8), set of accusing nations (8).
 	breachSize = 24
 )
 
@@ -158,7 +159,8 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	return s, nil
 }
 
-// checkHeader returns an error unless the state has this program's version, and belongs to the accord of net.
+// checkHeader returns an error unless the state has this program's version, and belongs to the accord of the given
+// network.
 func (w *storedState) checkHeader(net *treaty.Network) error {
 	switch {
 	case w.Version != versionOf(net):
@@ -230,8 +232,8 @@ func (s *State) restoreNations(stored []storedNation) error {
 	return nil
 }
 
-// restoreNation validates and adopts the decoded state of nation i. The nation's incidents and the BREACH citations of
-// its seals refer to other nations, so restoreNations validates those later.
+// restoreNation validates and adopts the decoded state of nation i. It skips the nation's incidents, and the lists of
+// BREACH attestations that cite its seals. Those refer to other nations, so restoreNations validates them later.
 func (s *State) restoreNation(i int, m *storedNation) error {
 	p := &s.net.Accord.Policy
 	switch {
@@ -258,14 +260,16 @@ func (s *State) restoreNation(i int, m *storedNation) error {
 	return cmp.Or(checkNotices(m.Notices), s.checkMisbehaviour(m.Misbehaviour), s.readSeals(i, m.Seals))
 }
 
-// readBreaches unpacks and validates the BREACH citations of nation i's seals. byOrder is keyed by incident.Order.
+// readBreaches unpacks and validates the rows that list which nations' BREACH attestations cite each detection of
+// nation i. byOrder maps the value of incident.Order to the incident.
 func (s *State) readBreaches(i int, rows []byte, byOrder map[uint64]*incident) error {
 	if len(rows)%breachSize != 0 {
 		return fmt.Errorf("%d bytes are not a multiple of %d", len(rows), breachSize)
 	}
 	for k := 0; k < len(rows); k += breachSize {
 		row := rows[k : k+breachSize]
-		// The first 16 bytes are the key. They are big-endian, so they sort as the numbers do.
+		// The first 16 bytes of a row are its sort key. They hold big-endian numbers, so byte order equals numeric
+		// order.
 		if k > 0 && bytes.Compare(rows[k-breachSize:k-8], row[:16]) >= 0 {
 			return fmt.Errorf("row %d is repeated or out of order", k/breachSize)
 		}

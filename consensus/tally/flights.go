@@ -90,13 +90,13 @@ func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	return candidates[:min(len(candidates), treaty.MaxCitedPassages)]
 }
 
-// strikeLacksPassage reports whether a quorum's BREACH is about a strike that cannot be attributed through its passage.
-// One passage can account for only one strike. The tally must enforce this, because nations can assess two blasts
-// before either has a verdict.
+// strikeLacksPassage reports whether a quorum's BREACH is about a strike that cannot be blamed on the accused party
+// through the passage that led to it. One passage can account for only one strike. The tally must enforce this, because
+// nations can assess two blasts before either has a verdict.
 //
-// If the verdict's basis is measurement, the passage must be a BREACH by the accused party. If the basis is
-// presumption, the passage needs no verdict. The object must then have come from the accused party's ground, and the
-// clause must blame the place of origin (`by: origin`).
+// If the verdict's basis is measurement, the passage must itself have been judged a BREACH by the accused party. If the
+// basis is presumption, the passage needs no verdict. The flying object must then have come from the accused party's
+// ground, and the clause must blame the place of origin (`by: origin`).
 func (s *State) strikeLacksPassage(k *eventCase, count *outcome) bool {
 	if verdicts.FindClause(s.net, count.clause).Act != treaty.ActStrike {
 		return false

@@ -38,7 +38,7 @@ type eventCase struct {
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
 	// LastAt is the ledger time of the latest verdict on any of these incidents.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
-	// Closed is true if the verdict Current withdraws a finding or comes from an inquiry. No incident can supersede
+	// Closed is true if the verdict in force withdraws a finding or comes from an inquiry. No incident can supersede
 	// such a verdict. Closed is never set before rules 2.
 	Closed bool `cbor:"5,keyasint,omitempty"`
 }
@@ -53,23 +53,24 @@ func (k *eventCase) pending() (n int) {
 	return n
 }
 
-// aboutSameEvent reports whether the cited detections describe the same event as case k (an incident and its
-// amendments). They must include more than half of the detections of k's first incident, so that a chain of amendments
+// aboutSameEvent reports whether the cited detections describe the same event as k, which is an incident with its
+// amendments. They must include more than half of the detections of k's first incident, so that a chain of amendments
 // cannot drift to another event.
 //
-// If k's current verdict is a BREACH, they must also share that BREACH's evidence. A single nation chose the first
-// incident's detections, and may have chosen a vague report that fits any event within minutes.
+// If k's current verdict is a BREACH, the cited detections must also share that BREACH's evidence. The first test alone
+// is too weak, because a single nation chose the first incident's detections, and may have chosen a vague report that
+// fits any event within minutes.
 func (s *State) aboutSameEvent(k *eventCase, cites treaty.Cites) bool {
 	return k.sharesFirstCites(cites) && s.sharesGrounds(k, cites)
 }
 
-// sharesGrounds reports whether the cited detections share the evidence of case k's current BREACH. It returns true if
-// k's current verdict is not a BREACH.
+// sharesGrounds reports whether the cited detections share the evidence of the BREACH that is in force for k (an
+// incident and its amendments). It returns true if the verdict in force is not a BREACH.
 //
-// The detections must cover more than half of the nations that gave independent evidence for the BREACH. A detection
-// counts only if f+1 of the BREACH's attesters cited it. Nations are counted instead of detections, because a Byzantine
-// nation can seal many reports that fit two events. Byzantine nations are a minority of the contributors, since a
-// finding holds without any e nations.
+// The cited detections must come from more than half of the nations that gave independent evidence for the BREACH. A
+// detection counts only if f+1 of the BREACH's attesters cited it. Nations are counted instead of detections, because a
+// Byzantine nation can seal many reports that fit two events. Byzantine nations cannot reach that majority alone: a
+// finding must hold with any e nations left out, so most of its contributors are honest.
 func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	if k.Outcome != treaty.Breach {
 		return true
@@ -93,8 +94,8 @@ func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	return 2*bits.OnesCount64(uint64(shared)) > bits.OnesCount64(uint64(grounds))
 }
 
-// sharesFirstCites reports whether the cited detections include more than half of those of the original incident, which
-// the other incidents in k amend.
+// sharesFirstCites reports whether the cited detections include more than half of the detections of k's first incident.
+// That is the original incident, which the others in k amend.
 func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
 	first := k.Incidents[0].Body.Cites
 	shared := 0

@@ -25,7 +25,7 @@ type (
 	Discount = inquiry.Discount
 )
 
-// The reasons why an exhibit does not count as a source. Package inquiry describes them.
+// The reasons why an exhibit does not count as an independent source of evidence. Package inquiry describes them.
 const (
 	DiscountUnrelied   = inquiry.DiscountUnrelied
 	DiscountDerived    = inquiry.DiscountDerived

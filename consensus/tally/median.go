@@ -17,8 +17,7 @@ func medianPosition(group []*attestation) treaty.Position {
 	return verdicts.MedianPosition(group, func(a *attestation) treaty.Position { return a.Position })
 }
 
-// replaceTime replaces one element of the sorted list ts, and keeps the list sorted. The argument was is the old value,
-// and now is the new, later value.
+// replaceTime replaces the element `was` of the sorted list ts by the later time `now`, and keeps the list sorted.
 func replaceTime(ts []treaty.Time, was, now treaty.Time) {
 	i, _ := slices.BinarySearch(ts, was)
 	for ; i+1 < len(ts) && ts[i+1] < now; i++ {

@@ -13,8 +13,8 @@ import (
 // another.
 const MaxMisbehaviour = 16
 
-// Misbehaviour is a proof that a nation contradicted itself. Only the first proof is stored for each nation, Kind and
-// About.
+// Misbehaviour is a proof that a nation contradicted itself. Only the first proof is stored for each combination of
+// nation, kind of misbehaviour and subject.
 type Misbehaviour struct {
 	Kind   treaty.MisbehaviourKind `cbor:"1,keyasint"`
 	About  treaty.Hash             `cbor:"2,keyasint"` // the subject of the contradiction (treaty.Proven.About)

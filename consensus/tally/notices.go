@@ -46,7 +46,7 @@ func (s *State) oldestNoticeEnd(now treaty.Time) treaty.Time {
 	return now.Add(-s.net.Accord.Policy.Horizon() - maxActToSeal)
 }
 
-// dropNotices drops the nation's notices that ended before from.
+// dropNotices drops the nation's notices that ended before the given time.
 func (n *nation) dropNotices(from treaty.Time) {
 	k := 0
 	for k < len(n.notices) && n.notices[k].Notice.Until < from {

@@ -78,8 +78,8 @@ func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
 	}
 }
 
-// publish releases all earlier entries to the public log if ledger time has entered a new minute. It then counts the
-// entries in res.
+// publish releases all earlier entries to the public log if ledger time has entered a new minute. It then adds the
+// entries in res.Derived to the count of the public log's entries. They are released at a later minute.
 func (s *State) publish(before, now treaty.Time, res *Result) {
 	p, policy := s.public, &s.net.Accord.Policy
 	if p == nil {
@@ -111,10 +111,12 @@ const radiusStepM = 10
 // radius95 returns the semi-major axis of a covariance's 95 % ellipse, in metres, rounded up to radiusStepM.
 func radius95(c treaty.Covariance) uint32 {
 	ee, en, nn := big.NewInt(c.EE), big.NewInt(c.EN), big.NewInt(c.NN)
-	// Twice the larger eigenvalue is ee + nn + sqrt((ee-nn)^2 + 4 en^2).
+	// The larger eigenvalue of the covariance is the variance along the ellipse's major axis. Twice that eigenvalue is
+	// ee + nn + sqrt((ee-nn)^2 + 4 en^2).
 	x := new(big.Int).Sub(ee, nn)
 	x.Mul(x, x).Add(x, en.Mul(en, en).Lsh(en, 2)).Sqrt(x).Add(x, ee).Add(x, nn)
-	// 5.991465 is the 95 % quantile of chi squared with two degrees of freedom.
+	// The squared semi-major axis is the eigenvalue times 5.991465, the 95 % quantile of chi squared with two degrees
+	// of freedom.
 	mm := x.Mul(x, big.NewInt(5_991_465)).Quo(x, big.NewInt(2_000_000)).Sqrt(x).Int64()
 	return uint32((mm/(radiusStepM*1000) + 1) * radiusStepM)
 }

@@ -65,7 +65,7 @@ func (s *State) SealAt(k treaty.Nation, w treaty.Window) (id treaty.Hash, ok boo
 	return seals[at].id, true
 }
 
-// SealsBetween returns the citable seals of the windows first to last inclusive, sorted by nation and window.
+// SealsBetween returns the citable seals of the windows `first` to `last` inclusive, sorted by nation and window.
 func (s *State) SealsBetween(first, last treaty.Window) (out []SealView) {
 	for i := range s.nations {
 		seals := s.nations[i].seals
@@ -186,8 +186,9 @@ func (s *State) Attested(incident treaty.Hash, k treaty.Nation) bool {
 	return c != nil && slices.ContainsFunc(c.Attestations, func(a *attestation) bool { return a.Nation == k })
 }
 
-// SameEvent returns the earliest incident because of which a proposal with the given citations would be rejected with
-// RejectedSameEvent. amends is the incident that the proposal amends, or zero.
+// SameEvent checks whether a proposal with the given citations would be rejected as a duplicate (RejectedSameEvent). If
+// so, it returns the earliest incident that the proposal duplicates. `amends` is the incident that the proposal amends,
+// or zero.
 func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident treaty.Hash, ok bool) {
 	if c := s.sameEvent(cites, s.incidents[amends]); c != nil {
 		return c.ID, true
@@ -198,15 +199,16 @@ func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident trea
 // Knows reports whether an incident is within the horizon.
 func (s *State) Knows(incident treaty.Hash) bool { return s.incidents[incident] != nil }
 
-// Binds reports whether a nation that has attested a BREACH to the incident is barred from attesting a BREACH on the
-// same detections in another case (another incident and its amendments). It returns false for an unknown incident.
+// Binds reports whether the BREACH votes on an incident can no longer be moved. A nation that cast such a vote may then
+// not attest a BREACH on the same detections in another case (another incident and its amendments). It returns false
+// for an unknown incident.
 func (s *State) Binds(incident treaty.Hash) bool {
 	c := s.incidents[incident]
 	return c != nil && c.binds()
 }
 
-// Concerns reports whether the cited detections describe the same event as the given incident. The tally requires this
-// of every BREACH or NO_BREACH on an amendment to that incident.
+// Concerns reports whether the cited detections describe the same event as the incident `amended`. The tally requires
+// this of every BREACH or NO_BREACH on an amendment to that incident.
 func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites) bool {
 	c := s.incidents[amended]
 	return c != nil && s.aboutSameEvent(c.inCase, cites)

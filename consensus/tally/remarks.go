@@ -3,8 +3,8 @@ package tally
 import "truceline/treaty"
 
 // takeRemark counts a remark (a free-text record) against nation i's quota. Remarks that withdraw a finding are exempt.
-// The quota resets at each hourly count entry in the ledger, so a reader can identify the excess remarks without
-// running a tally.
+// Once an hour the tally writes an entry with running counts to the ledger, and the quota resets at that entry. So a
+// reader of the ledger can tell which remarks exceeded the quota, without running a tally.
 func (s *State) takeRemark(i int) (rejected string) {
 	if !s.net.Accord.Policy.LimitsRemarks() {
 		return ""

@@ -70,10 +70,11 @@ func (s *State) closeWindows(now treaty.Time) {
 	s.closedBefore = max(s.closedBefore, closed, s.firstWindowOpenAt(waited.Add(-p.SealWait())))
 }
 
-// waitedUntil returns the clock reading by which the wait for missing seals times out. Before rules 4 it is ledger
-// time. Ledger time jumps when a backlog of records is ordered, so the wait can time out while seals are still in the
-// backlog. Under rules 4 it is the median of the nations' Seal.Waited. A majority must then report that they have
-// really waited, and that they hold no older record.
+// waitedUntil returns the time that is compared with a window's deadline to decide whether to stop waiting for missing
+// seals. Before rules 4 this is ledger time. But ledger time jumps when a backlog of records is ordered, so the wait
+// can expire while seals are still in that backlog. Rules 4 therefore use the median of the nations' Seal.Waited. The
+// wait then expires only once a majority report that they have really waited, and that all records they held by then
+// are FINAL.
 func (s *State) waitedUntil(now treaty.Time) treaty.Time {
 	if !s.net.Accord.Policy.SealsReportWait() {
 		return now
@@ -88,7 +89,7 @@ func (s *State) isListening(i int, now treaty.Time) bool {
 	return !n.lastSeal.IsZero() && n.lastWindow.End(p.Window()).Add(p.Heartbeat()+p.SealWait()) >= now
 }
 
-// firstWindowOpenAt returns the first window that had not ended before t.
+// firstWindowOpenAt returns the first window that ends at time t or later.
 func (s *State) firstWindowOpenAt(t treaty.Time) treaty.Window {
 	return treaty.WindowOf(t-1, s.net.Accord.Policy.Window())
 }
@@ -110,8 +111,8 @@ func (s *State) startLedgerTime(now treaty.Time) {
 	for _, c := range s.open {
 		c.Deadline = now.Add(p.Deadline())
 	}
-	// last is the latest window that a seal may have. It is never before the current window, because SealAhead is at
-	// least one window long.
+	// `last` is the latest window for which a seal is acceptable. It is never before the current window, because
+	// Policy.SealAhead is at least one window long.
 	last := s.firstWindowOpenAt(now.Add(p.SealAhead()+1)) - 1
 	for i := range s.nations {
 		n := &s.nations[i]

@@ -29,10 +29,12 @@ const (
 
 // State is the tally after a prefix of the ledger. Create one with New or Decode. It is not safe for concurrent use.
 type State struct {
-	net            *treaty.Network
-	nations        []nation      // in roster order
-	times          []treaty.Time // the nations' latest times, sorted
-	waited         []treaty.Time // the time until which each nation reports waiting for seals, sorted
+	net     *treaty.Network
+	nations []nation      // in roster order
+	times   []treaty.Time // the nations' latest times, sorted
+	// waited holds, for each nation, the ledger time until which it reports having waited for other nations' seals. The
+	// list is sorted.
+	waited         []treaty.Time
 	incidentsTaken uint64
 	seals          map[treaty.Hash]*seal
 	closedBefore   treaty.Window  // the first window that may not be revealed yet (see closeWindows)
@@ -53,9 +55,11 @@ type State struct {
 
 // nation is the tally's state for one member of the roster.
 type nation struct {
-	lastSeq         uint64
-	lastTime        treaty.Time
-	waited          treaty.Time // the latest time until which it reports waiting for seals; 0 before rules 4
+	lastSeq  uint64
+	lastTime treaty.Time
+	// waited is the latest ledger time until which the nation reports having waited for other nations' seals. It is 0
+	// before rules 4.
+	waited          treaty.Time
 	lastSeal        treaty.Hash // the last accepted seal, or zero
 	lastWindow      treaty.Window
 	lastOrderedSeal treaty.Hash  // the last seal in the ledger, whether accepted or rejected
@@ -69,7 +73,7 @@ type nation struct {
 	remarks           uint32         // number of free-text records in the current hour; 0 before rules 2
 
 	proposals int // number of stored incidents that this nation proposed
-	cited     int // number of detections that its stored incidents and BREACH attestations cite
+	cited     int // number of detections cited by this nation's stored incidents and BREACH attestations
 }
 
 // Contradiction identifies two different attestations by one nation to the same incident.

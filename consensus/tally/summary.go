@@ -9,8 +9,8 @@ import (
 )
 
 // summary returns the signed English summary of a verdict. It uses only integer arithmetic. Likelihood and confidence
-// never share a sentence, as the US intelligence standard ICD 203 requires in D.6.e.(2)(b). If v does not supersede an
-// earlier verdict on the same event, other is the id of that verdict. Otherwise other is zero.
+// never share a sentence, as the US intelligence standard ICD 203 requires in D.6.e.(2)(b). `other` is the id of an
+// earlier verdict on the same event that stays in force despite v, or zero if there is none.
 func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	var b strings.Builder
 	if v.Exercise {

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// decide counts the attestations to incident c, and derives a verdict if one follows. expired is true if the incident's
-// deadline has passed.
+// decide counts the attestations to incident c, and derives a verdict if one follows. `expired` is true if the
+// incident's deadline has passed.
 //
 // A case (an incident and its amendments) has one verdict in force. Each new verdict names the one that it supersedes:
 //
@@ -16,8 +16,8 @@ import (
 //     they cannot confirm. One nation could otherwise undo a BREACH with an amendment that nobody can confirm, for
 //     example after the evidence has expired. The INCONCLUSIVE is still recorded, and its summary names the verdict in
 //     force.
-//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. It has a quorum of attestations that all
-//     cite the case's event (see takeAttestation).
+//   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. That is safe because it has a quorum of
+//     attestations that all cite the case's event (see takeAttestation).
 //   - Attestations that arrive after an INCONCLUSIVE can still produce a BREACH or NO_BREACH that supersedes it, unless
 //     an amendment has reached a finding by then.
 //   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
@@ -69,8 +69,8 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	}
 }
 
-// buildVerdict returns the verdict for a count of attestations, without the fields Amends and Summary. carried is true
-// if a quorum decided the verdict, and expired is true if the deadline has passed.
+// buildVerdict returns the verdict for a count of attestations, without the fields Amends and Summary. `carried` is
+// true if a quorum decided the verdict, and `expired` is true if the deadline has passed.
 func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carried, expired bool) *treaty.Verdict {
 	all := c.Attestations
 	v := &treaty.Verdict{

@@ -48,7 +48,8 @@ func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
 
 // concernsClosedAct reports whether an assessment of incident c would count toward a verdict on an act that may not be
 // judged again (see actClosed). It tests the median time and place that the verdict would have. Testing the
-// assessment's own values would not suffice, because a Byzantine nation that completes a quorum can name any place.
+// assessment's own values would not suffice, because a Byzantine nation could name a false place to pass the test, and
+// its vote would still complete a quorum on the real act.
 func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
 	if len(s.withdrawals) == 0 && len(s.inquiries.Ended) == 0 {
 		return false
@@ -108,7 +109,7 @@ func (s *State) pendingWithdrawals(nation int) (n int) {
 }
 
 // withdrawFinding derives the INCONCLUSIVE verdict that supersedes a finding which a quorum has withdrawn. k holds the
-// finding's incident and its amendments, or is nil if they are not stored.
+// finding's incident and its amendments. It is nil if the tally no longer stores them.
 func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, now treaty.Time, res *Result) {
 	old, by, final := r.Withdraws, s.nationsOf(w.By), s.net.Accord.Policy.WithdrawalsAreFinal()
 	v := &treaty.Verdict{
@@ -165,8 +166,8 @@ func (s *State) dropWithdrawal(verdict treaty.Hash) {
 	})
 }
 
-// Withdrawal lists the nations that have voted to withdraw a finding. The finding stays in force until they are a
-// quorum.
+// Withdrawal lists the nations that have voted to withdraw a finding. The finding stays in force until these nations
+// form a quorum.
 type Withdrawal struct {
 	Verdict treaty.Hash     `json:"verdict"`
 	By      []treaty.Nation `json:"by"`

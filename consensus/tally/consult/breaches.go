@@ -18,11 +18,12 @@ type breach struct {
 	Stretch uint8 `cbor:"4,keyasint"`
 	// Triggers is the bit mask of the triggers for which the breach counts.
 	Triggers uint32 `cbor:"5,keyasint"`
-	// Settled is true once no incident can supersede the verdict.
+	// Settled is true once no amendment can supersede the verdict any more.
 	Settled bool `cbor:"6,keyasint"`
 	// Proven and Late are set only under rules 4, for a breach that an inquiry has found. Proven is the time of that
-	// finding. Late is the bit mask of the triggers that by then counted only later acts (see party.CountsFrom). The
-	// breach still counts once for each of these triggers, and the trigger's bit is then cleared.
+	// finding. By then a trigger may have moved on, and count only acts later than this breach (see party.CountsFrom).
+	// Late is the bit mask of such triggers. The breach still counts once for each of them, and that trigger's bit is
+	// then cleared.
 	Proven treaty.Time `cbor:"7,keyasint,omitempty"`
 	Late   uint32      `cbor:"8,keyasint,omitempty"`
 }
@@ -74,8 +75,8 @@ func (s *State) remove(verdict treaty.Hash) (party int) {
 	return party
 }
 
-// insert stores and returns a breach by party i. The argument line is the time whose version of the contact line
-// determines the breach's stretch. A breach that counts for no trigger is returned but not stored.
+// insert stores and returns a breach by party i. The contact line can move, so the breach's stretch is looked up on the
+// line as it ran at the time `line`. A breach that counts for no trigger is returned but not stored.
 func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Time) breach {
 	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.triggerMask(v.Clause)}
 	if b.Triggers != 0 {
@@ -86,7 +87,7 @@ func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Tim
 	return b
 }
 
-// Settled records that no incident can supersede a verdict any more.
+// Settled records that no amendment can supersede a verdict any more.
 func (s *State) Settled(verdict treaty.Hash) {
 	if b := s.find(verdict); b != nil {
 		b.Settled = true
@@ -115,7 +116,8 @@ type breachCounter struct {
 	byStretch           [treaty.MaxStretches + 1]int // number of breaches per breach.Stretch
 }
 
-// newBreachCounter returns a counter for breaches in the quarter-hours [from, before).
+// newBreachCounter returns a counter for the breaches in the quarter-hours from number `from` up to, but excluding,
+// number `before`.
 func newBreachCounter(from, before int64) *breachCounter {
 	return &breachCounter{first: from, byQuarter: make([]uint32, before-from)}
 }
@@ -143,8 +145,8 @@ func (c *breachCounter) meets(t *treaty.Trigger) bool {
 	return c.quarters >= int(t.Quarters) && c.stretches >= int(t.Stretches)
 }
 
-// findGrounds returns the earliest group of party i's breaches that meets trigger t within a period that contains the
-// given quarter-hour. It returns nil if there is none.
+// findGrounds looks for a period that contains the given quarter-hour, and in which party i's breaches meet trigger t.
+// It returns a description of the breaches in the earliest such period, or nil if there is none.
 func (s *State) findGrounds(i, t int, quarter int64) *treaty.Grounds {
 	trigger := &s.net.Accord.Triggers[t]
 	span := int64(trigger.Within() / treaty.Quarter)
@@ -203,8 +205,8 @@ func Digest(ids []treaty.Hash) treaty.Hash {
 	return treaty.Hash(h.Sum(nil))
 }
 
-// firstSpan returns the index of the first breach in bs that starts a period in which the breaches meet trigger t, or
-// -1. bs is sorted by time.
+// firstSpan finds the earliest period in which the breaches bs meet trigger t. It returns the index in bs of that
+// period's first breach, or -1 if there is no such period. bs must be sorted by time.
 func firstSpan(t *treaty.Trigger, bs []*breach) int {
 	if len(bs) == 0 {
 		return -1
@@ -223,8 +225,9 @@ func firstSpan(t *treaty.Trigger, bs []*breach) int {
 	return -1
 }
 
-// stillMet reports whether party i's breaches in the period of g still meet g's trigger, now that some may have been
-// superseded. If settled is true, it counts only the breaches that no incident can supersede any more.
+// stillMet checks a trigger again after some of party i's breaches may have been superseded. g names the trigger and
+// the period in which it was met. stillMet reports whether the remaining breaches in that period still meet the
+// trigger. If `settled` is true, it counts only the breaches that no amendment can supersede any more.
 func (s *State) stillMet(i int, g ground, settled bool) bool {
 	bs := slices.Collect(s.breachesBy(i, int(g.Trigger), g.From, g.Until))
 	if settled {
@@ -242,8 +245,8 @@ func (s *State) oldestRelevant(now treaty.Time) treaty.Time {
 	return now.Add(-within - treaty.Quarter)
 }
 
-// prune drops the breaches that can no longer count for a trigger. It keeps those that an incident can still supersede,
-// and those on which a consultation depends.
+// prune drops the breaches that can no longer count for a trigger. It keeps those that an amendment can still
+// supersede, and those on which a consultation depends.
 func (s *State) prune(now treaty.Time) {
 	old := s.oldestRelevant(now).Add(-s.inquiryMemory())
 	for i := range s.Parties {
@@ -254,9 +257,9 @@ func (s *State) prune(now treaty.Time) {
 		if m == nil || m.Firm {
 			continue
 		}
-		// Mark the consultation as Firm (unable to become void) once breaches that no incident can supersede meet one
-		// of its triggers. From rules 1 on a breach can be withdrawn at any time, so these breaches must also be old
-		// enough to be pruned.
+		// Mark the consultation as Firm, so that it can no longer become void, once one of its triggers is met by
+		// breaches that no amendment can supersede. From rules 1 on a quorum can still withdraw a breach at any time,
+		// so these breaches must also be old enough to be pruned.
 		if slices.ContainsFunc(m.Grounds, func(g ground) bool {
 			return (s.isRules0() || g.From < old) && s.stillMet(i, g, true)
 		}) {

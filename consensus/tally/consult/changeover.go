@@ -7,10 +7,10 @@ import (
 	"truceline/treaty"
 )
 
-// MetAcross returns the id of a trigger that a party's breaches meet only if those before and after a change of accord
-// are added up, or "". Neither accord's own ledger detects such a trigger. The argument verdicts yields the verdicts of
-// the predecessor and of net's accord, in the order in which they became FINAL. Acts before the time since are ignored,
-// and an act that both ledgers have judged counts once.
+// MetAcross returns the id of a trigger that a party's breaches meet only when the breaches before and after a change
+// of accord are added up. It returns "" if there is none. Neither accord's own ledger detects such a trigger.
+// `verdicts` yields the verdicts of the predecessor and of the accord of `net`, in the order in which they became
+// FINAL. Acts before the time `since` are ignored, and an act that both ledgers have judged counts once.
 func MetAcross(
 	net *treaty.Network, about treaty.Party, since treaty.Time, verdicts iter.Seq2[treaty.Hash, *treaty.Verdict],
 ) (trigger string) {
@@ -20,8 +20,8 @@ func MetAcross(
 		*treaty.Verdict
 	}
 	var stand []standing
-	// late marks each verdict by which an inquiry under this accord first proved an act from before the accord's
-	// founding.
+	// late marks the verdicts of this accord's inquiries that prove, for the first time, an act committed before this
+	// accord was founded.
 	late := map[treaty.Hash]bool{}
 	for id, v := range verdicts {
 		confirms := slices.ContainsFunc(stand, func(x standing) bool { return x.id == v.Amends && !late[x.id] })

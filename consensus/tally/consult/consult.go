@@ -74,29 +74,30 @@ type party struct {
 	Current     *consultation   `cbor:"4,keyasint,omitempty"` // nil if there is no consultation about the party
 }
 
-// consultation is the state of one consultation: its current round and the governments' answers.
+// consultation is the state of one consultation: its current round of answers and the governments' answers.
 type consultation struct {
 	Opened     treaty.Hash              `cbor:"1,keyasint,omitzero"`
 	State      treaty.ConsultationState `cbor:"2,keyasint"`
 	Round      uint32                   `cbor:"3,keyasint"`
 	RoundStart time.Duration            `cbor:"4,keyasint"` // a value of State.Elapsed
 	Phase      phase                    `cbor:"5,keyasint"`
-	Quiet      time.Duration            `cbor:"6,keyasint"` // time without a breach so far
-	// Firm is true once the consultation can no longer become void through the loss of its breaches. That is so if
+	Quiet      time.Duration            `cbor:"6,keyasint"` // time that has passed without a breach
+	// Firm is true once the consultation can no longer become void, even if its breaches are superseded. That is so if
 	// nations requested it, if the breaches that met its trigger can no longer be superseded, or (under rules 0) if
 	// enough governments have affirmed the guarantee.
 	Firm    bool     `cbor:"7,keyasint"`
-	Grounds []ground `cbor:"8,keyasint"` // the triggers that were met; empty once Firm
+	Grounds []ground `cbor:"8,keyasint"` // the triggers that were met; cleared once the field Firm is true
 	Answers []answer `cbor:"9,keyasint"` // in roster order
-	// The remaining fields are set from rules 1 on. RoundEnd is State.Elapsed at the end of the last round of answers.
-	// During a round, the breaches dated KeepFrom or later are not pruned, so that they can count toward the next
-	// round.
+	// The remaining fields are set from rules 1 on. RoundEnd is the value of State.Elapsed when the last round of
+	// answers ended. KeepFrom limits pruning during a round: breaches from that time on are kept, so that they can
+	// count toward the next round.
 	RoundEnd time.Duration       `cbor:"10,keyasint,omitempty"`
 	KeepFrom treaty.Time         `cbor:"11,keyasint,omitempty"`
-	Answered treaty.RunningCount `cbor:"12,keyasint,omitzero"` // counts the answers so far
+	Answered treaty.RunningCount `cbor:"12,keyasint,omitzero"` // counts the governments' answers so far
 }
 
-// phase is the progress of a consultation's latest round. Its values are stored.
+// phase records which deadlines of a consultation's latest round of answers have passed. Its values are part of the
+// stored state.
 type phase uint8
 
 const (
@@ -129,7 +130,7 @@ type answer struct {
 	GraceMandateEnd treaty.Time   `cbor:"9,keyasint,omitempty"`
 }
 
-// maxTime caps times as in package tally, so that adding a duration cannot overflow.
+// maxTime (the year 2116) caps times, so that adding a duration cannot overflow. Package tally has the same cap.
 const maxTime = treaty.Time(1 << 62)
 
 // New returns the state of an empty ledger. net.Accord.Answers must not be nil.
@@ -148,8 +149,8 @@ func New(net *treaty.Network) *State {
 // isRules0 reports whether the accord has rules 0, under which answers count even after the deadlines.
 func (s *State) isRules0() bool { return !s.net.Accord.Policy.RoundsBind() }
 
-// Advance moves ledger time from before to now, and returns the resulting ledger entries. The function listening
-// returns the number of nations that have sealed recently. It is called only when needed.
+// Advance moves ledger time from `before` to `now`, and returns the resulting ledger entries. The function `listening`
+// returns the number of nations that have sealed recently, and is called only when needed.
 func (s *State) Advance(before, now treaty.Time, listening func() int) (entries [][]byte) {
 	if before == 0 { // ledger time has just begun
 		for i := range s.Parties {
@@ -177,8 +178,8 @@ func (s *State) Advance(before, now treaty.Time, listening func() int) (entries 
 }
 
 // Ask records a nation's request for a consultation about a party, and returns the resulting entries. A round of
-// answers begins once f+1 nations have recent requests. A request stays recent for as long as governments have until a
-// round's first deadline.
+// answers begins once f+1 nations have recent requests. A request counts as recent for the same length of time as
+// governments are given until a round's first deadline.
 func (s *State) Ask(now treaty.Time, nation int, about treaty.Party) (entries [][]byte) {
 	i := s.net.Accord.Party(about)
 	if i < 0 {
@@ -212,8 +213,8 @@ const (
 	RejectedVoidKey = "VOID_KEY"
 )
 
-// Answer applies a government's answer, whose signature the caller has verified. record is the id of the record that
-// delivered it, and spare is true if the spare key signed it.
+// Answer applies a government's answer, whose signature the caller has verified. `record` is the id of the record that
+// delivered the answer. `spare` is true if the government signed with its spare key, which replaces a stolen first key.
 func (s *State) Answer(
 	now treaty.Time, nation int, a *treaty.Answer, record treaty.Hash, spare bool,
 ) (entries [][]byte, rejected string) {
@@ -250,7 +251,8 @@ func (s *State) Refuses(now treaty.Time, nation int, a *treaty.Answer, spare boo
 }
 
 // MaxNumber returns the highest sequence number that a government's answer may have: the Unix time, in seconds, of one
-// day after now. An exercise has no limit, because it may run on its own clock.
+// day after `now`. The limit keeps a thief of the government's key from using up all numbers. An exercise has no limit,
+// because it may run on its own clock.
 func (s *State) MaxNumber(now treaty.Time) uint64 {
 	if s.net.Accord.Exercise {
 		return math.MaxUint64

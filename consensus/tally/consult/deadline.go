@@ -2,8 +2,8 @@ package consult
 
 import "time"
 
-// UntilDeadline returns the ledger time that is left until the next deadline for answers. ok is false while no round
-// runs.
+// UntilDeadline returns the ledger time that is left until the next deadline for answers. ok is false while no round of
+// answers is in progress.
 func (s *State) UntilDeadline() (left time.Duration, ok bool) {
 	for i := range s.Parties {
 		m := s.Parties[i].Current

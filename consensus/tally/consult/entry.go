@@ -9,16 +9,17 @@ import (
 
 // Counted is the number of governments with each position in a consultation.
 type Counted struct {
-	Affirm      int `json:"affirm"`      // governments whose yes to the guarantee counts
-	Leaving     int `json:"leaving"`     // the part of Affirm that is retracted, but counts for a grace period
+	Affirm      int `json:"affirm"`      // governments whose yes to the guarantee currently counts
+	Leaving     int `json:"leaving"`     // yes answers in Affirm that are retracted, but count for a grace period
 	Pending     int `json:"pending"`     // yes answers that await a parliament's decision
 	Conditional int `json:"conditional"` // yes answers whose conditions are not yet met
 	Without     int `json:"without"`     // yes answers whose parliamentary mandate was refused or has expired
-	Late        int `json:"late"`        // yes answers that came after the round's last deadline
+	Late        int `json:"late"`        // yes answers that came after the final deadline for answers
 	Close       int `json:"close"`       // governments that want to close the consultation
 }
 
-// Count counts the governments' stances in a consultation entry whose ledger time is now.
+// Count counts the governments' answers, as a consultation's ledger entry lists them. `now` is the ledger time of that
+// entry.
 func Count(stances []treaty.GovernmentStance, now treaty.Time) (n Counted) {
 	for _, a := range stances {
 		if a.Stance == treaty.StanceClose {
@@ -37,7 +38,7 @@ func Count(stances []treaty.GovernmentStance, now treaty.Time) (n Counted) {
 			n.Conditional++
 		case a.Mandate == treaty.MandateRefused, a.Until != 0 && a.Until <= now:
 			n.Without++
-		default: // the parliament has consented or need not; rules 0 never require its consent
+		default: // the parliament has consented, or its consent is not required (as always under rules 0)
 			n.Affirm++
 		}
 	}
@@ -76,7 +77,7 @@ func (n Counted) Words(toAffirm, toClose int) string {
 	return strings.Join(out, "; ") + "."
 }
 
-// stances returns the stances of the governments that have one in the current round, in roster order.
+// stances returns the answers of the governments that have answered in the current round of answers, in roster order.
 func (s *State) stances(m *consultation, now treaty.Time) []treaty.GovernmentStance {
 	out := []treaty.GovernmentStance{}
 	for k := range m.Answers {
@@ -103,8 +104,8 @@ func (s *State) stance(m *consultation, nation int, now treaty.Time) treaty.Gove
 	return g
 }
 
-// entry returns the ledger entry for a change in party i's consultation. The caller sets c.Event and its details, and
-// this method adds the consultation's current state.
+// entry returns the ledger entry for a change in party i's consultation. The caller sets c.Event (the kind of change)
+// and the related fields, and this method adds the consultation's current state.
 func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 	m := s.Parties[i].Current
 	c.Opened, c.Party, c.State, c.Round = m.Opened, s.net.Accord.Parties[i].Code, m.State, m.Round

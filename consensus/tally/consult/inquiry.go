@@ -10,8 +10,9 @@ import (
 // Counts reports whether a breach of a clause counts for any trigger.
 func (s *State) Counts(c treaty.ClauseID) bool { return s.triggerMask(c) != 0 }
 
-// Determined records v, the verdict of an inquiry. subject is the verdict that v supersedes, or nil. If the same breach
-// has already counted toward a trigger, counted is the id of that earlier verdict. Otherwise it is zero.
+// Determined records v, the verdict of an inquiry. `subject` is the verdict that v supersedes, or nil. If the same
+// breach has already counted toward a trigger through an earlier verdict, `counted` is the id of that verdict.
+// Otherwise it is zero.
 func (s *State) Determined(
 	now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash,
 ) (entries [][]byte) {
@@ -42,9 +43,10 @@ func (s *State) Determined(
 	return entries
 }
 
-// passedTriggers returns the bit mask of the triggers that now count only acts later than that of breach v (see
-// party.CountsFrom). An inquiry takes days, and meanwhile a later act may have met a trigger. The mask lets v count
-// nevertheless, so that the governments are still asked about it.
+// passedTriggers returns the bit mask of the triggers for which the breach in v comes too late: they now count only
+// later acts (see party.CountsFrom). This happens because an inquiry takes days, and meanwhile a later act may have met
+// the trigger. The caller stores the mask so that v counts for these triggers nevertheless, and the governments are
+// still asked about it.
 func (s *State) passedTriggers(v *treaty.Verdict) (triggers uint32) {
 	if i := s.net.Accord.Party(v.Party); i >= 0 {
 		for t, since := range s.Parties[i].CountsFrom {

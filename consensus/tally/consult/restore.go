@@ -160,7 +160,8 @@ func (s *State) checkAnswer(a answer) error {
 		return fmt.Errorf("stance %d is unknown", a.Stance)
 	case a.Stance != 0 && a.Number == 0:
 		return errors.New("it has a stance but no number")
-	// From rules 1 on this combination is valid, because a new round clears the stance and keeps the number.
+	// From rules 1 on an answer may have a number but no stance, because a new round of answers clears the stance and
+	// keeps the number.
 	case a.Stance == 0 && a.Number != 0 && s.isRules0():
 		return fmt.Errorf("it has number %d but no stance", a.Number)
 	case a.At < 0 || a.At > s.Elapsed:

@@ -10,7 +10,7 @@ import (
 // This file implements, for rules 1 and later, the rounds in which governments answer a consultation. The package
 // comment describes how rounds work.
 
-// inRound reports whether a round is in progress.
+// inRound reports whether a round of answers is in progress.
 func (m *consultation) inRound() bool { return m.Phase != roundOver }
 
 // affirmed reports whether enough governments currently answer that the guarantee applies.
@@ -18,7 +18,8 @@ func (m *consultation) affirmed() bool {
 	return m.State == treaty.ConsultationAffirmed || m.State == treaty.ConsultationStandingDown
 }
 
-// endRound ends the current round, if there is one. A consultation that is not affirmed moves to the given state.
+// endRound ends the current round of answers, if there is one. Unless the guarantee is affirmed, the consultation moves
+// to the given state.
 func (s *State) endRound(m *consultation, state treaty.ConsultationState) {
 	if !m.affirmed() {
 		m.State = state
@@ -28,8 +29,9 @@ func (s *State) endRound(m *consultation, state treaty.ConsultationState) {
 	}
 }
 
-// advance updates party i's consultation after ledger time has advanced by step. It applies the deadlines for answers.
-// If the guarantee is affirmed and there has been no breach for long enough, the state becomes STANDING_DOWN.
+// advance updates party i's consultation after ledger time has advanced by the duration `step`. It applies the
+// deadlines for answers. If the guarantee is affirmed and there has been no breach for long enough, the state becomes
+// STANDING_DOWN.
 func (s *State) advance(i int, now treaty.Time, step time.Duration, listening func() int) (entries [][]byte) {
 	m, terms := s.Parties[i].Current, s.net.Accord.Answers
 	if m.Phase == beforeFirstDeadline && s.Elapsed-m.RoundStart >= terms.First() {
@@ -41,7 +43,7 @@ func (s *State) advance(i int, now treaty.Time, step time.Duration, listening fu
 		entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventFull}))
 		entries = append(entries, s.beginNextRound(i, now)...)
 	}
-	// Time without a breach counts only while enough nations are sealing evidence for a breach to be provable.
+	// Time without a breach counts only while enough nations are sealing evidence that a breach could be proved.
 	if quiet := s.net.Accord.Quiet(); m.Quiet < quiet && listening() >= int(s.net.Accord.Policy.OneModalityNations) {
 		m.Quiet = min(m.Quiet+step, quiet)
 	}
@@ -89,7 +91,8 @@ func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte
 		switch {
 		case soon && (affirms || a.Late):
 			a.Late = false
-		// Keep this answer, because the consultation's affirmed state depends on it.
+		// Keep an answer that still counts as a yes, because the guarantee stays affirmed only as long as enough such
+		// answers remain.
 		case m.affirmed() && affirms && !a.Late, s.Elapsed < a.GraceEnd:
 		default:
 			*a = answer{Number: a.Number}
@@ -151,8 +154,8 @@ func (s *State) metByUncounted(i, t int) *treaty.Grounds {
 		return nil
 	}
 	from, before := quarterOf(bs[first].Time), quarterOf(bs[len(bs)-1].Time)+1
-	// Readers of the ledger identify a round's breaches by their period alone. So include every breach in the period,
-	// even one that an earlier round has counted.
+	// The ledger entry of a round of answers gives the period of its breaches, but does not list them. So that readers
+	// can reconstruct the set, include every breach in the period, even one that an earlier round has counted.
 	bs = slices.Collect(s.breachesBy(i, t, bs[first].Time, startOf(before)))
 	c := newBreachCounter(from, before)
 	for _, b := range bs {
@@ -161,8 +164,8 @@ func (s *State) metByUncounted(i, t int) *treaty.Grounds {
 	return s.grounds(trigger, c, bs)
 }
 
-// beginRequestedRound starts a round if enough nations have requested one and none is in progress. It does nothing
-// before ledger time has begun, because deadlines cannot be set yet.
+// beginRequestedRound starts a round of answers if enough nations have requested one and none is in progress. It does
+// nothing before ledger time has begun, because deadlines cannot be set yet.
 func (s *State) beginRequestedRound(i int, now treaty.Time) [][]byte {
 	p := &s.Parties[i]
 	if now == 0 || p.Current != nil && p.Current.inRound() || !s.enoughRequests(p) {
@@ -174,15 +177,15 @@ func (s *State) beginRequestedRound(i int, now treaty.Time) [][]byte {
 	return append([][]byte{entry}, s.updateAffirmed(i, now)...)
 }
 
-// recordBreach stores a breach by party i, and starts a round for each trigger that it meets. isNew is false if the
-// verdict supersedes a breach by the same party.
+// recordBreach stores a breach by party i, and starts a round of answers for each trigger that is now met. isNew is
+// false if the verdict supersedes a breach by the same party.
 func (s *State) recordBreach(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, isNew bool) (entries [][]byte) {
 	b, p := s.insert(i, id, v, min(v.Time, maxTime)), &s.Parties[i]
 	m := p.Current
 	if m != nil && isNew && (b.Triggers != 0 || len(s.net.Accord.Triggers) == 0) {
 		m.Quiet = 0
 	}
-	if m == nil || !m.inRound() { // otherwise beginNextRound counts the breach when the round ends
+	if m == nil || !m.inRound() { // if a round of answers is in progress, beginNextRound counts the breach later
 		for t := range s.net.Accord.Triggers {
 			if b.Triggers&(1<<t) == 0 || b.Time < p.CountsFrom[t] {
 				continue
@@ -236,9 +239,9 @@ func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 	return append(entries, s.updateAffirmed(i, now)...)
 }
 
-// Withdrawn records that verdict v, with the given id, withdraws the earlier finding old. If old is a breach by a party
-// that is under consultation, a ledger entry informs the governments, even if that breach did not help to open the
-// consultation.
+// Withdrawn records that verdict v, with the given id, withdraws the earlier finding `old`. If that finding is a breach
+// by a party that is under consultation, a ledger entry informs the governments, even if that breach did not help to
+// open the consultation.
 func (s *State) Withdrawn(now treaty.Time, id treaty.Hash, v, old *treaty.Verdict) (entries [][]byte) {
 	i := s.net.Accord.Party(old.Party)
 	if old.Outcome == treaty.Breach && i >= 0 && s.Parties[i].Current != nil {

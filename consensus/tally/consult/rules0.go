@@ -13,8 +13,9 @@ import (
 // answer yes, even after the deadlines and without their parliaments' consent. The behaviour must not change, because
 // every node must derive the same bytes from existing ledgers.
 
-// advance0 updates party i's consultation after ledger time has advanced by step. It applies the deadlines for answers.
-// If the guarantee is affirmed and there has been no breach for long enough, the state becomes STANDING_DOWN.
+// advance0 updates party i's consultation after ledger time has advanced by the duration `step`. It applies the
+// deadlines for answers. If the guarantee is affirmed and there has been no breach for long enough, the state becomes
+// STANDING_DOWN.
 func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening func() int) (entries [][]byte) {
 	m, terms := s.Parties[i].Current, s.net.Accord.Answers
 	if m.Phase == beforeFirstDeadline && s.Elapsed-m.RoundStart >= terms.First() {
@@ -28,7 +29,7 @@ func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening f
 		}
 		entries = append(entries, s.entry0(i, now, treaty.EventFull, nil))
 	}
-	// Time without a breach counts only while enough nations are sealing evidence for a breach to be provable.
+	// Time without a breach counts only while enough nations are sealing evidence that a breach could be proved.
 	if m.State == treaty.ConsultationAffirmed && listening() >= int(s.net.Accord.Policy.OneModalityNations) {
 		if m.Quiet += step; m.Quiet >= s.net.Accord.Quiet() {
 			m.State = treaty.ConsultationStandingDown
@@ -38,8 +39,8 @@ func (s *State) advance0(i int, now treaty.Time, step time.Duration, listening f
 	return entries
 }
 
-// beginRound0 starts a round of answers, and returns its ledger entry. cause is an index into party.LastRoundAt. It is
-// the index of the trigger that was met, or len(Accord.Triggers) if nations requested the round.
+// beginRound0 starts a round of answers, and returns its ledger entry. `cause` is an index into party.LastRoundAt. It
+// is the index of the trigger that was met, or len(Accord.Triggers) if nations requested the round.
 func (s *State) beginRound0(i, cause int, now treaty.Time, e treaty.ConsultationEvent, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
 	if p.Current == nil {
@@ -62,14 +63,14 @@ func (s *State) beginRound0(i, cause int, now treaty.Time, e treaty.Consultation
 	return entry
 }
 
-// hasRecentRound0 reports whether the same cause (a trigger, or the nations' requests) started a round so recently that
-// the round's first deadline has not passed. That cause must not start another round yet. Otherwise a party that
-// breaches every hour could postpone the deadlines for ever.
+// hasRecentRound0 reports whether the given cause (a trigger, or the nations' requests) started a round of answers
+// whose first deadline has not passed yet. The same cause must not start another round until then. Each new round
+// resets the deadlines, so a party that breaches every hour could otherwise postpone them for ever.
 func (s *State) hasRecentRound0(p *party, cause int) bool {
 	return p.LastRoundAt[cause] > 0 && s.Elapsed-(p.LastRoundAt[cause]-1) < s.net.Accord.Answers.First()
 }
 
-// ask0 starts a round about party i if enough nations have requested one.
+// ask0 starts a round of answers about party i if enough nations have requested one.
 func (s *State) ask0(i int, now treaty.Time) (entries [][]byte) {
 	p, cause := &s.Parties[i], len(s.net.Accord.Triggers)
 	if !s.enoughRequests(p) || s.hasRecentRound0(p, cause) {
@@ -115,7 +116,7 @@ func (s *State) recordBreach0(
 	return entries
 }
 
-// add0 counts a breach, and begins a round for every trigger that it meets.
+// add0 counts a breach, and begins a round of answers for every trigger that is now met.
 func (s *State) add0(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict) (entries [][]byte) {
 	b := s.insert(i, id, v, min(v.Time, maxTime))
 	for t := range s.net.Accord.Triggers {

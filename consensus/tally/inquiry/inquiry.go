@@ -35,8 +35,9 @@ type Tally interface {
 	// CountsForTrigger reports whether v is a BREACH that counts toward a consultation.
 	CountsForTrigger(v *treaty.Verdict) bool
 	// Adopt makes the inquiry's verdict v final for the incident concerned and its amendments. It returns the
-	// consultation entries that follow. subject is the verdict that v supersedes, or nil. If the same breach has
-	// already counted toward a consultation, counted is the id of that earlier verdict. Otherwise it is zero.
+	// consultation entries that follow. `subject` is the verdict that v supersedes, or nil. If the same breach has
+	// already counted toward a consultation through an earlier verdict, `counted` is the id of that verdict. Otherwise
+	// it is zero.
 	Adopt(now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash) (entries [][]byte)
 }
 
@@ -50,7 +51,7 @@ type State struct {
 // New returns the state of an empty ledger.
 func New(net *treaty.Network) *State { return &State{net: net} }
 
-// maxTime caps times as in package tally, so that adding a duration cannot overflow.
+// maxTime (the year 2116) caps times, so that adding a duration cannot overflow. Package tally has the same cap.
 const maxTime = treaty.Time(1 << 62)
 
 // Pending is a requested or open inquiry. Its exported fields are stored.
@@ -113,10 +114,10 @@ func (s *State) find(id treaty.Hash) *Pending {
 	return nil
 }
 
-// succeeded reports whether the successor accord has taken over by now.
+// succeeded reports whether the successor accord has taken over by the time `now`.
 func succeeded(t Tally, now treaty.Time) bool { return t.TakesOver() != 0 && now >= t.TakesOver() }
 
-// RefusesRequest returns the reason why a member's request would be rejected at ledger time now, or "".
+// RefusesRequest returns the reason why a member's request would be rejected at the ledger time `now`, or "".
 func (s *State) RefusesRequest(t Tally, now treaty.Time, nation treaty.Nation, b *treaty.InquiryRequest) string {
 	i, id, joined := s.net.Index(nation), b.ID(), 0
 	for _, q := range s.Pending {
@@ -206,7 +207,7 @@ func (s *State) TakeExhibit(r *treaty.Record) (rejected string) {
 	return ""
 }
 
-// Advance moves ledger time from before to now, and returns the resulting ledger entries. It decides or ends the
+// Advance moves ledger time from `before` to `now`, and returns the resulting ledger entries. It decides or ends the
 // inquiries whose hearing or deadline has passed. It also ends all inquiries when the successor accord takes over, so
 // that their votes are never split between two ledgers.
 func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
@@ -246,10 +247,10 @@ func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.T
 	return [][]byte{s.closingEntry(q, state, e.Verdict, now)}
 }
 
-// ReplaceSubject runs when the new verdict in entry supersedes an older verdict. Every inquiry into the older verdict
-// becomes an inquiry into the new one, so that an incident never has two verdicts in force. Under rules 4 the votes in
-// those inquiries become void, because the officers have not seen the new verdict. ReplaceSubject returns the ledger
-// entries that announce the voided votes.
+// ReplaceSubject runs when the new verdict, encoded in the ledger entry `entry`, supersedes an older verdict. Every
+// inquiry into the older verdict becomes an inquiry into the new one, so that an incident never has two verdicts in
+// force. Under rules 4 the votes in those inquiries become void, because the officers have not seen the new verdict.
+// ReplaceSubject returns the ledger entries that announce the voided votes.
 func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
 	for _, q := range s.Pending {
 		if superseded.IsZero() || q.subjectID != superseded {
@@ -270,8 +271,9 @@ func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []
 	return entries
 }
 
-// successorOf returns the value that a determination must have in its Successor field. Under rules 4, if the verdict
-// named in the request has been superseded, the value is the id of its latest replacement. Otherwise it is zero.
+// successorOf returns the verdict id that a determination in inquiry q must name in its Successor field. Under rules 4,
+// if the verdict named in the request has since been superseded, this is the id of that verdict's latest replacement.
+// Otherwise it is zero.
 func (s *State) successorOf(q *Pending) treaty.Hash {
 	if !s.net.Accord.Policy.BindsDeterminations() || bytes.Equal(q.Subject, q.Request.Verdict) {
 		return treaty.Hash{}

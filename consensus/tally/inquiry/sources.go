@@ -52,8 +52,8 @@ func (s Sources) Count() int {
 }
 
 // WeighSources returns the independent sources of evidence behind a group of agreeing determinations. The exhibits are
-// in ledger order. subject is the verdict under inquiry, or nil if the inquiry is about an area. An exhibit counts only
-// if more than f of the determinations rely on it. Otherwise a Byzantine nation in the quorum could add a source.
+// in ledger order. `subject` is the verdict under inquiry, or nil if the inquiry is about an area. An exhibit counts
+// only if more than f of the determinations rely on it. Otherwise a Byzantine nation in the quorum could add a source.
 func WeighSources(
 	p treaty.Policy, f int, exhibits []Exhibit, subject *treaty.Verdict, group []*treaty.Determination,
 ) Sources {
