@@ -12,7 +12,7 @@ import (
 // Backfill is a search of a past period, whose batches are read from disk. It holds no reference to its Store, so Load
 // may run on another goroutine.
 type Backfill struct {
-	// First and Last delimit the windows whose batches Load needs, inclusively.
+	// First and Last are the first and the last window whose batches Load needs.
 	First, Last treaty.Window
 
 	net               *treaty.Network
@@ -20,7 +20,8 @@ type Backfill struct {
 	statuses, reports []attribution.Evidence
 }
 
-// Backfill prepares a search for the events in [from, until), using no window later than searched.
+// Backfill prepares a search for the events from the time `from` up to, but excluding, the time `until`. The search
+// uses no window later than `searched`.
 func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backfill {
 	length := s.buffer.length
 	b := &Backfill{
@@ -33,8 +34,8 @@ func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backf
 }
 
 // Load returns the snapshot of evidence for the past period, and the measurements that were left out because they
-// exceed their nation's quota. The argument stored yields the batches of the windows b.First to b.Last. The argument
-// late yields later batches that may hold detections from the period.
+// exceed their nation's quota. The argument `stored` yields the batches of the windows b.First to b.Last. The argument
+// `late` yields later batches that may hold detections from the period.
 //
 // Load omits the sensor statuses that were sealed after the period's last sound could arrive. The first search of the
 // period did not have them, and both searches must find the same events.
@@ -57,8 +58,9 @@ func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []a
 	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
 }
 
-// withLate adds to ev the detections that were sealed late but may belong to the period, up to each nation's quota. It
-// marks them as not independent, because they were sealed after other nations' reveals and could be copies.
+// withLate appends to the evidence ev the detections that were sealed late but may belong to the period, up to each
+// nation's quota. It marks them as not independent, because they were sealed after other nations' reveals and could be
+// copies.
 func (b *Backfill) withLate(
 	ev []attribution.Evidence, late iter.Seq[Batch], share func(treaty.Nation) int,
 ) (all, overShare []attribution.Evidence) {
@@ -93,7 +95,7 @@ func TimeUncertainty(d *treaty.Detection) time.Duration {
 }
 
 // IsLate reports whether a measurement was sealed more than treaty.MaxBehind after it was made. The regular searches of
-// the measurement's time miss such a measurement. end is the end of the window in which it was sealed.
+// the period in which it was made then miss it. `end` is the end of the window in which it was sealed.
 func IsLate(d *treaty.Detection, end treaty.Time) bool {
 	return d.Status == nil && d.Time.Value.Add(TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
 }

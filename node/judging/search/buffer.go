@@ -14,26 +14,26 @@ import (
 // buffer holds the measurements of the last minutes, and the latest status of every sensor, however old.
 //
 // The cost of a search grows with its evidence, so each nation has a quota, called its share. In each span of 20 s,
-// only as many of its measurements count as shareOf allows. They are ranked by window, and within a window round-robin
-// by sensor. The ranking depends only on the nation's own batches, and not on the order in which they arrive. It is
-// therefore the same at all nodes, and no nation's noise displaces another's evidence. Measurements over the share
-// remain on disk and in the ledger.
+// only a limited number of a nation's measurements are searched (see shareOf). To choose them, the buffer ranks the
+// measurements by window, and within a window takes one from each sensor in turn. The ranking depends only on the
+// nation's own batches, and not on the order in which they arrive. It is therefore the same at all nodes, and no
+// nation's noise displaces another's evidence. Measurements over the share remain on disk and in the ledger.
 type buffer struct {
 	length   time.Duration // the duration of a sealing window
 	maxShare int           // the quota of measurements per 20 s for a nation that declares no microphones
 	// airShare is each nation's quota of radar plots (positions of airborne objects) per 20 s. It is 0 unless the
 	// accord forbids passages or strikes. If it is 0, the ordinary quota applies to plots too.
 	airShare int
-	// sensors is the default limit on how many of a nation's sensors have their status stored. Measurements of further
-	// sensors still count.
+	// sensors is the default limit on how many of a nation's sensors have their status stored. The measurements of
+	// sensors beyond the limit are still searched.
 	sensors  int
 	declared map[treaty.Nation]int // the number of microphones in the areas that each nation watches
-	// strict is true if every detection that was sealed late is marked as not independent. It is false before rules 4,
-	// because under those rules a network cannot seal its backlog in time after an outage. A late detection then counts
-	// in full, provided that a search loads its window.
+	// strict is true if every detection that was sealed late is marked as not independent, because it could be a copy.
+	// It is false under rules 0 to 3, where even honest nations cannot seal their backlog in time after an outage.
+	// Under those rules a late detection counts in full, provided that a search loads its window.
 	strict bool
 	since  treaty.Time
-	shares map[shareKey][]countedDetection // each sorted by window and ordinal
+	shares map[shareKey][]countedDetection // each sorted by window, then by countedDetection.ordinal
 	status map[treaty.Nation]map[treaty.SensorID]sensorStatus
 	// omitted holds one sample for each sensor whose radar plots or ground sightings exceeded its nation's quota.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
@@ -41,8 +41,8 @@ type buffer struct {
 	filter func(*treaty.Detection) bool
 }
 
-// sensorStatus holds a sensor's last two status reports. A search uses the previous report if it ends before the window
-// in which the latest report was sealed.
+// sensorStatus holds a sensor's last two status reports. The older report is needed by a search that ends before the
+// window in which the newer report was sealed.
 type sensorStatus struct {
 	latest, previous countedDetection
 	first            treaty.Window // the window of the earliest known status
@@ -80,8 +80,8 @@ type shareKey struct {
 	air    bool
 }
 
-// from returns how far back a search that starts at the given time needs measurements of this kind. Airborne
-// measurements are needed from earlier than ground ones.
+// from returns the time of the oldest measurement of this kind (ground or airborne) that a search needs, if the
+// search's evidence starts at `begin`. Airborne measurements are needed from an earlier time than ground ones.
 func (k shareKey) from(begin treaty.Time) treaty.Time {
 	if k.air {
 		return begin.Add(-airLead)
@@ -96,10 +96,11 @@ type countedDetection struct {
 	attribution.Evidence
 }
 
-// These limits bound the noise that f flooding nations can add to one search of recent evidence. They can add at most
-// their quotas for 12 spans of 20 s, and one status for each sensor. Such a search takes some seconds (see
-// BenchmarkFlood), and delays verdicts by as much. A smaller quota would drop shots of a real barrage, which is worse.
-// Spans are short, so that a barrage exhausts a quota for seconds instead of minutes.
+// These limits bound the noise that f flooding nations can add to one search of recent evidence. A quota applies to a
+// span of 20 s, and a search covers 12 spans. So these nations can add at most 12 times their quotas, plus one status
+// for each sensor. A search of that size takes some seconds (see BenchmarkFlood), and delays verdicts by as much. A
+// smaller quota would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a quota
+// for seconds instead of minutes.
 const (
 	shareSpan = 20 * time.Second
 	// floodShare is the combined quota of f nations: the number of their measurements that count in one span of 20 s.
@@ -116,9 +117,9 @@ const (
 	perMicrophone = 2
 )
 
-// airLead is how much longer radar plots are kept than other measurements. It ensures that even the oldest event of a
-// search has every radar track that could excuse it. Such a track may lie attribution.Lookback before the event, and 30
-// s are added for the start of the track.
+// airLead is how much longer radar plots are kept than other measurements. The track of an airborne object can excuse a
+// later event, so even the oldest event of a search needs the tracks that precede it. Such a track may lie up to
+// attribution.Lookback before the event. A further 30 s cover the start of the track.
 const airLead = attribution.Lookback + 30*time.Second - Lead
 
 func newEvidenceBuffer(net *treaty.Network) *buffer {
@@ -179,7 +180,7 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 		if w.strict && IsLate(d, b.Window.End(w.length)) {
 			c.Independent = false
 		}
-		if w.filter != nil || d.Status != nil { // a long-lived pointer would keep the whole batch in memory
+		if w.filter != nil || d.Status != nil { // copy it: a long-lived pointer would keep the whole batch in memory
 			c.Detection = new(*d)
 		}
 		switch {
@@ -304,9 +305,9 @@ func (w *buffer) statuses(last treaty.Window) (out []attribution.Evidence) {
 	return out
 }
 
-// begin returns the time at which the evidence starts for a search that ends with the given window. The result depends
-// only on that window, so all nodes agree on it. The exception is a node whose search lags by over a minute, so that
-// some of the evidence has expired.
+// begin returns the time at which the evidence starts for a search that ends with the given window. The result normally
+// depends only on that window, so all nodes agree on it. If a node's search lags by over a minute, some of the evidence
+// has expired, and the result is later.
 func (w *buffer) begin(last treaty.Window) treaty.Time {
 	if last == allWindows {
 		return w.since
@@ -327,7 +328,8 @@ func (w *buffer) through(last treaty.Window) []attribution.Evidence {
 	for _, share := range w.shares {
 		size += len(share)
 	}
-	// Sorting small keys is several times faster than following each detection's pointer.
+	// Sort on copies of the times. That is several times faster than following each detection's pointer in every
+	// comparison.
 	type dated struct {
 		time     treaty.Time
 		evidence *attribution.Evidence

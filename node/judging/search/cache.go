@@ -21,7 +21,8 @@ type assessmentInputs struct {
 	omitted []attribution.Evidence
 }
 
-// cached returns the result of compute through s.Cache, keyed by the searcher's evidence and q. q is nil for a search.
+// cached calls `compute`, unless s.Cache already holds the result. The cache key is made of the searcher's evidence and
+// the assessment's inputs q. q is nil when the result is a search for events.
 func cached[T any](s *Searcher, q *assessmentInputs, compute func() T) T {
 	if s.Cache == nil {
 		return compute()
@@ -49,7 +50,7 @@ func evidenceHash(ev []attribution.Evidence) treaty.Hash {
 	return treaty.Hash(h.Sum(nil))
 }
 
-// key returns the cache key for q and the evidence with the given hash. q may be nil.
+// key returns the cache key for these inputs and for the evidence with the given hash. The receiver may be nil.
 func (q *assessmentInputs) key(evidence treaty.Hash) treaty.Hash {
 	h := sha256.New()
 	h.Write(evidence[:])

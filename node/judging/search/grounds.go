@@ -12,7 +12,7 @@ type Grounds struct {
 	Docket *treaty.Docket
 
 	// NearChange is true if the act is so near a change of accord that the predecessor or successor must confirm a
-	// BREACH. Adjacent judges by that other accord, and is nil while the accord is unknown.
+	// BREACH. `Adjacent` is the judge that applies that other accord. It is nil while that accord is unknown.
 	NearChange     bool
 	Adjacent       *attribution.Judge
 	AdjacentDocket *treaty.Docket
@@ -45,7 +45,7 @@ func Unconfirmed(a treaty.Assessment) treaty.Assessment {
 	return a
 }
 
-// WithReason returns a sorted list of reasons that includes r. It does not modify reasons.
+// WithReason returns a sorted list of reasons that includes r. It does not modify the given list.
 func WithReason(reasons []treaty.Reason, r treaty.Reason) []treaty.Reason {
 	i, found := slices.BinarySearch(reasons, r)
 	if found {

@@ -26,8 +26,9 @@ func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *t
 }
 
 // mayBeFire reports whether an event may have been weapons fire. An event that sounds like a weapon qualifies wherever
-// it happened, since a shell lands far from its gun. An event also qualifies if a breach is more likely than not,
-// assuming that the place belongs to the party that most probably holds it.
+// it happened, since a shell lands far from its gun. Any other event qualifies if a breach is more likely than not, on
+// the assumption that the place belongs to the party most likely to hold it. So doubt about who holds the place does
+// not disqualify an event.
 func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 	for _, r := range a.Reasons {
 		if r == treaty.ReasonNotFire || r == treaty.ReasonNotConfirmed || r == treaty.ReasonExcluded {

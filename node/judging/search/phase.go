@@ -20,11 +20,11 @@ const (
 	// attribution.LandingWait, the longest time until a shot's impact is heard.
 	LastLookAge = 130 * time.Second
 	// LiveDepth is the age of the oldest event that a live search (the periodic search of recent evidence) finds. With
-	// this value, two live searches may begin up to 100 s apart without leaving a gap that must be searched again from
-	// disk.
+	// this value, consecutive live searches may be up to 100 s apart. A longer pause leaves a gap that must be searched
+	// again from disk.
 	LiveDepth = 210 * time.Second
-	// Lead is how much earlier than its oldest event a search's evidence begins. It covers SoundTravel, and the flight
-	// time of an earlier shell that could explain an impact.
+	// Lead is how far a search's evidence reaches back before the oldest event that the search reports. It covers
+	// SoundTravel, and the flight time of an earlier shell that could explain an impact.
 	Lead = time.Minute
 	// EvidenceDepth is the age of the oldest evidence that the periodic search of recent evidence uses.
 	EvidenceDepth = LiveDepth + Lead
@@ -44,7 +44,7 @@ const (
 	LastLook              // the event will soon be too old for the periodic search, and is assessed a final time
 )
 
-// PhaseAt returns the phase of e. The argument searched is the time up to which all evidence has been searched.
+// PhaseAt returns the phase of e. The argument `searched` is the time up to which all evidence has been searched.
 func PhaseAt(e *attribution.Event, searched treaty.Time) Phase {
 	switch {
 	case e.LatestArrival > searched:
@@ -59,14 +59,14 @@ const (
 	// vagueVarianceMm2 is a position variance of (500 m)². A BREACH with a larger variance is not signed before the
 	// event's final assessment (phase LastLook).
 	vagueVarianceMm2 = 500_000 * 500_000
-	// maxEarlySigma is the largest standard deviation of an event's time that allows signing while the event's sound
-	// may still reach more sensors. It equals about 170 m of sound travel. A verdict fixes the time and place for good,
-	// so a less certain event waits for more detections.
+	// maxEarlySigma is the largest standard deviation of an event's time at which a BREACH may be signed early, while
+	// the event's sound may still reach more sensors. Sound travels about 170 m in this time. A verdict fixes the time
+	// and place for good, so a less certain event waits for more detections.
 	maxEarlySigma = sameshot.SplinterWindow
 )
 
 // WorthAssessing reports whether an assessment of e in the given phase could be final enough to sign (see [Settled]).
-// It is a cheap test that avoids useless assessments. Thunder and noise are assessed only in the phase LastLook.
+// It is a cheap test that avoids useless assessments. Thunder and noise are assessed only in the last phase, LastLook.
 func WorthAssessing(net *treaty.Network, e *attribution.Event, phase Phase) bool {
 	if e.MayBeNoise {
 		return phase == LastLook
@@ -80,9 +80,10 @@ func WorthAssessing(net *treaty.Network, e *attribution.Event, phase Phase) bool
 
 // Settled reports whether the assessment is final enough to sign, without waiting for more detections of e.
 //
-// A BREACH with an uncertain position waits for the phase LastLook. A shot's first detections, together with one stray
-// or forged sound, can fit a phantom shot that is earlier and kilometres away. That phantom would reach the phase
-// Complete while the sound of the real shot is still travelling.
+// A BREACH with an uncertain position waits for the event's final assessment (phase LastLook). The reason is that a
+// shot's first detections, together with one stray or forged sound, can fit a phantom shot that is earlier and
+// kilometres away. Because the phantom is earlier, its sound would seem to have passed all sensors (phase Complete)
+// while the detections of the real shot are still coming in.
 func Settled(net *treaty.Network, e *attribution.Event, a *Assessment, phase Phase) bool {
 	switch {
 	case a.AwaitsPassage() || a.AwaitsLanding:
@@ -107,8 +108,8 @@ func soundsLikeWeapon(e *attribution.Event) bool {
 
 // Overturns reports whether an assessment justifies amending a verdict with the given outcome and party. An
 // INCONCLUSIVE assessment never does, because a single nation that has seen all evidence can forge detections that
-// create doubt. Byzantine nations cannot forge a BREACH or NO_BREACH, because such a finding must hold with any e
-// nations left out.
+// create doubt. Byzantine nations cannot forge a BREACH or NO_BREACH, because such a finding must hold with the
+// evidence of any e nations left out.
 func Overturns(a *treaty.Assessment, outcome treaty.Finding, party treaty.Party) bool {
 	if outcome == treaty.Inconclusive {
 		return a.Finding == treaty.Breach

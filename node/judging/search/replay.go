@@ -72,8 +72,8 @@ type finding struct {
 	last    Look
 }
 
-// passedOver is an event that got no verdict, because its assessment was not ready to sign or showed that it needs
-// none.
+// passedOver is an event that the replay has left without a verdict. Either the event's assessment was not ready to
+// sign, or the assessment showed that the event needs no verdict.
 type passedOver struct {
 	event *attribution.Event
 	Look
@@ -149,8 +149,9 @@ func (r *replay) conclude(e *attribution.Event, look Look) {
 	r.decide(f, a.Assessment)
 }
 
-// repeats reports whether the assessment is a BREACH that duplicates a finding other than f. A duplicate either relies
-// on the other finding's detections, or describes the same shot from leftover detections (see [Splinter]).
+// repeats reports whether the assessment is a BREACH that duplicates an earlier BREACH of the replay, other than the
+// finding f. A duplicate either relies on detections that earlier breaches have cited, or describes the same shot from
+// that shot's leftover detections (see [Splinter]).
 func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	if a.Finding != treaty.Breach {
 		return false
@@ -168,8 +169,8 @@ func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	return Spent(e, &a.Assessment, treaty.NewCites(free))
 }
 
-// amend reassesses e if it has gained detections, or if its finding f is INCONCLUSIVE and e has reached the phase
-// LastLook. It replaces f if the new assessment overturns it.
+// amend reassesses e if it has gained detections, or if its current result f is INCONCLUSIVE and e is due for its final
+// assessment (phase LastLook). If the new assessment overturns f, it replaces f.
 func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
 	lastLookDue := f.Finding == treaty.Inconclusive && f.last.Phase != LastLook && look.Phase == LastLook
 	if look.Arrivals <= f.last.Arrivals && !lastLookDue {

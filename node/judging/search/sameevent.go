@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Key returns an identifier of e that is stable across searches: the smallest treaty.Ref among its detections.
+// Key returns an identifier of event e that is stable across searches: the smallest treaty.Ref among its detections.
 func Key(e *attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, treaty.Ref.Compare) }
 
 // Look records an event's phase and its number of detections at the moment when the event was last examined.
@@ -17,9 +17,9 @@ type Look struct {
 	Arrivals int
 }
 
-// Changed reports whether the evidence of e differs from that of old, the same event in an earlier search. An event in
-// the phase Growing gains detections with every search. It therefore counts as changed only once it has 25 % more
-// detections than when it was last examined.
+// Changed reports whether the evidence of e differs from that of `old`, which is the same event as an earlier search
+// found it. While its sound is still travelling (phase Growing), an event gains detections with every search. Such an
+// event therefore counts as changed only once it has 25 % more detections than when it was last examined.
 func Changed(old, e *attribution.Event, last Look) bool {
 	if last.Phase == Growing && 4*len(e.Members) < 5*last.Arrivals {
 		return false
@@ -34,7 +34,7 @@ func Overlaps(e *attribution.Event, cites treaty.Cites) bool {
 	return sameshot.Overlaps(CountCited(e, cites), len(e.Members), cites.Len())
 }
 
-// CountCited returns how many of the detections that located e are cited.
+// CountCited returns how many of the detections from which event e was located are among the given citations.
 func CountCited(e *attribution.Event, cites treaty.Cites) (n int) {
 	for _, r := range e.Members {
 		if cites.Has(r) {
@@ -52,15 +52,16 @@ func Continues(j *attribution.Judge, e *attribution.Event, breach *treaty.Assess
 	return sameShot || e.Act != treaty.ActPassage && j.StillThere(e, breach)
 }
 
-// Splinter reports whether the blast e is only a fragment of the shot behind another breach. That is so if the
-// assessment has moved e's time and place away from the search's estimate, and onto those of the other shot.
+// Splinter reports whether the blast e is made only of leftover detections of a shot that is already judged as another
+// breach. That is so if the assessment of e has moved its time and place away from the search's estimate, and onto
+// those of the other shot.
 func Splinter(e *attribution.Event, a, breach *treaty.Assessment) bool {
 	return e.Act == 0 && sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(breach.Time, breach.Position))
 }
 
-// Spent reports whether other breaches have already cited too many of the detections that the assessment cites. free
-// holds the citations that no other breach has used. Only the detections that located e are counted, because in a
-// barrage many of the corroborating reports fit several shots.
+// Spent reports whether other breaches have already cited too many of the detections that the assessment cites. `free`
+// holds the assessment's citations that no other breach has used. Only the detections from which event e was located
+// are counted. Reports that merely corroborate e are not, because in a barrage many of them fit several shots.
 func Spent(e *attribution.Event, a *treaty.Assessment, free treaty.Cites) bool {
 	arrivals := CountCited(e, a.Cites)
 	return free.Len() == 0 || arrivals > 0 && CountCited(e, free) < sameshot.Majority(arrivals)

@@ -19,15 +19,15 @@ type Searcher struct {
 	Cache Cache
 
 	evidence []attribution.Evidence
-	prepared *attribution.Prepared // the preprocessed evidence; outdated while stale is set
+	prepared *attribution.Prepared // the preprocessed evidence; outdated while s.stale is true
 	stale    bool
-	hash     treaty.Hash // the evidenceHash of evidence; zero until it is needed
+	hash     treaty.Hash // caches evidenceHash(s.evidence); zero until first needed
 }
 
 // Result is the outcome of a search.
 type Result struct {
-	// Events lists the events within the snapshot's period, in time order. The field All also includes the events
-	// outside that period.
+	// Events lists the events within the snapshot's period, in time order. `All` lists every event that was found,
+	// including those outside that period.
 	Events, All []attribution.Event
 	Unjudged    attribution.Unjudged
 }
@@ -51,8 +51,8 @@ func (a *Assessment) AwaitsPassage() bool {
 	return f != nil && f.Act == treaty.ActStrike && f.Towards != "" && f.Passage.IsZero()
 }
 
-// Find searches a snapshot for events. previous holds the Result.Events of the preceding search of recent evidence, and
-// serves only to speed up this search. It is nil when a past period is searched again.
+// Find searches a snapshot for events. `previous` holds the Result.Events of the preceding search of recent evidence,
+// and serves only to speed up this search. That list is nil when a past period is searched again.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	s.use(in)
 	r := cached(s, nil, func() (r Result) {
@@ -65,7 +65,7 @@ func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	return r
 }
 
-// Assess judges the event e. all must be the Result.All that Find returned for the same snapshot.
+// Assess judges the event e. The argument `all` must be the Result.All that Find returned for the same snapshot.
 func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.Event, g Grounds, phase Phase) Assessment {
 	s.use(in)
 	examine := func(c attribution.Context) (treaty.Assessment, bool) {

@@ -73,7 +73,7 @@ type Snapshot struct {
 	// From and Until delimit the times of the events to report: [From, Until). The evidence extends beyond both ends,
 	// so that the stray detections of a neighbouring event are not mistaken for a new event.
 	From, Until treaty.Time
-	// NewSince is the time of the earliest measurement that the previous result of [Store.Live] lacked.
+	// NewSince is the time of the earliest measurement that is new since the previous call of [Store.Live].
 	NewSince treaty.Time
 }
 
@@ -105,7 +105,7 @@ func (u unsearched) add(b *treaty.Batch) {
 	}
 }
 
-// any reports whether a window up to last has unsearched measurements.
+// any reports whether the given window or an earlier one has unsearched measurements.
 func (u unsearched) any(last treaty.Window) bool {
 	for w := range u {
 		if w <= last {
@@ -115,8 +115,8 @@ func (u unsearched) any(last treaty.Window) bool {
 	return false
 }
 
-// take removes the windows up to and including last, and returns the time of their earliest measurement. It returns the
-// constant never if there is none.
+// take removes the windows up to and including `last`, and returns the time of their earliest measurement. If there is
+// no such window, it returns the constant `never`.
 func (u unsearched) take(last treaty.Window) (earliest treaty.Time) {
 	earliest = never
 	for w, first := range u {

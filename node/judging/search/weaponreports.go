@@ -20,8 +20,9 @@ const (
 // weapon up to an hour apart, but a search spans only minutes. So these reports are added to every search.
 type weaponReports struct{ list []countedDetection } // sorted by compareEvidence
 
-// add stores the weapon reports of a revealed batch. It returns the times to search again: those of the new reports,
-// and of later reports nearby with which they may form an event.
+// add stores a revealed batch's reports of weapons that were not firing. It returns the times that must be searched
+// again. These are the time of each new report, and the times of later reports from nearby, because a new report and a
+// later one may together form an event.
 func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 	for i := range b.Detections {
 		if !b.Detections[i].NotFiring {

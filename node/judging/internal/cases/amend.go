@@ -15,8 +15,8 @@ import (
 // evidence, but each further amendment costs every nation an attestation.
 const maxAmendments = 2
 
-// reconsider proposes the amendments that are due (rules M1 to M6 in doc.go). It iterates over events, not incidents,
-// so that an incident about another event cannot block an amendment.
+// reconsider proposes the amendments that are due (rules M1 to M6 in doc.go). It iterates over events instead of
+// incidents, so that an incident about another event cannot block an amendment.
 func (m *Machine) reconsider() {
 	recent := m.recent()
 	m.view.Tally(func(s *tally.State) {
@@ -57,7 +57,7 @@ func (m *Machine) reconsider() {
 	}
 }
 
-// recent returns the incidents that reconsider must visit. There are three kinds:
+// recent returns the incidents that Machine.reconsider must check for possible amendments. There are three kinds:
 //
 //   - incidents recent enough to be about an event in the last minutes of evidence;
 //   - slightly older incidents, which may have got their verdict after their event left that period;
@@ -157,7 +157,7 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 			_, _, decided = s.Verdict(c.id)
 			hasFinding, counted = s.Binds(c.id), s.Attested(c.id, m.cfg.Nation)
 		})
-		decided = decided && c.state != Answered // ignore a verdict that the machine has not been given yet
+		decided = decided && c.state != Answered // ignore a verdict until a VerdictOrdered input reports it
 		knownArrivals = max(knownArrivals, c.reconsidered.Arrivals)
 		if hasFinding || !decided && c.finding() != treaty.Inconclusive {
 			return nil
@@ -165,8 +165,8 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 		if !decided { // the incident has no verdict yet, and this node expects it to end INCONCLUSIVE
 			continue
 		}
-		// Ignore an attestation that this node signed but that a Raft rollback removed, because the node must attest
-		// again in an amendment.
+		// If a Raft rollback removed this node's signed attestation from the tally, treat the event as not yet
+		// assessed. The node can then cast its vote again in an amendment.
 		if counted || !m.view.Signed(c.id) {
 			knownArrivals, accused = max(knownArrivals, c.answer.arrivals), accused || c.finding() == treaty.Breach
 		}
@@ -182,7 +182,7 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 		return nil
 	}
 	// When several guns fire, a finding also depends on the detections of the other events. So an event is assessed
-	// once more when it reaches the phase LastLook, even if it has gained no detections itself.
+	// once more just before it leaves the periodic search (phase LastLook), even if it has gained no detections itself.
 	lastLookDue := best.reconsidered.Phase != search.LastLook && m.phase(e) == search.LastLook
 	splitVote := accused && best.state != Upheld
 	if len(e.Members) <= knownArrivals && !lastLookDue && !splitVote {
@@ -215,8 +215,8 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		return nil
 	}
 	for _, c := range answered {
-		// Stop if the attestation already cites every detection of e. The count in answer.arrivals is lost in a
-		// restart, so the check above does not suffice.
+		// Stop if this node's attestation already cites every detection of e. The check above compares only the numbers
+		// of detections, and a restart loses the stored number (answer.arrivals).
 		if search.CountCited(e, c.answer.cites) == len(e.Members) {
 			return nil
 		}
@@ -224,7 +224,9 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 			found = c
 		}
 	}
-	if found == nil || !m.concernsCase(found.id, e) { // the proposer may have cited detections outside e
+	// The tally may not count a finding on e in the amendment, because the incident's proposer may have cited
+	// detections that do not belong to e.
+	if found == nil || !m.concernsCase(found.id, e) {
 		return nil
 	}
 	return found

@@ -29,8 +29,8 @@ func (m *Machine) answerOrder() []*incident {
 	return append(withEvent, rest...)
 }
 
-// answerNext takes incidents from m.toAnswer until it finds one whose assessment is ready to sign, and attests to that
-// incident.
+// answerNext attests to the first incident in the queue m.toAnswer whose assessment is ready to sign. It removes that
+// incident and all earlier ones from the queue.
 func (m *Machine) answerNext() {
 	for len(m.toAnswer) > 0 {
 		c := m.toAnswer[0]
@@ -53,8 +53,8 @@ func (m *Machine) inTally(c *incident) (known bool) {
 	return known
 }
 
-// attest stores the assessment a as this node's vote on incident c, and emits an Attest effect. e is the event that was
-// assessed, or nil.
+// attest stores the given assessment as this node's vote on incident c, and emits an Attest effect. e is the event that
+// was assessed, or nil.
 func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	given := &answer{finding: a.Finding}
 	effect := Attest{Attestation: &treaty.Attestation{Incident: c.id, Assessment: a}}
@@ -111,8 +111,8 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	a := assessed.Assessment
 	pending, decided := m.sameFindingInCase(c, &a)
 	switch {
-	// The verdict in force already has this finding. Attesting it again would only replace that verdict with an equal
-	// one, and a hostile nation could request that without end.
+	// The verdict in force already has this finding. Attesting the finding again would only replace that verdict with
+	// an equal one, and a hostile nation could propose such amendments without end.
 	case decided:
 		return nil, unconfirmed, true
 	case pending && !overdue:
@@ -143,9 +143,9 @@ func (m *Machine) settledEarly(e *event) bool {
 }
 
 // Grace returns how long a node may still wait for evidence after half of an incident's deadline has passed (rule A3 in
-// doc.go). The wait is needed because ledger time advances in jumps of a minute when there is little activity, and an
-// incident's evidence is revealed and searched only after the jump. The result is in ledger time, which the caller
-// converts to real time.
+// doc.go). When there is little activity, ledger time advances in jumps of a minute. Such a jump can pass the halfway
+// mark, while the incident's evidence is revealed and searched only after the jump. The result is in ledger time, which
+// the caller converts to real time.
 func Grace(p treaty.Policy) time.Duration { return p.Deadline() / 24 }
 
 // overdue reports whether this node must attest to c now, with the evidence at hand, because the deadline is near (rule

@@ -12,8 +12,8 @@ import (
 // Assessment is the result of an Assess effect.
 type Assessment = search.Assessment
 
-// onAssessed caches the assessment of e, unless a new verdict on a passage has made it stale. It also clears the cached
-// links from incidents to e, because whether an incident counts as being about e depends on the assessment (see
+// onAssessed caches the assessment of event e, unless a verdict on a passage has arrived since it was requested and has
+// made it stale. It also forgets which incidents were matched to e, because that match depends on the assessment (see
 // tallyAcceptsBreach).
 func (m *Machine) onAssessed(e *event, a Assessment) {
 	for _, c := range m.incidentsAbout(e) {
@@ -60,8 +60,8 @@ func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	return m.view.Term().restrict(a, e), true
 }
 
-// requestAssessment emits an Assess effect for e, if the caller of Step allows one and all notices and accords that
-// apply to e are known.
+// requestAssessment emits an Assess effect for event e. It does so only if the current input permits an assessment
+// (CanAssess), and all notices and accords that apply to e are known.
 func (m *Machine) requestAssessment(e *event) {
 	if !m.canAssess {
 		return
@@ -72,8 +72,8 @@ func (m *Machine) requestAssessment(e *event) {
 	}
 }
 
-// dismissed returns a copy of the assessment that is INCONCLUSIVE (see [NotConfirmed]) and marked as needing no
-// verdict, so that e is not proposed.
+// dismissed returns a copy of the assessment, changed to INCONCLUSIVE (see [NotConfirmed]) and marked as needing no
+// verdict. The mark keeps event e from being proposed.
 func dismissed(a Assessment, e *event) Assessment {
 	a.Assessment = NotConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
 	a.NothingToJudge = true

@@ -12,18 +12,19 @@ import (
 
 type event = attribution.Event
 
-// passedOver describes an event that was found unfit to propose: its state at that moment, and the changes that could
-// make it fit.
+// passedOver describes an event that was found unfit to propose. It holds the event's phase and size at that moment,
+// and the changes that could make the event fit.
 type passedOver struct {
 	search.Look
 	awaitsPhase   bool // the event may become fit to propose in its next search.Phase
 	awaitsPassage bool // the event may be proposed once a passage has a verdict
 }
 
-// events holds the result of the last search. A pointer into list identifies an event until the next search.
+// events holds the result of the last search. A pointer into the field `list` identifies an event until the next
+// search.
 type events struct {
 	list        []event              // sorted by time
-	byMember    map[treaty.Ref][]int // maps a detection to the indexes in list of the events that contain it
+	byMember    map[treaty.Ref][]int // maps a detection to the events that contain it, as indexes into es.list
 	assessments map[*event]Assessment
 	passed      map[*event]passedOver
 	settledAt   map[treaty.Ref]time.Time // when each event first became fit to propose, by search.Key

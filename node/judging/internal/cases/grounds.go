@@ -25,8 +25,9 @@ type Adjacent struct {
 	Notices []treaty.CountedNotice
 }
 
-// NoticesThrough returns the last ledger time at which a notice filed under the given accord also counts for its
-// predecessor or successor. That time is the filing deadline for the last act that both accords judge.
+// NoticesThrough returns the last ledger time at which a notice can be filed under the given accord and still count for
+// its predecessor or successor. `change` is the time of the change of accord. The result is the deadline for filing a
+// notice about the last act that both accords judge.
 func NoticesThrough(a *treaty.Accord, change treaty.Time) treaty.Time {
 	through, _ := a.NoticesUntil(change.Add(NearChange))
 	return through
@@ -49,9 +50,9 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	}
 	var passages treaty.Passages
 	m.view.Tally(func(s *tally.State) { passages = s.Passages(t) })
-	// patience bounds the wait for the predecessor's or successor's notices. It is nearly as long as the search of
-	// recent evidence keeps finding the act, because ledger time advances only once a minute when there is little
-	// activity.
+	// patience bounds the wait for the notices of the predecessor or successor accord. The wait must be long, because
+	// ledger time advances only once a minute when there is little activity. It ends shortly before the act becomes too
+	// old for the periodic search of recent evidence.
 	const patience = search.LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
 	_, usesNotices := own.NoticesUntil(t)
@@ -69,8 +70,8 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 		case m.view.FinalTime() <= t.Add(patience):
 			m.waits.LedgerTime = true
 			return g, false
-		// The wait has timed out. An empty Docket means that any notice may still arrive, so no act that a notice could
-		// excuse is a BREACH.
+		// The wait for the other accord's notices has timed out. Use an empty Docket, which tells the judge that any
+		// notice may still arrive. The judge then finds no BREACH in an act that a notice could excuse.
 		default:
 			g.Docket = new(treaty.Docket)
 		}

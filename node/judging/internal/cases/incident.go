@@ -42,13 +42,13 @@ type incident struct {
 	answer  *answer         // this node's attestation; nil until it has attested
 	verdict *treaty.Verdict // the latest verdict, or nil
 
-	searchSeq    uint64      // View.SearchSeq at the moment when all cited batches had arrived, or zero
+	searchSeq    uint64      // the result of View.SearchSeq when all cited batches had arrived, or zero
 	reconsidered search.Look // the event's phase and size when this node last considered an amendment
 	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
 	// awaitsPassage is true if this node last assessed the event as a strike whose passage had no verdict yet.
 	awaitsPassage bool
 
-	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
+	seenAt      time.Time // when the incident was proposed, first ordered or found to be rolled back
 	retryAt     time.Time // when to attest again after the officer's review queue was full (rule A8 in doc.go)
 	halfTimeAt  time.Time // when this node first saw that half the deadline had passed
 	amendableAt time.Time // when it became Amendable
@@ -175,7 +175,8 @@ func (m *Machine) onVerdict(v *treaty.Verdict) {
 	if c.state == Answered {
 		c.state = Decided
 	}
-	// A verdict can change which event these incidents are matched to, so clear the cached matches.
+	// A verdict can change which event an incident is considered to be about. So forget the cached event of the
+	// original incident and of each of its amendments.
 	for _, other := range m.incidents.byCase[c.caseID] {
 		delete(m.subjects, other)
 	}

@@ -53,7 +53,7 @@ func without(list []*incident, c *incident) []*incident {
 	return slices.DeleteFunc(list, func(other *incident) bool { return other == c })
 }
 
-// add inserts c into all tables except byAnswer and breaches, which setAnswer maintains.
+// add inserts c into all lookup tables except x.byAnswer and x.breaches, which setAnswer maintains.
 func (x *index) add(c *incident) {
 	x.byID[c.id] = c
 	x.byCase[c.caseID] = append(x.byCase[c.caseID], c)
@@ -87,7 +87,8 @@ func (x *index) setCase(c *incident, first treaty.Hash) {
 	x.byCase[first] = append(x.byCase[first], c)
 }
 
-// advance calls incident.advance, and adds c to x.open if its new state is Open.
+// advance updates c's state from this node's attestation and the verdict. If the new state is Open, it also adds c to
+// the set of open incidents.
 func (x *index) advance(c *incident) {
 	c.advance()
 	if c.state == Open {
@@ -115,14 +116,16 @@ func (x *index) setAnswer(c *incident, a *answer) {
 
 func compareBreachTime(c *incident, t treaty.Time) int { return cmp.Compare(c.breach().Time, t) }
 
-// breachesAround returns the incidents on which this node has attested a BREACH dated within d of t.
+// breachesAround returns the incidents on which this node has attested a BREACH whose act lies within the duration d of
+// time t.
 func (x *index) breachesAround(t treaty.Time, d time.Duration) []*incident {
 	from, _ := slices.BinarySearchFunc(x.breaches, t.Add(-d), compareBreachTime)
 	to, _ := slices.BinarySearchFunc(x.breaches, t.Add(d+1), compareBreachTime)
 	return x.breaches[from:to]
 }
 
-// since returns the incidents whose sortTime is t or later.
+// since returns the incidents that were ordered at time t or later, or that cite a window ending that late (see
+// incident.sortTime).
 func (x *index) since(t treaty.Time) []*incident {
 	i, _ := slices.BinarySearchFunc(x.byTime, t, func(c *incident, t treaty.Time) int {
 		return cmp.Compare(c.sortTime, t)
@@ -130,7 +133,7 @@ func (x *index) since(t treaty.Time) []*incident {
 	return x.byTime[i:]
 }
 
-// openIncidents returns the Open incidents in ledger order.
+// openIncidents returns the incidents that await this node's attestation (state Open), in ledger order.
 func (x *index) openIncidents() (open []*incident) {
 	for c := range x.open {
 		if c.state == Open {

@@ -25,8 +25,8 @@ type VerdictOrdered struct{ Verdict *treaty.Verdict }
 // lets the machine recover its earlier votes after a restart.
 type AnswerRestored struct{ Attestation *treaty.Attestation }
 
-// EventsFound replaces the known events with the result of a search, sorted by time. The driver must not send it
-// between an Assess effect and its EventAssessed.
+// EventsFound replaces the known events with the result of a search, sorted by time. The caller must not send it while
+// the result of an Assess effect is outstanding.
 type EventsFound struct{ Events []attribution.Event }
 
 // EventAssessed is the result of an Assess effect.
@@ -44,14 +44,14 @@ type ProposalSigned struct {
 // ReviewQueueFull reports that the duty officer's queue had no room for an Attest effect.
 type ReviewQueueFull struct{ Incident treaty.Hash }
 
-// PredecessorKnown reports that the notices of the preceding accord have arrived. The driver must not send it between
-// an Assess effect and its EventAssessed.
+// PredecessorKnown reports that the notices of the preceding accord have arrived. The caller must not send it while the
+// result of an Assess effect is outstanding.
 type PredecessorKnown struct{}
 
 // HorizonMoved reports that the tally has forgotten the incidents that were ordered before Horizon.
 type HorizonMoved struct{ Horizon treaty.Time }
 
-// Tick makes the machine propose the events that are due, and attest to the first incident whose assessment is ready.
+// Tick makes the machine propose the events that are ready, and attest to the first incident whose assessment is ready.
 type Tick struct {
 	// CanAssess permits the machine to emit at most one Assess effect.
 	CanAssess bool
@@ -64,8 +64,8 @@ type Tick struct {
 // window.
 type NextAnswer struct{}
 
-// Reconsider makes the machine propose the amendments that are due. The machine visits every event for it, so the
-// caller sends Reconsider less often than Tick.
+// Reconsider makes the machine propose the amendments that are due. The machine visits every event for this input, so
+// the caller sends Reconsider less often than Tick.
 type Reconsider struct{ CanAssess bool }
 
 func (IncidentOrdered) input()  {}

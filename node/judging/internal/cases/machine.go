@@ -13,7 +13,7 @@ import (
 type Config struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
-	Judge  *attribution.Judge // used only to compare events; the driver runs the assessments
+	Judge  *attribution.Judge // used only to compare events; the caller of Step runs the assessments
 	View   View
 	// Stagger is the real time between the turns of two nations to propose the same event.
 	Stagger time.Duration
@@ -30,7 +30,8 @@ type View interface {
 	Behind() bool
 	// Term returns the period in which the accord is in force.
 	Term() Term
-	// Adjacent returns the predecessor or successor at a change of accord, or nil while it is unknown.
+	// Adjacent returns the accord with the given fingerprint, which precedes or follows this accord at the time
+	// `change`. It returns nil while that accord is unknown.
 	Adjacent(accord treaty.Hash, change treaty.Time) *Adjacent
 	// Withdrawn returns the final findings that a quorum has withdrawn under this accord.
 	Withdrawn() []*treaty.Verdict
@@ -44,7 +45,7 @@ type View interface {
 	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
 	// Covers reports whether the period around t has been searched with all the evidence that had arrived when
-	// SearchSeq returned seq.
+	// SearchSeq returned the number `seq`.
 	Covers(t treaty.Time, seq uint64) bool
 
 	// Signed reports whether this nation has signed an attestation to an incident.
@@ -61,10 +62,10 @@ type Seal struct {
 	Awaited bool // its batch is missing and may still arrive
 }
 
-// Waits lists the conditions for which the driver must step the machine again, even without new input.
+// Waits lists the reasons for which the caller must call Machine.Step again, even if nothing new has arrived.
 type Waits struct {
 	Soon       bool // a Tick is due shortly, in real time
-	LedgerTime bool // progress needs ledger time to advance, so the node must keep sealing
+	LedgerTime bool // progress needs ledger time to advance, so the node must keep sending seals
 	NextAnswer bool // more incidents may be ready for this node's attestation
 	Reconsider bool // events, verdicts or the searched time have changed since the last Reconsider
 }
@@ -81,7 +82,7 @@ type Machine struct {
 	adjacent  map[treaty.Time]*adjacentJudge // the predecessor and successor, by the time of the change of accord
 
 	toAnswer       []*incident // the incidents awaiting attestation that the last Tick has not examined yet
-	reconsideredAt treaty.Time // View.Searched at the last Reconsider
+	reconsideredAt treaty.Time // the result of View.Searched at the last Reconsider input
 	horizon        treaty.Time // the Horizon of the last HorizonMoved input
 	newPassage     bool        // a verdict on a passage has arrived since the last Assess effect
 	waits          Waits
@@ -101,7 +102,7 @@ func New(cfg Config) *Machine {
 	}
 }
 
-// Step applies one input at a real time, and returns the effects that the driver must carry out, in order.
+// Step applies one input at the real time `now`, and returns the effects that the caller must carry out, in order.
 func (m *Machine) Step(now time.Time, input Input) []Effect {
 	m.now = now
 	switch in := input.(type) {

@@ -39,16 +39,16 @@ func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	})
 }
 
-// voteMoves reports whether this node should move its vote on e from one undecided incident to another (rule A5 in
-// doc.go). The vote moves in either of two situations:
+// voteMoves reports whether this node should move its vote on e from one undecided incident, the current one, to
+// another, the target (rule A5 in doc.go). The vote moves in either of two situations:
 //
 //   - The vote is a BREACH, and the target has more BREACH votes than the current incident, and more than f.
-//   - The target cites the evidence of more than f nations that the current incident lacks, and gains more nations than
-//     it loses.
+//   - More than f nations have their evidence cited by the target but not by the current incident, and they outnumber
+//     the nations whose evidence only the current incident cites.
 //
-// More than f nations include an honest one, so Byzantine nations cannot separate this node from the rest by showing
-// their evidence to it alone. A tie goes to the earlier incident. Otherwise two halves of the nations could swap their
-// votes.
+// Any f+1 nations include an honest one. So Byzantine nations cannot draw this node's vote away from the others' by
+// showing their evidence to this node alone. A tie goes to the earlier incident. Otherwise two halves of the nations
+// could swap their votes.
 func (m *Machine) voteMoves(from, to *incident, e *event) bool {
 	leads := func(there, here int) bool {
 		return there > m.cfg.Net.F && (there > here || there == here && to.index < from.index)
@@ -83,8 +83,8 @@ func (m *Machine) otherAccusers(c *incident) (n int) {
 	return n
 }
 
-// accusesElsewhere reports whether this node has attested a BREACH on e to another incident that has no verdict yet. It
-// ignores incidents that have the same original incident as c.
+// accusesElsewhere reports whether this node has attested a BREACH on event e to an incident other than c, and that
+// incident has no verdict yet. It ignores c's original incident and that incident's amendments.
 func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 	return slices.ContainsFunc(m.nearInTime(e), func(other *incident) bool {
 		return other.state == Answered && other.caseID != c.caseID && other.finding() == treaty.Breach &&
@@ -93,8 +93,8 @@ func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 }
 
 // sameFindingInCase reports whether the assessment would repeat a finding within c's case, that is, the original
-// incident and its amendments (rule A6 in doc.go). pending is true if this node has attested the same finding to an
-// earlier incident of the case that has no verdict yet. decided is true if the finding is already the case's verdict.
+// incident and its amendments (rule A6 in doc.go). `pending` is true if this node has attested the same finding to an
+// earlier incident of the case that has no verdict yet. `decided` is true if the finding is already the case's verdict.
 func (m *Machine) sameFindingInCase(c *incident, a *treaty.Assessment) (pending, decided bool) {
 	if a.Finding == treaty.Inconclusive || !c.isAmendment() {
 		return false, false

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// refusalPause is how long, in real time, an event is not proposed again after a proposal that the tally rejected or a
-// Raft rollback removed (rule P5 in doc.go).
+// refusalPause is how long, in real time, this node waits before it proposes an event again. The wait applies if the
+// tally rejected the previous proposal, or a Raft rollback removed it (rule P5 in doc.go).
 const refusalPause = time.Minute
 
 // propose proposes the events that have no incident and whose assessment is ready to sign (rules P1 to P8 in doc.go).
@@ -137,10 +137,10 @@ func (m *Machine) proposal(e *event, amends treaty.Hash) *treaty.Incident {
 	}
 }
 
-// citations returns the detections that an incident on e should cite (rule P4 in doc.go). It omits the detections
-// because of which the tally would reject the incident as a duplicate of another. That can happen because one detection
-// can fit two events, and because a Byzantine nation can propose each detection as a separate incident. If less than a
-// majority of e's detections would remain, it returns them all.
+// citations returns the detections that an incident on event e should cite (rule P4 in doc.go). The tally rejects an
+// incident that repeats most of the detections of an existing one, so citations omits the detections of such incidents.
+// The overlap can arise because one detection can fit two events, or because a Byzantine nation has proposed each
+// detection as a separate incident. If half of e's detections or fewer would remain, citations returns all of them.
 func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 	left := slices.Clone(e.Members)
 	for len(left) >= sameshot.Majority(len(e.Members)) {

@@ -14,7 +14,7 @@ import (
 // and attesting use the same relation, so each event is either judged under an existing incident or proposed as a new
 // one.
 
-// citedAhead is the longest time by which an event can be dated after the last window that an incident about it cites.
+// citedAhead bounds how much later an event can be dated than the last window that its incident cites.
 const citedAhead = search.MaxAhead + search.SoundTravel + 10*time.Second
 
 // subject returns the event that an incident is about, or nil.
@@ -31,9 +31,10 @@ func (m *Machine) subject(c *incident) *event {
 	return e
 }
 
-// match returns the event that contains a majority of the cited detections, as in the tally's SAME_EVENT rule. Failing
-// that, it takes the event that contains the most of them. It returns that event if a majority of the event's own
-// detections are cited, and no other event contains more than half as many of the citations.
+// match returns the event to which the cited detections refer, or nil. The candidate is the event that contains the
+// most of them. It matches if it contains a majority of the cited detections, as in the tally's rule for duplicates
+// (SAME_EVENT). It also matches if a majority of its own detections are cited, and no other event contains more than
+// half as many cited detections as it does.
 //
 // Citations that are scattered over several events match no event. Otherwise one incident could keep all those events
 // from being proposed.
@@ -61,9 +62,9 @@ func (es *events) match(cites treaty.Cites) *event {
 	return nil
 }
 
-// canDecide reports whether incident c can still lead to a finding on e. It cannot if this node has attested to c with
-// the assessment of another event. Nor can it if the finding needs an amendment that the tally would reject, in which
-// case the tally accepts a new incident on e instead.
+// canDecide reports whether incident c can still lead to a finding on event e. It cannot if this node has attested to c
+// with the assessment of another event. It also cannot if the finding would need an amendment to c that the tally would
+// reject. The tally then accepts a new incident on e instead.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
 	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
@@ -76,9 +77,10 @@ func (m *Machine) canDecide(c *incident, e *event) bool {
 	return true
 }
 
-// tallyAcceptsBreach reports whether the tally would count this node's BREACH on e in an amendment to c. It returns
-// true if e is not assessed as a BREACH. A BREACH cites only the detections that the assessment kept and that no other
-// BREACH has used. So the BREACH can share too few detections with c, even if the whole event shares enough.
+// tallyAcceptsBreach reports whether the tally would count this node's BREACH on event e in an amendment to incident c.
+// It returns true if e is not assessed as a BREACH. The tally requires the BREACH to share enough detections with c.
+// The BREACH can fail that test even if the whole event passes, because it cites only the detections that the
+// assessment kept and that no other BREACH has used.
 func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	a := m.events.assessments[e]
 	if a.Failed || a.Finding != treaty.Breach {
@@ -109,8 +111,9 @@ func (m *Machine) incidentsAbout(e *event) (found []*incident) {
 	return found
 }
 
-// nearInTime returns a superset of the incidents that can be about e. For an act that lasts, such as a weapon's
-// presence, it returns all incidents, because the weapon may have been reported long ago.
+// nearInTime returns the incidents that are close enough in time to be about event e, and possibly others. For a
+// lasting act, such as a weapon's presence, it returns all incidents, because the weapon may have been reported long
+// ago.
 func (m *Machine) nearInTime(e *event) []*incident {
 	if e.Act != 0 && e.Act != treaty.ActPassage {
 		return m.incidents.byTime
@@ -118,8 +121,9 @@ func (m *Machine) nearInTime(e *event) []*incident {
 	return m.incidents.since(e.Time.Add(-citedAhead))
 }
 
-// answeredWith returns the incidents on which this node has already voted about e. The vote was either an assessment of
-// e itself, or a BREACH for the same act, such as a weapon that has not moved since.
+// answeredWith returns the incidents in which this node has already voted on event e. Such a vote is either an
+// assessment of e itself, or an earlier BREACH for an act that e only continues, such as the presence of a weapon that
+// has not moved.
 func (m *Machine) answeredWith(e *event) []*incident {
 	var found []*incident
 	shared := map[*incident]int{}
@@ -160,9 +164,9 @@ func (m *Machine) continuedBy(e *event) (found []*incident) {
 	return found
 }
 
-// wellCited returns the nations whose evidence of e incident c mostly cites: a nation is included if c cites a majority
-// of that nation's detections of e. Callers count nations instead of detections, because one nation can seal any number
-// of detections.
+// wellCited returns the nations whose evidence of event e is well represented in incident c. A nation is included if c
+// cites a majority of that nation's detections of e. Callers count nations instead of detections, because one nation
+// can seal any number of detections.
 func (m *Machine) wellCited(c *incident, e *event) (nations []treaty.Nation) {
 	cited, all := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for _, r := range e.Members {

@@ -35,15 +35,15 @@ func (t Term) judges(at treaty.Time) bool {
 func (t Term) nearChange(at treaty.Time) bool { return t.Begin.isNear(at) || t.End.isNear(at) }
 
 // restrict checks the assessed time of an act against the period in which the accord is in force. The event e has
-// already passed this check with the time that the search estimated. But the assessment estimates the time again, and
-// with few detections the result can differ by many seconds. An act that is now outside the period is dismissed. A
-// BREACH that is now near a change of accord becomes INCONCLUSIVE.
+// already passed this check, using the time that the search estimated. But the assessment estimates the time again, and
+// with few detections the result can differ by many seconds. If the new time is outside the period, the act is marked
+// as needing no verdict. A BREACH whose new time is near a change of accord becomes INCONCLUSIVE.
 func (t Term) restrict(a Assessment, e *event) Assessment {
 	switch {
 	case !t.judges(a.Time):
 		return dismissed(a, e)
-	// A BREACH near a change of accord needs the other accord's confirmation. That was not sought, because e.Time is
-	// not near the change.
+	// A BREACH near a change of accord needs the other accord's confirmation. No confirmation was sought here, because
+	// the search's estimate of the time (e.Time) is not near the change.
 	case a.Finding == treaty.Breach && t.nearChange(a.Time) && !t.nearChange(e.Time):
 		a.Assessment = search.Unconfirmed(a.Assessment)
 	}

@@ -20,8 +20,8 @@ func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
 	}
 	horizon := m.cfg.Net.Accord.Policy.Horizon()
 	return slices.ContainsFunc(m.withdrawnNear(e), func(v *treaty.Verdict) bool {
-		// A weapon that has not moved is the same act only until the horizon has passed. After that it is a new act, as
-		// it would be if the finding had not been withdrawn.
+		// A weapon that has not moved counts as the same act only until the horizon has passed. After that its presence
+		// is a new act. The same limit applies to a finding that was not withdrawn.
 		was := treaty.Assessment{Clause: v.Clause, Class: v.Class, Time: v.Time, Position: v.Position}
 		return SameAct(v, a) || e.Time <= v.Time.Add(horizon) && m.cfg.Judge.StillThere(e, &was)
 	})
@@ -32,7 +32,8 @@ func SameAct(v *treaty.Verdict, a *treaty.Assessment) bool {
 	return v.SameAct(&treaty.Verdict{Time: a.Time, Position: a.Position})
 }
 
-// hasWithdrawnIncident reports whether the verdict on an incident about an event was withdrawn.
+// hasWithdrawnIncident reports whether any incident about event e has a verdict that was withdrawn, or that an inquiry
+// has superseded.
 func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	var withdrawn []treaty.Hash
 	m.view.Tally(func(s *tally.State) { withdrawn = s.ClosedVerdicts() })
