@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// Packages node, testnet and trucetest have exposed these types under these names, so programs may use them. New code
-// uses package view.
+// These aliases remain because the released packages node, testnet and trucetest expose the types under these names, so
+// other programs may use them. New code uses package view.
 type (
 	AnswerView            = view.Answer
 	AskedView             = view.Request
@@ -29,8 +29,8 @@ type (
 	ReplyView             = view.Reply
 )
 
-// VerdictView is a [view.Verdict] as packages testnet and trucetest return it, with the released names of its fields'
-// types. Each converts to the other.
+// VerdictView is a [view.Verdict] as packages testnet and trucetest return it. Its fields use the type names of earlier
+// releases. The two types can be converted to each other.
 type VerdictView struct {
 	ID              treaty.Hash       `json:"id"`
 	Index           uint64            `json:"index"`

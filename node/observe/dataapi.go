@@ -10,13 +10,13 @@ import (
 	"truceline/treaty"
 )
 
-// dataAPI serves the JSON views of the log's content.
+// dataAPI serves the log's content as JSON.
 type dataAPI struct {
 	views       *view.Reader
 	barrageJSON index.Cache[[]byte]
 }
 
-// item serves the view that read returns for the id in the path.
+// item returns a handler that passes the id in the path to read, and sends the result as JSON.
 func item[T any](views *view.Reader, read func(treaty.Hash) (T, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := paramsOf(r)

@@ -76,7 +76,8 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// sendEventFile holds a worker while it encodes a day, but not while the client reads it.
+// sendEventFile sends the matching events one day at a time. It holds one of the queue's worker permits while it
+// encodes a day, but not while the client reads the result.
 func (a feedAPI) sendEventFile(ctx context.Context, out streamWriter, encoder feed.EventEncoder, f *view.Filter) error {
 	var b bytes.Buffer
 	next, stop := iter.Pull2(a.views.EventsByDay(f))

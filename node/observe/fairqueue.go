@@ -9,7 +9,8 @@ import (
 	"truceline/internal/httplimit"
 )
 
-// These bound the large responses in memory. A slow client holds one for up to writeTimeout.
+// These bound the number of large responses in memory. A slow client keeps its response in memory for up to
+// writeTimeout.
 const (
 	maxResponses           = 128
 	maxResponsesPerAddress = 8
@@ -22,7 +23,8 @@ var errQueueFull = &statusError{
 // A semaphore has one element for each permit in use.
 type semaphore chan struct{}
 
-// fairQueue makes expensive requests wait for each other, so that they never starve the node.
+// fairQueue limits how many expensive requests run at once, so that they never take all of the node's processors or
+// memory.
 type fairQueue struct {
 	workers   semaphore // held while a response is built; limited to half of the processors
 	responses semaphore // held until a response has been sent
@@ -31,7 +33,7 @@ type fairQueue struct {
 	shares map[string]*addressShare // the addresses that have a request in progress
 }
 
-// addressShare limits the responses of one address.
+// addressShare limits the concurrent responses to one client address.
 type addressShare struct {
 	responses semaphore
 	requests  int
@@ -65,7 +67,8 @@ func acquire(ctx context.Context, semaphores ...semaphore) (release func()) {
 	return release
 }
 
-// shareOf returns the semaphore of an address. The caller must call done when its request ends.
+// shareOf returns the semaphore that limits the responses to one client address. The caller must call done when its
+// request ends.
 func (q *fairQueue) shareOf(address string) (responses semaphore, done func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -104,7 +107,8 @@ func (q *fairQueue) wrap(h handler) handler {
 	}
 }
 
-// releasingWriter releases the worker at the first write, since handlers build the whole response beforehand.
+// releasingWriter releases a request's worker permit at the first write. Handlers build the whole response before they
+// write, so the expensive work is done by then.
 type releasingWriter struct {
 	http.ResponseWriter
 	release func()

@@ -94,7 +94,8 @@ func (a feedAPI) sendFile(ctx context.Context, out streamWriter, encoder feed.En
 // chunkSize is the number of verdicts that a stream encodes before it yields to other clients.
 const chunkSize = 64
 
-// encodeChunk appends verdicts to b. It waits for a worker, so that streams cannot occupy all processors.
+// encodeChunk appends verdicts to b. It first waits for one of the queue's worker permits, so that streams cannot
+// occupy all processors.
 func (a feedAPI) encodeChunk(
 	ctx context.Context, b *bytes.Buffer, indexes []uint64, encode func(*bytes.Buffer, *view.Verdict) error,
 ) error {
@@ -115,7 +116,7 @@ func (a feedAPI) encodeChunk(
 	return nil
 }
 
-// VerdictFile encodes verdicts as a node does at /v1/NAME, where name is verdicts.csv or verdicts.geojson.
+// VerdictFile encodes verdicts as a node does for download. name is verdicts.csv or verdicts.geojson.
 func VerdictFile(
 	name string, a *treaty.Accord, lang *words.Words, verdicts []view.Verdict,
 ) (contentType string, body []byte, err error) {

@@ -10,10 +10,10 @@ import (
 	"truceline/node/observe/view"
 )
 
-// Package view refuses each query about a period whose history is missing. This file does the same for the routes that
-// name no period.
+// A node that started from a snapshot lacks the log's earlier entries (its history) for a while. Package view refuses
+// each query about a period for which entries are missing. This file does the same for the routes that name no period.
 
-// pathsWithoutHistory are served whatever is missing, as is everything below /web/.
+// pathsWithoutHistory are served even while the node lacks earlier entries of the log, as is everything below /web/.
 var pathsWithoutHistory = []string{
 	"/checkpoint", "/healthz", "/metrics", "/openapi.yaml", "/v1/accord", "/v1/founding", "/v1/network", "/v1/policy",
 }
@@ -23,7 +23,8 @@ var pathsOfWholeLog = []string{
 	"/governments", "/v1/anchors/", "/v1/barrages", "/v1/complete", "/v1/consultations.atom", "/v1/successor/",
 }
 
-// listsOfWholeLog is like pathsOfWholeLog, but the paths below them name single items.
+// listsOfWholeLog are the lists that may draw on any entry of the log. Unlike pathsOfWholeLog they match exactly,
+// because the paths below them name single items.
 var listsOfWholeLog = []string{"/v1/consultations", "/v1/inquiries", "/v1/misbehaviour"}
 
 func needsWholeLog(path string) bool {
@@ -31,10 +32,11 @@ func needsWholeLog(path string) bool {
 		slices.ContainsFunc(pathsOfWholeLog, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
-// historyHeader states from when a node that lacks history has all verdicts.
+// historyHeader is sent while the node lacks earlier entries of the log. It states the time from which the node has all
+// verdicts.
 const historyHeader = "X-Truceline-History-Since"
 
-// withHistory passes a request to next, unless its route needs history that is missing.
+// withHistory passes a request to next, unless its route needs earlier log entries that the node has not fetched yet.
 func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.Handler) http.Handler {
 	return errs.handle(func(w http.ResponseWriter, r *http.Request) (err error) {
 		path := r.URL.Path
@@ -61,7 +63,8 @@ func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.
 	})
 }
 
-// explained wraps h so that "not found" becomes "history incomplete" if the item may be in the missing history.
+// explained wraps h so that "not found" becomes "history incomplete" if the item may be among the log entries that the
+// node has not fetched yet.
 func explained(views *view.Reader, pattern string, h handler) handler {
 	if !strings.Contains(pattern, "{id}") && !strings.Contains(pattern, "/report/") {
 		return h
@@ -69,7 +72,7 @@ func explained(views *view.Reader, pattern string, h handler) handler {
 	return func(w http.ResponseWriter, r *http.Request) error { return views.Explain(h(w, r)) }
 }
 
-// markIncomplete sets the headers of a response with status 503.
+// markIncomplete sets the headers of a 503 response to a request that needs log entries which the node still lacks.
 func markIncomplete(h http.Header, e *view.IncompleteError) {
 	h.Set("Retry-After", "60")
 	h.Set("Cache-Control", "no-cache")

@@ -14,7 +14,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// requestCounter counts requests by route and status. Clients control neither label, so the series are bounded.
+// requestCounter counts requests by route and status. Clients cannot invent values for either label, so the number of
+// time series is bounded.
 type requestCounter struct{ *prometheus.CounterVec }
 
 // newRequestCounter registers the server's metrics, unless r is nil.
@@ -36,7 +37,8 @@ func (c requestCounter) count(r *http.Request, code int) {
 }
 
 // visibleMetrics returns the metrics that observers may scrape. Nearly every metric of a node, even processor time and
-// traffic, reveals when its sensors are active. A node that hides its sensors therefore shows only this server's.
+// traffic, reveals when its sensors are active. A node that hides its sensors therefore shows only the metrics of this
+// HTTP server.
 func visibleMetrics(cfg *Config) prometheus.Gatherer {
 	if !cfg.HideSensors && !cfg.Net.IsPublicLog() {
 		return publicMetrics(cfg.Gatherer)
@@ -69,7 +71,8 @@ func publicMetrics(g prometheus.Gatherer) prometheus.Gatherer {
 	})
 }
 
-// aggregateSensors removes the labels sensor and source. It sums counters, and takes the maximum of gauges.
+// aggregateSensors removes the labels "sensor" and "source", and merges the series that then coincide. It sums
+// counters, and takes the maximum of gauges.
 func aggregateSensors(metrics []*dto.Metric) (out []*dto.Metric) {
 	sums := map[string]*dto.Metric{} // by the remaining labels
 	for _, m := range metrics {

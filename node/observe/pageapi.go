@@ -27,7 +27,8 @@ func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 	request := &page.Request{Lang: p.language(w), Path: r.URL.EscapedPath()[1:], Query: p.Values}
 	request.Root = "./" + strings.Repeat("../", strings.Count(request.Path, "/"))
 	prefix := ""
-	if location := w.Header().Get("Content-Location"); location != "" { // accordmux has fallen back to this accord
+	// Package accordmux sets this header when it passes the request to an accord other than the listener's own.
+	if location := w.Header().Get("Content-Location"); location != "" {
 		prefix = strings.TrimSuffix(location, r.URL.Path)
 		request.Root += prefix[1:] + "/"
 	} else if original, err := url.ParseRequestURI(r.RequestURI); err == nil {
@@ -37,7 +38,7 @@ func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 	return request
 }
 
-// serve responds with a page. People follow these links, so their mistakes get a page too, instead of JSON.
+// serve responds with a page. People follow these links, so an error also gets an HTML page instead of JSON.
 func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		request, grown, code := PageRequest(w, r), a.views.Index.Grown(), http.StatusOK

@@ -25,8 +25,9 @@ const defaultPage = 100
 // listParams are the parameters of a list of verdicts.
 var listParams = append([]string{"before", "limit"}, view.FilterNames...)
 
-// withKnownParams makes a JSON response name the parameters that were ignored, so that no client mistakes an
-// unfiltered list for a filtered one. These routes cannot reject them, since released versions accepted them.
+// withKnownParams makes a JSON response list the unknown parameters that it ignored, so that no client mistakes an
+// unfiltered list for a filtered one. The routes cannot reject unknown parameters, because released versions accepted
+// them.
 func withKnownParams(h handler, known ...string) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		unknown := r.URL.Query()
@@ -56,7 +57,7 @@ func withoutParams(h handler) handler {
 	}
 }
 
-// params decodes a request's path and query. It collects all errors, which err then returns.
+// params decodes a request's path and query. It collects all errors, and the method err returns them.
 type params struct {
 	url.Values
 	request *http.Request
@@ -82,7 +83,7 @@ func (p *params) wellFormed() *params {
 	return p
 }
 
-// only rejects unknown and repeated parameters.
+// only rejects repeated parameters, and any parameter that is not among the known ones.
 func (p *params) only(known ...string) *params {
 	for _, name := range slices.Sorted(maps.Keys(p.Values)) {
 		switch n := len(p.Values[name]); {
@@ -114,7 +115,7 @@ func (p *params) logIndex(name string, fallback uint64) uint64 {
 	return p.number(name, fallback, 0, math.MaxInt64)
 }
 
-// paging reads before and limit. The link to the next page repeats the parameters named in keep.
+// paging reads the parameters "before" and "limit". The link to the next page repeats the parameters named in keep.
 func (p *params) paging(defaultLimit, maxLimit uint64, keep ...string) view.Paging {
 	before, limit := p.logIndex("before", index.End), int(p.number("limit", defaultLimit, 1, maxLimit))
 	return view.Paging{Before: before, Limit: limit, Next: func(before uint64) string {
@@ -137,7 +138,8 @@ func (p *params) filter(a *treaty.Accord) *view.Filter {
 	return &f
 }
 
-// language returns the language that lang names, or else the browser's. The response varies accordingly.
+// language returns the language that the parameter "lang" names, or else the browser's. It adds Accept-Language to the
+// response's Vary header.
 func (p *params) language(w http.ResponseWriter) *words.Words {
 	w.Header().Add("Vary", "Accept-Language")
 	if p.Has("lang") {
@@ -171,7 +173,8 @@ func (p *params) date(text string) treaty.Time {
 	return treaty.TimeOf(t)
 }
 
-// treeSize returns a size in the path. It accepts only the canonical form, since the response is cached for ever.
+// treeSize returns a log size from the path. It accepts only the canonical decimal form, since the response is cached
+// for ever.
 func (p *params) treeSize(name string) uint64 {
 	text := p.request.PathValue(name)
 	n, err := strconv.ParseUint(text, 10, 62)

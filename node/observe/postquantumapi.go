@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// postQuantumAPI serves the notes with ML-DSA-44 cosignatures, and the proofs under them.
+// postQuantumAPI serves the checkpoints with ML-DSA-44 cosignatures, and the inclusion proofs that lead to them.
 type postQuantumAPI struct{ views *view.Reader }
 
 func (a postQuantumAPI) policy(w http.ResponseWriter, r *http.Request) error {

@@ -10,14 +10,15 @@ import (
 // These limits apply to each address. All clients behind an untrusted reverse proxy share one address.
 const (
 	defaultPerSecond = 50
-	burstSeconds     = 4 // the size of a bucket, in seconds of requests
+	burstSeconds     = 4 // a client may send this many seconds' worth of requests at once
 	maxAddresses     = 8192
 )
 
 var errRateLimit = &statusError{http.StatusTooManyRequests, "too many requests from your address; wait two seconds", 2}
 
-// limiter keeps a token bucket for each address, in two generations of bounded size. When the young generation is full,
-// the old one is dropped. An active address thus keeps its bucket, and cannot refill it by using many other addresses.
+// limiter keeps a token bucket for each client address, in two maps of bounded size: young and old. When the young map
+// is full, it replaces the old one. An address that is in use moves to the young map with its bucket, so a client
+// cannot get a fresh bucket by flooding the limiter with other addresses.
 type limiter struct {
 	perSecond  int
 	mu         sync.Mutex

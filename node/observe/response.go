@@ -25,7 +25,7 @@ const (
 	yamlType   = "application/yaml"
 )
 
-// A handler returns an error only if it has not written a response.
+// A handler is an HTTP handler that can fail. It returns an error only if it has not written a response.
 type handler func(http.ResponseWriter, *http.Request) error
 
 // statusError is an error with an HTTP status code.
@@ -112,7 +112,7 @@ func writeImmutable(w http.ResponseWriter, contentType string, body []byte, err 
 // writeTreeData responds with a part of the log's Merkle tree. The same path has different content under the next
 // accord, so the response is marked immutable only if the request names its accord.
 func writeTreeData(w http.ResponseWriter, r *http.Request, contentType string, body []byte, err error) error {
-	if strings.HasPrefix(r.RequestURI, "/accords/") { // r.URL has lost that prefix
+	if strings.HasPrefix(r.RequestURI, "/accords/") { // r.URL no longer has this prefix, because accordmux strips it
 		return writeImmutable(w, contentType, body, err)
 	}
 	if err != nil || notModified(w, r, treaty.HashOf(body).Short()) {

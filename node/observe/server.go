@@ -1,8 +1,9 @@
 // Package observe serves the observers' HTTP API: FINAL verdicts with their proofs, the C2SP transparency log, and the
-// page. It is read-only, never shows tentative entries, and bounds the size, rate and duration of every request.
+// public site. It is read-only, never shows tentative entries, and bounds the size, rate and duration of every request.
 // Packages view, page and feed build the responses.
 //
-// Under an accord with a public log, a node has two servers. The public one has no access to the ledger.
+// Under an accord with a public log, a node has two servers: one for the members' ledger and one for the public log.
+// The public one has no access to the ledger.
 package observe
 
 import (
@@ -29,10 +30,11 @@ import (
 
 // Config configures a Server. The first six fields are required.
 type Config struct {
-	// Net has the origin of Ledger. For the members' ledger, use the result of treaty.Network.Ledger.
+	// Net must have the same origin (the log's name in checkpoints) as Ledger. For the members' ledger, use the result
+	// of treaty.Network.Ledger.
 	Net      *treaty.Network
 	Ledger   Log
-	DB       *pebble.DB // stores the index and the post-quantum notes, under prefixes of their own
+	DB       *pebble.DB // stores the index and the post-quantum checkpoints, each under its own key prefix
 	Network  func() view.Network
 	Gatherer prometheus.Gatherer
 	Log      *slog.Logger
@@ -50,7 +52,7 @@ type Config struct {
 	Licence string
 	// NoticesBefore returns the notices of earlier accords that still apply.
 	NoticesBefore func() []treaty.CountedNotice
-	// Before calls read with the views of the previous accord, unless its log cannot be read.
+	// Before calls read with the view.Reader of the previous accord, unless that accord's log cannot be read.
 	Before func(read func(*view.Reader) error) error
 	// Later returns the indexes of the later accords in this process.
 	Later func() []*index.Index

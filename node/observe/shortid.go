@@ -9,7 +9,7 @@ import (
 	"truceline/node/observe/view"
 )
 
-// subjects lists the kinds of id that follow each element of a path.
+// subjects maps an element of a URL path to the kinds of id that may follow it.
 var subjects = map[string]index.Subject{
 	"verdict": index.Verdicts, "verdicts": index.Verdicts, "incidents": index.Incidents,
 	"event": index.Verdicts | index.Incidents, "events": index.Verdicts | index.Incidents,
@@ -18,8 +18,8 @@ var subjects = map[string]index.Subject{
 	"id": index.Verdicts | index.Incidents | index.Consultations | index.Inquiries,
 }
 
-// withShortIDs redirects a URL with a short id to the URL with the full id. That is the URL to cite, and accordmux
-// needs it to find an earlier accord. h serves all other requests.
+// withShortIDs redirects a URL with an abbreviated id to the URL with the full id. The full URL is the one to cite, and
+// package accordmux needs the full id to look in earlier accords. h serves all other requests.
 func withShortIDs(views *view.Reader, pattern string, h handler) handler {
 	before, after, hasID := strings.Cut(pattern, "/{id}")
 	kinds := subjects[before[strings.LastIndex(before, "/")+1:]]

@@ -54,12 +54,13 @@ func founding(net *treaty.Network, body []byte) handler {
 	}
 }
 
-// PageFiles serves the page's files and the description of the API, without any log.
+// PageFiles serves the site's static files and the description of the API. It needs no log.
 func PageFiles() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /web/", webFiles())
 	mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
-		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI) // the released media type of truceline observe
+		// released versions of truceline observe send this type
+		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI)
 	})
 	mux.HandleFunc("GET /observer.html", serveStandalone)
 	return mux
@@ -82,8 +83,8 @@ func webFiles() http.Handler {
 	}))
 }
 
-// usableMap returns the operator's map, or nil for the built-in one. It logs what the page will not show. A bad map
-// must not keep a node from judging.
+// usableMap returns the operator's map, or nil for the built-in one. It logs a warning about any data that the page
+// cannot show. A bad map is not an error, because it must not keep a node from running.
 func usableMap(cfg *Config) *basemap.Map {
 	if cfg.Places != nil && cfg.Places.Ignored != nil {
 		cfg.Log.Warn("parts of the list of places are not used", "ignored", strings.Join(cfg.Places.Ignored, "; "))

@@ -23,7 +23,7 @@ type statusAPI struct {
 
 const networkMaxAge = time.Second
 
-// read returns the JSON of the network, and its value.
+// read returns the cached state of the network, both as JSON and as a value.
 func (a *statusAPI) read() (body []byte, state view.Network, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

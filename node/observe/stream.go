@@ -14,8 +14,9 @@ import (
 
 const keepAlive = 20 * time.Second
 
-// stream sends each new verdict that matches a filter as a server-sent event, or all from the index ?from= on. An
-// event's id is the verdict's index, so that a client can resume with Last-Event-ID.
+// stream sends each new verdict that matches a filter as a server-sent event. With the parameter "from", it starts at
+// that log index instead of the present. An event's id is the verdict's log index, so that a client can resume with
+// Last-Event-ID.
 func (a feedAPI) stream(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only("from", "party", "clause", "outcome", "bbox", "near")
 	next := p.logIndex("from", a.views.Index.Indexed())
@@ -46,7 +47,8 @@ func (a feedAPI) stream(w http.ResponseWriter, r *http.Request) error {
 func (a feedAPI) follow(ctx context.Context, out streamWriter, filter *view.Filter, next uint64) {
 	ticker := time.NewTicker(keepAlive)
 	defer ticker.Stop()
-	// This id lets a client resume even before its first verdict. Entry 0 is never a verdict.
+	// Send an id at once, so that a client can resume even before it has received a verdict. Resuming after id 0 skips
+	// entry 0, which is never a verdict.
 	err := out.send(fmt.Appendf(nil, "retry: 3000\nid: %d\n: waiting for verdicts\n\n", max(next, 1)-1))
 	for err == nil {
 		grown := a.views.Index.Grown()
@@ -66,7 +68,8 @@ func (a feedAPI) follow(ctx context.Context, out streamWriter, filter *view.Filt
 	}
 }
 
-// sendEvents sends the matching verdicts from the index next on, and returns the index at which to continue.
+// sendEvents sends the matching verdicts whose log index is at least next, and returns the log index at which to
+// continue.
 func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.Filter, next uint64) (uint64, error) {
 	encode := func(b *bytes.Buffer, v *view.Verdict) error {
 		if !filter.Matches(v.Verdict) {
@@ -79,7 +82,7 @@ func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.
 	for ctx.Err() == nil {
 		chunk, err := a.views.Index.Verdicts(next, a.views.Index.Indexed(), chunkSize)
 		if err == nil {
-			err = a.views.Index.CheckCovered(next) // the node may have skipped entries since
+			err = a.views.Index.CheckCovered(next) // a new snapshot may have skipped entries since the stream began
 		}
 		if err != nil || len(chunk) == 0 {
 			return next, err

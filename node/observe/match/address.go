@@ -22,7 +22,8 @@ var addressPart = regexp.MustCompile(`(?i)\([^)]*\)?|[,;/&+]| (?:and|та|і|й|
 type mention struct {
 	name    string
 	regions []string
-	// mayBeRegion marks a city after a comma, which may also name the region of the previous settlement.
+	// mayBeRegion marks the name of a city that follows a comma. Such a name may mean the city itself, or the region in
+	// which the previous settlement lies.
 	mayBeRegion bool
 }
 
@@ -56,6 +57,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 
 // mentions splits the address into settlements.
 func (r *resolver) mentions() (mentions []mention) {
+	// try the whole text first, because a name may contain a separator
 	text := strings.ReplaceAll(r.address.Name, "\u00a0", " ")
 	for _, code := range SettlementCode.FindAllString(text, -1) {
 		mentions = append(mentions, mention{name: code})
@@ -79,7 +81,8 @@ func (r *resolver) mentions() (mentions []mention) {
 	return mentions
 }
 
-// addPart adds the text after a separator as a settlement, or as a region of the last one.
+// addPart adds the text after a separator to the mentions, either as a further settlement or as a region of the
+// previous settlement.
 func (r *resolver) addPart(mentions []mention, part, separator string) []mention {
 	next := mention{name: settlementWords.ReplaceAllString(part, "")}
 	switch {
@@ -103,7 +106,8 @@ func (r *resolver) addPart(mentions []mention, part, separator string) []mention
 	return append(mentions, next)
 }
 
-// liesIn reports whether region is a known raion or oblast that contains a settlement of the mentioned name.
+// liesIn reports whether region is a known raion (district) or oblast (province) that contains a settlement of the
+// mentioned name.
 func (r *resolver) liesIn(m mention, region string) bool {
 	m.regions = append(slices.Clone(m.regions), region)
 	known := cmp.Or(len(gazetteer.Regions(gazetteer.Oblast, region)), len(gazetteer.Regions(gazetteer.Raion, region)))
@@ -123,7 +127,8 @@ func (a *Allegation) Names() (names []string) {
 // HasNamesakes reports whether one of the allegation's names may mean several settlements.
 func (a *Allegation) HasNamesakes() bool { return len(a.byMention()) < len(a.Places) }
 
-// byMention groups the places by the name that may mean them.
+// byMention groups the allegation's places by the name in the allegation from which they came. A group has several
+// places if its name is ambiguous.
 func (a *Allegation) byMention() (groups [][]Place) {
 	start := 0
 	for i := range a.Places {

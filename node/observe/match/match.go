@@ -1,7 +1,8 @@
-// Package match compares an alleged violation with the standing verdicts.
+// Package match compares an alleged violation with the verdicts that are not superseded.
 //
-// An allegation names the place that was hit. A verdict locates either an impact or a weapon. So a verdict on a weapon
-// never refutes an allegation, and a weapon of the party that holds the place is no evidence of who hit it.
+// An allegation names the place that was hit, whereas a verdict locates either an impact or a weapon. A verdict that
+// locates a weapon therefore never refutes an allegation. And if that weapon belongs to the party that holds the place,
+// the verdict is no evidence of who hit the place.
 package match
 
 import (
@@ -19,7 +20,7 @@ import (
 type Allegation struct {
 	From, Until treaty.Time
 	Places      []Place      // several if the name is ambiguous, or if it lists several settlements
-	Kinds       []string     // of report.Kinds; empty for any
+	Kinds       []string     // kinds of weapon, from report.Kinds; empty for any kind
 	Accused     treaty.Party // empty if it names no party
 }
 
@@ -39,7 +40,7 @@ const (
 // Results lists all results by precedence. Any verdict that may support an allegation outranks one that contradicts it.
 var Results = []Result{Confirmed, Undecided, InRange, OtherParty, NotFound, Ambiguous}
 
-// Caveat limits what an answer shows. Its message has the key match.caveat.NAME.
+// Caveat is a warning about what an answer does not prove. Its translated message has the key match.caveat.NAME.
 type Caveat string
 
 // The caveats.
@@ -56,7 +57,8 @@ type Answer struct {
 	report.Judged         // the verdict behind the result; zero if there is none
 	Km            float64 // from the alleged place
 	Caveat        Caveat
-	// Fire is a breach with the alleged weapon, within its range. Nothing proves that it hit the place.
+	// Fire is the id of a breach with the alleged kind of weapon, fired within range of the place. Nothing proves that
+	// this fire hit the place.
 	Fire treaty.Hash
 }
 
@@ -68,7 +70,7 @@ const (
 
 const (
 	maxFlightTime = 3 * time.Minute
-	// samePlaceKm is the distance within which a weapon stands at a named place.
+	// samePlaceKm is the distance within which a weapon counts as standing at the alleged place.
 	samePlaceKm = 2
 )
 
@@ -79,7 +81,8 @@ var rangeKm = map[treaty.EventClass]float64{
 
 // Matcher answers allegations under one accord. It is not safe for concurrent use.
 type Matcher struct {
-	// A verdict matches within Km of the place, plus its own uncertainty, and within Slack of the time.
+	// A verdict matches if it lies within Km plus the verdict's own uncertainty of the alleged place, and within Slack
+	// of the alleged time.
 	Km    float64
 	Slack time.Duration
 
@@ -108,8 +111,9 @@ func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
 	return a.From.Add(-m.Slack - maxFlightTime), a.Until.Add(m.Slack)
 }
 
-// Answer compares an allegation with standing verdicts, which are sorted by time. If a name may mean several
-// settlements, all must give the same answer. Of several alleged places, the one with the best result counts.
+// Answer compares an allegation with the given verdicts, which must be sorted by time and not superseded. If a name may
+// mean several settlements, the result is Ambiguous unless all give the same answer. If the allegation names several
+// places, the one with the best result counts.
 func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 	byTime := func(j report.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
 	first, last := m.Period(a)
@@ -121,7 +125,7 @@ func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 		answers = append(answers, m.answerAtAll(a, namesakes, standing[:end]))
 	}
 	rank := func(x Answer) int {
-		if x.Result == NotFound { // an ambiguous place may have been hit
+		if x.Result == NotFound { // Rank NotFound last, below Ambiguous, because an ambiguous place may have been hit.
 			return len(Results)
 		}
 		return slices.Index(Results, x.Result)
@@ -162,7 +166,8 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []repo
 	if best.Result == NotFound {
 		return Answer{Result: NotFound, Caveat: best.Caveat}
 	}
-	for _, f := range fire { // the last before the chosen verdict is its likeliest cause
+	// The last fire in range before the chosen verdict is the likeliest cause of that verdict's act.
+	for _, f := range fire {
 		if best.Result != Confirmed && (best.Fire.IsZero() || f.Verdict.Time <= best.Verdict.Time) {
 			best.Fire = f.ID
 		}
@@ -198,7 +203,9 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 		}
 		return NotFound, unrelated
 	case actor == holder && (!near || km > samePlaceKm || wasHit && !m.isImpact(v)):
-		return NotFound, unrelated // otherwise the allegation may name the firing position
+		// The holder's own weapon is unrelated, unless it stands at the place and nothing hit that place: the
+		// allegation may then name the firing position.
+		return NotFound, unrelated
 	case !near:
 		return InRange, caveat
 	case established && (a.Accused != "" || fromAcross):
@@ -242,8 +249,9 @@ func kmBetween(a, b treaty.Position) float64 {
 	return math.Sqrt(north*north+east*east) / 1e7 * kmPerDegree
 }
 
-// CoveredHours returns in how many hours of a day the alleged fire would have been found there, for the worst covered
-// of its kinds. It reports false for an ambiguous place, and for a place or kind without a claim of coverage.
+// CoveredHours returns in how many hours of the day the alleged fire would have been detected at the alleged place.
+// With several kinds of weapon, it returns the lowest number. ok is false if the place is ambiguous, or if the nations
+// claim no coverage for the place or for a kind.
 func (m *Matcher) CoveredHours(a *Allegation, classes []report.CoveredClass) (hours int, ok bool) {
 	const reachMm = 15_000_000 // the range of microphones
 	if len(classes) == 0 || len(a.Places) != 1 {

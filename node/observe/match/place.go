@@ -14,17 +14,19 @@ import (
 // Place is a place that an allegation may mean.
 type Place struct {
 	Position treaty.Position
-	Name     string // with raion and code; empty for coordinates
+	Name     string // with the raion (district) and the settlement's code; empty for coordinates
 
-	mention int // the index of the name in the allegation; namesakes share it
+	mention int // which of the allegation's names this place may be; places of the same name share it
 }
 
 const (
-	// frontMm is the distance from the line within which a settlement is preferred to its namesakes.
+	// frontMm is the distance from the line within which a settlement is preferred to more distant ones of the same
+	// name.
 	frontMm = 30_000_000
-	// cityPeople is the size from which a town is a likely target at any distance.
+	// cityPeople is the population from which a town is a likely target, however far it is from the line.
 	cityPeople = 50_000
-	// theatreKm excludes namesakes in other parts of the world.
+	// theatreKm is the distance from the line beyond which settlements are ignored. It excludes towns of the same name
+	// in other parts of the world.
 	theatreKm = 3000
 )
 
@@ -60,7 +62,7 @@ func (r *resolver) regions(m mention) (regions regionFilter) {
 	return regions
 }
 
-// towns returns the settlements that lookup finds for a mention, within its regions.
+// towns returns the settlements that lookup finds for a mentioned name, limited to the regions that the address gives.
 func (r *resolver) towns(m mention, lookup func(name string) []*gazetteer.Town) []*gazetteer.Town {
 	regions := r.regions(m)
 	return filter(lookup(m.name), func(t *gazetteer.Town) bool {
@@ -88,7 +90,8 @@ func (r *resolver) resolve(m mention) ([]Place, []string, error) {
 	for _, region := range regions.unknown {
 		notes = append(notes, fmt.Sprintf("%q is not a known raion or oblast", region))
 	}
-	// An unknown region may contradict the choice by distance.
+	// Prefer the likely targets, unless the address names an unknown region, which might contain one of the other
+	// towns.
 	if kept := filter(towns, likely); len(kept) > 0 && len(kept) < len(towns) && regions.unknown == nil {
 		notes = append(notes, fmt.Sprintf("namesakes far from the line that were left out: %d", len(towns)-len(kept)))
 		towns = kept
@@ -112,15 +115,16 @@ func filter(towns []*gazetteer.Town, keep func(*gazetteer.Town) bool) []*gazette
 	return slices.DeleteFunc(slices.Clone(towns), func(t *gazetteer.Town) bool { return !keep(t) })
 }
 
-// regionFilter selects the towns that lie in all of some regions.
+// regionFilter selects the towns that lie in every region that an address names.
 type regionFilter struct {
 	codes   [][]string // for each region, the codes that its name may mean
-	abroad  bool       // an oblast is not one of Ukraine
+	abroad  bool       // the address names an oblast (province) that is not in Ukraine
 	unknown []string
 	text    string // for messages
 }
 
-// add adds a region of one of some levels. A word such as "oblast" in the name overrides the levels.
+// add adds a region whose name is looked up at the given administrative levels. A word such as "oblast" in the name
+// overrides those levels.
 func (f *regionFilter) add(name string, levels ...gazetteer.Level) {
 	name = strings.TrimSpace(name)
 	if strings.Trim(name, "-–?") == "" || countryName.MatchString(name) {

@@ -12,7 +12,9 @@ func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 	switch {
 	case v.Basis == treaty.BasisInquiry && v.Outcome != treaty.Breach:
 		return true
-	case v.Basis == treaty.BasisInquiry: // officers name the weapon, but may give the place of its craters
+	// An inquiry names the weapon, but its position may be that of the craters. It is taken to be an impact unless it
+	// lies on the accused party's ground.
+	case v.Basis == treaty.BasisInquiry:
 		return m.isAttack(v) && m.holder(v.Position, v.Time) != v.Party
 	case v.Flight != nil:
 		return v.Flight.Act == treaty.ActStrike
@@ -22,7 +24,8 @@ func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 	return v.Class == treaty.ClassImpact || v.Class == treaty.ClassDroneStrike
 }
 
-// kindOf returns the kind of weapon. A missile's strike has the class IMPACT, so its flight decides.
+// kindOf returns a verdict's kind of weapon. A missile's strike has the class IMPACT, so it is recognized by the
+// verdict's Flight instead.
 func kindOf(v *treaty.Verdict) string {
 	if v.Flight != nil && v.Flight.Kind.IsMunition() {
 		return report.KindOf(treaty.ClassMissile)
@@ -35,31 +38,34 @@ func hasUnknownWeapon(v *treaty.Verdict) bool {
 	return kindOf(v) == "other" && v.Class != treaty.ClassVehicle && v.Class != treaty.ClassPerson
 }
 
-// isAttack reports whether a verdict is a breach by fire or a strike, unlike a movement or a flight.
+// isAttack reports whether a verdict is a breach by fire or by a strike, as opposed to a movement or a flight.
 func (m *Matcher) isAttack(v *treaty.Verdict) bool {
 	clauses := m.net.Accord.Clauses
 	i := slices.IndexFunc(clauses, func(c treaty.Clause) bool { return c.ID == v.Clause })
 	if v.Outcome != treaty.Breach || i < 0 {
 		return false
 	}
-	if clauses[i].Act == treaty.ActPresence { // a weapon that was heard in a withdrawal zone has fired
+	// For a weapon's forbidden presence in a zone, acoustic evidence means that the weapon has fired.
+	if clauses[i].Act == treaty.ActPresence {
 		return slices.Contains(v.Modalities, treaty.ModalityAcoustic)
 	}
 	return clauses[i].Act == treaty.ActFire || clauses[i].Act == treaty.ActStrike
 }
 
-// corroborated reports whether more than one nation confirmed an event. A verdict alone does not show that, because
-// even an invented incident gets one.
+// corroborated reports whether more than one nation confirmed an event. The existence of a verdict does not show this,
+// because even an invented incident gets a verdict.
 func (m *Matcher) corroborated(v *treaty.Verdict) bool {
 	if v.Outcome != treaty.Inconclusive || len(v.Dissents) > m.net.F {
 		return true
 	}
-	// A reason needs f+1 votes, so with fewer than 2f+1 attestations its absence shows nothing.
+	// A verdict lists a reason only if f+1 nations gave it. With fewer than 2f+1 attestations, the absence of these
+	// reasons therefore proves nothing.
 	return len(v.Attesters)+len(v.Dissents) > 2*m.net.F &&
 		!slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && !slices.Contains(v.Reasons, treaty.ReasonSingleNation)
 }
 
-// actor returns the party of a breach, or the side on which an undecided gun stood, or "".
+// actor returns the accused party of a breach. For a gun whose verdict names no party, it returns the side on which the
+// gun stood, if that is clear. Otherwise it returns "".
 func (m *Matcher) actor(v *treaty.Verdict) treaty.Party {
 	isGun := rangeKm[v.Class] > 0 && !m.isImpact(v)
 	if v.Party == "" && isGun && !slices.Contains(v.Reasons, treaty.ReasonCloseToLine) {

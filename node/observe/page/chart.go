@@ -34,7 +34,7 @@ func (p *period) ChartStart() treaty.Time {
 // ChartEnd returns the last day of the chart.
 func (p *period) ChartEnd() treaty.Time { return startOf(p.Day) }
 
-// ChartTitle names the unit of the bars.
+// ChartTitle returns the chart's title, which says whether the bars count breaches or single acts such as shots.
 func (p *period) ChartTitle() string {
 	if !p.HasSizes() {
 		return p.l.Text("front.days")
@@ -42,7 +42,8 @@ func (p *period) ChartTitle() string {
 	return p.l.Text("front.days.size")
 }
 
-// acts returns each party's acts on each day, and the presumed part of them.
+// acts returns each party's number of acts (such as shots) on each day, and how many of them are only presumed to be
+// the party's.
 func (p *period) acts() (days, presumed [][2]int) {
 	if !p.HasSizes() {
 		return p.Days, p.Presumed

@@ -51,8 +51,9 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	})
 }
 
-// periodOfConsultation summarizes the days of a case folder: from the one on which the first trigger began to count,
-// until today or the one on which the consultation ended.
+// periodOfConsultation summarizes the events of the days that matter to a consultation, the same days as in its
+// exported case folder. They run from the start of the period in which the first trigger counted breaches, until today
+// or the consultation's end.
 func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (consultationPeriod, error) {
 	return b.periods.Get(b.views.Revision(), lang.Code+c.ID.String(), func() (p consultationPeriod, err error) {
 		row, errRow := b.index.Consultation(c.ID)

@@ -16,7 +16,7 @@ type Dossier struct {
 	View    view.Verdict
 	Records []view.Record // about the verdict and its incident, oldest first
 	Replies []view.Reply
-	Inquiry *view.Inquiry // the one that reached the verdict, if it is known
+	Inquiry *view.Inquiry // the inquiry that reached the verdict, if any is known
 	Checkpoint
 }
 
@@ -75,14 +75,16 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 		l: l, attestations: map[treaty.Nation]view.Record{},
 	}
 	l.mark(p.Map, v, l.what(v), d.View.Uncertainty)
-	// An inquiry or a withdrawal shares the incident of its subject, but does not rest on the attestations.
+	// A verdict from an inquiry or a withdrawal has the same incident as the verdict that it replaces, but does not
+	// rest on that incident's attestations.
 	attestable, remarks := v.Inquiry.IsZero() && !v.Withdrawn, map[treaty.Nation]int{}
 	for _, record := range d.Records {
 		_, attested := p.attestations[record.Nation] // only a nation's first attestation counts
 		if attestable && record.Attestation != nil && record.Attestation.Incident == v.Incident && !attested {
 			p.attestations[record.Nation] = record
 		}
-		if _, isHarm := treaty.ReadHarm(record.Remark); record.Remark == nil || isHarm { // harm has its own section
+		// reports of casualties and damage have their own section
+		if _, isHarm := treaty.ReadHarm(record.Remark); record.Remark == nil || isHarm {
 			continue
 		}
 		remarks[record.Nation]++
@@ -104,7 +106,8 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 	}, "verdict", p)
 }
 
-// Ground returns the party on whose ground the act was. Before rules 3, only the attestations state it.
+// Ground returns the party that holds the ground on which the act took place. Before rules 3 the verdict does not state
+// it, so it is taken from the attestations.
 func (p *dossierPage) Ground() treaty.Party {
 	a, v, votes := p.l.accord, p.View.Verdict, map[treaty.Party]int{}
 	for _, r := range p.attestations {
@@ -117,13 +120,14 @@ func (p *dossierPage) Ground() treaty.Party {
 	return v.Ground
 }
 
-// method is a version of the judge, with the nations whose attestations name it.
+// method is a version of the assessment software, with the nations whose attestations name that version.
 type method struct {
 	Name    string
 	Nations []treaty.Nation
 }
 
-// Methods returns the methods of all published attestations, in the order of the accord's nations.
+// Methods returns the versions of the assessment software that the published attestations name, in the order of the
+// accord's nations.
 func (p *dossierPage) Methods() (methods []method) {
 	for _, nation := range p.Net.Nations() {
 		r, ok := p.attestations[nation]

@@ -15,12 +15,13 @@ import (
 type eventPage struct {
 	*events.Event
 	Text report.Latest
-	// Period states the size and its period, and Ground who holds the place that was hit.
+	// Period is a sentence on the event's size (such as its number of shots) and times. Ground is a sentence on who
+	// holds the place that was hit.
 	Period, Ground string
 	Map            *report.Overview
 	HasLikely      bool
 	Replies        []view.Reply
-	Inquiries      []view.Inquiry // open ones into its verdicts
+	Inquiries      []view.Inquiry // the open inquiries into the event's verdicts
 }
 
 // Event returns the page of the event to which a verdict or an incident belongs.
@@ -107,7 +108,7 @@ func (b *Builder) Find(r *Request) (*Page, error) {
 	_, errConsultation := b.views.Consultation(id, index.End)
 	e, errEvent := b.views.EventOf(id)
 	if e.Member(id) != nil {
-		errVerdict = nil // an earlier accord has it
+		errVerdict = nil // the verdict is in an earlier accord's log
 	}
 	errs := []error{errVerdict, errInquiry, errConsultation, errEvent}
 	i := slices.Index(errs, nil)

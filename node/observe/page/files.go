@@ -42,7 +42,7 @@ func File(name string) ([]byte, error) {
 	return embedded.ReadFile("web/" + name)
 }
 
-// script joins the page's own scripts, since each request is slow on a thin link.
+// script joins the page's own scripts into one file, since each extra request costs time on a slow connection.
 var script = sync.OnceValue(func() (all []byte) {
 	for name := range strings.FieldsSeq(`dom words basemap land map live verify-cbor verify-terms verify verify-node
 		verify-settings verify-whole verify-compare verify-list verify-page start`) {

@@ -21,10 +21,10 @@ import (
 
 const (
 	pageSize = 50
-	nearKm   = 5 // the surroundings of a village
+	nearKm   = 5 // the radius of a search around a village
 )
 
-// near returns the value of the parameter near for the surroundings of a place.
+// near returns the value of the query parameter "near" that selects the surroundings of a place.
 func near(lat, lon float64) string { return fmt.Sprintf("%.4f,%.4f,%d", lat, lon, nearKm) }
 
 // withoutEmpty drops the fields of a form that were left empty.
@@ -38,7 +38,7 @@ func firstPage(limit int) view.Paging {
 	return view.Paging{Before: index.End, Limit: limit, Next: func(uint64) string { return "" }}
 }
 
-// paging selects the page of a list that starts below the log index in a parameter.
+// paging selects a page of a list. The named query parameter holds the log index below which the page starts.
 func (r *Request) paging(parameter string, limit int) view.Paging {
 	before, _ := strconv.ParseUint(r.Query.Get(parameter), 10, 62) // anything else selects the first page
 	next := func(before uint64) string { return r.With(parameter, before) }
@@ -67,7 +67,8 @@ func (s *search) page(title string) (*Page, error) {
 	return s.l.page(p, s.Kind, s)
 }
 
-// filter parses the form. It returns nil if the reader must correct it, or choose among namesakes.
+// filter parses the search form. It returns nil if the reader must correct the form, or must choose among several
+// places of the same name.
 func (s *search) filter(names []string, now treaty.Time) *view.Filter {
 	q, l := withoutEmpty(s.Query), s.l
 	if q.Has("place") {
@@ -121,7 +122,8 @@ func (b *Builder) listEvents(s *search, f *view.Filter) error {
 	}
 	days, last := 0, treaty.Time(0)
 	for day, err := range b.views.EventsByDay(&view.Filter{From: f.From, Until: f.Until}) {
-		if errors.Is(err, ledger.ErrIncomplete) && len(s.Events) > 0 { // the next page says what is missing
+		// Older history is missing. Show the events found so far; the next page reports the gap.
+		if errors.Is(err, ledger.ErrIncomplete) && len(s.Events) > 0 {
 			s.Next = s.With("before", int64(last))
 			return nil
 		}
@@ -193,7 +195,7 @@ func (s *search) Result() string {
 	}[s.Match.Result])
 }
 
-// Coverage says for how long such fire would have been detected at the alleged place.
+// Coverage states for how many hours of the day the alleged kind of fire would have been detected at the alleged place.
 func (s *search) Coverage() string {
 	if s.Match.Hours == nil {
 		return s.l.Text("match.uncovered")

@@ -113,7 +113,8 @@ func (l *locale) link(target string, pairs ...any) string {
 	return link(target, append(pairs, "lang", l.Code)...)
 }
 
-// verdictLink links to a verdict of the given accord, or of this one if that is zero or absent.
+// verdictLink returns a link to a verdict of the given accord. If accord is zero or absent, the link stays in the
+// site's own accord.
 func (l *locale) verdictLink(id treaty.Hash, accord ...treaty.Hash) string {
 	if other := cmp.Or(accord...); !other.IsZero() {
 		return l.link(fmt.Sprintf("/accords/%s/verdict/%s", other, id))
@@ -174,12 +175,13 @@ func (l *locale) newMap(at treaty.Time) *report.Overview {
 	return &report.Overview{Accord: l.accord, Places: l.site.Places, At: max(at, l.accord.Founded)}
 }
 
-// svg draws a map for wide and for narrow screens: scaled down, its names would be illegible.
+// svg draws a map twice, for wide and for narrow screens, because the names on a scaled-down map would be illegible.
 func (l *locale) svg(m *report.Overview) template.HTML {
 	return template.HTML(m.SVG(l.Words, 800, 620) + m.SVG(l.Words, 360, 360))
 }
 
-// boxes returns the class of one box for each government.
+// boxes returns one CSS class for each government (yes, no or open), for the row of boxes that shows a consultation's
+// votes.
 func (l *locale) boxes(b report.Ballot) []string {
 	boxes := slices.Repeat([]string{"open"}, len(l.accord.Members))
 	for i := range boxes {

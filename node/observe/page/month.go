@@ -83,7 +83,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 		days = append(days, monthRow{name, events.Measure(a, byDay[bar.Day]), hours})
 		whole.hours = append(whole.hours, hours...)
 		if bar.Day < treaty.DayOf(a.Founded) {
-			continue // an earlier accord's pieces may lie on another line
+			continue // the day's coverage refers to an earlier accord's line, which may differ
 		}
 		for i, s := range a.Stretches {
 			end := min(int((s.ToMm-1)/treaty.CoveragePieceMm)+1, len(hours))

@@ -23,13 +23,15 @@ type Request struct {
 	Lang  *words.Words
 	Path  string // below the site's root, such as event/ID
 	Query url.Values
-	// Root leads from the page to the site's root. Address is that root's absolute URL, without the final slash.
+	// Root is the relative path from the page to the site's root. Address is that root's absolute URL, without the
+	// final slash.
 	Root, Address string
 	// File asks for a page without scripts that needs no other file.
 	File bool
 }
 
-// FileRequest returns the request for a page as a file, whose links lead to a node.
+// FileRequest returns the request for a page that is saved as a file. The page's links lead to the node at the given
+// URL.
 func FileRequest(lang *words.Words, node, path string) *Request {
 	node = strings.TrimSuffix(node, "/")
 	return &Request{Lang: lang, Path: path, Root: node + "/", Address: node, File: true}
@@ -54,7 +56,8 @@ func (r *Request) With(name string, value any) string {
 	return link(r.Path+"?"+r.Query.Encode(), name, value)
 }
 
-// under returns a redirect to the same page under an earlier accord, which has the line and records of that time.
+// under returns a redirect to the same page under an earlier accord, whose site has the line and the records of the
+// requested time.
 func (r *Request) under(accord treaty.Hash) *Page {
 	return &Page{Redirect: link("/accords/"+accord.String()+"/"+r.Path, "lang", r.Lang.Code)}
 }
@@ -75,14 +78,15 @@ type Page struct {
 	// Permalink is the path to cite, if the page can be cited.
 	Permalink string
 	Checkpoint
-	// Subject is the query that selects the page's picture and figures, and Filter the one for its events.
+	// Subject is the URL query that selects the page's preview image and embeddable figures. Filter is the URL query
+	// that selects the page's events.
 	Subject, Filter string
 
-	Embedded bool   // other sites may frame it
-	Invalid  bool   // it explains a mistake in the query
+	Embedded bool   // other sites may show the page in a frame
+	Invalid  bool   // the page explains a mistake in the query
 	Redirect string // the URL of the page to show instead
 
-	incomplete bool // it reports missing history
+	incomplete bool // the page reports that the node lacks earlier log entries
 }
 
 // HasMap reports whether the page needs the map's libraries.
@@ -93,20 +97,21 @@ type Site struct {
 	Net     *treaty.Network
 	Places  *gazetteer.List
 	Licence string
-	// Proxied is the node whose answers truceline observe verifies, if that command serves the site.
+	// Proxied is set if the command truceline observe serves the site. It names the node whose answers that command
+	// verifies.
 	Proxied string
 
 	locales sync.Map // by language
 }
 
-// layout is the data of the template of that name.
+// layout is the data of the template "layout", which wraps every page.
 type layout struct {
 	*Page
 	Request  *Request
 	Replaced bool    // a later accord exists
 	Problem  string  // the node's current problem; its counts may then be outdated
 	Lacks    string  // names the history that the node is still fetching
-	Saved    *bundle // set for the page that readers save
+	Saved    *bundle // set only for the single-file page that readers save (see Standalone)
 }
 
 // Render returns a page as an HTML document.
@@ -171,7 +176,8 @@ func NewBuilder(views *view.Reader, network func() view.Network) *Builder {
 	}
 }
 
-// Render is like Site.Render, but also warns of a later accord, of missing history and of the node's problem.
+// Render is like Site.Render, but adds warnings: that a later accord exists, that the node lacks earlier entries, or
+// that the node has a problem.
 func (b *Builder) Render(r *Request, p *Page) ([]byte, error) {
 	replaced := false
 	for range b.index.LaterAmendments {
@@ -190,7 +196,8 @@ func (b *Builder) checkpoint() (Checkpoint, error) {
 	return Checkpoint{size, root, b.now()}, err
 }
 
-// citable renders a page that states the current checkpoint.
+// citable renders a page and adds the log's current checkpoint, so that a reader can cite the state that the page
+// shows.
 func (b *Builder) citable(r *Request, p Page, name string, data any) (_ *Page, err error) {
 	p.Checkpoint, err = b.checkpoint()
 	if err != nil {

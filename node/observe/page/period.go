@@ -29,7 +29,7 @@ type period struct {
 }
 
 func startOf(date string) treaty.Time {
-	day, _ := report.ParseDay(date) // a node has formatted it
+	day, _ := report.ParseDay(date) // cannot fail, because a node has formatted the date
 	return treaty.TimeOf(day)
 }
 
@@ -60,7 +60,8 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 	if err != nil {
 		return nil, view.NotFoundError(err.Error())
 	}
-	if strings.HasPrefix(r.Path, "day/") && b.precedesAccord(treaty.TimeOf(day)) { // accordmux routes /report/
+	// Redirect only /day/ to the earlier accord. For /report/, package accordmux tries the other accords by itself.
+	if strings.HasPrefix(r.Path, "day/") && b.precedesAccord(treaty.TimeOf(day)) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
 	daily, err := b.Report(day, r.Lang)
@@ -135,7 +136,7 @@ func (b *Builder) Embed(r *Request) (*Page, error) {
 		return nil, err
 	}
 	page := p.page("")
-	page.Embedded, page.Live = true, false // a newspaper's readers would use up the node's streams
+	page.Embedded, page.Live = true, false // no live updates: a newspaper's readers would use up the node's streams
 	return b.citable(r, page, "embed-"+r.argument(), p)
 }
 
@@ -175,7 +176,7 @@ func (p *period) linkTo(day treaty.Time) *namedPath {
 	return &namedPath{p.l.date("short", day), "day/" + day.Date()}
 }
 
-// Previous returns the preceding period, or nil if it predates the ledgers.
+// Previous returns a link to the preceding day or month, or nil if that lies before the start of the node's ledgers.
 func (p *period) Previous() *namedPath {
 	if p.firstDay() <= p.Since {
 		return nil
@@ -183,7 +184,7 @@ func (p *period) Previous() *namedPath {
 	return p.linkTo(p.firstDay().Add(-oneDay))
 }
 
-// Next returns the period after, if it has begun.
+// Next returns a link to the following day or month, or nil if that has not begun.
 func (p *period) Next() *namedPath {
 	if p.Until != 0 {
 		return nil
@@ -206,7 +207,7 @@ func (p *period) Dateline() string {
 
 func sum(counts [2]int) int { return counts[0] + counts[1] }
 
-// Headline states the number of breaches and their size.
+// Headline states the number of breaches, and the rounds and strikes in them.
 func (p *period) Headline() string {
 	n, key := p.Totals.Breaches(), "front.headline"
 	asMany := func(day [2]int) bool { return sum(day) >= n }
@@ -222,7 +223,7 @@ func (p *period) Headline() string {
 }
 
 // Lead returns the page's first line: the gravest event, or else the counts. A month without casualties leads with its
-// counts, because a headline about a single round would make it look violent.
+// counts, because a headline about a single shell would make the month look violent.
 func (p *period) Lead() string {
 	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0) {
 		return g.Headline
@@ -230,7 +231,7 @@ func (p *period) Lead() string {
 	return p.Headline()
 }
 
-// OtherHarm states the harm of the whole period, unless the gravest event accounts for all of it.
+// OtherHarm states the casualties and damage of the whole period, unless the gravest event accounts for all of them.
 func (p *period) OtherHarm() string {
 	all := report.HarmSentence(p.l.Words, &p.Totals.Harm)
 	switch {
@@ -242,7 +243,7 @@ func (p *period) OtherHarm() string {
 	return p.l.Text("front.inall") + " " + all
 }
 
-// DayBefore describes the previous day's breaches, unless that day predates the ledgers.
+// DayBefore describes the previous day's breaches, unless that day lies before the start of the node's ledgers.
 func (p *period) DayBefore() string {
 	if p.IsMonth || p.Previous() == nil {
 		return ""
@@ -255,12 +256,13 @@ func (p *period) DayBefore() string {
 	return text
 }
 
-// HasSizes is false for the report of a node of version 1.1.
+// HasSizes reports whether the data includes the rounds and strikes behind each count of breaches. A report from a node
+// of version 1.1 does not.
 func (p *period) HasSizes() bool {
 	return len(p.Sizes) == len(p.Days) && len(p.PresumedActs) == len(p.Days)
 }
 
-// dayTotal states the number and size of the breaches on one day of the chart.
+// dayTotal states the number of breaches on one day of the chart, and the rounds and strikes in them.
 func (p *period) dayTotal(i int) string {
 	count := p.l.Number(int64(sum(p.Days[i])))
 	if !p.HasSizes() {
@@ -269,13 +271,14 @@ func (p *period) dayTotal(i int) string {
 	return report.WithSize(p.l.Words, count, p.Sizes[i][0].Plus(p.Sizes[i][1]))
 }
 
-// sizeRow counts both parties' acts of one unit.
+// sizeRow counts each party's acts of one kind: rounds fired, strikes, or other acts.
 type sizeRow struct {
 	Unit   string // rounds, strikes or other
 	Counts [2]int
 }
 
-// SizeRows returns the units in which either party has a breach.
+// SizeRows returns a row for each kind of act (rounds, strikes or other) with which either party has committed a
+// breach.
 func (p *period) SizeRows() []sizeRow {
 	a, b := p.Totals.Parties[0], p.Totals.Parties[1]
 	rows := []sizeRow{

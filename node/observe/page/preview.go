@@ -33,7 +33,8 @@ type card struct {
 	y int
 }
 
-// Preview returns the picture for links to the event, day or month in the query, or else to today, as PNG.
+// Preview returns the PNG image that messengers show beside a link. It depicts the event, day or month that the query
+// names, or else today.
 func (b *Builder) Preview(r *Request) ([]byte, error) {
 	c, l := &card{RGBA: image.NewRGBA(image.Rect(0, 0, cardWidth, cardHeight)), y: 8}, b.in(r.Lang)
 	c.fill(c.Rect, color.White)
@@ -74,7 +75,9 @@ func (c *card) event(l *locale, e report.Latest) {
 	c.write(48, ink, e.Title)
 	c.write(48, ink, e.SizeText)
 	c.y += 6
-	c.write(28, grey, e.Agreement) // the agreement applies to the title, not to the description
+	// The count of agreeing nations goes under the title, because they agreed on the finding and not on the description
+	// below.
+	c.write(28, grey, e.Agreement)
 	c.y += 40
 	c.write(38, ink, e.Story+" "+e.Harm)
 }

@@ -20,16 +20,19 @@ type sealers struct {
 	complete bool   // all later entries belong to later days
 }
 
-// sealerCache holds the days that readers have requested, at 800 bytes each.
+// sealerCache remembers, for each day that readers have requested, which nations sealed in each quarter-hour. A day
+// takes 800 bytes.
 type sealerCache struct {
 	mu   sync.Mutex
 	days map[treaty.Time]*sealers
 }
 
-// maxReordering bounds how far the ledger's order deviates from the records' times, even after an outage.
+// maxReordering bounds how far a seal's position in the ledger can deviate from the order of signing times, even after
+// an outage.
 const maxReordering = ledger.SealDisorder
 
-// gaps returns the periods of a day, within observed, in which fewer nations sealed than a finding needs.
+// gaps returns the periods of a day in which too few nations sealed detections for any finding. It considers only the
+// given span observed.
 func (c *sealerCache) gaps(x *index.Index, day treaty.Time, observed report.Span, size uint64) ([]report.Span, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,7 +65,8 @@ func (c *sealerCache) gaps(x *index.Index, day treaty.Time, observed report.Span
 	return gaps, nil
 }
 
-// eachSeal calls do with each seal in [from, to) and its nation's bit, until do returns false.
+// eachSeal calls do for each seal with a log index in [from, to), until do returns false. It passes the seal's nation
+// as a bit mask.
 func eachSeal(x *index.Index, from, to uint64, do func(r *treaty.Record, nation uint64) bool) error {
 	entries, readErr := x.Log().Entries(from, to)
 	for _, entry := range entries {
@@ -80,7 +84,8 @@ func eachSeal(x *index.Index, from, to uint64, do func(r *treaty.Record, nation 
 	return readErr()
 }
 
-// update reads new seals. The day is complete once f+1 nations, and so an honest one, have signed a later time.
+// update reads new seals. The day is complete once f+1 nations, and so at least one honest nation, have signed a seal
+// more than maxReordering after the day's end.
 func (s *sealers) update(x *index.Index, day treaty.Time, size uint64) error {
 	if s.complete || s.next >= size {
 		return nil
@@ -101,7 +106,7 @@ func (s *sealers) update(x *index.Index, day treaty.Time, size uint64) error {
 	if err != nil {
 		return err
 	}
-	// The summary is read last, so that it covers any seals that were archived during the scan.
+	// Read the ledger's summary of archived seals last, so that it covers any seals that were archived during the scan.
 	if l, prunable := x.Log().(*ledger.Ledger); prunable {
 		archived, err := l.SealedQuarters(day)
 		if err != nil {
@@ -116,8 +121,9 @@ func (s *sealers) update(x *index.Index, day treaty.Time, size uint64) error {
 	return nil
 }
 
-// firstSealedAt returns the approximate index of the first seal that was signed at or after t. At each step of the
-// binary search, the first f+1 nations to agree decide, so that no liar's clock misleads it.
+// firstSealedAt returns the approximate log index of the first seal that was signed at or after t. Each step of the
+// binary search reads seals until f+1 nations agree on being before or after t, so that a lying nation's clock cannot
+// mislead the search.
 func firstSealedAt(x *index.Index, t treaty.Time, size uint64) (uint64, error) {
 	var failure error
 	f := x.Net().F

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// bundle holds the inlined files of the saved page, and the policy that allows only these.
+// bundle holds the inlined files of the single-file page (see Standalone), and the Content-Security-Policy that allows
+// only those files.
 type bundle struct {
 	Styles, Scripts template.HTML
 	Policy          string
@@ -40,7 +41,8 @@ var Standalone = sync.OnceValue(func() []byte {
 // Digest returns the SHA-256 of Standalone.
 var Digest = sync.OnceValue(func() treaty.Hash { return treaty.HashOf(Standalone()) })
 
-// inline returns files as elements with a tag, and their hashes for a Content-Security-Policy.
+// inline wraps each named file in an HTML element with the given tag. It also returns the files' hashes for a
+// Content-Security-Policy.
 func inline(tag string, names ...string) (elements, hashes string) {
 	for _, name := range names {
 		// A browser converts CRLF to LF before it computes the hash.

@@ -50,7 +50,8 @@ func recordStart(r *view.Reader) (treaty.Time, error) {
 	return start, err
 }
 
-// front returns the summary and the events of the whole days in [from, until), with a chart of some days.
+// front returns the summary and the events of the whole days in [from, until). days is the number of days in the
+// summary's chart.
 func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*report.Front, []events.Event, error) {
 	now, a := b.now(), b.views.Accord()
 	if now == 0 || b.index.Indexed() == 0 {
@@ -89,7 +90,7 @@ func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
 	return report.UnheardOn(b.Net.Accord, day, hours), nil
 }
 
-// latest describes the first few events, omitting the incidents that no other nation confirmed.
+// latest describes the first few events of a list. It omits the events that no nation but the proposer has confirmed.
 func (b *Builder) latest(lang *words.Words, list []events.Event) ([]report.Latest, error) {
 	latest := []report.Latest{}
 	for i := 0; i < len(list) && len(latest) < report.FrontLatest; i++ {
@@ -124,7 +125,7 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 		count(d.Finding, d.Party)
 	}
 	if v.Basis == treaty.BasisInquiry || v.Withdrawn {
-		return // the attestations are about the earlier verdict, not this one
+		return // the attestations are about the verdict that this one replaced
 	}
 	for _, nation := range v.Missing {
 		if i := slices.IndexFunc(attestations, func(r *treaty.Record) bool { return r.Nation == nation }); i >= 0 {
@@ -134,7 +135,7 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 	}
 }
 
-// ballots returns the consultations that are open, affirmed or standing down.
+// ballots returns the vote counts of the consultations that are in the state open, affirmed or standing down.
 func (b *Builder) ballots() ([]report.Ballot, error) {
 	active, err := b.views.ConsultationSummaries(view.ConsultationFilter{States: []treaty.ConsultationState{
 		treaty.ConsultationOpen, treaty.ConsultationAffirmed, treaty.ConsultationStandingDown,

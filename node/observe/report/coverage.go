@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Coverage states where along the line fire would have been detected on a day, and the verdicts there. It never names
-// the hours, and never claims that a place was quiet.
+// Coverage states where along the line fire would have been detected on a day, and counts the verdicts there. It gives
+// only the number of covered hours, never which hours, and never claims that a place was quiet.
 type Coverage struct {
 	// FoundPercent is a lower bound on the share of simulated single shots from covered places that got the right
 	// verdict. FoundDespiteLiars is the same with Byzantine nations nearby.
@@ -22,7 +22,8 @@ type CoveredPieces struct {
 	Class  treaty.EventClass `json:"class"`
 	FromKm int               `json:"from_km"`
 	ToKm   int               `json:"to_km"`
-	// Hours is the number of the day's hours in which fire would have been detected. Zero makes no claim.
+	// Hours is the number of the day's hours in which fire would have been detected. Zero means only that the nations
+	// claim no coverage.
 	Hours int `json:"hours"`
 	// Verdicts counts the day's verdicts on fire in these pieces that is, or may be, of this class.
 	Verdicts int `json:"verdicts"`
@@ -37,8 +38,8 @@ type CoveredClass struct {
 	DenseHours []int // nil if fire was never too dense
 }
 
-// Covered combines the nations' coverage of a day with the day's verdicts. It ignores the verdicts that another in
-// judged supersedes.
+// Covered combines the nations' coverage of a day with the day's verdicts. It ignores a verdict that another of the
+// given verdicts supersedes.
 func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Judged) (out []CoveredPieces) {
 	judged = withoutSuperseded(judged)
 	const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
@@ -70,8 +71,8 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Ju
 	return out
 }
 
-// mayBeFire reports whether a verdict is about fire of the given class or of an unidentified one. The report must then
-// not state that no such fire was found.
+// mayBeFire reports whether a verdict is about fire of the given class or of an unidentified class. If so, the report
+// must not state that no fire of the given class was found.
 func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
 	if v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {
 		return false

@@ -18,7 +18,7 @@ const FrontDays, FrontLatest = 14, 6
 // Front summarizes the events of a day, or of a month up to Day, for the top of a page. Each event counts once.
 type Front struct {
 	Day string `json:"day"`
-	// Until is the ledger's time if the day is not over.
+	// Until is the current ledger time if the day is not over, and otherwise zero.
 	Until     treaty.Time `json:"until,omitzero"`
 	Kinds     []KindCount `json:"kinds"`
 	Days      [][2]int    `json:"days"` // breaches by party, oldest first; the last is Day
@@ -29,29 +29,32 @@ type Front struct {
 	Hurt    int      `json:"hurt"`
 	Latest  []Latest `json:"latest"`
 	Ballots []Ballot `json:"consultations"`
-	Unheard *Unheard `json:"unheard,omitempty"` // nil until the nations have assessed a day
+	// the poorly covered parts of the line; nil until nations report coverage
+	Unheard *Unheard `json:"unheard,omitempty"`
 	// Totals is nil in the answers of older nodes, which also lack the fields below.
 	Totals *events.Totals `json:"totals"`
 	// Presumed counts the breaches in Days whose party is presumed instead of measured.
 	Presumed [][2]int `json:"presumed_days"`
-	// Since is the start of the record. Earlier days have no counts, although Days has zeros for them.
+	// Since is when the node's ledgers begin. Earlier days have no counts, although Days has zeros for them.
 	Since treaty.Time `json:"since"`
-	// Weeks has each party's breaches in the last seven days and in the seven before, if the record covers both.
+	// Weeks has each party's breaches in the last seven days and in the seven before. It is nil unless the ledgers
+	// cover both weeks.
 	Weeks [][2]int `json:"weeks,omitempty"`
-	// Hit counts impacts and strikes by settlement. Their Party is -1.
+	// Hit counts impacts and strikes by settlement, whoever caused them. The Party of each element is -1.
 	Hit []Village `json:"hit"`
 
-	// Nodes of version 1.1 send none of the following, and no sizes in Totals.
-	// Gravest is nil unless an event stands out.
+	// Nodes of version 1.1 send none of the following fields, and no counts of rounds and strikes in Totals.
+	//
+	// Gravest is the period's most serious event. It is nil unless one event stands out.
 	Gravest *Gravest `json:"gravest,omitempty"`
 	// Landings groups the breaches by the place that they hit, followed by the impacts that accuse nobody.
 	Landings []Village `json:"landings"`
-	// Sizes holds the rounds and strikes behind each count in Days. PresumedActs and WeekActs count the acts behind
-	// Presumed and Weeks.
+	// Sizes holds the numbers of rounds and strikes behind each count of breaches in Days. PresumedActs and WeekActs
+	// count the single acts behind the breaches in Presumed and Weeks.
 	Sizes        [][2]events.Size `json:"day_sizes"`
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
-	// BasisSizes is the size of each party's breaches, by treaty.Basis.
+	// BasisSizes counts the rounds and strikes in each party's breaches, by treaty.Basis.
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`
 }
 
@@ -62,8 +65,8 @@ type KindCount struct {
 	Sizes  [2]events.Size `json:"sizes"`
 }
 
-// Latest is an event with its lead verdict. Agree counts the nations that agree now, which may be more than at the
-// decision.
+// Latest describes an event by its lead verdict, the one that represents it. Agree counts the nations that agree now,
+// which may be more than when the verdict was reached.
 type Latest struct {
 	ID         treaty.Hash       `json:"id"`
 	Time       treaty.Time       `json:"time"`
@@ -87,16 +90,16 @@ type Latest struct {
 	Story     string `json:"story"`
 	Harm      string `json:"harm,omitempty"`
 	Agreement string `json:"agreement,omitempty"`
-	What      string `json:"what"` // the class, unless the event is a blast
-	// SizeText is empty if the title implies the size.
+	What      string `json:"what"` // the name of the class, or a neutral word for an unexplained blast
+	// SizeText states the number of rounds or strikes. It is empty if the title implies the number.
 	SizeText string      `json:"size_text,omitempty"`
 	Size     events.Size `json:"size"`
 }
 
-// Heading returns the title with the size.
+// Heading returns the title, followed by the number of rounds or strikes.
 func (l Latest) Heading() string { return strings.TrimSuffix(l.Title+" · "+l.SizeText, " · ") }
 
-// LatestOf describes an event. The caller counts the nations.
+// LatestOf describes an event. It leaves Agree, Unsure and Disagree for the caller to fill in.
 func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
 	v := e.LeadVerdict()
 	l := Latest{
@@ -112,18 +115,19 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 	return l
 }
 
-// Ballot is the state of a consultation. The other governments have not answered, or have not decided.
+// Ballot is the vote count of a consultation. A government that is in neither Yes, Leaving nor No has not answered, or
+// has not decided.
 type Ballot struct {
 	ID    treaty.Hash              `json:"id"`
 	Party treaty.Party             `json:"party"`
 	State treaty.ConsultationState `json:"state"`
 	Yes   int                      `json:"yes"`
-	// governments that have given notice to withdraw their yes
+	// Leaving counts the governments that have given notice to withdraw their yes.
 	Leaving  int         `json:"leaving,omitempty"`
 	No       int         `json:"no"`
 	Needed   int         `json:"needed"`
 	Deadline treaty.Time `json:"deadline,omitzero"`
-	Reply    string      `json:"reply,omitempty"` // the party's latest
+	Reply    string      `json:"reply,omitempty"` // the accused party's latest reply
 }
 
 // Unheard is the part of the line on which artillery would have been detected in fewer than half of a day's hours.
@@ -153,7 +157,7 @@ func KindOf(c treaty.EventClass) string {
 	return "other"
 }
 
-// NewFront counts the events of a period that ends with a day. The caller adds the remaining fields.
+// NewFront counts the events of a period whose last day is given. The caller fills in the remaining fields.
 func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day treaty.Time, list []events.Event) *Front {
 	totals := events.Measure(a, list)
 	f := &Front{
@@ -184,7 +188,8 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 	return f
 }
 
-// CountDays counts the breaches of each of the days before end, and of the two weeks before it. Since must be set.
+// CountDays counts each party's breaches on each of the given number of days before the time end, and in each of the
+// two weeks before that time. f.Since must be set.
 func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event) {
 	const day, week = 24 * time.Hour, 7 * 24 * time.Hour
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
@@ -214,11 +219,12 @@ type OtherCount struct {
 	Status events.Status
 	Origin treaty.Party
 	Count  int
-	// Size is zero for crossings, each of which is one act.
+	// Size counts the events' rounds, strikes and blasts. It is zero for crossings of the line, each of which is one
+	// act.
 	Size events.Size
 }
 
-// OtherCounts returns the totals other than breaches, unless they are zero.
+// OtherCounts returns the counts of the events that are not breaches. It omits counts of zero.
 func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCount) {
 	t := f.Totals
 	for _, p := range t.Parties {
@@ -235,7 +241,8 @@ func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCou
 	return slices.DeleteFunc(counts, func(c OtherCount) bool { return c.Count == 0 })
 }
 
-// UnheardOn returns where a day's coverage of artillery, in hours by piece of the line, was poor.
+// UnheardOn returns the parts of the line on which a day's coverage of artillery was poor. hours holds the covered
+// hours for each piece of the line.
 func UnheardOn(a *treaty.Accord, day treaty.Time, hours []int) *Unheard {
 	u := &Unheard{Day: day.Date()}
 	u.Paths, u.Km = PartsOfLine(a, day.Add(treaty.CoverageDay-1), treaty.CoveragePieceMm, func(i int) bool {
@@ -244,8 +251,8 @@ func UnheardOn(a *treaty.Accord, day treaty.Time, hours []int) *Unheard {
 	return u
 }
 
-// PartsOfLine cuts the lines in force at a time into pieces of a length. It returns the chosen pieces as paths, and
-// their length in kilometres.
+// PartsOfLine cuts the lines in force at a time into pieces of pieceMm millimetres. It returns the pieces for which the
+// function chosen is true, as paths, and their total length in kilometres.
 func PartsOfLine(
 	a *treaty.Accord, at treaty.Time, pieceMm int64, chosen func(piece int) bool,
 ) (paths [][]treaty.Position, km int) {

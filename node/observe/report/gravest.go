@@ -15,14 +15,15 @@ type Gravest struct {
 	Latest
 	// Headline names the place that was hit and the confirmed casualties. Without either, it is the event's title.
 	Headline string `json:"headline"`
-	// Account states the size and what was hit. It names the origin only if no landing is known.
+	// Account states the number of rounds or strikes, and what was hit. It names the place of origin only if no place
+	// of impact is known.
 	Account string `json:"account"`
-	// Certainty states the basis, the likelihood and the agreement of the lead verdict.
+	// Certainty states the basis and the likelihood of the event's main verdict, and how many nations agreed.
 	Certainty string `json:"certainty"`
 }
 
-// gravestOf describes the gravest of some events. It returns nil if none stands out: a headline must not single out
-// one party for an act that the other has equalled.
+// gravestOf describes the gravest of the given events. It returns nil if no event stands out: a headline must not
+// single out one party for an act that the other party has equalled.
 func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
 	e := events.Gravest(list)
 	if e == nil {

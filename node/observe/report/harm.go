@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Harm is the reported harm of one event, with its first verdict that has any. It is not part of that verdict.
+// Harm is the casualties and damage that were reported for one event. Verdict is the event's first verdict that has
+// such a report. The harm is not part of that verdict.
 type Harm struct {
 	Verdict treaty.Hash `json:"verdict"`
 	Time    treaty.Time `json:"time"`

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Overview is a map of the line with symbols for events. The page's script draws the same map from its JSON.
+// Overview is a map of the line with symbols for events. The page's script draws the same map from this struct's JSON.
 type Overview struct {
 	Accord   *treaty.Accord      `json:"-"`
 	Places   *gazetteer.List     `json:"-"`
@@ -22,11 +22,12 @@ type Overview struct {
 	Arrows   []Arrow             `json:"arrows,omitempty"`
 	Hatched  [][]treaty.Position `json:"hatched,omitempty"` // parts of the line that are poorly covered
 	Numbered []treaty.Position   `json:"-"`                 // places marked 1, 2, 3 and so on
-	// Landings is true if Villages count acts where they landed, and not breaches.
+	// Landings is true if the counts in Villages are rounds and strikes at the place where they landed. Otherwise they
+	// are breaches.
 	Landings bool `json:"-"`
 }
 
-// HasOrigins reports whether some circle marks an origin instead of a landing.
+// HasOrigins reports whether any circle on the map marks where breaches began, instead of where they landed.
 func (m *Overview) HasOrigins() bool {
 	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Origin })
 }
@@ -41,10 +42,11 @@ type Mark struct {
 	Position treaty.Position `json:"position"`
 	Party    int             `json:"party"`
 	Label    string          `json:"label"`
-	RadiusM  uint32          `json:"radius_m"` // of the 95 % region
+	RadiusM  uint32          `json:"radius_m"` // the radius of the 95 % error region
 }
 
-// Arrow is a flight's path, or the link from a gun to its impact. A likely one is dashed.
+// Arrow is a flight's path, or the link from a gun to its impact. It is drawn dashed if the link is only likely, and no
+// verdict states it.
 type Arrow struct {
 	Path   []treaty.Position `json:"path"`
 	Likely bool              `json:"likely"`

@@ -15,7 +15,7 @@ func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) strin
 	return placeName(w, places.Near(at.Degrees()), at)
 }
 
-// PlaceNames returns PlaceName in all languages, and the town. It searches the list once.
+// PlaceNames returns PlaceName in all languages, and the nearest town.
 func PlaceNames(places *gazetteer.List, at treaty.Position) (names map[string]string, town *gazetteer.Town) {
 	p := places.Near(at.Degrees())
 	names = map[string]string{}
@@ -49,7 +49,8 @@ func briefPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) 
 	return placeName(w, p, at)
 }
 
-// FullPlaceName is PlaceName with the raion and the code of the settlement, since half of all names repeat.
+// FullPlaceName is PlaceName with the raion (district) and the code of the settlement, since half of all settlements
+// share their name with another.
 func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
 	p := places.Near(at.Degrees())
 	name := placeName(w, p, at)
@@ -59,7 +60,7 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
 }
 
-// OnLine appends the stretch and the distance from the line to the name of a verdict's place.
+// OnLine takes the name of a verdict's place, and appends its stretch and its distance from the line.
 func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	mm, ok := a.FromLine(v.Position, v.Time)
 	if !ok {

@@ -27,13 +27,14 @@ type Report struct {
 	Size       uint64      `json:"size"`
 	Root       treaty.Hash `json:"root"`
 	LedgerTime treaty.Time `json:"ledger_time"`
-	// Open is true while acts of the day can still be judged or amended.
+	// Open is true while acts of the day can still get a verdict, or have their verdict superseded.
 	Open     bool  `json:"open"`
 	Breaches []Row `json:"breaches"`
-	// Undecided counts the events without a finding. Reasons breaks them down; one event can have several.
+	// Undecided counts the events without a finding. Reasons breaks them down; one event can have several reasons.
 	Undecided int `json:"undecided"`
 	Withdrawn int `json:"withdrawn,omitempty"` // counts the withdrawn findings on the day's acts
-	// Presumed and ByInquiry count the day's breaches that were not measured.
+	// Presumed and ByInquiry count the day's breaches whose party was presumed or found by an inquiry, and not
+	// measured.
 	Presumed  int      `json:"presumed,omitempty"`
 	ByInquiry int      `json:"by_inquiry,omitempty"`
 	Reasons   []Reason `json:"reasons"`
@@ -43,14 +44,14 @@ type Report struct {
 	Harm []Harm `json:"harm,omitempty"`
 	// Uncovered lists the periods in which fewer than Needed nations were sealing, too few for a finding.
 	Uncovered []Span `json:"uncovered"`
-	// UncoveredWithheld means that the accord does not publish those times.
+	// UncoveredWithheld means that the accord does not publish the periods in Uncovered.
 	UncoveredWithheld bool `json:"uncovered_withheld,omitempty"`
 	Needed            int  `json:"needed"`
 	// Coverage is the day's sensor coverage, or nil until the nations have reported it.
 	Coverage *Coverage `json:"coverage,omitempty"`
 	// Consultations lists the consultations that had not ended at the checkpoint.
 	Consultations []Consultation `json:"consultations"`
-	// Before is the checkpoint of the previous accord's ledger, if that also has acts of the week.
+	// Before is the checkpoint of the previous accord's ledger, if that ledger also has verdicts on acts of the week.
 	Before *Basis `json:"accord_before,omitempty"`
 	// Notices were filed under earlier accords and excuse acts of the day.
 	Notices []Notice `json:"notices_before,omitempty"`
@@ -78,8 +79,8 @@ const (
 	Elsewhere Where = "elsewhere" // in no stretch
 )
 
-// Row counts the quarter-hours in which a party broke the accord in a part of the line. Week is the seven days that end
-// with this one.
+// Row counts the quarter-hours in which a party broke the accord in a part of the line. Week covers the seven days that
+// end with the report's day.
 type Row struct {
 	Where    Where           `json:"where"`
 	Stretch  string          `json:"stretch,omitempty"`
@@ -93,7 +94,8 @@ type Row struct {
 	Parts    []Part          `json:"parts"`
 }
 
-// Part counts a Row's breaches of the day for one clause and weapon. A quarter-hour with two weapons counts in two.
+// Part counts a Row's breaches of the day for one clause and weapon. A quarter-hour with two weapons counts in two
+// Parts.
 type Part struct {
 	Clause   treaty.ClauseID   `json:"clause"`
 	Text     string            `json:"text"`
@@ -133,7 +135,8 @@ type Judged struct {
 	Verdict  *treaty.Verdict
 	Standing bool
 	Harm     *treaty.HarmCount // nil if no nation has reported harm
-	// Before is the previous accord, if the verdict is in its ledger. An act that is in both ledgers counts once.
+	// Before is the previous accord, if the verdict is in that accord's ledger. Report.Make counts an act only once if
+	// both ledgers have a verdict on it.
 	Before *treaty.Accord
 }
 
@@ -149,8 +152,8 @@ func withoutSuperseded(judged []Judged) []Judged {
 // Since returns the start of the week that ends with a day.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
-// Make counts the quarter-hours with breaches, given all verdicts on acts of the day's week. It ignores the verdicts
-// that another among them supersedes.
+// Make fills in the report's counts of quarter-hours with breaches. judged must hold all verdicts on acts of the week
+// that ends with the day. Make ignores a verdict that another of those verdicts supersedes.
 func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise
 	r.Breaches, r.Reasons = []Row{}, []Reason{}
@@ -202,7 +205,8 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	}
 }
 
-// CountEvents fills in the counts of the day's events, and replaces the harm of each verdict by that of each event.
+// CountEvents fills in the counts of the day's events. It also replaces r.Harm, which Make lists by verdict, with a
+// list by event.
 func (r *Report) CountEvents(a *treaty.Accord, list []events.Event) {
 	totals := events.Count(a, list)
 	first, second := totals.Parties[0], totals.Parties[1]

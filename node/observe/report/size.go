@@ -21,7 +21,7 @@ func SizeText(w *words.Words, s events.Size) string {
 	return strings.Join(parts, ", ")
 }
 
-// WithSize appends a size to a text that counts events.
+// WithSize appends the number of rounds and strikes, such as "24 rounds", to a text that counts events.
 func WithSize(w *words.Words, text string, s events.Size) string {
 	if s.Acts() == 0 {
 		return text
@@ -29,7 +29,7 @@ func WithSize(w *words.Words, text string, s events.Size) string {
 	return text + " · " + SizeText(w, s)
 }
 
-// PartyTotal states a party's breaches with their size.
+// PartyTotal states a party's number of breaches, and the rounds and strikes in them.
 func PartyTotal(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 	count := w.Text("size.breaches", words.Args{"n": t.Breaches()})
 	if t.Presumed > 0 {
@@ -38,7 +38,8 @@ func PartyTotal(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 	return w.Text("barrages.count", words.Args{"what": a.PartyName(w.Code, t.Party), "n": WithSize(w, count, t.Size)})
 }
 
-// statedSize returns an event's size, or zero if its title implies it: a single crossing or blast.
+// statedSize returns an event's numbers of rounds, strikes and other acts. It returns zero for a single crossing or
+// blast, whose title already implies the number.
 func statedSize(e *events.Event) events.Size {
 	if e.Status == events.Withdrawn || e.Size.Acts() == 1 && e.Size.Rounds+e.Size.Strikes == 0 {
 		return events.Size{}
@@ -46,7 +47,8 @@ func statedSize(e *events.Event) events.Size {
 	return e.Size
 }
 
-// SizeSentence states an event's size and period. It is empty if the title implies the size.
+// SizeSentence states an event's number of rounds or strikes, and its period. It is empty if the title implies the
+// number.
 func SizeSentence(w *words.Words, e *events.Event) string {
 	size := SizeText(w, statedSize(e))
 	if size == "" {

@@ -61,7 +61,7 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 		add("story.crossing", e.From)
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		add("story.fire", e.From)
-	default: // unproven fire may have been an impact on the victim's ground
+	default: // do not call it fire: it may have been an impact on the victim's ground
 		sentences = append(sentences, location)
 	}
 	if e.Hit != nil {
@@ -110,7 +110,7 @@ func HarmSentence(w *words.Words, h *events.Harm) string {
 	return strings.Join(sentences, " ")
 }
 
-// Agreement states how many nations had agreed when a verdict was derived. It is empty if they were no quorum.
+// Agreement states how many nations agreed when a verdict was reached. It is empty if they were fewer than a quorum.
 func Agreement(w *words.Words, v *treaty.Verdict) string {
 	nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing) // of the verdict's own accord
 	if len(v.Attesters) < treaty.Quorum(nations) {

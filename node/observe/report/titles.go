@@ -32,7 +32,8 @@ func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 	return finding
 }
 
-// ClassText names the class of a verdict's act. A blast that is not shown to be fire is not named after a weapon.
+// ClassText names the class of a verdict's act. An explosion that was not shown to be weapon fire gets a neutral name
+// instead of a weapon's.
 func ClassText(lang *words.Words, v *treaty.Verdict) string {
 	switch {
 	case !events.IsBlast(v):
@@ -51,13 +52,14 @@ func BasisText(lang *words.Words, v *treaty.Verdict) string {
 	return lang.Text("basis." + v.Basis.String())
 }
 
-// HasLikelihood reports whether a verdict's likelihood means anything. That of an INCONCLUSIVE may refer to a breach or
-// to its absence, and an inquiry computes none.
+// HasLikelihood reports whether a verdict's likelihood is meaningful. The likelihood of an INCONCLUSIVE may refer
+// either to a breach or to its absence, and an inquiry computes no likelihood.
 func HasLikelihood(v *treaty.Verdict) bool {
 	return v.Outcome != treaty.Inconclusive && v.Basis != treaty.BasisInquiry
 }
 
-// MarkExercise marks a text under an exercise accord. Rows and titles need the mark, since they are read in isolation.
+// MarkExercise prefixes a text with the word for "exercise" if the accord is an exercise. Rows and titles need the
+// mark, since they may be read without their page.
 func MarkExercise(lang *words.Words, a *treaty.Accord, text string) string {
 	if a.Exercise {
 		return lang.Text("exercise") + ": " + text

@@ -20,9 +20,10 @@ type Village struct {
 	TownLat float64 `json:"town_lat"`
 	TownLon float64 `json:"town_lon"`
 	Link    string  `json:"link,omitempty"` // set on maps only
-	// Acts is the number of rounds, strikes and other acts in the Count events.
+	// Acts is the total number of rounds, strikes and other acts in the counted events.
 	Acts int `json:"acts"`
-	// Origin is true in Front.Landings for breaches without a known landing, which are placed where they began.
+	// Origin is used only in Front.Landings. It is true for breaches without a known place of impact, which are placed
+	// where they began.
 	Origin bool `json:"origin,omitempty"`
 }
 
@@ -46,7 +47,9 @@ func (f *Front) locate(w *words.Words, a *treaty.Accord, places *gazetteer.List,
 		case e.Hit != nil:
 			hits = append(hits, spot{position: e.Hit.Position, party: -1, acts: e.Hit.Verdicts})
 			landings = append(landings, spot{position: e.Hit.Position, party: party, acts: acts})
-		case party >= 0: // an inquiry into an area finds the place that was hit
+		// No impact is known, so use the event's own position. That is normally the origin, but for an inquiry into an
+		// area it is the place that was hit.
+		case party >= 0:
 			landings = append(landings, spot{e.Position, party, acts, e.From != nil || e.Size.Other > 0})
 		}
 	}
@@ -58,7 +61,7 @@ func (f *Front) locate(w *words.Words, a *treaty.Accord, places *gazetteer.List,
 	})
 }
 
-// byVillage groups spots by party and nearest settlement, the group with the most events first.
+// byVillage groups the positions by party and nearest settlement. The group with the most events comes first.
 func byVillage(w *words.Words, places *gazetteer.List, spots []spot) []Village {
 	groups := map[Village][]spot{}
 	for _, s := range spots {

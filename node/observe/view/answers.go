@@ -28,10 +28,11 @@ type Answer struct {
 	Record treaty.Hash `json:"record"`
 	// Received is the ledger time of the delivery. Under rules 0 it is the time that the delivering nation signed.
 	Received treaty.Time `json:"received"`
-	Late     bool        `json:"late,omitempty"` // it arrived outside any round
+	Late     bool        `json:"late,omitempty"` // the answer arrived while no round of voting was open
 }
 
-// maxAnswers bounds the answers of one government in a Consultation. The consultation's entries name all of them.
+// maxAnswers bounds the answers of one government that a Consultation lists. The consultation's entries in the log
+// still name all answers.
 const maxAnswers = 50
 
 func answerOf(a index.Answer) Answer {
@@ -72,7 +73,8 @@ func (c *Consultation) addAnswers(x *index.Index, latest index.Event) error {
 		c.Said = append(c.Said, answerOf(a))
 	}
 	stances := latest.Answers
-	if !x.Net().Accord.Policy.RoundsBind() { // under rules 0, answers count without an entry of the tally
+	// Under rules 0 the tally writes no entry for an answer, so count the answers themselves.
+	if !x.Net().Accord.Policy.RoundsBind() {
 		stances = nil
 		for _, a := range c.Answers {
 			stances = append(stances, treaty.GovernmentStance{Stance: a.Stance})

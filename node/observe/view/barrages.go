@@ -6,10 +6,10 @@ import (
 	"truceline/attribution/barrage"
 )
 
-// maxGrouped is the number of verdicts that Barrages reads. truceline verdict list --barrages reads more.
+// maxGrouped is the number of verdicts that Barrages reads. The command truceline verdict list --barrages reads more.
 const maxGrouped = 2000
 
-// BarrageList groups verdicts as an aid to reading. It is not a finding.
+// BarrageList groups verdicts into barrages, as an aid to reading. The nations have not signed the grouping.
 type BarrageList struct {
 	Note     string `json:"note"`
 	Exercise bool   `json:"exercise"`

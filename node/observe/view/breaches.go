@@ -21,7 +21,8 @@ type Breach struct {
 	Place   *Place          `json:"place,omitempty"`
 	// Accord is the earlier accord whose ledger holds the verdict. It is zero for this accord.
 	Accord treaty.Hash `json:"accord,omitzero"`
-	// Latest is the verdict that now takes its place (standing.Fate), and SupersededBy is that verdict's id.
+	// Latest is the verdict that has replaced the breach, if any (see standing.Fate). SupersededBy is that verdict's
+	// id.
 	SupersededBy treaty.Hash       `json:"superseded_by,omitzero"`
 	Latest       *treaty.Verdict   `json:"latest,omitempty"`
 	Withdrawn    bool              `json:"withdrawn,omitempty"`
@@ -33,8 +34,9 @@ type Breach struct {
 // maxBreaches bounds the breaches in a Consultation.
 const maxBreaches = 100
 
-// ContinueRequest returns the text with which a nation asks that c continue under the next accord. This signed text is
-// the ledger's only link between the two consultations, so continueRequest must always match it.
+// ContinueRequest returns the text with which a nation asks that the consultation c continue under the next accord.
+// This signed text is the ledger's only link between the two consultations, so the pattern continueRequest must always
+// match it.
 func ContinueRequest(c *Consultation) string {
 	return fmt.Sprintf("Consultation %s under the accord before is %s: it goes on under this one.",
 		c.ID.Short(), c.State)
@@ -42,9 +44,12 @@ func ContinueRequest(c *Consultation) string {
 
 var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the accord before is `)
 
-// addBreaches adds the breaches behind c, after those of the consultation that c continues.
+// addBreaches adds the breaches that triggered the consultation c. If c continues a consultation of the previous
+// accord, that consultation's breaches come first.
 func (r *Reader) addBreaches(c *Consultation) error {
-	if r.Index.LacksHistory() { // a partial index also lists consultations that opened before it
+	// An index that lacks earlier entries also lists consultations whose opening it does not cover. Their breaches are
+	// unknown.
+	if r.Index.LacksHistory() {
 		if _, err := FindEntry(r.Index, c.ID); err != nil {
 			return &IncompleteError{Since: r.KnownSince()}
 		}
@@ -64,7 +69,8 @@ func (r *Reader) addBreaches(c *Consultation) error {
 	return err
 }
 
-// addPredecessor names the consultation that c continues, and adds its breaches if this machine has that ledger.
+// addPredecessor names the previous accord's consultation that c continues, if any. It adds that consultation's
+// breaches if this machine has the previous ledger.
 func (r *Reader) addPredecessor(c *Consultation) error {
 	follows := r.Accord().Follows
 	if follows.IsZero() {
@@ -114,8 +120,8 @@ func (r *Reader) breachAt(i uint64) (Breach, error) {
 	}, errors.Join(errFate, errHarm)
 }
 
-// groundsCache remembers which verdicts met each consultation's triggers. They never change, and every open page polls
-// for them. The cache holds eight bytes for each such verdict.
+// groundsCache remembers which verdicts met each consultation's triggers. Those verdicts never change, and every open
+// page polls for them. The cache holds eight bytes for each verdict.
 type groundsCache struct {
 	mu             sync.Mutex
 	byConsultation map[treaty.Hash]cachedGrounds
@@ -161,7 +167,8 @@ func (c *groundsCache) get(x *index.Index, consultation treaty.Hash) ([]uint64, 
 	return cached.verdicts, nil
 }
 
-// groundsOf returns the indexes of the breaches that met the trigger of an entry, if it has one.
+// groundsOf returns the log indexes of the breaches that met the trigger which a consultation's entry names, if it
+// names one.
 func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
 	g := e.Grounds
 	if g == nil {
@@ -174,7 +181,7 @@ func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
 	if err := requireFrom(g.From, x.KnownSince()); err != nil {
 		return nil, err
 	}
-	// A verdict that was decided before the period concerns an earlier act.
+	// Skip the verdicts that were decided before the trigger's period, because they concern earlier acts.
 	verdicts, err := x.Recent(0, e.Index, g.From.Add(-x.Net().Accord.Policy.SealAhead()), math.MaxInt)
 	var set standing.Set
 	at := map[treaty.Hash]uint64{}

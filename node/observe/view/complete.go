@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Complete lists the verdicts and other derived entries between two hourly counts. The counts prove that nothing is
-// missing (treaty.HourlyCount).
+// Complete lists the verdicts and the tally's other entries between two hourly counts. An hourly count is an entry that
+// states how many such entries precede it (treaty.HourlyCount), so the two counts prove that nothing is missing.
 type Complete struct {
 	Exercise bool `json:"exercise"`
 	// From is nil if the lists begin at the log's first entry.
@@ -24,7 +24,8 @@ type Complete struct {
 // maxComplete bounds each list of a Complete. It suffices for the busiest day of a war.
 const maxComplete = 100_000
 
-// Complete lists the entries of the period that ends at the last hourly count, or of the whole log if period is 0.
+// Complete lists the tally's entries in a period of the given length that ends at the last treaty.HourlyCount. If
+// period is 0, the list starts at the log's first entry.
 func (p *Prover) Complete(period time.Duration, withVerdicts bool) (c Complete, err error) {
 	last, at, err := p.index.HourlyCount(math.MaxInt64)
 	if err != nil || at == 0 {

@@ -19,32 +19,35 @@ type Consultation struct {
 	Party    treaty.Party             `json:"party"`
 	State    treaty.ConsultationState `json:"state"`
 	Round    uint32                   `json:"round"`
-	// Trigger is the id of the trigger that began the latest round, and Because describes it in English. If nations
-	// requested the round instead, Asked has their requests.
+	// Trigger is the id of the trigger that began the latest round of voting, and Because describes that trigger in
+	// English. If nations requested the round instead, Asked has their requests.
 	Trigger string    `json:"trigger,omitempty"`
 	Because string    `json:"because,omitempty"`
 	Asked   []Request `json:"asked,omitempty"`
 	// Continues is the short id of the consultation under the previous accord that this one continues.
 	Continues string `json:"continues,omitempty"`
-	// Breaches are the latest breaches that met its triggers, oldest first. MoreBreaches counts the rest. Summaries
-	// omit these fields and Continues.
+	// Breaches are the latest breaches that met the consultation's triggers, oldest first. MoreBreaches counts the
+	// rest. Reader.ConsultationSummaries omits these fields and Continues.
 	Breaches     []Breach `json:"breaches,omitempty"`
 	MoreBreaches int      `json:"more_breaches,omitempty"`
 	// Counted counts the governments by stance, and Words states the count in English.
 	Counted consult.Counted `json:"counted"`
 	Words   string          `json:"words"`
-	// Answers has each government's latest answer. Said also has the earlier ones, in log order.
+	// Answers has each government's latest answer. Said also has their earlier answers, in log order.
 	Answers []Answer `json:"answers"`
 	Said    []Answer `json:"said"`
-	// Silent lists the governments that have neither answered in this round nor affirmed before.
+	// Silent lists the governments that have neither answered in the current round of voting nor affirmed the guarantee
+	// before.
 	Silent []treaty.Nation `json:"silent"`
-	// The round's deadlines are zero once they have passed. They are postponed while ledger time stalls.
+	// These are the deadlines of the current round of voting. Each is zero once it has passed. They are postponed while
+	// ledger time stalls.
 	FirstDeadline treaty.Time `json:"first_deadline,omitempty"`
 	FullDeadline  treaty.Time `json:"full_deadline,omitempty"`
 	ToAffirm      int         `json:"to_affirm"`
 	ToClose       int         `json:"to_close"`
 	OpenedAt      treaty.Time `json:"opened_at"`
-	// Events are the latest entries, oldest first. Earlier is the path of the entries before them.
+	// Events are the consultation's latest log entries, oldest first. Earlier is the URL path of the entries before
+	// them.
 	Events  []ConsultationEvent `json:"events"`
 	Earlier string              `json:"earlier,omitempty"`
 	Replies []Reply             `json:"replies,omitempty"`
@@ -98,7 +101,8 @@ func (f ConsultationFilter) matcher(x *index.Index) func(index.ConsultationRow) 
 	}
 }
 
-// Consultation returns the consultation to which an entry belongs, with its events below the index before.
+// Consultation returns the consultation to which a log entry belongs. Its Events include only entries with a log index
+// less than before.
 func (r *Reader) Consultation(entry treaty.Hash, before uint64) (c Consultation, err error) {
 	e, err := FindEntry(r.Index, entry)
 	if err != nil || !treaty.IsConsultation(e.Bytes) {
@@ -169,7 +173,8 @@ func (r *Reader) LatestConsultation(about treaty.Party) (c Consultation, ok bool
 	return latest[0], true, nil
 }
 
-// summarize returns a consultation with its events below the index before, but without its breaches.
+// summarize returns a consultation without its breaches. Its Events include only entries with a log index less than
+// before.
 func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consultation, error) {
 	events, err := index.Load([]uint64{row.Opened, row.Round, row.Latest}, x.Event)
 	if err != nil {
@@ -187,7 +192,7 @@ func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consul
 	return c, err
 }
 
-// addCause fills in the trigger or the requests that began a round.
+// addCause fills in the trigger or the requests that began a round of the governments' voting.
 func (c *Consultation) addCause(x *index.Index, round index.Event) (err error) {
 	if round.Grounds == nil {
 		c.Asked, err = x.Requests(round.Index, c.Party)

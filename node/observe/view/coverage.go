@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Coverage states where fire would have been detected on a day, according to a quorum of nations. It does not name the
-// hours: gaps recur every night, and would give a timetable for shooting.
+// Coverage states where fire would have been detected on a day, according to a quorum of nations. It gives only the
+// number of covered hours. Gaps recur every night, so naming the hours would give a timetable for shooting unheard.
 type Coverage struct {
 	Day      string `json:"day"`
 	Exercise bool   `json:"exercise"`
@@ -29,7 +29,8 @@ type CoveredClass struct {
 	// FromM and ToM are the distances from the line that bound the covered strip on each side.
 	FromM int64 `json:"from_m"`
 	ToM   int64 `json:"to_m"`
-	// Hours is the number of covered hours for each piece. Zero makes no claim.
+	// Hours is the number of covered hours for each piece of the line. Zero means only that the nations claim no
+	// coverage.
 	Hours []int `json:"hours"`
 	// DenseHours is the number of hours, for each piece, in which fire of any class was too dense to judge.
 	DenseHours []int `json:"too_dense_hours,omitempty"`

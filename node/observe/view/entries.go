@@ -13,7 +13,8 @@ type Entry struct {
 	Bytes []byte
 }
 
-// A Finder returns the entry of one kind that has an id, or a NotFoundError.
+// A Finder looks up a log entry by its id. It returns a NotFoundError unless the entry exists and is of the kind that
+// the Finder is for.
 type Finder func(x *index.Index, id treaty.Hash) (Entry, error)
 
 // FindEntry is the Finder of entries of any kind.

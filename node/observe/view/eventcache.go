@@ -13,19 +13,20 @@ import (
 	"truceline/treaty"
 )
 
-// maxCachedVerdicts bounds the decoded verdicts in memory: three months at 500 a day. Beyond it, the day that has been
-// unused longest is dropped.
+// maxCachedVerdicts bounds the decoded verdicts in memory: three months at 500 a day. Above the limit, the least
+// recently used day is dropped.
 const maxCachedVerdicts = 50_000
 
-// eventCache decodes each verdict once, and joins only the events that a new verdict or report of harm can change.
+// eventCache caches the grouping of verdicts into events. It decodes each verdict once, and regroups only the events
+// that a new verdict or a new report of casualties can change.
 type eventCache struct {
 	mu      sync.Mutex
 	next    uint64                   // the next index of the log to read
-	floor   uint64                   // of the index at the last update
-	indexes map[treaty.Time][]uint64 // of all verdicts, by the day of the act
-	harmAt  map[treaty.Hash]uint64   // the index of each case's latest remark on harm
-	// inquired holds the verdicts of inquiries, by the verdict that they supersede. An inquiry can move an act to any
-	// other day, and the first day must then no longer count it.
+	floor   uint64                   // the result of Index.Floor at the last update
+	indexes map[treaty.Time][]uint64 // the log indexes of all verdicts, by the day of the act
+	harmAt  map[treaty.Hash]uint64   // by first incident: the index of the latest report of harm
+	// inquired holds the verdicts of inquiries, keyed by the verdict that each supersedes. An inquiry can date an act
+	// to any other day, and the original day must then no longer count the act.
 	inquired map[treaty.Hash]events.Judged
 	days     map[treaty.Time]*cachedDay
 	uses     uint64
@@ -34,36 +35,37 @@ type eventCache struct {
 type cachedDay struct {
 	lastUse uint64
 	journal *journal // nil unless this log has verdicts on the day
-	// events holds the verdicts of this day and the adjacent ones, from this and earlier accords. read says how much
-	// of each journal it has received.
+	// events holds the verdicts of this day and the adjacent ones, from this and earlier accords. read holds, for each
+	// journal, how many of its entries have been added to events.
 	events *events.Day
 	read   map[*journal]int
-	size   int // of the day's own journals
+	size   int // the number of cached verdicts on this day's acts, for eviction
 }
 
-// journal lists one log's verdicts on the acts of a day. It is append-only: a verdict is appended again when its
-// reported harm changes.
+// journal lists one log's verdicts on the acts of a day. It is append-only: a verdict is appended again when the
+// casualties or damage reported for it change.
 type journal struct {
 	entries  []events.Judged
 	verdicts int // the number of distinct verdicts
 	cases    map[treaty.Hash]cachedCase
-	harmRead uint64 // the size of the log when the harm was last read
+	harmRead uint64 // the size of the log when the reports of harm were last read
 }
 
 type cachedCase struct {
-	entries []int // the first entry of each verdict
+	entries []int // for each verdict on the act, its first position in journal.entries
 	harmAt  uint64
 }
 
-// A source is a snapshot of a journal.
+// A source is a snapshot of a journal: one accord's verdicts on the acts of a day.
 type source struct {
 	day     treaty.Time
 	journal *journal
 	entries []events.Judged
-	accord  treaty.Hash // zero for the reader's own
+	accord  treaty.Hash // zero for the Reader's own accord
 }
 
-// update lists the verdicts and remarks on harm that are new in the index. The caller holds c.mu.
+// update notes the verdicts and the reports of harm that the index has gained since the last call. The caller holds
+// c.mu.
 func (c *eventCache) update(x *index.Index) error {
 	floor, size := x.Floor(), x.Indexed()
 	if c.indexes == nil || floor != c.floor || size < c.next {
@@ -113,7 +115,7 @@ func (c *eventCache) updateInquired(x *index.Index, size uint64) error {
 	return nil
 }
 
-// copyInquired adds the verdicts of this log's inquiries to a map, by the verdict that they supersede.
+// copyInquired adds the verdicts of this log's inquiries to a map, keyed by the verdict that each supersedes.
 func (c *eventCache) copyInquired(x *index.Index, to map[treaty.Hash]events.Judged) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -130,7 +132,8 @@ func (c *eventCache) listDays(x *index.Index) ([]treaty.Time, error) {
 	return slices.Collect(maps.Keys(c.indexes)), err
 }
 
-// day returns the entry of a day, and makes room if it is new. The caller holds c.mu.
+// day returns the cache entry of a day. For a new day, it first evicts old days if the cache is full. The caller holds
+// c.mu.
 func (c *eventCache) day(day treaty.Time) *cachedDay {
 	if c.days[day] == nil {
 		c.evict()
@@ -142,7 +145,7 @@ func (c *eventCache) day(day treaty.Time) *cachedDay {
 }
 
 func (c *eventCache) evict() {
-	const alwaysKept = 18 // the days of today's page, however busy they are
+	const alwaysKept = 18 // enough for all days that today's page needs, however many verdicts they have
 	newestFirst := func(a, b treaty.Time) int { return cmp.Compare(c.days[b].lastUse, c.days[a].lastUse) }
 	total := 0
 	for i, day := range slices.SortedFunc(maps.Keys(c.days), newestFirst) {
@@ -183,7 +186,7 @@ func (c *eventCache) source(x *index.Index, day treaty.Time) (source, error) {
 	return source{day: day, journal: j, entries: j.entries}, nil
 }
 
-// load appends the verdict at an index of the log, without its harm.
+// load appends the verdict at a log index, without its reports of casualties and damage.
 func (j *journal) load(x *index.Index, i uint64) error {
 	final, err := x.Verdict(i)
 	if err != nil {
@@ -207,7 +210,8 @@ func (j *journal) load(x *index.Index, i uint64) error {
 	return nil
 }
 
-// updateHarm appends again the verdicts of each case whose latest remark on harm it has not read.
+// updateHarm appends a verdict again, with the current casualties and damage, if its event has a new report of harm.
+// latest is the result of Index.LatestHarm.
 func (j *journal) updateHarm(x *index.Index, latest map[treaty.Hash]uint64) error {
 	for id, at := range latest {
 		k, ok := j.cases[id]
@@ -228,8 +232,9 @@ func (j *journal) updateHarm(x *index.Index, latest map[treaty.Hash]uint64) erro
 	return nil
 }
 
-// join returns the events that began on a day, given the sources of the day before, the day and the day after.
-// successors holds verdicts that no source may list, by the verdict that they supersede.
+// join groups verdicts into events, and returns the events that began on a day. The sources hold the verdicts of that
+// day and of the two adjacent days. successors holds superseding verdicts that may be in none of the sources, keyed by
+// the verdict that each supersedes.
 func (c *eventCache) join(day treaty.Time, sources []source, successors map[treaty.Hash]events.Judged) []events.Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -239,7 +244,8 @@ func (c *eventCache) join(day treaty.Time, sources []source, successors map[trea
 			known++
 		}
 	}
-	if d.events == nil || known < len(d.read) { // a journal was dropped, or its accord is unreadable
+	// Start again if a journal that was read before is gone: it was evicted, or its accord is unreadable.
+	if d.events == nil || known < len(d.read) {
 		d.events, d.read = events.NewDay(day), map[*journal]int{}
 	}
 	d.size = 0

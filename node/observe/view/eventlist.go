@@ -43,8 +43,8 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	return Event{*e, a.Exercise, report.MarkExercise(lang, a, report.EventTitle(lang, a, e)), strings.TrimSpace(text)}
 }
 
-// EventList returns a page of the events that match f. p.Before is a time, so a page exceeds its limit rather than
-// end between two events of the same instant.
+// EventList returns a page of the events that match f. Here p.Before is a time, not a log index. A page therefore
+// cannot end between two events of the same instant, and may exceed its limit.
 func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
 	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
 	if f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {

@@ -14,8 +14,8 @@ import (
 
 const oneDay = 24 * time.Hour
 
-// Events returns the events that match f, newest first, including those of earlier accords. The events' members are
-// shared, and must not be modified.
+// Events returns the events that match f, newest first, including those of earlier accords. The events' Members slices
+// are shared, and must not be modified.
 func (r *Reader) Events(f *Filter) ([]events.Event, error) {
 	list := []events.Event{}
 	for day, err := range r.EventsByDay(f) {
@@ -27,7 +27,8 @@ func (r *Reader) Events(f *Filter) ([]events.Event, error) {
 	return list, nil
 }
 
-// EventsByDay is like Events, but reads and yields one day at a time. It fails at the first day that is missing.
+// EventsByDay is like Events, but reads and yields one day at a time. It fails at the first day whose verdicts the node
+// has not fetched yet.
 func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 	return func(yield func([]events.Event, error) bool) {
 		since := r.KnownSince()
@@ -60,8 +61,8 @@ func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 	}
 }
 
-// eventLead is how long before a period the verdicts must be known, since an event that overlaps the period may begin
-// with an earlier verdict.
+// eventLead is how far before a period the node must have all verdicts in order to list the period's events. An event
+// that overlaps the period may begin with an earlier verdict.
 const eventLead = time.Hour
 
 // RequireEvents is like Require, for the events from a time on.
@@ -85,7 +86,8 @@ func (r *Reader) EventOf(id treaty.Hash) (events.Event, error) {
 	return events.Event{}, notFound("verdict %s is in no event yet", verdict.Short())
 }
 
-// locate returns the latest successor of a verdict, or of the first verdict on an incident, and the time of its act.
+// locate takes the id of a verdict or an incident, and follows the chain of superseding verdicts to its end. It returns
+// that last verdict's id and the time of its act.
 func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, err error) {
 	indexes, err := r.Index.VerdictsOn(id, 1)
 	if err != nil {
@@ -113,7 +115,8 @@ func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, er
 	return verdict, at, err
 }
 
-// readPrevious calls read with the previous accord's Reader, if that accord can have judged acts at or after from.
+// readPrevious calls read with the previous accord's Reader. It does nothing if the given time is too late for that
+// accord to have judged any act.
 func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error {
 	if r.Previous == nil || from > r.Accord().Founded.Add(time.Minute) {
 		return nil
@@ -121,7 +124,7 @@ func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error 
 	return r.Previous(read)
 }
 
-// daysWithVerdicts returns the days on which acts were judged, ascending. It may omit those before from.
+// daysWithVerdicts returns the days whose acts have verdicts, in ascending order. It may omit days earlier than from.
 func (r *Reader) daysWithVerdicts(from treaty.Time) ([]treaty.Time, error) {
 	days, err := r.events.listDays(r.Index)
 	if err != nil {
@@ -136,8 +139,8 @@ func (r *Reader) daysWithVerdicts(from treaty.Time) ([]treaty.Time, error) {
 	return slices.Compact(days), err
 }
 
-// eventsOn returns the events that began on a day. It always joins the same three days, so that an event does not
-// depend on the period that was asked for.
+// eventsOn returns the events that began on a day. It always groups the verdicts of that day and the two adjacent ones,
+// so that an event does not depend on the period that was asked for.
 func (r *Reader) eventsOn(day treaty.Time, successors map[treaty.Hash]events.Judged) ([]events.Event, error) {
 	var all []source
 	for _, d := range [...]treaty.Time{day.Add(-oneDay), day, day.Add(oneDay)} {
@@ -170,8 +173,9 @@ func (r *Reader) sourcesOn(day treaty.Time) (sources []source, err error) {
 	return sources, err
 }
 
-// successors returns the verdicts of all inquiries, and those of later accords, by the verdict that they supersede.
-// They may concern another day than that verdict, or be in no log that r reads. It may omit those on acts before from.
+// successors returns the verdicts of all inquiries and the superseding verdicts of later accords, keyed by the verdict
+// that each supersedes. They need this separate lookup because they may date the act to another day, or be in a log
+// that r does not read. Verdicts on acts earlier than from may be omitted.
 func (r *Reader) successors(from treaty.Time) (map[treaty.Hash]events.Judged, error) {
 	all, err := r.inquired(treaty.DayOf(from).Add(-oneDay))
 	for accord, successors := range r.Index.LaterAmendments {

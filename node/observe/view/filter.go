@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// Clients name the index's filter by these aliases.
+// These aliases let clients use the filter types of the internal package index.
 type (
 	Filter = index.Filter
 	Box    = index.Box

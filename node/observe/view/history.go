@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// IncompleteError means that an answer needs history that this node has not fetched yet. A partial answer could omit a
-// breach, or show one that has been withdrawn.
+// IncompleteError means that an answer needs earlier log entries that this node has not fetched yet. A partial answer
+// could omit a breach, or show a breach that has been withdrawn.
 type IncompleteError struct {
 	// Since is the time from which the node can answer, or index.Never.
 	Since treaty.Time
@@ -32,9 +32,11 @@ func (e *IncompleteError) Is(target error) bool { return target == ledger.ErrInc
 
 // Uncopied identifies the accords whose logs this machine has not copied yet.
 type Uncopied struct {
-	// Previous is true if the previous accord's log is missing, and Later if this accord's or a later one's is.
+	// Previous is true if the previous accord's log is missing. Later is true if the log of this accord or of a later
+	// one is missing.
 	Previous, Later bool
-	// Unavailable is set with Previous while no peer is known to have that log. It may be lost for good.
+	// Unavailable is set together with Previous while no peer is known to have the previous accord's log, which may
+	// then be lost for good.
 	Unavailable bool
 }
 
@@ -45,8 +47,9 @@ func (r *Reader) uncopied() Uncopied {
 	return r.Uncopied()
 }
 
-// lacksOnlyUnavailable reports whether all missing history is unavailable. Only its periods are then withheld, so that
-// this accord's own lists and items do not depend on a log that may never come.
+// lacksOnlyUnavailable reports whether the only missing history is an earlier accord's log that no peer is known to
+// have. Then only queries about that accord's period are refused, so that this accord's own lists and items do not
+// depend on a log that may never arrive.
 func (r *Reader) lacksOnlyUnavailable() bool {
 	if r.Index.LacksHistory() {
 		return false
@@ -54,7 +57,7 @@ func (r *Reader) lacksOnlyUnavailable() bool {
 	u := r.uncopied()
 	only := u.Unavailable
 	if !u.Previous {
-		_ = r.readPrevious(0, func(p *Reader) error { // it returns only this function's error
+		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail, because the callback returns nil
 			only = p.lacksOnlyUnavailable()
 			return nil
 		})
@@ -62,8 +65,8 @@ func (r *Reader) lacksOnlyUnavailable() bool {
 	return only
 }
 
-// KnownSince returns the time from which this and the earlier accords' verdicts are complete, with their current
-// status. It is 0 if no history is missing, and index.Never if all is.
+// KnownSince returns the time from which the node has all verdicts of this and earlier accords, and knows whether each
+// is superseded. It is 0 if no history is missing, and index.Never if no period is complete.
 func (r *Reader) KnownSince() treaty.Time {
 	u := r.uncopied()
 	if u.Later || r.Index.LaterLacksHistory() {
@@ -73,7 +76,7 @@ func (r *Reader) KnownSince() treaty.Time {
 	if u.Previous {
 		earlier = index.Never
 	} else {
-		_ = r.readPrevious(0, func(p *Reader) error { // it returns only this function's error
+		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail, because the callback returns nil
 			earlier = p.KnownSince()
 			return nil
 		})
@@ -84,7 +87,8 @@ func (r *Reader) KnownSince() treaty.Time {
 // Require returns an IncompleteError unless the verdicts on all acts from a time on are known.
 func (r *Reader) Require(from treaty.Time) error { return requireFrom(from, r.KnownSince()) }
 
-// RequireList is like Require, for a list of this accord's verdicts.
+// RequireList is like Require, for a list of this accord's verdicts. It tolerates the lack of an earlier accord's log
+// that no peer has.
 func (r *Reader) RequireList(from treaty.Time) error {
 	if err := r.Require(from); err != nil && !r.lacksOnlyUnavailable() {
 		return err

@@ -20,8 +20,9 @@ type Record struct {
 	Remark      *treaty.Remark      `json:"remark,omitempty"`
 }
 
-// Incident is an incident with the FINAL entries about it. Records[0] is the proposal, if the log has it. A public
-// log has none, and neither has an inquiry into an area or into an earlier accord's verdict.
+// Incident is an incident with the FINAL entries about it. Records[0] is the record that proposed the incident, if the
+// log has it. A public log has no such records. Nor is there one for an inquiry into an area or into an earlier
+// accord's verdict.
 type Incident struct {
 	ID       treaty.Hash `json:"id"`
 	Exercise bool        `json:"exercise"`
@@ -33,7 +34,7 @@ type Incident struct {
 	Next string `json:"next,omitempty"`
 }
 
-// Incident returns an incident with up to limit records, starting at the index from.
+// Incident returns an incident with up to limit records whose log index is at least from.
 func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, error) {
 	out := Incident{ID: id, Exercise: r.Accord().Exercise, Records: []Record{}}
 	verdicts, err := r.Index.VerdictsOn(id, MaxPage)
@@ -84,7 +85,7 @@ func findProposal(x *index.Index, id treaty.Hash) (index.Record, error) {
 	return proposal, err
 }
 
-// RecordsAbout returns up to limit attestations and remarks about the subjects, starting at the index from.
+// RecordsAbout returns up to limit attestations and remarks about the subjects whose log index is at least from.
 func (r *Reader) RecordsAbout(subjects []treaty.Hash, from uint64, limit int) (views []Record, err error) {
 	records, err := r.Index.RecordsAbout(subjects, from, r.Index.Indexed(), limit)
 	for _, record := range records {
@@ -94,7 +95,8 @@ func (r *Reader) RecordsAbout(subjects []treaty.Hash, from uint64, limit int) (v
 }
 
 func recordOf(net *treaty.Network, r index.Record) Record {
-	// The tally ignores a withdrawal that does not carry the verdict it names. Such a verdict may hold any values.
+	// A withdrawal carries a copy of the verdict that it withdraws. If the copy does not match the named verdict, it
+	// may hold any values, and the tally ignores the withdrawal. Do not show such a copy.
 	if m := r.Remark; m != nil && m.Withdraws != nil && net.WithdrawnID(m) != m.About {
 		m.Withdraws, m.Earlier = nil, nil
 	}

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Inquiry is the public state of an inquiry that has opened. Of its exhibits it has only the hashes and kinds that
-// determinations cite.
+// Inquiry is the public state of an inquiry that has opened. It shows no details of exhibits, only the hashes and kinds
+// that the determinations cite.
 type Inquiry struct {
 	ID       treaty.Hash         `json:"id"`
 	Index    uint64              `json:"index"` // of the entry that opened it
@@ -34,7 +34,7 @@ type Inquiry struct {
 	Determinations []Determination `json:"determinations"`
 	Silent         []treaty.Nation `json:"silent"`
 	Replies        []Reply         `json:"replies,omitempty"`
-	// Summary and Links belong to the latest entry.
+	// Summary and Links refer to the inquiry's latest log entry.
 	Summary string `json:"summary"`
 	Links   Links  `json:"links"`
 }
@@ -56,10 +56,12 @@ type InquiryList struct {
 	Next string `json:"next,omitempty"`
 }
 
-// MaxInquiries bounds a page of inquiries, each of which can hold the reasons of all nations.
+// MaxInquiries bounds a page of inquiries. It is small because each inquiry can hold the written reasons of all
+// nations.
 const MaxInquiries = 20
 
-// errNoInquiry does not reveal whether nations have requested the inquiry.
+// errNoInquiry is also returned for an inquiry that is requested but not yet open, so that the public cannot learn of
+// the request.
 const errNoInquiry = NotFoundError("no inquiry with this id has opened on this node")
 
 // Inquiry returns the inquiry with an id.

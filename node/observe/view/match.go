@@ -22,9 +22,11 @@ type Match struct {
 	Verdict  treaty.Hash  `json:"verdict,omitzero"`
 	Km       float64      `json:"km,omitempty"`
 	InRange  treaty.Hash  `json:"fire_in_range,omitzero"`
-	// Hours counts that day's hours in which such fire would have been detected there. It is nil without any claim.
+	// Hours counts the hours of the alleged day in which such fire would have been detected at the place. It is nil if
+	// the nations claim no coverage there.
 	Hours *int `json:"covered_hours,omitempty"`
-	// Places are the settlements that the name may mean, and Notes the assumptions behind them, in English.
+	// Places are the settlements that the alleged name may mean. Notes lists, in English, the assumptions made in
+	// choosing them.
 	Places []string     `json:"places,omitempty"`
 	Notes  []string     `json:"notes,omitempty"`
 	Caveat match.Caveat `json:"caveat,omitempty"`
@@ -58,7 +60,7 @@ func (r *Reader) Match(a *Allegation) (Match, error) {
 	return out, nil
 }
 
-// ParseAllegation parses the parameters time, place, kind and party.
+// ParseAllegation parses the query parameters "time", "place", "kind" and "party".
 func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values) (a *Allegation, err error) {
 	a = new(Allegation)
 	a.Accused = treaty.Party(q.Get("party"))

@@ -12,7 +12,7 @@ type Misbehaviour struct {
 	Exercise bool                    `json:"exercise"`
 	Accused  treaty.Nation           `json:"accused"`
 	Kind     treaty.MisbehaviourKind `json:"kind"`
-	// Text describes it in one neutral sentence.
+	// Text describes the misbehaviour in one neutral sentence.
 	Text string `json:"text"`
 	// Reporter filed the proof, and need not be trusted.
 	Reporter treaty.Nation `json:"reporter"`
@@ -40,7 +40,7 @@ func (r *Reader) Misbehaviour(id treaty.Hash) (Misbehaviour, error) {
 	return r.misbehaviourAt(e.Index)
 }
 
-// Misbehaviours returns a page of proofs.
+// Misbehaviours returns a page of the proofs of misbehaviour.
 func (r *Reader) Misbehaviours(p Paging) (MisbehaviourList, error) {
 	list := MisbehaviourList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
 	indexes, err := r.Index.Misbehaviours(min(p.Before, list.Size), p.Limit+1)

@@ -29,7 +29,7 @@ type Network struct {
 	Node         Node                 `json:"node"`
 	// Inquiries is nil if the accord has none.
 	Inquiries *treaty.InquiryTerms `json:"inquiries,omitempty"`
-	// Publish is set by the server of a public log. It withholds the state of the members and the node.
+	// Publish is set by the server of a public log. Such a server withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
 	// HistorySince is set while the node lacks earlier history. It has all verdicts on acts from that time on.
 	HistorySince treaty.Time `json:"history_since,omitzero"`
@@ -44,7 +44,8 @@ type Member struct {
 	Connected bool          `json:"connected"`
 	// LastSeq is the sequence number of its last record in the ledger.
 	LastSeq uint64 `json:"last_seq"`
-	// Waiting counts its records in this node's pool. They stay there while an earlier record is missing.
+	// Waiting counts the nation's records that wait in this node's pool to be ordered. They stay there while an earlier
+	// record of the nation is missing.
 	Waiting int `json:"records_waiting,omitempty"`
 	// Refused counts its messages that violated the protocol, by reason.
 	Refused map[string]uint64 `json:"refused,omitempty"`
@@ -79,8 +80,8 @@ type Node struct {
 }
 
 // Network returns the state of the network. Readers of a public log do not learn who is connected, how many records a
-// nation has signed or how far the search has come, since each reveals when sensors are active. For them, Node and
-// Member are built anew, so that a field added later is withheld by default.
+// nation has signed or how far the search has come, since each reveals when sensors are active. For these readers, only
+// selected fields of Node and Member are copied, so that a field added later is withheld by default.
 func (r *Reader) Network() Network {
 	v, net, log := r.Status(), r.Index.Net(), r.Index.Log()
 	v.Origin, v.Licence = net.Origin(), r.Licence

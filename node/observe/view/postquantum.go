@@ -14,14 +14,15 @@ type Protection string
 const (
 	// Ed25519Only means that too few nations have an ML-DSA-44 key in the accord.
 	Ed25519Only Protection = "ed25519"
-	// PostQuantumPending means that no post-quantum note covers the entry yet.
+	// PostQuantumPending means that no checkpoint with post-quantum cosignatures covers the entry yet.
 	PostQuantumPending Protection = "post-quantum-pending"
 	// PostQuantum means that the entry also has a proof with a quorum's ML-DSA-44 cosignatures.
 	PostQuantum Protection = "post-quantum"
 )
 
 // SetProtection sets the verdict's protection and the links to its post-quantum proof. hasKeys reports whether the
-// accord can have notes, and covered is the size of the latest note that the caller has verified.
+// accord lists enough ML-DSA-44 keys. covered is the size of the latest post-quantum checkpoint that the caller has
+// verified.
 func (v *Verdict) SetProtection(hasKeys bool, covered uint64) {
 	v.Protection, v.Links.PostQuantumProof, v.Links.PostQuantumPolicy = Ed25519Only, "", ""
 	switch {
@@ -34,7 +35,7 @@ func (v *Verdict) SetProtection(hasKeys bool, covered uint64) {
 	}
 }
 
-// The reasons why a log has no post-quantum note.
+// The reasons why a log has no checkpoint with post-quantum cosignatures.
 const (
 	ErrNoPostQuantumKeys = NotFoundError("this accord has no post-quantum proofs: it lists too few ML-DSA-44 keys")
 	ErrNoPostQuantumNote = NotFoundError("no post-quantum checkpoint covers this yet: one follows each hourly count")
@@ -42,7 +43,7 @@ const (
 
 func (r *Reader) hasPostQuantumKeys() bool { return r.Notes != nil && r.Notes.Keys != nil }
 
-// covered returns the size of the latest post-quantum note, or 0.
+// covered returns the size of the latest checkpoint with post-quantum cosignatures, or 0.
 func (r *Reader) covered() uint64 {
 	if r.Notes == nil {
 		return 0
@@ -50,7 +51,7 @@ func (r *Reader) covered() uint64 {
 	return r.Notes.Latest().Size
 }
 
-// PostQuantumPolicy returns the C2SP tlog-policy of the post-quantum notes.
+// PostQuantumPolicy returns the C2SP tlog-policy for verifying checkpoints with post-quantum cosignatures.
 func (r *Reader) PostQuantumPolicy() ([]byte, error) {
 	if !r.hasPostQuantumKeys() {
 		return nil, ErrNoPostQuantumKeys
@@ -58,7 +59,8 @@ func (r *Reader) PostQuantumPolicy() ([]byte, error) {
 	return r.Notes.Keys.Policy(), nil
 }
 
-// PostQuantumNote returns the last note of the day that begins at a ledger time, or the latest note if day is 0.
+// PostQuantumNote returns a checkpoint with post-quantum cosignatures: the last one of the day that begins at the given
+// ledger time, or the latest one if day is 0.
 func (r *Reader) PostQuantumNote(day treaty.Time) (note notes.Note, err error) {
 	if !r.hasPostQuantumKeys() {
 		return note, ErrNoPostQuantumKeys
@@ -76,7 +78,7 @@ func (r *Reader) PostQuantumNote(day treaty.Time) (note notes.Note, err error) {
 	return note, nil
 }
 
-// PostQuantumProof returns the C2SP tlog-proof of an entry under a note.
+// PostQuantumProof returns the C2SP tlog-proof that an entry is included in the given post-quantum checkpoint.
 func (r *Reader) PostQuantumProof(e Entry, note notes.Note) ([]byte, error) {
 	if e.Index >= note.Size {
 		return nil, ErrNoPostQuantumNote
@@ -93,8 +95,8 @@ type InclusionPath struct {
 	Path     []string `json:"path"` // RFC 6962, in base64
 }
 
-// PostQuantumPath returns the inclusion proof of an entry in a tree that the latest note covers. The size 0 stands for
-// that of the latest note.
+// PostQuantumPath returns the inclusion proof of an entry in the Merkle tree of the given size. The size must not
+// exceed that of the latest post-quantum checkpoint, and 0 stands for that checkpoint's size.
 func (r *Reader) PostQuantumPath(e Entry, size uint64) (InclusionPath, error) {
 	note, err := r.PostQuantumNote(0)
 	size = cmp.Or(size, note.Size)

@@ -84,16 +84,16 @@ func (p *Prover) Checkpoint() (c Checkpoint, err error) {
 	return c, err
 }
 
-// Anchor is this accord's anchor of an earlier accord's log.
+// Anchor is the entry by which this accord vouches for the size and root of an earlier accord's log, with its proof.
 type Anchor struct {
 	Exercise bool             `json:"exercise"`
-	Accord   treaty.Hash      `json:"accord"` // whose log has the entry
+	Accord   treaty.Hash      `json:"accord"` // the accord whose log has the entry
 	Anchored *treaty.Anchored `json:"anchored"`
 	Entry    []byte           `json:"entry"`
 	Proof    string           `json:"proof"` // C2SP tlog-proof
 }
 
-// Anchor returns the latest anchor of an earlier accord.
+// Anchor returns the latest entry by which this accord vouches for an earlier accord's log.
 func (p *Prover) Anchor(earlier treaty.Hash) (Anchor, error) {
 	i, ok, err := p.index.AnchorOf(earlier)
 	if err != nil || !ok || i >= p.size {

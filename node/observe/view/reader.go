@@ -1,5 +1,5 @@
-// Package view builds the JSON answers of the observers' API from the index. Clients decode into the same types.
-// A view is derived from the log's entries, and is never signed itself.
+// Package view builds the JSON answers of the observers' API from the index. Clients decode into the same types. The
+// answers are derived from the log's entries, and are never signed themselves.
 package view
 
 import (
@@ -11,14 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// A Reader builds views of one log. Only Index and Status are required. It is safe for concurrent use.
+// A Reader builds the API's answers from one log. Only Index and Status are required. It is safe for concurrent use.
 type Reader struct {
 	Index *index.Index
-	// Notes holds the log's post-quantum notes.
+	// Notes holds the log's checkpoints with post-quantum cosignatures.
 	Notes *notes.Store
 	// Status returns the current state of the network.
 	Status func() Network
-	// Places names positions. If it is nil, the built-in list does.
+	// Places is the list of place names. If it is nil, the built-in list is used.
 	Places *gazetteer.List
 	// Licence states the operator's terms for reusing the data.
 	Licence string
@@ -77,14 +77,15 @@ func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 func (r *Reader) Revision() uint64 {
 	const mix = 0x9e3779b97f4a7c15 // so that a change of one log does not cancel that of another
 	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince())
-	_ = r.readPrevious(0, func(previous *Reader) error { // it returns only this function's error
+	_ = r.readPrevious(0, func(previous *Reader) error { // cannot fail, because the callback returns nil
 		revision += mix * previous.Revision()
 		return nil
 	})
 	return revision
 }
 
-// cutPage limits a list that was read with one item to spare, and reports whether another page follows.
+// cutPage cuts a list to limit items, and reports whether another page follows. The caller reads limit+1 items, so that
+// a further page can be detected.
 func cutPage[T any](items []T, limit int) (page []T, more bool) {
 	return items[:min(len(items), limit)], len(items) > limit
 }

@@ -9,11 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// A short id has this many hexadecimal characters, of which commands print 12. A longer text is a damaged id.
+// An abbreviated id has between minShortID and maxShortID hexadecimal characters; commands print 12. A longer text is
+// treated as a damaged full id.
 const minShortID, maxShortID = 8, 32
 
-// ExpandID returns the full id of the given kinds that begins with text, in this or an earlier accord's log. It returns
-// zero if text is not a short id, or unless exactly one id matches.
+// ExpandID returns the full id that begins with text, among the given kinds of id in this or an earlier accord's log.
+// It returns zero if text is not an abbreviated id, or if the number of matching ids is not exactly one.
 func (r *Reader) ExpandID(text string, kinds index.Subject) (id treaty.Hash, err error) {
 	prefix, errSyntax := hex.DecodeString(text[:len(text)&^1])
 	if errSyntax != nil || len(text) < minShortID || len(text) > maxShortID {

@@ -21,26 +21,31 @@ type Verdict struct {
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// WithdrawnLater is set if a later accord withdrew the verdict. A page that verifies shows it as unverified.
+	// WithdrawnLater is set if a later accord withdrew the verdict. This accord's keys cannot prove that, so a
+	// verifying page shows the withdrawal as unverified.
 	WithdrawnLater *LaterSuccessor `json:"withdrawn_later,omitempty"`
-	// SupersededLater is like WithdrawnLater, for the verdict of a later accord's inquiry.
+	// SupersededLater is like WithdrawnLater, but is set if an inquiry under a later accord superseded the verdict.
 	SupersededLater *LaterSuccessor `json:"superseded_later,omitempty"`
-	// Standing is the id of the earlier verdict on the same event that this INCONCLUSIVE left standing.
+	// Standing is set for an INCONCLUSIVE that did not replace an earlier verdict on the same event. It is the id of
+	// that earlier verdict, which remains in force.
 	Standing treaty.Hash `json:"standing,omitzero"`
 	// Settled is true if no open incident could still supersede the verdict.
-	Settled    bool   `json:"settled,omitempty"`
-	Exercise   bool   `json:"exercise"`
-	Likelihood string `json:"likelihood"` // in the terms of ICD 203; empty for an inquiry
-	// Uncertainty is the median radius of the agreeing nations' 95 % regions, in metres.
+	Settled  bool `json:"settled,omitempty"`
+	Exercise bool `json:"exercise"`
+	// a term such as "very likely", from the US standard ICD 203; empty for an inquiry
+	Likelihood string `json:"likelihood"`
+	// Uncertainty is the median radius, in metres, of the 95 % error regions that the agreeing nations gave for the
+	// position.
 	Uncertainty uint32          `json:"uncertainty_m,omitempty"`
 	Verdict     *treaty.Verdict `json:"verdict"`
-	// Misbehaviour lists the convictions of the attesting nations, including those after the verdict.
+	// Misbehaviour lists the proven misbehaviour of the attesting nations, including any that was proven after the
+	// verdict.
 	Misbehaviour []Conviction `json:"misbehaviour,omitempty"`
-	// Notices are the notices behind an exception that the verdict names.
+	// Notices are the notices that excuse the act, if the verdict cites an exception of the accord.
 	Notices []Notice `json:"notices,omitempty"`
 	// Replied is true if a party has replied to the verdict. Its incident lists the replies.
 	Replied bool `json:"replied,omitempty"`
-	// Harm is the harm that nations have reported for the event. It is not part of the verdict.
+	// Harm is the casualties and damage that nations have reported for the event. It is not part of the verdict.
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
 	Place *Place            `json:"place,omitempty"`
 	Links Links             `json:"links"`
@@ -56,10 +61,11 @@ type (
 	Request    = index.Request
 )
 
-// LaterSuccessor locates a verdict's successor in a later accord's log. This accord's keys cannot prove it.
+// LaterSuccessor identifies a verdict in a later accord's log that supersedes one of this accord. This accord's keys
+// cannot prove it.
 type LaterSuccessor struct {
 	Accord  treaty.Hash `json:"accord"`
-	Verdict treaty.Hash `json:"verdict"` // the successor's id in that accord's ledger
+	Verdict treaty.Hash `json:"verdict"` // the superseding verdict's id in the later accord's ledger
 }
 
 // Place names a position in all languages. Names are not signed.
@@ -84,7 +90,8 @@ func (v *Verdict) Gazetteer() *gazetteer.List {
 	return v.Place.list
 }
 
-// LikelihoodOf returns the term of ICD 203 for a verdict's likelihood, or "" for an inquiry, which computes none.
+// LikelihoodOf returns a verdict's likelihood in the words of the US intelligence standard ICD 203, or "" for an
+// inquiry, which computes no likelihood.
 func LikelihoodOf(v *treaty.Verdict) string {
 	if v.Basis == treaty.BasisInquiry {
 		return ""
@@ -92,7 +99,7 @@ func LikelihoodOf(v *treaty.Verdict) string {
 	return treaty.Likelihood(v.Likelihood)
 }
 
-// Later returns the verdict's successor if a later accord has it, and otherwise nil.
+// Later returns the verdict by which a later accord has superseded this one, or nil.
 func (v *Verdict) Later() *LaterSuccessor { return cmp.Or(v.WithdrawnLater, v.SupersededLater) }
 
 // Subjects returns the ids by which remarks and replies can refer to the verdict, apart from its incident.
@@ -174,7 +181,8 @@ func convictionsOfAttesters(x *index.Index, v *treaty.Verdict) (all []Conviction
 	return all
 }
 
-// noticesBehind returns the notices behind a verdict that names an exception, and nil for any other verdict.
+// noticesBehind returns the notices that excuse an act whose verdict cites an exception of the accord. It returns nil
+// for any other verdict.
 func (r *Reader) noticesBehind(final index.FinalVerdict) ([]Notice, error) {
 	v := final.Verdict
 	signedBy, required := r.Accord().NoticesUntil(v.Time)
@@ -202,7 +210,7 @@ func (r *Reader) EarlierNotices(from, until treaty.Time) (notices []Notice) {
 type Paging struct {
 	Before uint64 // an index of the log
 	Limit  int
-	// Next returns the path of the page that begins below an index.
+	// Next returns the URL path of the page that lists the items below a log index.
 	Next func(before uint64) string
 }
 
@@ -217,7 +225,7 @@ func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
 	indexes, more := cutPage(indexes, p.Limit)
 	if more {
 		list.Next = p.Next(indexes[p.Limit-1])
-	} else if missing != nil { // only a full page ends before the missing history
+	} else if missing != nil { // A page that is not full would continue into the missing history.
 		return list, missing
 	}
 	list.Verdicts, err = index.Load(indexes, r.VerdictAt)

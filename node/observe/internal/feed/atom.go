@@ -93,7 +93,7 @@ func (a Atom) filteredFeed(name, titleKey, next string) *atomFeed {
 	return feed
 }
 
-// withGrounds appends to a text the basis of a finding, and how many nations had agreed.
+// withGrounds appends to a text the basis of a verdict (measured, presumed or by inquiry), and how many nations agreed.
 func (a Atom) withGrounds(text string, v *treaty.Verdict) string {
 	if v.Outcome != treaty.Inconclusive {
 		text += " " + report.BasisText(a.Lang, v) + ". " + a.Lang.Text("basis."+v.Basis.String()+".note")

@@ -29,8 +29,8 @@ func NewEventEncoder(name string, views *view.Reader, lang *words.Words) EventEn
 	return &eventGeoJSON{geoJSONEncoder{lang: lang}, views}
 }
 
-// eventColumns name the columns of the CSV and the properties of the GeoJSON, in every language. Scripts address
-// columns by position, so a new one goes last.
+// eventColumns name the columns of the CSV and the properties of the GeoJSON. The names are not translated. Users'
+// scripts address columns by position, so a new column goes last.
 var eventColumns = strings.Fields(`time last exercise status party basis origin class clause title text
 	place latitude longitude
 	from_place from_latitude from_longitude from_link hit_place hit_latitude hit_longitude hit_link
@@ -153,7 +153,8 @@ func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
 			title = report.WithSize(a.Lang, title, e.Size)
 		}
 		feed.Entries = append(feed.Entries, atomEntry{
-			ID:      uuidOf(treaty.HashOf(e.ID[:])), // differs from the entry of its first verdict
+			// hashed again, to differ from the feed id of the event's first verdict
+			ID:      uuidOf(treaty.HashOf(e.ID[:])),
 			Title:   fmt.Sprintf("%s, %s, %s UTC", title, place, a.Lang.Time(e.Time.Std())),
 			Summary: a.withGrounds(e.Text, e.LeadVerdict()),
 			Updated: updated.String(), Published: e.Time.String(),

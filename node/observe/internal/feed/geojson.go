@@ -29,7 +29,8 @@ func coordinates(p treaty.Position) [2]float64 {
 	return [2]float64{lon, lat}
 }
 
-// featureProperties is flat, like the attribute tables of GIS programs.
+// featureProperties holds a verdict's GeoJSON properties. It has no nested objects, because GIS programs show
+// properties as a flat table.
 type featureProperties struct {
 	Exercise     bool              `json:"exercise"`
 	Time         treaty.Time       `json:"time"`

@@ -23,7 +23,7 @@ import (
 // World is a ledger with a server. The server shows the public log, if the accord has one.
 type World struct {
 	*ledgertest.World
-	// Config takes effect at the next Restart.
+	// Config is the server's configuration. A change takes effect at the next call of Restart.
 	Config observe.Config
 	Server *observe.Server
 	// Problem is the problem that the node reports, and StatusReads counts the server's reads of the node's status.
@@ -37,7 +37,7 @@ func New(t testing.TB) *World { return NewWith(t, treatytest.New(4)) }
 // NewWith returns a World for a fixture.
 func NewWith(t testing.TB, f *treatytest.Fixture) *World {
 	w := &World{World: ledgertest.New(t, f)}
-	// Tests reload pages faster than people do.
+	// Raise the rate limit, because tests request pages much faster than people do.
 	w.Config = observe.Config{Net: f.Net, Network: w.status, Log: slog.New(slog.DiscardHandler), PerSecond: 10_000}
 	w.attach()
 	return w
@@ -79,7 +79,7 @@ func (w *World) status() view.Network {
 	return v
 }
 
-// Night is like the ledger's Night, followed by Finish.
+// Night produces the five verdicts of [ledgertest.World.Night], and then makes them FINAL and indexes them.
 func (w *World) Night() {
 	w.World.Night()
 	w.Finish()
@@ -144,7 +144,8 @@ func Serve(t testing.TB, h http.Handler) *httptest.Server {
 	return server
 }
 
-// Publish is like Finish, but first waits until a public log would have all entries. It returns the newest verdict.
+// Publish is like Finish, but first advances time until all entries are due in the public log, if there is one. It
+// returns the newest verdict.
 func (w *World) Publish() (newest view.Verdict) {
 	w.Advance(treaty.PublishEvery)
 	w.Finish()
