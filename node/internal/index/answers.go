@@ -17,14 +17,15 @@ type Answer struct {
 	Nation treaty.Nation
 	// Delivery is the record that brought the answer into the ledger.
 	Delivery Record
-	// Receipt is the tally's entry for the answer. It is nil under rules 0.
+	// Receipt is the entry by which the tally acknowledged the answer. It is nil under rules 0.
 	Receipt *treaty.Consultation
 }
 
-// addAnswer indexes the answer in a delivery, which the tally acknowledged at the index receipt.
+// addAnswer indexes a government's answer. delivery is the id of the record that carried the answer, and receipt is the
+// log index of the tally's acknowledgement.
 func (w *writer) addAnswer(consultation, delivery treaty.Hash, receipt uint64) error {
 	i, _, found := w.log.Find(delivery)
-	if !found && w.Floor() > 0 { // the index begins between the record and its receipt
+	if !found && w.Floor() > 0 { // this partial index begins after the delivering record
 		return nil
 	}
 	if !found {
@@ -38,8 +39,9 @@ func (w *writer) addAnswer(consultation, delivery treaty.Hash, receipt uint64) e
 	return w.set(key, slices.Concat(kv.Uint64(i), kv.Uint64(receipt)))
 }
 
-// addDelivery indexes an answer under rules 0, where the tally writes no receipts. Like the tally, it requires a valid
-// signature, a consultation that is not closed, and a higher number than the government has used before.
+// addDelivery indexes a government's answer under rules 0, where the tally does not acknowledge answers with an entry.
+// Like the tally, it requires a valid signature, a consultation that is not closed, and a higher serial number than the
+// government has used before.
 func (w *writer) addDelivery(i uint64, r *treaty.Record) error {
 	if w.net.Accord.Policy.RoundsBind() {
 		return nil
@@ -63,7 +65,7 @@ func (w *writer) addDelivery(i uint64, r *treaty.Record) error {
 	return w.set(slices.Concat(prefix, kv.Uint64(a.Number)), kv.Uint64(i))
 }
 
-// Answers returns up to limit answers of a nation's government in a consultation, highest number first.
+// Answers returns up to limit answers of a nation's government in a consultation, highest serial number first.
 func (x *Index) Answers(consultation treaty.Hash, nation treaty.Nation, limit int) ([]Answer, error) {
 	prefix := x.key(kindAnswer, consultation[:], []byte(nation))
 	numbers, err := scanDescending(x.db, prefix, End, limit)
@@ -79,7 +81,8 @@ func (x *Index) Answers(consultation treaty.Hash, nation treaty.Nation, limit in
 	})
 }
 
-// readAnswer resolves a value of kindAnswer. The signature was verified by the tally or by addDelivery.
+// readAnswer loads the answer to which a value under a kindAnswer key points. It does not verify the signature, because
+// the tally or addDelivery already has.
 func (x *Index) readAnswer(value []byte) (a Answer, err error) {
 	if len(value) != 8 && len(value) != 16 {
 		return a, errCorrupt("an answer", value)

@@ -2,15 +2,15 @@ package index
 
 import "sync"
 
-// A Cache holds values that were computed from one revision of an index, so that many readers cost as much as one.
-// The zero value is empty. It is safe for concurrent use.
+// A Cache holds values that were computed from one revision of an index (see Index.Revision), so that each value is
+// computed once, however many readers ask for it. The zero value is empty. It is safe for concurrent use.
 type Cache[V any] struct {
 	mu       sync.Mutex
 	revision uint64
 	values   map[string]V
 }
 
-// Get returns the value for a key, and calls build if the revision has changed since it was stored.
+// Get returns the value for a key. It calls build unless the value is cached for the given revision.
 func (c *Cache[V]) Get(revision uint64, key string, build func() (V, error)) (V, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -16,7 +16,8 @@ import (
 
 // ConsultationRow summarizes a consultation.
 type ConsultationRow struct {
-	// These are the indexes of its first entry, its latest entry, and the entry that began its latest round.
+	// These are the log indexes of the consultation's first entry, its latest entry, and the entry that last asked the
+	// governments to answer.
 	Opened, Latest, Round uint64
 
 	State treaty.ConsultationState
@@ -58,7 +59,8 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 	id, row := c.Name(treaty.HashOf(entry)), ConsultationRow{Opened: i, Party: c.Party}
 	if !c.Opened.IsZero() {
 		row, err = w.findConsultation(w.batch, id)
-		// The consultation opened before this partial index begins. Its later entries must still raise alerts.
+		// This index lacks the start of the log, and with it the consultation's opening entry. Create a row anyway,
+		// because the later entries must still raise alerts.
 		if errors.Is(err, ErrNoConsultation) && w.Floor() > 0 {
 			row, err = ConsultationRow{Opened: i, Round: i, Party: c.Party}, nil
 		}
@@ -82,7 +84,8 @@ func (x *Index) Consultation(id treaty.Hash) (ConsultationRow, error) {
 	return x.findConsultation(x.db, id)
 }
 
-// Consultations returns up to limit consultations that opened below before and satisfy keep, newest first.
+// Consultations returns up to limit consultations, newest first. It selects those that opened at a log index less than
+// before, and for which keep returns true.
 func (x *Index) Consultations(before uint64, limit int, keep func(ConsultationRow) bool) ([]ConsultationRow, error) {
 	opened, err := scanDescending(x.db, x.key(kindConsultation), before, math.MaxInt)
 	var rows []ConsultationRow
@@ -118,7 +121,8 @@ func (x *Index) Event(i uint64) (Event, error) {
 	return Event{c, treaty.HashOf(entry), i}, nil
 }
 
-// Events returns up to limit indexes below before of a consultation's entries, newest first.
+// Events returns the log indexes of a consultation's entries, newest first. It returns at most limit indexes, all less
+// than before.
 func (x *Index) Events(consultation treaty.Hash, before uint64, limit int) ([]uint64, error) {
 	return scanDescending(x.db, x.key(kindEvent, consultation[:]), before, limit)
 }
@@ -138,7 +142,8 @@ type Request struct {
 	Time   treaty.Time   `json:"time"`
 }
 
-// Requests returns the requests that began the round at an index: the latest of each of the last f+1 nations to ask.
+// Requests returns the requests that made the governments vote about a party. round is the log index of the entry that
+// began the vote. The result holds the latest request of each of the last f+1 nations that asked before that entry.
 func (x *Index) Requests(round uint64, about treaty.Party) ([]Request, error) {
 	var latest []uint64
 	party := []byte{byte(x.net.Accord.Party(about))}

@@ -18,8 +18,8 @@ func (w *writer) addHourlyCount(i uint64, entry []byte) error {
 	return errors.Join(w.set(key, kv.Uint64(i)), w.resetRemarkQuotas())
 }
 
-// HourlyCount returns the index and ledger time of the last hourly count at or before latest. The time is zero if
-// there is none.
+// HourlyCount returns the log index and ledger time of the last hourly count (see treaty.HourlyCount) whose time is not
+// after the given one. The time is zero if there is no such count.
 func (x *Index) HourlyCount(latest treaty.Time) (index uint64, at treaty.Time, err error) {
 	times, err := scanDescending(x.db, x.key(kindHourly), uint64(max(0, latest))+1, 1)
 	if err != nil || len(times) == 0 {
@@ -29,8 +29,8 @@ func (x *Index) HourlyCount(latest treaty.Time) (index uint64, at treaty.Time, e
 	return index, treaty.Time(times[0]), err
 }
 
-// StartTime returns the time of the log's first entry. It returns an estimate if that entry is a seal that this node
-// lacks, or an hourly count, with which a public log may begin.
+// StartTime returns the time of the log's first entry. The time is an estimate if the first entry is a seal that this
+// node lacks, or if it is an hourly count, as it may be in a public log.
 func (x *Index) StartTime() (treaty.Time, error) {
 	if known := x.start.Load(); known != 0 {
 		return treaty.Time(known), nil
@@ -45,8 +45,8 @@ func (x *Index) StartTime() (treaty.Time, error) {
 	return first.Time, err
 }
 
-// estimateStart returns the first quarter-hour in the summary of pruned seals. If the summary does not reach back to
-// the first hourly count, it returns the start of that count's hour.
+// estimateStart estimates when the log began, from the ledger's summary of the quarter-hours in which pruned seals were
+// made. If that summary does not reach back to the first hourly count, it returns the time one hour before that count.
 func (x *Index) estimateStart() (treaty.Time, error) {
 	var quarter treaty.Time
 	counts, err := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
@@ -59,8 +59,8 @@ func (x *Index) estimateStart() (treaty.Time, error) {
 	return cmp.Or(quarter, x.net.Accord.Founded), err
 }
 
-// Derived returns up to limit indexes in [from, to) of derived entries other than verdicts, statements and hourly
-// counts, oldest first.
+// Derived returns up to limit log indexes in [from, to), oldest first. They are the entries that the tally has derived,
+// except verdicts, hourly counts and a public log's statements.
 func (x *Index) Derived(from, to uint64, limit int) ([]uint64, error) {
 	return scanAscending(x.db, x.key(kindDerived), from, to, limit)
 }
@@ -74,8 +74,8 @@ func (x *Index) NextAccord() (index uint64, ok bool, err error) {
 	return found[0], true, nil
 }
 
-// addAnchor indexes an anchor. It overwrites any previous one of the same accord, since the latest covers the most
-// entries.
+// addAnchor indexes an anchor: an entry that vouches for the size and root of an earlier accord's log. It overwrites
+// any previous anchor of the same accord, since the latest covers the most entries.
 func (w *writer) addAnchor(i uint64, entry []byte) error {
 	a, _, _, err := treaty.PeekAnchored(entry)
 	if err != nil {
@@ -84,14 +84,15 @@ func (w *writer) addAnchor(i uint64, entry []byte) error {
 	return w.set(w.key(kindAnchor, a.Anchor.Earlier.Digest[:]), kv.Uint64(i))
 }
 
-// AnchorOf returns the index of the latest anchor of an earlier accord, if there is one.
+// AnchorOf returns the log index of the latest anchor of an earlier accord: the entry that vouches for the size and
+// root of that accord's log. ok is false if there is none.
 func (x *Index) AnchorOf(accord treaty.Hash) (index uint64, ok bool, err error) {
 	return getNumber(x.db, x.key(kindAnchor, accord[:]))
 }
 
-// Anchor returns the anchor of this log for a later accord: its tree up to the last verdict or other derived entry.
-// Hourly counts and statements are excluded, because they continue until each node stops. ok is false while the index
-// trails the log, or if there is no such entry.
+// Anchor returns the size and root of this log, for a later accord to vouch for. The size ends at the last verdict or
+// other derived entry. Hourly counts and statements are ignored, because they continue until each node stops, so the
+// nodes would not agree on the last one. ok is false while the index trails the log, or if there is no such entry.
 func (x *Index) Anchor() (a treaty.Anchor, ok bool, err error) {
 	size := x.log.CosignedSize()
 	if x.Indexed() < size {

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Exhibits are for members only. A public log has none, and no view shows them.
+// Only members may see exhibits. A public log has none, and the public site does not show them.
 
 func (x *Index) citationKey(inquiry treaty.Hash, cited treaty.CitedExhibit) []byte {
 	hash := treaty.HashOf(append(treaty.Encode(cited), inquiry[:]...))
@@ -35,7 +35,7 @@ func (w *writer) addExhibit(i uint64, r *treaty.Record) error {
 }
 
 // Exhibits returns the exhibits of an inquiry, oldest first: the first treaty.MaxInquiryExhibits of each nation, and
-// all on which a counted determination relies. The inquiry need not have opened.
+// any others that a nation's current determination cites. The inquiry need not have opened.
 func (x *Index) Exhibits(inquiry treaty.Hash) ([]Record, error) {
 	q, err := x.Inquiry(inquiry)
 	if err != nil && !errors.Is(err, ErrNoInquiry) {
@@ -62,7 +62,8 @@ func (x *Index) ExhibitsOfFile(file treaty.Hash) ([]Record, error) {
 	return x.loadExhibits(x.key(kindFile, file[:]), nil)
 }
 
-// loadExhibits returns the records at indexes, together with each nation's share of those under a prefix.
+// loadExhibits returns the exhibits at the given log indexes, plus each nation's first treaty.MaxInquiryExhibits
+// exhibits under a key prefix.
 func (x *Index) loadExhibits(prefix []byte, indexes []uint64) ([]Record, error) {
 	for _, nation := range x.net.Nations() {
 		own, err := scanAscending(x.db, slices.Concat(prefix, []byte(nation)), 0, End, treaty.MaxInquiryExhibits)
@@ -92,7 +93,8 @@ func ExhibitsBy(db pebble.Reader, nation treaty.Nation) (indexes []uint64, err e
 	return indexes, err
 }
 
-// ExhibitNotes returns the filer's remarks on the custody or the retraction of an exhibit, oldest first.
+// ExhibitNotes returns the remarks in which the filing nation lists an exhibit's earlier holders or retracts the
+// exhibit, oldest first.
 func (x *Index) ExhibitNotes(exhibit treaty.Hash, filer treaty.Nation) (notes []Record, err error) {
 	var own []uint64
 	prefix, lane := x.key(kindAbout, exhibit[:]), string(filer)+"r"

@@ -14,7 +14,8 @@ type Filter struct {
 	Party   treaty.Party
 	Clause  treaty.ClauseID // includes its subclauses
 	Outcome treaty.Finding
-	// Withdrawn selects withdrawals. The ledger records them as INCONCLUSIVE, but that Outcome excludes them.
+	// Withdrawn selects withdrawals. The ledger stores a withdrawal as an INCONCLUSIVE verdict, but a filter with the
+	// Outcome INCONCLUSIVE does not match it.
 	Withdrawn bool
 	// The time of the act must be in [From, Until).
 	From, Until treaty.Time
@@ -41,8 +42,8 @@ func (f *Filter) matchesEntry(v *treaty.Verdict) bool {
 	return (f.Basis == nil || v.Basis == *f.Basis && !v.Withdrawn) && (f.Origin == "" || events.OriginOf(v) == f.Origin)
 }
 
-// MatchesEvent reports whether f selects e. The period applies to its start, the place and the clause to any of its
-// verdicts, and the other fields to its lead.
+// MatchesEvent reports whether f selects e. The period must contain the event's start. The place and the clause must
+// each match one of its verdicts. The other fields must match its lead verdict, the one that represents the event.
 func (f *Filter) MatchesEvent(e *events.Event) bool {
 	anyVerdict := func(part Filter) bool {
 		return slices.ContainsFunc(e.Members, func(m events.Member) bool { return part.Matches(m.Verdict) })

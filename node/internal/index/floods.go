@@ -26,15 +26,16 @@ type Flood struct {
 
 func (f Flood) excessive() bool { return f.Statements >= floodStatements || f.Bytes >= floodBytes }
 
-// floodMeter counts the records that were indexed since the node started. It is safe for concurrent use.
+// floodMeter counts each nation's records per hour, to detect a nation that floods the ledger. It counts only records
+// that were indexed since the node started. It is safe for concurrent use.
 type floodMeter struct {
 	net *treaty.Network
 
 	mu sync.Mutex
-	// latest holds the time of each nation's newest record. The (f+1)th highest is the meter's clock, which no flooder
-	// controls and which also works while the index catches up.
+	// latest holds the time of each nation's newest record. The meter uses the (f+1)th highest of these times as its
+	// clock. Flooding nations cannot control that clock, and it also works while the index catches up on old records.
 	latest []treaty.Time
-	// current counts the window that starts at began, and previous the window before it.
+	// current holds the counts for the hour that starts at the time began, and previous those for the hour before.
 	began             treaty.Time
 	current, previous []Flood
 }

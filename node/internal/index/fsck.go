@@ -29,10 +29,11 @@ var lengths = map[byte]struct{ key, value int }{
 	kindDerived: {10, 0}, kindHourly: {10, 8}, kindSuccessor: {10, 0}, kindAnchor: {34, 8},
 }
 
-// Check verifies every key of both indexes against a ledger of the given size, and changes nothing. It reports at most
-// one finding for each index, because the repair deletes the whole index.
+// Check verifies every key of the ledger's index and the public log's index against a ledger of the given size, and
+// changes nothing. It reports at most one fault for each index, because the repair deletes the whole index.
 func Check(db *pebble.DB, size uint64, isVerdict func(index uint64) (bool, error), out *fsck.Report) error {
-	// The public log is a subset of the ledger, so size bounds it too, but its entries have other indexes.
+	// The public log is a subset of the ledger, so the ledger's size bounds it too. Its entries have other positions
+	// than in the ledger, so isVerdict cannot check them.
 	anyEntry := func(uint64) (bool, error) { return true, nil }
 	err := errors.Join(check(db, ledgerPrefix, size, isVerdict, out), check(db, publicPrefix, size, anyEntry, out))
 	if err != nil {

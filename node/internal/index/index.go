@@ -36,7 +36,8 @@ type Log interface {
 
 // Config configures an Index. Only Later is optional.
 type Config struct {
-	// Net has the origin of Log. For the members' ledger, use the result of treaty.Network.Ledger.
+	// Net must have the same origin (the log's name in checkpoints) as Log. For the members' ledger, use the result of
+	// treaty.Network.Ledger.
 	Net *treaty.Network
 	Log Log
 	// DB stores the index, under a prefix of its own.
@@ -62,11 +63,12 @@ type Index struct {
 	grown   atomic.Pointer[chan struct{}]
 	failure atomic.Pointer[error]
 
-	// While history is missing, served is the partial index in use, and next its replacement. CatchUp owns both.
+	// While the log lacks earlier entries, queries use an index of the later entries only (see partial.go). served is
+	// that partial index, and next is the longer one that will replace it. Only CatchUp uses these fields.
 	served, next  *Index
 	floor         atomic.Uint64
 	since         atomic.Int64
-	awaitsPartial atomic.Bool // no index covers the entries after the gap yet
+	awaitsPartial atomic.Bool // the log has a gap, and the entries after the gap have no index yet
 
 	// These summaries of the stored index are immutable, and replaced after a batch that changes them.
 	outcomes    atomic.Pointer[map[treaty.Finding]int]
@@ -125,7 +127,8 @@ func (x *Index) Log() Log { return x.log }
 // Indexed returns the number of entries that have been indexed.
 func (x *Index) Indexed() uint64 { return x.indexed.Load() }
 
-// Grown returns a channel that is closed after the next batch. Call it before a query, or a batch may be missed.
+// Grown returns a channel that is closed once more entries have been indexed. Call Grown before a query, or entries
+// that are indexed in between may be missed.
 func (x *Index) Grown() <-chan struct{} { return *x.grown.Load() }
 
 // Wake tells Run that the log has a new cosigned checkpoint. It never blocks.
@@ -160,7 +163,8 @@ const (
 // CatchUp indexes all FINAL entries that are not indexed yet.
 func (x *Index) CatchUp(ctx context.Context) error {
 	for more := true; more && ctx.Err() == nil; {
-		size := x.log.CosignedSize() // first, because a later size may lie beyond a new gap
+		// read before Missing, because a size read later may lie beyond a new gap in the log
+		size := x.log.CosignedSize()
 		if x.log.Missing().Len() > 0 || x.served != nil || x.awaitsPartial.Load() {
 			var err error
 			if more, err = x.stepPartial(); err != nil {

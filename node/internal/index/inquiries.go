@@ -27,7 +27,8 @@ type Inquiry struct {
 	ID treaty.Hash
 	// Latest has the inquiry's present state. It may equal Opening.
 	Opening, Latest InquiryEntry
-	// Determinations has each nation's latest determination, by nation, unless that has lapsed.
+	// Determinations has each nation's latest determination, ordered by nation. It omits determinations that have
+	// lapsed because the verdict under inquiry was superseded.
 	Determinations []Record
 }
 
@@ -35,7 +36,7 @@ type Inquiry struct {
 var ErrNoInquiry = errors.New("no such inquiry")
 
 func (w *writer) addInquiry(i uint64, entry []byte) error {
-	if w.Floor() > 0 { // its opening, exhibits and determinations may be missing
+	if w.Floor() > 0 { // a partial index may lack the inquiry's opening, exhibits and determinations
 		return nil
 	}
 	q, err := w.net.ParseInquiry(entry)
@@ -83,7 +84,7 @@ func (w *writer) addDetermination(i uint64, r *treaty.Record) error {
 		return err
 	}
 	prefix := w.key(kindDetermination, kv.Uint64(opened), []byte(r.Nation))
-	if !w.net.IsPublicLog() { // a public log has only the accepted ones
+	if !w.net.IsPublicLog() { // a public log has only determinations that the tally accepted
 		ok, err := w.acceptsDetermination(prefix, r.Determination)
 		if err != nil || !ok {
 			return err
@@ -92,14 +93,15 @@ func (w *writer) addDetermination(i uint64, r *treaty.Record) error {
 	return w.set(slices.Concat(prefix, kv.Uint64(i)), nil)
 }
 
-// acceptsDetermination applies the rules of tally.State.RefusesDetermination, except for the quotas of exhibits.
-// prefix lists the nation's earlier determinations.
+// acceptsDetermination applies the rules of tally.State.RefusesDetermination, except for the quotas of exhibits. prefix
+// is the key prefix of the nation's earlier determinations in this inquiry.
 func (w *writer) acceptsDetermination(prefix []byte, d *treaty.Determination) (bool, error) {
 	earlier, err := scanDescending(w.batch, prefix, End, treaty.MaxDeterminations)
 	if err != nil {
 		return false, err
 	}
-	if len(earlier) == treaty.MaxDeterminations { // the quota starts again when the votes lapse
+	// The quota of determinations starts again when the verdict under inquiry is superseded.
+	if len(earlier) == treaty.MaxDeterminations {
 		first, err := w.Record(earlier[len(earlier)-1])
 		if err != nil || first.Determination.Successor == d.Successor {
 			return false, err
@@ -132,7 +134,8 @@ func (x *Index) Inquiry(id treaty.Hash) (Inquiry, error) {
 	return x.inquiryAt(opened)
 }
 
-// Inquiries returns up to limit inquiries that opened below before, newest first. A state of 0 matches all states.
+// Inquiries returns up to limit inquiries that opened at a log index less than before, newest first. A state of 0
+// matches all states.
 func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) ([]Inquiry, error) {
 	all, err := scanDescending(x.db, x.key(kindInquiry), before, math.MaxInt)
 	if err != nil {
@@ -191,8 +194,8 @@ func (x *Index) inquiryAt(opened uint64) (Inquiry, error) {
 	return Inquiry{opening.Request.ID(), opening, latest, determinations}, err
 }
 
-// countedDeterminations returns the index of each nation's latest determination. Once an inquiry has ended, its entry
-// names them.
+// countedDeterminations returns the log index of each nation's latest determination. For an inquiry that has ended, it
+// uses the determinations that the inquiry's last entry lists.
 func (x *Index) countedDeterminations(opened uint64, latest InquiryEntry) (indexes []uint64, err error) {
 	if latest.State != treaty.InquiryOpen {
 		return Load(latest.Votes, func(vote treaty.InquiryVote) (uint64, error) {

@@ -16,52 +16,54 @@ const (
 	publicPrefix = 'q'
 )
 
-// The kinds of key, with the rest of the key and the value. "index" is a position in the log. Everything that one
-// nation can write is keyed or bounded by nation, so that no nation can displace the records of another.
+// The kinds of key. Each comment gives the rest of the key and, after "->", the value. "index" is a position in the
+// log. Everything that one nation can write is keyed or bounded by nation, so that no nation can displace the records
+// of another.
 const (
-	kindCursor = 'c' // -> version, next index to read
-	kindFloor  = 'L' // -> first index that is covered; only in a partial index
+	kindCursor = 'c' // -> format version, index of the next entry to read
+	kindFloor  = 'L' // -> index of the first covered entry; exists only if the log's start is not covered
 
 	kindVerdict   = 'v' // index -> verdictRow
 	kindOutcome   = 'g' // outcome -> number of verdicts
-	kindSupersede = 's' // verdict id -> id of its successor
+	kindSupersede = 's' // verdict id -> id of the verdict that supersedes it
 	kindJudged    = 'j' // incident id, index of a verdict on it
-	kindEarlier   = 'y' // index of a successor of an earlier accord's verdict
+	kindEarlier   = 'y' // index of a verdict that supersedes an earlier accord's verdict
 
-	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, lane
+	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, the quota that it counts against
 	kindRemarks  = 'z' // nation -> number of its remarks since the last hourly count
-	kindHarm     = 'x' // case id, nation, source -> index of the latest remark on harm
+	kindHarm     = 'x' // id of an event's first incident, nation, source -> index of the latest report of harm
 	kindCoverage = 't' // day, class, nation -> index of the first report of coverage
-	kindNotice   = 'n' // nation, until, hash -> index of the first filing, its time, the notice's start
-	kindReply    = 'r' // subject id, hash, nation -> index of the first filing of a party's reply
-	kindReplied  = 'q' // subject id, index of the (f+1)th filing -> hash of the reply
+	kindNotice   = 'n' // nation, end of a notice, its hash -> index and time of its first filing, its start
+	kindReply    = 'r' // subject id, hash of a party's reply, nation -> index of that nation's first filing of it
+	kindReplied  = 'q' // subject id, index at which f+1 nations had filed a reply -> hash of the reply
 
 	kindMisbehaviour = 'm' // index -> description of the misbehaviour
 	kindFirstProof   = 'p' // nation, kind, subject -> index of the first proof
 
 	kindConsultation = 'k' // index of the opening entry -> ConsultationRow
 	kindEvent        = 'e' // consultation id, index of an entry about it
-	kindAnswer       = 'w' // consultation id, nation, number -> index of the delivery and, from rules 1, of its entry
-	kindRequest      = 'u' // party's number, nation, index of a request for a consultation
+	// consultation id, nation, answer's number -> index of its record, and of the tally's receipt
+	kindAnswer  = 'w'
+	kindRequest = 'u' // party's position in the accord, nation, index of a request for a consultation
 
 	kindInquiry       = 'i' // index of the opening entry -> index of the latest entry
 	kindInquiryID     = 'I' // inquiry id -> index of the opening entry
 	kindDetermination = 'D' // index of the opening entry, nation, index of a determination
 	kindExhibit       = 'X' // inquiry id, nation, index of an exhibit
 	kindFile          = 'F' // SHA-256 of a file, nation, index of an exhibit
-	kindCitation      = 'C' // hash of a citation and its inquiry -> index of the exhibit
+	kindCitation      = 'C' // hash of an inquiry id and an exhibit as determinations cite it -> index of the exhibit
 
 	kindDerived   = 'd' // index of a derived entry other than a verdict, statement or hourly count
-	kindHourly    = 'h' // ledger time -> index of the hourly count
+	kindHourly    = 'h' // ledger time -> index of the tally's hourly count (treaty.HourlyCount)
 	kindSuccessor = 'f' // index of the entry that names the next accord
-	kindAnchor    = 'b' // earlier accord -> index of its latest anchor
+	kindAnchor    = 'b' // earlier accord -> index of the latest entry that vouches for its log (its anchor)
 )
 
 // End is greater than every index and time in a key.
 const End = 1 << 63
 
-// version changes with the format of keys or values. It is the first byte of the cursor, so that even a program that
-// predates versions finds the index ahead of the ledger, and rebuilds it.
+// version changes with the format of keys or values. It is the high byte of the stored position under kindCursor. A
+// program from before versions existed therefore reads a position far beyond the ledger's end, and rebuilds the index.
 const version = 5
 
 func encodeCursor(next uint64) []byte { return kv.Uint64(version<<56 | next) }
@@ -96,7 +98,8 @@ func numberRange(prefix []byte, from, to uint64) *pebble.IterOptions {
 	}
 }
 
-// scanAscending returns up to limit numbers in [from, to) that follow a prefix, lowest first.
+// scanAscending scans the keys that consist of a prefix and a number in [from, to). It returns up to limit of those
+// numbers, lowest first.
 func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) (numbers []uint64, err error) {
 	it, err := db.NewIter(numberRange(prefix, from, to))
 	if err != nil {
@@ -108,7 +111,8 @@ func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) 
 	return numbers, it.Close()
 }
 
-// scanDescending returns up to limit numbers below before that follow a prefix, highest first.
+// scanDescending scans the keys that consist of a prefix and a number less than before. It returns up to limit of those
+// numbers, highest first.
 func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (numbers []uint64, err error) {
 	it, err := db.NewIter(numberRange(prefix, 0, before))
 	if err != nil {

@@ -8,13 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// A later accord can supersede a verdict of this one, by a withdrawal or an inquiry. The new verdict is in the later
-// accord's log, so an index consults the indexes of its successors.
+// A later accord can supersede a verdict of this accord, by a withdrawal or an inquiry. The new verdict is in the later
+// accord's log, so an index also reads the indexes of the later accords.
 
-// amendments maps the ids of superseded verdicts to their successors.
+// amendments maps the id of each superseded verdict to the verdict that supersedes it.
 type amendments map[treaty.Hash]standing.Entry
 
-// addEarlierAmendment lists the verdict at an index if it supersedes an earlier accord's, directly or through others.
+// addEarlierAmendment indexes the verdict at log index i if it supersedes an earlier accord's verdict, directly or
+// through a chain of other verdicts.
 func (w *writer) addEarlierAmendment(i uint64, v *treaty.Verdict) error {
 	if v.EarlierAccord.IsZero() {
 		if v.Amends.IsZero() {
@@ -30,8 +31,8 @@ func (w *writer) addEarlierAmendment(i uint64, v *treaty.Verdict) error {
 	return w.set(w.key(kindEarlier, kv.Uint64(i)), nil)
 }
 
-// loadEarlierAmendments loads the amendments of earlier accords' verdicts into memory, where other indexes can read
-// them even after this store has closed.
+// loadEarlierAmendments loads the verdicts that supersede earlier accords' verdicts into memory. The earlier accords'
+// indexes can then read them even after this accord's store has closed.
 func (x *Index) loadEarlierAmendments() error {
 	indexes, err := scanAscending(x.db, x.key(kindEarlier), 0, End, math.MaxInt)
 	if err != nil {
@@ -49,8 +50,8 @@ func (x *Index) loadEarlierAmendments() error {
 	return nil
 }
 
-// LaterAmendments iterates over the later accords, with each one's successors to earlier accords' verdicts, by the id
-// of the superseded verdict. The caller must not modify the maps.
+// LaterAmendments iterates over the later accords. For each, it yields the verdicts that supersede earlier accords'
+// verdicts, keyed by the id of the superseded verdict. The caller must not modify the maps.
 func (x *Index) LaterAmendments(yield func(accord treaty.Hash, successors map[treaty.Hash]standing.Entry) bool) {
 	if x.later == nil {
 		return
@@ -62,7 +63,8 @@ func (x *Index) LaterAmendments(yield func(accord treaty.Hash, successors map[tr
 	}
 }
 
-// LaterSuccessor returns a verdict's successor in a later accord, and that accord. Both are zero if there is none.
+// LaterSuccessor returns the verdict by which a later accord has superseded the given verdict, and that accord. Both
+// are zero if there is none.
 func (x *Index) LaterSuccessor(verdict treaty.Hash) (successor standing.Entry, accord treaty.Hash) {
 	for later, successors := range x.LaterAmendments {
 		if e, ok := successors[verdict]; ok {

@@ -18,11 +18,12 @@ type Conviction struct {
 	ID     treaty.Hash             `json:"id"`
 }
 
-// addMisbehaviour keeps the same proofs as the tally: the first about each subject, up to a limit for each nation and
-// kind.
+// addMisbehaviour indexes a proof of misbehaviour if the tally keeps it too. The tally keeps the first proof about each
+// subject, up to tally.MaxMisbehaviour proofs for each nation and kind of misbehaviour.
 func (w *writer) addMisbehaviour(i uint64, r *treaty.Record) (err error) {
 	m := r.Misbehaviour
-	// A public log omits the signed messages, but has a statement only for a proof that the tally accepted.
+	// A public log omits the signed messages, so its proofs cannot be checked. They need no check, because it lists
+	// only proofs that the tally accepted.
 	proven := treaty.Proven{About: r.ID, Text: (&treaty.Convicts{Accused: m.Accused, Kind: m.Kind}).Text()}
 	if !w.net.IsPublicLog() {
 		proven, err = w.net.CheckMisbehaviour(m)
@@ -43,12 +44,14 @@ func (w *writer) addMisbehaviour(i uint64, r *treaty.Record) (err error) {
 	return w.set(w.key(kindMisbehaviour, kv.Uint64(i)), []byte(proven.Text))
 }
 
-// Misbehaviours returns up to limit indexes of accepted proofs below before, newest first.
+// Misbehaviours returns the log indexes of accepted proofs of misbehaviour, newest first. It returns at most limit
+// indexes, all less than before.
 func (x *Index) Misbehaviours(before uint64, limit int) ([]uint64, error) {
 	return scanDescending(x.db, x.key(kindMisbehaviour), before, limit)
 }
 
-// Misbehaviour returns the accepted proof at an index, and its description. That is empty for any other entry.
+// Misbehaviour returns the accepted proof of misbehaviour at a log index, and its description. The description is empty
+// if the entry is anything else.
 func (x *Index) Misbehaviour(i uint64) (r Record, description string, err error) {
 	text, err := kv.Get(x.db, x.key(kindMisbehaviour, kv.Uint64(i)))
 	if err != nil || text == nil {
@@ -61,7 +64,8 @@ func (x *Index) Misbehaviour(i uint64) (r Record, description string, err error)
 	return r, string(text), nil
 }
 
-// Convictions returns a nation's convictions, oldest first. The caller must not modify the slice.
+// Convictions returns the first proof of each kind of misbehaviour by a nation, oldest first. The caller must not
+// modify the slice.
 func (x *Index) Convictions(nation treaty.Nation) []Conviction {
 	return (*x.convictions.Load())[nation]
 }

@@ -14,12 +14,13 @@ import (
 type Notice struct {
 	Notice  treaty.Notice   `json:"notice"`
 	Nations []treaty.Nation `json:"nations"`
-	// Accord is the earlier accord under which it was filed, according to this node. It is zero for this accord.
+	// Accord is the earlier accord under which the notice was filed, or zero for this accord. It is this node's word,
+	// and is not proven.
 	Accord treaty.Hash `json:"accord,omitzero"`
 }
 
-// MaxNoticesRead bounds the scan of one nation's notices. The tally keeps only treaty.MaxFilings at a time, and a
-// nation that files more hides only its own.
+// MaxNoticesRead bounds the scan of one nation's notices. The tally keeps only treaty.MaxFilings of them at a time. The
+// bound applies to each nation separately, so a nation that files too many cannot hide another nation's notices.
 const MaxNoticesRead = 1000
 
 func (w *writer) addNotice(i uint64, r *treaty.Record) error {
@@ -29,11 +30,11 @@ func (w *writer) addNotice(i uint64, r *treaty.Record) error {
 	return err
 }
 
-// Notices returns the notices that cover the time of an act. It counts the filings below the index before that were
-// signed no later than signedBy.
+// Notices returns the notices that cover the time of an act and that f+1 nations have filed. A filing counts only if it
+// is among the log's first entries, as many as the parameter before gives, and was signed no later than signedBy.
 func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
 	filers := map[treaty.Hash][]treaty.Nation{}
-	var counted []uint64 // one filing of each notice that has f+1
+	var counted []uint64 // for each notice that f+1 nations have filed, the index of one filing
 	for _, nation := range x.net.Nations() {
 		prefix := x.key(kindNotice, []byte(nation))
 		it, err := x.db.NewIter(numberRange(prefix, uint64(act)+1, math.MaxUint64))

@@ -16,17 +16,20 @@ import (
 	"truceline/treaty"
 )
 
-// Entries must be indexed in order, but a log that started from a snapshot receives its earlier ones newest first.
-// Meanwhile queries use a partial index, which begins where the gap ended. As the gap shrinks, a longer one is built
-// under another prefix, and replaces it. The last of these is the whole index.
+// Entries must be indexed in order, but a log that started from a snapshot has a gap, which is filled from the newest
+// entry to the oldest. Meanwhile queries use a partial index, which covers only the entries after the gap. As the gap
+// shrinks, a longer partial index is built under another key prefix, and replaces the one in use. Once the gap is
+// closed, the whole index is built.
 
-// Never is the result of KnownSince while no period is complete.
+// Never is the result of KnownSince while there is no period for which the index has all verdicts.
 const Never = treaty.Time(math.MaxInt64)
 
-// Floor returns the index of the first entry that queries cover.
+// Floor returns the log index of the first entry that queries cover. It is 0 unless the log's earlier entries are
+// missing from the index.
 func (x *Index) Floor() uint64 { return x.floor.Load() }
 
-// KnownSince returns the time from which the index has the verdicts on all acts. It is 0 if the index is whole.
+// KnownSince returns a time such that the index has every verdict on acts from then on. It is 0 if the index covers the
+// whole log.
 func (x *Index) KnownSince() treaty.Time {
 	if x.log.Missing().To > x.Floor() || x.awaitsPartial.Load() {
 		return Never
@@ -34,17 +37,20 @@ func (x *Index) KnownSince() treaty.Time {
 	return treaty.Time(x.since.Load())
 }
 
-// LacksHistory reports whether entries that a snapshot skipped have yet to be fetched or indexed.
+// LacksHistory reports whether the node started from a snapshot, and has not yet fetched and indexed all earlier
+// entries.
 func (x *Index) LacksHistory() bool { return x.KnownSince() != 0 }
 
-// LaterLacksHistory reports whether a later accord in force may have superseded a verdict without this index knowing.
+// LaterLacksHistory reports whether the index of a later accord in force is incomplete. That accord may then have
+// superseded one of this accord's verdicts without this index knowing.
 func (x *Index) LaterLacksHistory() bool {
 	return x.later != nil && slices.ContainsFunc(x.later(), func(later *Index) bool {
 		return later.LacksHistory() && later.log.FinalLedgerTime() >= later.net.Accord.Founded
 	})
 }
 
-// CheckCovered returns ledger.ErrIncomplete unless the index covers an entry, and so all that may supersede it.
+// CheckCovered returns ledger.ErrIncomplete unless the index covers the entry at log index i. The index then also
+// covers every later entry that may supersede it.
 func (x *Index) CheckCovered(i uint64) error {
 	if i < x.Floor() || x.KnownSince() == Never {
 		return fmt.Errorf("%w: entry %d", ledger.ErrIncomplete, i)
@@ -52,11 +58,12 @@ func (x *Index) CheckCovered(i uint64) error {
 	return nil
 }
 
-// router directs reads to the keys of a partial index, if one is in use. Iterators return the keys with that prefix.
+// router wraps the database. While a partial index is in use, it redirects reads to that index by replacing the first
+// byte of each key. Iterators return keys with the replaced byte.
 type router struct {
 	*pebble.DB
 	mu     sync.RWMutex
-	prefix byte // 0 for the whole index
+	prefix byte // the first key byte of the partial index in use, or 0 if the whole index is in use
 }
 
 func (r *router) route(prefix byte) {
@@ -92,7 +99,8 @@ func (x *Index) partialPrefixes() []byte {
 	return []byte("QR")
 }
 
-// openPart opens the index under a prefix, for writing. It deletes one that has another version or is ahead of the log.
+// openPart opens the index that is stored under a key prefix, for writing. It deletes the stored data if that has
+// another format version or is ahead of the log.
 func (x *Index) openPart(prefix byte) (*Index, error) {
 	p := &Index{
 		net: x.net, log: x.log, db: &router{DB: x.db.DB}, prefix: prefix, logger: x.logger, floods: newFloodMeter(x.net),
@@ -115,7 +123,7 @@ func (x *Index) dropPartial() (err error) {
 	return err
 }
 
-// newPartial returns an empty index that begins at floor.
+// newPartial returns an empty partial index that begins at the log index floor.
 func (x *Index) newPartial(floor uint64) (*Index, error) {
 	prefixes := x.partialPrefixes()
 	prefix := prefixes[0]
@@ -130,7 +138,7 @@ func (x *Index) newPartial(floor uint64) (*Index, error) {
 	return x.openPart(prefix)
 }
 
-// resumePartial continues with the stored partial index that has come furthest, if there is one.
+// resumePartial resumes, after a restart, the stored partial index that has indexed furthest into the log, if any.
 func (x *Index) resumePartial() error {
 	var best *Index
 	for _, prefix := range x.partialPrefixes() {
@@ -149,15 +157,17 @@ func (x *Index) resumePartial() error {
 }
 
 const (
-	// partialBatch is larger than maxBatch, because most fetched entries are absent seals.
+	// partialBatch is the batch size for building a replacement index. It is larger than maxBatch, because most fetched
+	// entries are seals whose content was left out.
 	partialBatch = 8 * maxBatch
-	// eagerPeriod is the period for which every fetched entry is shown soon. Beyond it, a partial index is replaced
-	// only by one of growthFactor times the length, which bounds the work.
+	// While the partial index in use covers less than eagerPeriod, it is rebuilt whenever earlier entries arrive. After
+	// that, it is rebuilt only when the new index would be growthFactor times as long, which bounds the work.
 	eagerPeriod  = 92 * 24 * time.Hour
 	growthFactor = 4
 )
 
-// stepPartial indexes one batch for the index in use, and one for its replacement. It reports whether more is to do.
+// stepPartial indexes one batch of entries for the partial index in use, and one batch for the longer index that will
+// replace it. It reports whether work remains.
 func (x *Index) stepPartial() (more bool, err error) {
 	size := x.log.CosignedSize()
 	missing := x.log.Missing()
@@ -223,7 +233,7 @@ func (x *Index) serve(p *Index) (err error) {
 	return nil
 }
 
-// mirror publishes the progress and the summaries of the index in use.
+// mirror copies the progress and the in-memory summaries from p, the index in use, to x, where readers see them.
 func (x *Index) mirror(p *Index) {
 	x.outcomes.Store(p.outcomes.Load())
 	x.convictions.Store(p.convictions.Load())
@@ -232,7 +242,8 @@ func (x *Index) mirror(p *Index) {
 	x.announce()
 }
 
-// firstCompleteTime returns a time after every act whose verdict may precede a partial index.
+// firstCompleteTime returns the time from which a partial index has the verdicts on all acts. A verdict on an earlier
+// act may lie before the index's first entry.
 func (x *Index) firstCompleteTime() (treaty.Time, error) {
 	first := x.log.FinalLedgerTime()
 	counts, errCounts := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
@@ -244,6 +255,7 @@ func (x *Index) firstCompleteTime() (treaty.Time, error) {
 	for _, v := range verdicts {
 		first = min(first, v.Verdict.LedgerTime)
 	}
-	// A public log rounds ledger times down.
+	// Add PublishEvery because a public log rounds ledger times down, and SealAhead because an act may be dated ahead
+	// of ledger time.
 	return first.Add(x.net.Accord.Policy.SealAhead() + treaty.PublishEvery), errors.Join(errCounts, errIndexes, err)
 }

@@ -9,16 +9,19 @@ import (
 	"truceline/treaty"
 )
 
-// The index lists few enough records of each nation about one subject that f liars together stay well below
-// MaxRecordsAbout. The rest are only in the log.
+// The index limits each nation's records about one subject, so that f lying nations together stay well below
+// MaxRecordsAbout and cannot crowd out the honest ones. Records beyond the limit are only in the log.
 const (
-	// MaxRecordsAbout is the number of records about an incident after which readers stop.
+	// MaxRecordsAbout is the most records about one incident that a reader of the index loads.
 	MaxRecordsAbout = 2000
-	// RemarksPerNation is the number of one nation's remarks that a dossier shows. The index lists at least one more.
+	// RemarksPerNation is how many of one nation's remarks the page of a verdict shows. The index keeps at least one
+	// more, so that the page can tell that some are omitted.
 	RemarksPerNation = 20
-	// remarksOfLiars is the number of remarks about one subject that f nations may have indexed between them.
+	// remarksOfLiars is how many remarks about one subject the index keeps from f nations together. Each nation gets an
+	// equal share.
 	remarksOfLiars = 300
-	// findingsPerNation bounds a nation's attestations and withdrawals, of which only the first counts.
+	// findingsPerNation bounds the indexed attestations and withdrawals of one nation about one subject. The tally
+	// counts only the first.
 	findingsPerNation = 8
 )
 
@@ -28,8 +31,8 @@ type Record struct {
 	Index uint64
 }
 
-// Record returns the record at an index, or the record that a statement at that index publishes. For any other entry,
-// and with an error, it returns an empty record.
+// Record returns the record at a log index. If the entry is a treaty.Statement, the public form of a record, it returns
+// the record that the statement publishes. For any other entry, and on an error, it returns an empty record.
 func (x *Index) Record(i uint64) (Record, error) {
 	entry, err := x.log.Entry(i)
 	if err != nil || treaty.IsDerived(entry) && !treaty.IsStatement(entry) {
@@ -47,8 +50,9 @@ func errWrongType(i uint64, want string) error {
 	return fmt.Errorf("the %s is corrupt: entry %d is not %s", StoreName, i, want)
 }
 
-// addAbout lists an attestation or remark under its subject, unless its nation has used up its quota. Findings have a
-// separate quota (a lane), so that a nation's remarks do not displace them.
+// addAbout indexes an attestation or remark under its subject, unless its nation has used up its quota for that
+// subject. Attestations and withdrawals have a quota (a lane) separate from plain remarks, so that remarks cannot
+// displace them.
 func (w *writer) addAbout(i uint64, r *treaty.Record, subject treaty.Hash) error {
 	if subject.IsZero() {
 		return nil

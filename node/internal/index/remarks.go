@@ -12,7 +12,8 @@ import (
 func (w *writer) addRemark(i uint64, r *treaty.Record) error {
 	policy := &w.net.Accord.Policy
 	if policy.LimitsRemarks() && r.Remark.Withdraws == nil {
-		// The tally ignores remarks beyond a nation's quota, so no page, harm or coverage may rest on them.
+		// The tally ignores remarks beyond a nation's quota, so the index drops them too, even if they report harm or
+		// coverage.
 		n, err := w.increment(w.key(kindRemarks, []byte(r.Nation)))
 		if err != nil || n > treaty.MaxRemarks {
 			return err
@@ -38,7 +39,8 @@ func (w *writer) resetRemarkQuotas() error {
 	return w.batch.DeleteRange(w.key(kindRemarks), w.key(kindRemarks+1), nil)
 }
 
-// Coverage returns the indexes below size of each nation's first coverage reports for a day, by class and nation.
+// Coverage returns the log indexes of each nation's first coverage report for a day and class of fire, ordered by class
+// and nation. It considers only the first size entries.
 func (x *Index) Coverage(day treaty.Time, size uint64) (indexes []uint64, err error) {
 	from, to := x.key(kindCoverage, kv.Uint64(uint64(day))), x.key(kindCoverage, kv.Uint64(uint64(day)+1))
 	err = kv.Each(x.db, from, to, func(_, value []byte) error {
@@ -50,8 +52,8 @@ func (x *Index) Coverage(day treaty.Time, size uint64) (indexes []uint64, err er
 	return indexes, err
 }
 
-// addHarm files a remark on harm under its case, where it replaces the nation's previous remark from the same source.
-// It ignores a remark about an unknown subject.
+// addHarm indexes a remark that reports harm (casualties or damage) under the first incident of its event. The remark
+// replaces the nation's previous report from the same source. A remark about an unknown subject is ignored.
 func (w *writer) addHarm(i uint64, r *treaty.Record, source treaty.HarmSource) error {
 	incident := r.Remark.About
 	if at, _, ok := w.log.Find(incident); ok {
@@ -75,15 +77,16 @@ func (w *writer) addHarm(i uint64, r *treaty.Record, source treaty.HarmSource) e
 	return w.set(w.key(kindHarm, caseID[:], []byte(r.Nation), []byte{sourceNumber}), kv.Uint64(i))
 }
 
-// Harm returns the harm that nations have reported for an incident's case, or nil.
+// Harm returns the casualties and damage that nations have reported for an incident's event, or nil.
 func (x *Index) Harm(incident treaty.Hash) (*treaty.HarmCount, error) {
 	reports, err := x.HarmReports(incident)
 	return x.net.CountHarm(reports), err
 }
 
-// HarmReports returns each nation's latest report from each source on the harm of an incident's case.
+// HarmReports returns the reports of casualties and damage for an incident's event: each nation's latest report from
+// each source.
 func (x *Index) HarmReports(incident treaty.Hash) ([]treaty.SaidHarm, error) {
-	// Finding the case reads the log, which is unnecessary while no nation has reported any harm.
+	// Return early if no nation has reported any harm, because finding the event's first incident reads the log.
 	reported, err := scanAscending(x.db, x.key(kindHarm), 0, math.MaxUint64, 1)
 	if err != nil || len(reported) == 0 {
 		return nil, err
@@ -103,7 +106,8 @@ func (x *Index) HarmReports(incident treaty.Hash) ([]treaty.SaidHarm, error) {
 	return reports, err
 }
 
-// LatestHarm returns the index of the latest remark on harm for each case that has one.
+// LatestHarm returns the log index of each event's latest report of casualties or damage, keyed by the event's first
+// incident.
 func (x *Index) LatestHarm() (map[treaty.Hash]uint64, error) {
 	latest, prefix := map[treaty.Hash]uint64{}, x.key(kindHarm)
 	err := kv.Each(x.db, prefix, x.key(kindHarm+1), func(key, value []byte) error {

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// Reply is a party's reply that at least f+1 nations have filed, so that one of them is honest.
+// Reply is a party's reply that at least f+1 nations have filed, so that at least one honest nation vouches for it.
 type Reply struct {
 	Party   treaty.Party    `json:"party"`
 	Text    string          `json:"text"`

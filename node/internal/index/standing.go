@@ -16,7 +16,8 @@ func (x *Index) Status(v FinalVerdict) (standing.Status, error) {
 	return standing.StatusOf(x, v.ID, v.Verdict)
 }
 
-// Successor implements standing.History. A successor in this log takes precedence over one in a later accord's.
+// Successor returns the verdict that supersedes the given one, and implements standing.History. A superseding verdict
+// in this log takes precedence over one in a later accord's log.
 func (x *Index) Successor(verdict treaty.Hash) (standing.Entry, error) {
 	id, err := kv.Get(x.db, x.key(kindSupersede, verdict[:]))
 	if err != nil {
@@ -44,7 +45,7 @@ func (x *Index) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, e
 	return incident, first.ID, err
 }
 
-// SupersededBy returns the id of a verdict's successor, or zero.
+// SupersededBy returns the id of the verdict that supersedes the given one, or zero.
 func (x *Index) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
 	successor, err := x.Successor(verdict)
 	return successor.ID, err
@@ -71,11 +72,12 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 	return entry, err
 }
 
-// CaseOf returns the incident that opened an incident's case, or zero if it is unknown.
+// CaseOf returns the id of an incident's case: the first incident about the same event, which later incidents amend. It
+// returns zero if the incident is unknown.
 func (x *Index) CaseOf(incident treaty.Hash) (treaty.Hash, error) { return x.caseOf(x.db, incident) }
 
 func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, error) {
-	if x.net.IsPublicLog() { // a public log has no incidents, but each verdict names its case
+	if x.net.IsPublicLog() { // a public log has no incidents, but each verdict names its event's first incident
 		first, err := x.firstVerdictOn(db, incident)
 		if err != nil || first.Verdict == nil {
 			return incident, err
@@ -84,7 +86,9 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 	}
 	for {
 		i, _, ok := x.log.Find(incident)
-		if !ok { // an inquiry's verdict names an earlier accord's incident, or the inquiry itself
+		// The id may come from an inquiry's verdict, which names an earlier accord's incident or the inquiry itself.
+		// Neither is an entry of this log.
+		if !ok {
 			first, err := x.firstVerdictOn(db, incident)
 			if first.Verdict == nil {
 				return treaty.Hash{}, err

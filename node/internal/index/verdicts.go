@@ -140,7 +140,8 @@ func (x *Index) FirstDecidedAt(t treaty.Time) (uint64, error) {
 	return uint64(first), failure
 }
 
-// Recent returns the last verdicts in [from, to) that were decided at or after since: at most limit, oldest first.
+// Recent returns up to limit of the latest verdicts with log indexes in [from, to), oldest first. It omits verdicts
+// that were decided before the ledger time since.
 func (x *Index) Recent(from, to uint64, since treaty.Time, limit int) (list []FinalVerdict, err error) {
 	indexes, err := x.Matching(&Filter{}, from, to, limit)
 	if err != nil {
@@ -160,7 +161,8 @@ func (x *Index) Recent(from, to uint64, since treaty.Time, limit int) (list []Fi
 	return list, nil
 }
 
-// StrikeOn returns the id of the standing BREACH for a strike that rests on the BREACH of a passage, or zero.
+// StrikeOn takes the id of a BREACH verdict on a passage, and returns the id of the BREACH verdict on the strike in
+// which that passage ended. It returns zero if there is none, or if it is superseded.
 func (x *Index) StrikeOn(passage treaty.Hash) (none treaty.Hash, err error) {
 	at, final, _ := x.log.Find(passage)
 	if !final {

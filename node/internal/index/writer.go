@@ -109,7 +109,7 @@ func (w *writer) addRecord(i uint64, r *treaty.Record) error {
 	return nil
 }
 
-// addDerived indexes an entry of the tally other than a verdict or statement.
+// addDerived indexes an entry that the tally has derived, other than a verdict or a treaty.Statement.
 func (w *writer) addDerived(i uint64, entry []byte) error {
 	if treaty.IsHourlyCount(entry) {
 		return w.addHourlyCount(i, entry)
