@@ -17,7 +17,8 @@ import (
 	"truceline/treaty"
 )
 
-// Folder is the name of the store in a data folder, and in the second copy.
+// Folder is the name of the store's subfolder, both in a data folder and in the folder of the second copy
+// (Config.CopyDir).
 const Folder = "exhibits"
 
 // The suffixes of file names; see the package comment.
@@ -121,7 +122,8 @@ func (d folder) remove(hash treaty.Hash, suffixes ...string) (err error) {
 	return cmp.Or(err, d.sync(d.dir))
 }
 
-// syncEvery bounds unsynced bytes, whose flush would otherwise delay the node's synced votes on the same disk.
+// syncEvery is the number of bytes after which a file is synced. One large flush would delay the node's votes, which
+// are synced to the same disk.
 const syncEvery = 4 << 20
 
 // write copies r to a temporary file, and calls finish to install it.
@@ -171,7 +173,8 @@ func (d folder) verify(hash treaty.Hash, suffix string) error {
 	return CheckStream(hash.String(), f)
 }
 
-// CheckStream reads a file of the store to its end, and returns ErrAltered if its name is not its hash.
+// CheckStream reads a file of the store to its end. If the name is a bare hash, it returns ErrAltered unless the
+// content matches that hash.
 func CheckStream(name string, r io.Reader) error {
 	sum := sha256.New()
 	if _, err := io.Copy(sum, r); err != nil {
@@ -193,7 +196,7 @@ func (d folder) writeLabel(f File, suffix string) error {
 	})
 }
 
-// readLabel returns at least the hash, also with an error.
+// readLabel reads a file's JSON metadata. Even on an error, the result has its Hash set.
 func (d folder) readLabel(hash treaty.Hash, suffix string) (f File, err error) {
 	r, err := d.fs.Open(d.path(hash, suffix))
 	if err != nil {
@@ -206,7 +209,8 @@ func (d folder) readLabel(hash treaty.Hash, suffix string) (f File, err error) {
 	return f, nil
 }
 
-// markHeld records that a file's content is in the folder.
+// markHeld writes the metadata of a file whose content is now in the folder, and removes the remains of its transfer or
+// upload.
 func (d folder) markHeld(f File) error {
 	f.Damage, f.Size = "", d.size(f.Hash, content)
 	if err := d.writeLabel(f, label); err != nil {
@@ -222,7 +226,8 @@ func (d folder) restoreFrom(source folder, f File) error {
 	return d.markHeld(f)
 }
 
-// markDamaged sets any content aside, and records that the file is to be fetched again if its size is known.
+// markDamaged renames a damaged file's content, if any, to HASH.altered. If the file's size is known, it also marks the
+// file to be fetched again.
 func (d folder) markDamaged(f File, damage error) error {
 	f.Damage = damage.Error()
 	if err := ignoreMissing(d.install(d.path(f.Hash, content), f.Hash, altered)); err != nil {

@@ -7,15 +7,16 @@ import (
 	"truceline/internal/fsck"
 )
 
-// A checker collects the findings of Check with their repairs.
+// A checker collects the faults that Store.Check finds, with a repair for each.
 type checker struct {
 	own, second folder
 	out         *fsck.Report
 	repairs     []func() error
 }
 
-// Check verifies every file of a stopped node and its second copy, and reports each fault with the file's name. It
-// changes nothing, and returns the function that repairs the faults. filed is the result of FiledBy.
+// Check verifies every exhibit file of a stopped node, including the second copies in Config.CopyDir, and reports each
+// fault with the file's name. It changes nothing, and returns the function that repairs the faults. filed is the result
+// of FiledBy.
 func (s *Store) Check(filed []File, out *fsck.Report, progress fsck.Progress) (repair func() error, err error) {
 	files, err := s.own.expected(slices.Concat(filed, s.own.damaged()))
 	if err != nil {

@@ -16,7 +16,7 @@ const (
 	askWait = time.Second
 	// A nation is asked again after these times, depending on whether it held the file.
 	reaskHolder, reaskOther = time.Minute, time.Second
-	// maxRemembered bounds the tables of answers and of fetches, which are emptied when they are full.
+	// maxRemembered bounds the maps Store.answers and Store.fetched, which are emptied when they are full.
 	maxRemembered = 100_000
 )
 
@@ -62,8 +62,8 @@ func (s *Store) Holders(ctx context.Context, files []treaty.Hash) map[treaty.Has
 	return holders
 }
 
-// ask probes a nation for each file by requesting zero bytes, which succeeds only if it holds the file. Files with the
-// oldest answers go first, so that successive calls cover a list that is too long for one.
+// ask probes a nation for each file by requesting zero bytes, which succeeds only if the nation holds the file. Files
+// with the oldest answers go first, so that successive calls cover a list that is too long for one call.
 func (s *Store) ask(ctx context.Context, peers Peers, nation treaty.Nation, files []treaty.Hash) {
 	last := func(file treaty.Hash) answer {
 		s.mu.Lock()

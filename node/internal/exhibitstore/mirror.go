@@ -11,14 +11,15 @@ const freeShare = 20
 
 var errOverQuota = errors.New("the node does not fetch it unasked, for lack of disk space or quota")
 
-// usage is the store's content from one nation.
+// usage measures the files in the store that one nation has filed.
 type usage struct {
-	bytes   int64 // held or wanted
-	waiting int   // files
+	bytes   int64 // of the files that are held or still to be fetched
+	waiting int   // the number of files still to be fetched
 }
 
-// Mirror fetches files that no officer has asked for, so that they outlast their filer's disk. It skips a file that
-// would exceed the filer's quota, because a hostile nation can cite its own files in one inquiry after another.
+// Mirror fetches files that no officer has asked for, so that they survive if the filing nation loses its disk. It
+// skips a file that would exceed that nation's quota, because a hostile nation could otherwise fill the disk by citing
+// its own files in one inquiry after another.
 func (s *Store) Mirror(files []File) (err error) {
 	var used map[treaty.Nation]usage
 	for _, f := range files {
@@ -41,7 +42,7 @@ func (s *Store) Mirror(files []File) (err error) {
 	return err
 }
 
-// usage returns the disk usage by filing nation. It skips unreadable labels, which Check reports.
+// usage returns the disk usage by filing nation. It skips unreadable metadata files, which Store.Check reports.
 func (d folder) usage() map[treaty.Nation]usage {
 	used := map[treaty.Nation]usage{}
 	for _, f := range d.pending() {

@@ -15,11 +15,12 @@ import (
 const (
 	maintainEvery = time.Minute
 	uploadExpiry  = 24 * time.Hour
-	// maxTransfers bounds the running transfers of one nation's files, so that its files cannot hold up the others'.
+	// maxTransfers bounds the concurrent transfers of files that one nation has filed, so that they cannot hold up
+	// other nations' files.
 	maxTransfers = 2
 )
 
-// Fetch records durably that a file is wanted, and returns at once. Run transfers it.
+// Fetch durably marks a file as wanted, and returns at once. [Store.Run] then transfers the file.
 func (s *Store) Fetch(f File) error {
 	s.labels.Lock()
 	defer s.labels.Unlock()
@@ -45,7 +46,8 @@ func (s *Store) notify() {
 	}
 }
 
-// pending returns the wanted files, the smallest first. Check reports labels that cannot be read.
+// pending returns the files that are still to be fetched, the smallest first. It skips unreadable metadata files, which
+// Store.Check reports.
 func (d folder) pending() (files []File) {
 	hashes, _ := d.list(wanted)
 	for _, hash := range hashes {
@@ -57,7 +59,7 @@ func (d folder) pending() (files []File) {
 	return files
 }
 
-// damaged returns the wanted files that the folder once held.
+// damaged returns the files that must be fetched again because the folder's copy was lost or altered.
 func (d folder) damaged() []File {
 	return slices.DeleteFunc(d.pending(), func(f File) bool { return f.Damage == "" })
 }
@@ -121,13 +123,14 @@ func (s *Store) inherit(old folder, f File) error {
 	case !s.own.has(f.Hash, content):
 		return errors.Join(s.own.writeLabel(f, wanted),
 			ignoreMissing(s.own.install(old.path(f.Hash, partial), f.Hash, partial)))
-	case f.Damage != "": // fsck expects the file in the earlier accord's folder
+	case f.Damage != "": // restore a lost file to the earlier accord's folder, where fsck expects it
 		return old.restoreFrom(s.own, f)
 	}
 	return old.remove(f.Hash, wanted, partial)
 }
 
-// expected returns the files that the folder should hold: those with content or a label, and those that were filed.
+// expected returns the files that the folder should hold: the given filed ones, and any whose content or metadata is in
+// the folder.
 func (d folder) expected(filed []File) (files []File, err error) {
 	hashes, err := d.list(content, label)
 	seen := map[treaty.Hash]bool{}
@@ -173,7 +176,7 @@ func (d folder) removeExpired() (err error) {
 	return err
 }
 
-// updateCopy adds to the second copy every file that it lacks.
+// updateCopy copies to the folder of the second copy (Config.CopyDir) every file that is missing there.
 func (s *Store) updateCopy(ctx context.Context) {
 	if s.cfg.CopyDir == "" {
 		return

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// A chunkRequest is the request of peer.MethodExhibit, in big-endian order. The reply is the bytes of the file, and is
-// shorter only at its end.
+// A chunkRequest is the request of peer.MethodExhibit, in big-endian order. The reply holds the requested bytes, and is
+// shorter than Length only at the end of the file.
 type chunkRequest struct {
 	Hash           treaty.Hash
 	Offset, Length uint32
@@ -39,7 +39,8 @@ func (s *Store) Serve(_ context.Context, nation treaty.Nation, raw []byte) ([]by
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.New("the file cannot be read") // without the path, which the peer need not learn
 	}
-	// A transfer measures the link with the last byte, and Holders asks for none.
+	// Do not log probes as downloads. A transfer requests the last byte to measure the round trip, and Holders requests
+	// zero bytes.
 	if probe := req.Offset > 0 && int64(req.Offset) == d.size(req.Hash, content)-1; n > 0 && !probe {
 		s.logFetch(d, copyAt{nation, req.Hash})
 	}
@@ -60,7 +61,7 @@ func (s *Store) logFetch(d folder, c copyAt) {
 	}
 	s.mu.Unlock()
 	if !logged {
-		f, _ := d.readLabel(c.file, label) // the hash suffices
+		f, _ := d.readLabel(c.file, label) // on an error f still has the hash, which suffices for the log
 		s.cfg.Log.Info("a nation fetches an exhibit", "by", c.nation, "exhibit", f.String(), "sha256", c.file.String())
 	}
 }

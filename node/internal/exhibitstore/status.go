@@ -20,9 +20,11 @@ type Status struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// Status returns the state of a file without reading it. An upload counts as absent.
+// Status returns the state of a file without reading its content. An upload that is not filed yet counts as absent.
 func (s *Store) Status(hash treaty.Hash) Status {
-	f, err := s.own.readLabel(hash, wanted) // first, because a transfer removes it last
+	// Read the HASH.wanted file first. A finishing transfer removes it after installing the content, so the opposite
+	// order could miss both.
+	f, err := s.own.readLabel(hash, wanted)
 	if d, held := s.holder(hash); held {
 		size := d.size(hash, content)
 		return Status{State: Held, Received: size, Size: size}

@@ -3,14 +3,14 @@
 // Each file is named after its SHA-256, and all state is in the folder:
 //
 //	HASH           the unchanged content; peers can fetch it
-//	HASH.json      its File, so that a loss is noticed and reported by name
-//	HASH.wanted    the File of a transfer that is not complete
+//	HASH.json      its label (a File as JSON), so that a loss is noticed and reported by name
+//	HASH.wanted    the label of a file whose transfer is not complete
 //	HASH.part      the bytes of that transfer so far
 //	HASH.upload    content that an officer has not filed yet; private, and deleted after a day
 //	HASH.altered   content that did not match its hash
 //
-// A store also reads the stores of the machine's earlier accords. It never reads a successor's, whose files a nation
-// that has left must not get.
+// A store also reads the stores of the machine's earlier accords. It never reads the store of a successor, because a
+// nation that is not a member of the successor could then fetch the successor's files.
 package exhibitstore
 
 import (
@@ -42,7 +42,7 @@ type File struct {
 	Size  int64         `json:"size"`
 	Name  string        `json:"name"`
 	Filer treaty.Nation `json:"filed_by"`
-	// Damage is set while a file that this node held is being fetched again.
+	// Damage describes how this node's copy was lost or altered. It is set while the file is being fetched again.
 	Damage string `json:"damage,omitempty"`
 }
 
@@ -59,7 +59,7 @@ func (f File) String() string {
 type Config struct {
 	FS  vfs.FS
 	Dir string // the accord's data folder
-	// CopyDir is the folder of the second copy.
+	// CopyDir is the folder in which the store keeps a second copy of every file. If it is empty, no copy is kept.
 	CopyDir string
 	// Earlier returns the machine's earlier accords.
 	Earlier func() []Earlier
@@ -68,7 +68,8 @@ type Config struct {
 	Log   *slog.Logger
 }
 
-// Earlier is the data folder of an earlier accord. Once that has ended, the store takes over its transfers.
+// Earlier is the data folder of an earlier accord. Once that accord has ended, the current store takes over its
+// unfinished transfers.
 type Earlier struct {
 	FS    vfs.FS
 	Dir   string
@@ -81,21 +82,21 @@ type Store struct {
 	own  folder
 	wake chan struct{}
 
-	labels sync.Mutex // serializes changes between held, wanted and damaged
+	labels sync.Mutex // serializes the changes of a file's state: held, wanted or damaged
 
 	mu          sync.Mutex
 	problems    map[treaty.Hash]string // why each transfer is waiting
 	copyProblem string
 	peers       Peers                // set by Run
-	answers     map[copyAt]answer    // see Holders
-	fetched     map[copyAt]time.Time // when each was last logged
+	answers     map[copyAt]answer    // whether each peer holds each file; see Holders
+	fetched     map[copyAt]time.Time // when each peer's download of each file was last logged
 
-	parsing      sync.Mutex // bounds the memory of Describe, and guards its cache
+	parsing      sync.Mutex // lets Describe parse only one file at a time, to bound memory; also guards its cache
 	descriptions map[treaty.Hash]*exhibit.Description
 	cachedPlaces int
 }
 
-// New returns a store. It creates its folder with the first file.
+// New returns a store. The store's folder is created when the first file is written.
 func New(cfg Config) *Store {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	if cfg.Earlier == nil {
@@ -131,7 +132,8 @@ func (s *Store) checkSpace(size int64) error {
 	return nil
 }
 
-// Put stores an upload, which stays private until Keep. declared is its size, or -1 if that is unknown.
+// Put stores an upload, which stays private until [Store.Keep] is called for it. declared is the upload's size, or -1
+// if the size is unknown.
 func (s *Store) Put(r io.Reader, declared int64) (hash treaty.Hash, size int64, err error) {
 	limit := declared
 	if declared < 0 {
@@ -171,8 +173,8 @@ func (s *Store) Keep(f File) error {
 	return s.own.markHeld(f)
 }
 
-// findLocally ensures that the folder has a verified file, if necessary from an earlier accord or the second copy.
-// The caller holds s.labels.
+// findLocally ensures that the store's folder has an intact copy of a file. If necessary, it copies the file from an
+// earlier accord's store or from Config.CopyDir. The caller holds s.labels.
 func (s *Store) findLocally(hash treaty.Hash) error {
 	damage := s.own.verify(hash, content)
 	if errors.Is(damage, ErrAltered) {
@@ -211,7 +213,7 @@ func (s *Store) earlier() (folders []folder) {
 	return folders
 }
 
-// holder returns the folder that has a filed file.
+// holder returns the folder, of this accord or an earlier one, that has a file's content. It ignores unfiled uploads.
 func (s *Store) holder(hash treaty.Hash) (folder, bool) {
 	if s.own.has(hash, content) {
 		return s.own, true
@@ -245,11 +247,12 @@ func (s *Store) Open(hash treaty.Hash) (vfs.File, int64, error) {
 	return f, d.size(hash, suffix), err
 }
 
-// maxCachedPlaces bounds the cache of descriptions, which is emptied when it is full.
+// maxCachedPlaces bounds the cache of descriptions, measured by the geographic points in them plus 100 for each
+// description. The cache is emptied when it is full.
 const maxCachedPlaces = 200_000
 
-// Describe reads a file or an upload in a sandbox. A failure of the parser gives an empty description, which is cached
-// like any other. The caller must not modify the result.
+// Describe parses a file or an upload in a sandbox. If the parser fails, the description is empty, and is cached like
+// any other. The caller must not modify the result.
 func (s *Store) Describe(hash treaty.Hash) (*exhibit.Description, error) {
 	s.parsing.Lock()
 	defer s.parsing.Unlock()

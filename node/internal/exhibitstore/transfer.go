@@ -25,7 +25,7 @@ type Peers interface {
 
 const (
 	firstRetry, lastRetry = time.Second, time.Minute
-	// distrustFor is how long a nation is not asked after it alone sent a wrong file.
+	// distrustFor is how long a nation is not asked again after it was the only source of a file with the wrong hash.
 	distrustFor = time.Hour
 )
 
@@ -39,10 +39,12 @@ type transfer struct {
 	file  File
 	slots chan struct{}
 
-	// contributors holds the nations that sent the bytes so far. The empty name stands for sources before a restart.
+	// contributors holds the nations that sent the bytes so far. The empty name stands for the unknown nations that
+	// sent bytes before this node restarted.
 	contributors map[treaty.Nation]bool
 	distrusted   map[treaty.Nation]time.Time // the time until which each nation is not asked
-	// mismatch is set once the bytes were wrong. From then on, sources are not mixed, so that the liar can be named.
+	// mismatch is set once a downloaded file has had the wrong hash. From then on, each download uses a single source,
+	// so that a nation that sends wrong bytes can be identified.
 	mismatch error
 }
 
@@ -74,7 +76,7 @@ func (t *transfer) run(ctx context.Context) {
 func (t *transfer) attempt(ctx context.Context) error {
 	f, err := t.store.own.readLabel(t.file.Hash, wanted)
 	if err != nil || t.store.restore(f) == nil {
-		return ignoreMissing(err) // an officer may have uploaded the file
+		return ignoreMissing(err) // the file is no longer wanted, for example because an officer has uploaded it
 	}
 	t.file = f
 	var failure error
@@ -93,7 +95,8 @@ func (t *transfer) attempt(ctx context.Context) error {
 	return cmp.Or(failure, t.mismatch, errNoSource)
 }
 
-// sources returns the nations to ask: first those that have contributed, then the filer, then the rest.
+// sources returns the nations to ask: first those that have already sent part of the file, then the nation that filed
+// it, then the rest.
 func (t *transfer) sources() []treaty.Nation {
 	rank := func(n treaty.Nation) int {
 		return slices.Index([]bool{t.contributors[n], n == t.file.Filer, true}, true)

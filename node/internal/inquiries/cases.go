@@ -106,7 +106,8 @@ func (d *Desk) addReplies(k *api.Case) error {
 	})
 }
 
-// withOpened calls read with the newest ledger in which an inquiry has opened, or returns ErrUnknown.
+// withOpened calls read with an inquiry and the index of the newest accord's ledger in which the inquiry has opened. It
+// returns ErrUnknown if there is no such ledger.
 func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry) error) error {
 	result := ErrUnknown
 	err := d.eachIndex(func(x *index.Index) error {
@@ -122,13 +123,14 @@ func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry)
 	return cmp.Or(err, result)
 }
 
-// load returns the part of a case that is in the ledgers.
+// load returns an inquiry as the ledgers describe it, without the content of the exhibits' files.
 func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) (err error) {
 		k, err = d.assemble(x, summarize(x, q), q.Determinations)
 		return err
 	})
-	// A new request replaces an earlier accord's inquiry only if that inquiry was unfinished.
+	// If this accord has a request with the same id as an earlier accord's inquiry, show the request only if the
+	// earlier inquiry was left unfinished.
 	unfinished := err == nil && k.Accord != d.Net.Digest && (k.Pending() || k.State == treaty.InquiryTransferred)
 	v, isPending := d.pending(id)
 	if isPending && (unfinished || errors.Is(err, ErrUnknown)) {
@@ -169,7 +171,8 @@ func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Re
 	return k, err
 }
 
-// addVerdicts sets the subject and the decision. current is the subject according to the tally, or zero.
+// addVerdicts sets k.Subject, the verdict under inquiry, and k.Decision, the inquiry's own verdict. current is the id
+// of the verdict under inquiry according to the tally, or zero.
 func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 	k.Decision, _, err = d.findVerdict(k.Verdict)
 	requested, id := k.Request.Subject()
@@ -180,13 +183,14 @@ func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 		current = k.Decision.Amends
 	}
 	k.Subject, _, err = d.findVerdict(cmp.Or(current, id))
-	if k.Subject == nil { // a new member may lack the earlier ledger
+	if k.Subject == nil { // a nation that joined later may lack the earlier accord's ledger
 		k.Subject = &api.Verdict{ID: id, Verdict: requested}
 	}
 	return err
 }
 
-// findVerdict returns a FINAL verdict of any accord on this machine and its entry, or nil.
+// findVerdict looks up a FINAL verdict in all accords on this machine. It returns the verdict and its ledger entry, or
+// nil.
 func (d *Desk) findVerdict(id treaty.Hash) (found *api.Verdict, entry []byte, err error) {
 	err = d.eachIndex(func(x *index.Index) error {
 		i, final, _ := x.Log().Find(id)

@@ -12,15 +12,18 @@ import (
 )
 
 const (
-	// actSlack is how far outside the subject's period an act may lie. A larger gap suggests a typing error.
+	// actSlack is how far the time in a determination may lie outside the period under inquiry. A larger gap suggests a
+	// typing error.
 	actSlack = 24 * time.Hour
-	// clockSlack allows for the officer's clock.
+	// clockSlack is how far the time in a determination may lie in the future, since the officer's clock may be fast.
 	clockSlack = time.Minute
-	// placeSlackM is how far outside the subject's area any act may lie.
+	// placeSlackM is how many metres the place in a determination may lie outside the area under inquiry, whatever the
+	// weapon.
 	placeSlackM = 10_000
 )
 
-// check refuses a determination, the officer's own or an adopted one, that cannot describe the subject's act.
+// check refuses a determination whose time, place or weapon cannot fit the act under inquiry. It applies to the
+// officer's own determination and to one copied from another nation.
 func (d *Desk) check(k *api.Case, b *treaty.Determination) error {
 	subject := areaOf(k)
 	if b.Finding == treaty.Breach {
@@ -40,8 +43,8 @@ func (d *Desk) check(k *api.Case, b *treaty.Determination) error {
 	return checkPlace(subject, b)
 }
 
-// areaOf returns the place and period of an inquiry's subject. If the subject is a verdict, they come from the verdict
-// that now stands.
+// areaOf returns the place and period that an inquiry is about. For an inquiry into a verdict, they come from the
+// verdict that now stands, which may have superseded the one in the request.
 func areaOf(k *api.Case) analysis.Subject {
 	s := analysis.SubjectOf(&k.Request)
 	if v := k.Subject; v != nil {
@@ -50,8 +53,8 @@ func areaOf(k *api.Case) analysis.Subject {
 	return s
 }
 
-// reachM returns how far a firing position may lie from the impact. Some missiles and drones fly farther, but a bound
-// of thousands of kilometres would pass every typing error.
+// reachM returns how many metres a firing position may lie from the impact. Some missiles and drones fly farther, but a
+// bound of thousands of kilometres would catch no typing errors.
 func reachM(class treaty.EventClass) float64 {
 	switch class {
 	case treaty.ClassSmallArms, treaty.ClassShot, treaty.ClassBurst, treaty.ClassMortar:
@@ -89,7 +92,8 @@ var unspecific = []treaty.EventClass{
 	treaty.ClassBurst, treaty.ClassShot, treaty.ClassMuzzleFlash, treaty.ClassThermal, treaty.ClassOther,
 }
 
-// checkClass refuses a class that a clause, or one above it, cannot cover at any calibre.
+// checkClass refuses a determination whose clause, or a parent of that clause, cannot apply to its class of weapon at
+// any calibre.
 func checkClass(accord *treaty.Accord, b *treaty.Determination) error {
 	i := slices.IndexFunc(accord.Clauses, func(c treaty.Clause) bool { return c.ID == b.Clause })
 	if i < 0 || slices.Contains(unspecific, b.Class) {

@@ -14,12 +14,14 @@ import (
 	"truceline/treaty"
 )
 
-// Continue files again, under this accord, the nation's part of each inquiry that the predecessor left open. It is
-// periodic: each call files what the tally accepts by then, so it needs no state across a restart.
+// Continue carries over each inquiry that the predecessor left open, by filing this nation's request, exhibits and
+// determination again under this accord. It is called periodically. Each call files whatever the tally accepts by then,
+// so no state has to survive a restart.
 func (d *Desk) Continue(ctx context.Context) error {
 	accord, now, earlier := d.Net.Accord, d.Index.Log().FinalLedgerTime(), d.Earlier()
 	i := slices.IndexFunc(earlier, func(a EarlierAccord) bool { return a.Net.Digest == accord.Follows })
-	// A new member has filed nothing, and its copy of the ledger may not reach an inquiry's end yet.
+	// Skip a nation that was not a member of the predecessor. It has nothing to file again, and its incomplete copy of
+	// the old ledger may show an ended inquiry as open.
 	if i < 0 || earlier[i].Net.Index(d.Nation) < 0 ||
 		now < accord.Founded || now > accord.Founded.Add(accord.Inquiries.Within()) {
 		return nil
@@ -36,8 +38,9 @@ func (d *Desk) Continue(ctx context.Context) error {
 	return err
 }
 
-// unfinished returns the predecessor's transferred inquiries, and its open ones if its network is lost. The subject
-// of each request is the verdict that stood at the change.
+// unfinished returns the inquiries that the predecessor handed over to this accord. If the predecessor's network
+// stopped before the handover, it returns the inquiries that were still open. Each request is updated to name the
+// verdict that stood when the accord changed.
 func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err error) {
 	state := treaty.InquiryTransferred
 	if !live && x.Log().FinalLedgerTime() < d.Net.Accord.Founded {
@@ -62,9 +65,10 @@ func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err err
 }
 
 func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord) (err error) {
-	id := k.Request.ID() // differs from k.ID if the subject was superseded
+	id := k.Request.ID() // differs from k.ID if the verdict under inquiry was superseded
 	v, _ := d.pending(id)
-	if v.State != treaty.InquiryOpen { // all nations join, since the requesters may have left the accord
+	// Every nation files the request, since the nations that first made it may have left the accord.
+	if v.State != treaty.InquiryOpen {
 		err = d.refile(ctx, &k.Request)
 	}
 	for _, x := range k.Exhibits {
@@ -87,7 +91,8 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 	return errors.Join(err, d.refileVote(ctx, b, filesOf(exhibits)))
 }
 
-// refileVote files an earlier determination, unless the officer has signed a newer one or the subject has changed.
+// refileVote files this nation's determination from the previous accord again, unless the officer has signed a newer
+// one or the verdict under inquiry has been superseded.
 func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
 	d.voting.Lock()
 	defer d.voting.Unlock()
@@ -101,7 +106,7 @@ func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []
 	return d.refile(ctx, b, files...)
 }
 
-// refileCustody files the earlier holders of an exhibit again, because a new member may lack the earlier ledger.
+// refileCustody files an exhibit's chain of custody again, because a new member may lack the earlier ledger.
 func (d *Desk) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, heldBy []string) error {
 	note := d.custodyNote(x, heldBy)
 	if _, pending := d.pending(x.Inquiry); note == nil || !pending {
@@ -113,7 +118,8 @@ func (d *Desk) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, held
 	return d.refile(ctx, note)
 }
 
-// refile signs a statement once, as soon as it would have an effect.
+// refile signs a statement from the previous accord again. It does nothing if it has already done so, or if the tally
+// would not accept the statement yet.
 func (d *Desk) refile(ctx context.Context, body treaty.Body, files ...exhibitstore.File) error {
 	key := treaty.HashOf(treaty.Encode(body))
 	if d.refiled[key] || d.refusal(body) != "" {
@@ -132,7 +138,7 @@ func (d *Desk) refile(ctx context.Context, body treaty.Body, files ...exhibitsto
 	return nil
 }
 
-// sameClause reports whether a clause and those above it are identical in two accords.
+// sameClause reports whether a clause and all its parent clauses are identical in two accords.
 func sameClause(a, b *treaty.Accord, id treaty.ClauseID) bool {
 	encode := func(accord *treaty.Accord) []byte {
 		return treaty.Encode(slices.DeleteFunc(slices.Clone(accord.Clauses),

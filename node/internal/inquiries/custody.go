@@ -42,7 +42,8 @@ func (d *Desk) Retract(ctx context.Context, id treaty.Hash, o *api.Retract) (*ap
 	return receipt, nil
 }
 
-// custodyNote returns the remark that lists the earlier holders of an exhibit, or nil if there are none.
+// custodyNote returns the remark that states an exhibit's chain of custody: who held it before it was filed. It returns
+// nil if heldBy names nobody.
 func (d *Desk) custodyNote(x *treaty.InquiryExhibit, heldBy []string) *treaty.Remark {
 	var lines []string
 	for _, holder := range heldBy {
@@ -56,7 +57,8 @@ func (d *Desk) custodyNote(x *treaty.InquiryExhibit, heldBy []string) *treaty.Re
 	return (&treaty.ExhibitNote{Exhibit: x.Cite(d.Nation).ID, Text: strings.Join(lines, "\n")}).Remark()
 }
 
-// addNotes adds the custody and the retractions that one ledger has to a case's exhibits.
+// addNotes sets the chain of custody and any retraction of each of an inquiry's exhibits, from the remarks in one
+// ledger.
 func addNotes(x *index.Index, k *api.Case) error {
 	// later reports whether a record follows the end of the inquiry.
 	later := func(r index.Record) (bool, error) {
@@ -85,7 +87,7 @@ func addNotes(x *index.Index, k *api.Case) error {
 	return nil
 }
 
-// addHolders asks the other nations which of a case's files they hold.
+// addHolders asks the other nations which of an inquiry's files they hold, and lists the holders of each exhibit.
 func (d *Desk) addHolders(ctx context.Context, k *api.Case) {
 	var files []treaty.Hash
 	for _, x := range k.Exhibits {

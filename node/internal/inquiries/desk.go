@@ -36,15 +36,15 @@ type Desk struct {
 	Now     func() treaty.Time
 	Log     *slog.Logger
 
-	refiled map[treaty.Hash]bool // the bodies that Continue has submitted
+	refiled map[treaty.Hash]bool // the hashes of the statements that Continue has submitted
 
 	upkeep upkeep
 
-	// voting keeps the node from replacing a determination that the officer has just signed.
+	// voting keeps the node's automatic votes from replacing a determination that the officer has just signed.
 	voting sync.Mutex
 
 	mu      sync.Mutex
-	signed  map[treaty.Hash]signedVote // by inquiry: the latest since the node started
+	signed  map[treaty.Hash]signedVote // by inquiry: the latest determination that this node has signed since its start
 	changes map[treaty.Hash]Change     // by inquiry
 }
 
@@ -57,7 +57,7 @@ type EarlierAccord struct {
 	ReadIndex func(read func(*index.Index) error) error
 }
 
-// ErrUnknown means that no ledger on this machine has an inquiry.
+// ErrUnknown means that no ledger on this machine has an inquiry with the given id.
 var ErrUnknown = errors.New("this node knows no such inquiry: copy the id from truceline inquiry list")
 
 // eachIndex calls read for this accord and then for the earlier ones, newest first.
@@ -71,19 +71,21 @@ func (d *Desk) eachIndex(read func(*index.Index) error) error {
 	return err
 }
 
-// pending returns the tally's view of a requested or open inquiry.
+// pending returns the tally's state of a requested or open inquiry.
 func (d *Desk) pending(id treaty.Hash) (v tally.InquiryView, ok bool) {
 	d.Tally(func(s *tally.State) { v, ok = s.Inquiry(id) })
 	return v, ok
 }
 
 const (
-	// readWait and signWait limit how long a read and a filing wait for finality.
+	// readWait and signWait limit the wait for records to become FINAL: readWait before an inquiry is read, and
+	// signWait when a statement is filed.
 	readWait = 2 * time.Second
 	signWait = 10 * time.Second
 )
 
-// await reports whether the index satisfies a condition within a time.
+// await waits until the function holds returns true, checking it whenever the index grows. It returns false if the time
+// limit passes first.
 func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -100,13 +102,15 @@ func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool
 	}
 }
 
-// catchUp lets the index reach the tally, so that an officer sees what another has just filed.
+// catchUp waits briefly until all ordered records are FINAL and indexed, so that an officer sees what another officer
+// has just filed.
 func (d *Desk) catchUp(ctx context.Context) {
 	ordered := d.Ordered()
 	d.await(ctx, readWait, func() bool { return d.Index.Indexed() >= ordered })
 }
 
-// sign submits a statement that would have an effect, once the node has verified and kept the files that it names.
+// sign checks that a statement would have an effect, verifies and permanently stores the files that it names, and then
+// submits it.
 func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
 	if err := d.admit(body); err != nil {
 		return nil, err
@@ -116,7 +120,7 @@ func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore
 			return nil, err
 		}
 	}
-	// The limit starts here, because hashing large files can take longer.
+	// Start the timeout only now, because hashing large files can take longer than signWait.
 	ctx, cancel := context.WithTimeout(ctx, signWait)
 	defer cancel()
 	return d.Submit(ctx, body)
@@ -127,7 +131,7 @@ func (d *Desk) admit(body treaty.Body) error {
 	if err := body.Check(); err != nil {
 		return err
 	}
-	if d.Index.LacksHistory() { // the officer may not have seen every exhibit
+	if d.Index.LacksHistory() { // with an incomplete ledger, the officer may not have seen every exhibit
 		return fmt.Errorf("%w: see truceline node status, and try again later", ledger.ErrIncomplete)
 	}
 	if why := d.refusal(body); why != "" {
@@ -145,7 +149,7 @@ func (d *Desk) file(ctx context.Context, body treaty.Body, files ...exhibitstore
 	return d.receipt(ctx, r), nil
 }
 
-// receipt waits briefly for a record to become FINAL.
+// receipt waits briefly for a record to become FINAL, and returns the officer's receipt for it.
 func (d *Desk) receipt(ctx context.Context, r *treaty.Record) *api.Receipt {
 	receipt := &api.Receipt{Inquiry: r.InquiryID(), Record: r.ID}
 	if r.InquiryExhibit != nil {
@@ -182,7 +186,7 @@ func (d *Desk) refusal(body treaty.Body) (why string) {
 	return why
 }
 
-// explain turns the tally's reason into a message with a remedy.
+// explain turns the tally's reason for rejecting a statement into an error that tells the officer what to do.
 func (d *Desk) explain(why string) error {
 	switch parties := d.Net.Accord.Parties; why {
 	case tally.RejectedRepeated:

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// Determine signs the nation's conclusion. It refuses unless the node holds every file relied on, unaltered.
+// Determine signs the nation's determination in an inquiry. It refuses unless the node holds an unaltered copy of every
+// exhibit that the determination cites.
 func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) (*api.Receipt, error) {
 	k, err := d.loadPending(ctx, id)
 	if err != nil {
@@ -43,7 +44,7 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 	return receipt, nil
 }
 
-// draft completes the officer's input to a determination.
+// draft builds a determination from the officer's input, and fills the empty fields with defaults.
 func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 	base, err := defaults(k, o)
 	if err != nil {
@@ -68,7 +69,8 @@ func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, erro
 	return b, err
 }
 
-// voteAsOfficer signs a determination, unless its subject or an overlap has changed what the officer must know.
+// voteAsOfficer signs the officer's determination. It refuses if the verdict under inquiry is no longer the one that
+// the officer saw, or if the breach could be counted twice (see checkOverlaps).
 func (d *Desk) voteAsOfficer(
 	ctx context.Context, k *api.Case, b *treaty.Determination, o *api.Determine, files []exhibitstore.File,
 ) (*treaty.Record, error) {
@@ -88,7 +90,8 @@ func (d *Desk) voteAsOfficer(
 	return d.vote(ctx, k, b, files...)
 }
 
-// A signedVote is a determination that this node has signed, with the verdict that was the subject then.
+// A signedVote identifies a determination that this node has signed, and the verdict that was under inquiry at that
+// time.
 type signedVote struct{ record, subject treaty.Hash }
 
 // vote signs a determination. The caller holds d.voting.
@@ -133,7 +136,8 @@ func citedIDs(b *treaty.Determination) (ids []treaty.Hash) {
 	return ids
 }
 
-// defaults returns the adopted determination, or the act as the subject describes it.
+// defaults returns the values for the fields that the officer left empty. They come from the other nation's
+// determination that the officer adopts, or else from the verdict or area under inquiry.
 func defaults(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 	if !o.Adopt.IsZero() {
 		i := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Record == o.Adopt })

@@ -61,8 +61,9 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 	return receipt, nil
 }
 
-// isAnnotation reports whether a file marks objects that were presumably read from imagery. Under rules 3 this also
-// requires another nation's imagery in the inquiry, so that a nation's marks alone still count as a source.
+// isAnnotation reports whether a file marks objects that were presumably read from imagery, so that it is not an
+// independent source. Under rules 3 it returns true only if another nation has filed imagery in the inquiry. Without
+// such imagery, the marks still count as a source.
 func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 	imagery := func(kind treaty.ExhibitKind) bool {
 		return kind == treaty.ExhibitSatellite || kind == treaty.ExhibitAerial || kind == treaty.ExhibitPhoto
@@ -75,7 +76,7 @@ func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 		slices.ContainsFunc(k.Exhibits, func(o api.Exhibit) bool { return o.Nation != d.Nation && imagery(o.Kind) })
 }
 
-// describe completes the officer's details from the file.
+// describe builds an exhibit's record from the officer's input, and fills the empty fields from the file's content.
 func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 	file, size, err := d.Files.Open(a.File)
 	if err != nil {
@@ -91,7 +92,8 @@ func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 		Producer: cmp.Or(a.Producer, content.Producer), From: a.From, Until: a.Until,
 		Position: cmp.Or(a.Position, content.Position),
 	}
-	if x.From == 0 && content.TimeUncertain == "" { // the record cannot state that a time is uncertain
+	// Use the file's time only if it is certain, because the record cannot mark a time as uncertain.
+	if x.From == 0 && content.TimeUncertain == "" {
 		x.From, x.Until = content.From, cmp.Or(a.Until, content.Until)
 	}
 	if x.Position == nil {
@@ -103,7 +105,8 @@ func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 	return x, err
 }
 
-// footprint returns a scene's outline if it fits in a record, or else the bounding box of all places in the file.
+// footprint returns the ground that a file covers: the outline of an image if that has few enough vertices for a
+// record, or else the bounding box of all places in the file.
 func footprint(content *exhibit.Description) []treaty.Position {
 	places := content.Places()
 	if len(places) == 0 || len(content.Footprint) == 1 && len(places) <= treaty.MaxFootprint {
@@ -119,7 +122,8 @@ func footprint(content *exhibit.Description) []treaty.Position {
 	return []treaty.Position{at(south, west), at(south, east), at(north, east), at(north, west), at(south, west)}
 }
 
-// Fetch starts the transfers that are not running yet, and returns the state of each file.
+// Fetch starts fetching the files of the given exhibits from other nations, unless that is already under way. It
+// returns the state of each file.
 func (d *Desk) Fetch(_ context.Context, id treaty.Hash, f *api.Fetch) ([]api.FileStatus, error) {
 	k, err := d.load(id)
 	if err != nil {

@@ -9,16 +9,18 @@ import (
 	"truceline/treaty"
 )
 
-// Rules 3 keep counting a determination after its subject is superseded or its exhibit is retracted. The functions in
-// this file let each node protect its own nation's vote, as far as that is possible without an abstention.
+// Under rules 3, the tally keeps counting a determination after the verdict under inquiry is superseded or a cited
+// exhibit is retracted. The rules have no way to take a vote back, so the functions in this file let each node replace
+// its own nation's outdated determination with a harmless one.
 
-// markLapsed marks, under rules 3, the determinations in a pending case that were signed before its subject changed.
+// markLapsed marks the determinations of a pending inquiry that were signed before the verdict under inquiry was
+// superseded. It acts only under rules 3, where the tally does not do this itself.
 func (d *Desk) markLapsed(k *api.Case) {
 	if k.Subject == nil || d.Net.Accord.Policy.BindsDeterminations() {
 		return
 	}
-	// An INCONCLUSIVE from sensors supersedes only another INCONCLUSIVE. It adds no information, and a single nation
-	// can cause it, so it makes no determination lapse.
+	// An INCONCLUSIVE verdict from sensors supersedes only another INCONCLUSIVE. It adds no information, and a single
+	// nation can cause it, so the determinations stay valid.
 	_, requested := k.Request.Subject()
 	undecided := k.Subject.Outcome == treaty.Inconclusive && k.Subject.Basis != treaty.BasisInquiry &&
 		!k.Subject.Withdrawn
@@ -37,16 +39,19 @@ func (d *Desk) markLapsed(k *api.Case) {
 	}
 }
 
-// placeholder returns the determination that replaces a nation's lapsed one. It is chosen so that no quorum that it
-// completes changes which party, if any, is accused.
+// placeholder returns the determination that replaces a nation's lapsed one, which was signed about a verdict that has
+// since been superseded. Its finding is chosen so that a quorum that includes it cannot change which party, if any, is
+// accused.
 func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 	v := k.Subject
-	// A breach without exhibits has no sources, so placeholders and liars alone cannot confirm it.
+	// Repeat the current verdict, without exhibits. A breach needs exhibits as its sources, so placeholders and lying
+	// nations alone cannot confirm one.
 	b := &treaty.Determination{
 		Inquiry: k.ID, Finding: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position, Confidence: treaty.ConfidenceLow, Reasons: treaty.PlaceholderReasons(v.ID),
 	}
-	// The other findings need no sources. Nations alternate between them, so that placeholders cannot form a quorum.
+	// NO_BREACH and INCONCLUSIVE need no exhibits. Nations alternate between these two findings, so that placeholders
+	// alone cannot form a quorum.
 	if slices.Index(k.Lapsed, nation)%2 == 1 {
 		switch v.Outcome {
 		case treaty.NoBreach:
@@ -58,7 +63,8 @@ func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 	return b
 }
 
-// protectVote replaces the nation's determination if it has lapsed, or accuses on a retracted exhibit.
+// protectVote replaces the nation's determination under rules 3 in two situations: the verdict under inquiry has been
+// superseded since the officer signed, or the determination finds a breach and cites a retracted exhibit.
 func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
 	i := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Nation == d.Nation })
 	if i < 0 || d.Net.Accord.Policy.BindsDeterminations() {
@@ -81,7 +87,7 @@ func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
 	current := slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Record == own.Record })
 	last, signed := d.lastSigned(k.ID)
 	if !current || v.Subject != subjectID(k) || signed && !d.indexed(last.record) || d.refusal(b) != "" {
-		return nil // the next pass sees the newer record
+		return nil // the inquiry has changed meanwhile; the next call of Maintain checks again
 	}
 	r, err := d.vote(ctx, k, b)
 	if err == nil {
@@ -91,7 +97,8 @@ func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
 	return err
 }
 
-// awaitPlaceholders gives the other nodes a moment to replace the lapsed votes that b would join.
+// awaitPlaceholders waits briefly until the other nodes have replaced their outdated (lapsed) determinations that agree
+// with b. Otherwise b could complete a quorum with those determinations.
 func (d *Desk) awaitPlaceholders(ctx context.Context, k *api.Case, b *treaty.Determination) {
 	stale := func(vote treaty.InquiryVote) bool {
 		return slices.ContainsFunc(k.Determinations, func(x api.Determination) bool {

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// needs returns what a requested or open inquiry lacks for a verdict.
+// needs lists, as sentences for the officer, what a requested or open inquiry still lacks for a verdict.
 func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []string) {
 	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
 	if err := d.checkSubject(v); err != nil {
@@ -48,14 +48,16 @@ func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []stri
 	return needs
 }
 
-// checkSubject returns an error if the verdict in question is invented or does not stand. The tally cannot know that
-// of an old verdict, or of an earlier accord's.
+// checkSubject returns an error if the verdict under inquiry is invented or does not stand. The tally cannot check this
+// for an old verdict, or for an earlier accord's verdict.
 func (d *Desk) checkSubject(v *tally.InquiryView) error {
 	if v.Subject.IsZero() {
 		return nil
 	}
 	subject, _, err := d.findVerdict(v.Subject)
-	if err != nil || subject == nil && v.State == treaty.InquiryOpen { // one of the f+1 who joined has checked it
+	// An unknown verdict is accepted once the inquiry is open: f+1 nations have joined, so an honest one has checked
+	// it.
+	if err != nil || subject == nil && v.State == treaty.InquiryOpen {
 		return err
 	}
 	return checkStanding(v.Subject, subject)

@@ -16,15 +16,16 @@ import (
 	"truceline/treaty"
 )
 
-// Two reports of one act can differ by this much. Only an officer can tell whether two such reports are one act, so
-// the tally cannot prevent the double count.
+// Two reports of the same act can differ by this much in time and place. Only an officer can tell whether such reports
+// describe one act, so the tally cannot keep the act from being counted twice.
 const (
 	sameActTime = 5 * time.Minute
 	sameActM    = 2000
 )
 
-// overlaps returns the verdicts and open inquiries near a case's subject, or near the act of a breach in acts. The
-// verdicts are the standing breaches, and the other findings of inquiries.
+// overlaps returns the verdicts and open inquiries that may concern the same act as the inquiry k. They are close in
+// time and place to k's subject, or to a breach that one of the given determinations finds. The verdicts are breaches
+// and verdicts of inquiries, and all still stand.
 func (d *Desk) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api.Overlap, err error) {
 	areas := []analysis.Subject{areaOf(k)}
 	for _, b := range acts {
@@ -55,7 +56,8 @@ func (d *Desk) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap,
 		Near: &index.Near{Lat: lat, Lon: lon, Km: (float64(s.Area.RadiusM) + sameActM) / 1000},
 	})
 	for _, v := range verdicts {
-		// If the subject is a verdict from sensors, they have already distinguished it from their other verdicts.
+		// If the inquiry is into a verdict from sensors, skip other verdicts from sensors: the sensors have already
+		// told those acts apart.
 		relevant := v.Basis == treaty.BasisInquiry || v.Outcome == treaty.Breach && k.Subject == nil
 		if relevant && v.ID != subjectID(k) && v.Inquiry != k.ID {
 			text := fmt.Sprintf("verdict %s: %s", v.ID.Short(), events.Summary(v.Verdict))
@@ -70,7 +72,7 @@ func (d *Desk) inquiriesIn(k *api.Case, s analysis.Subject) (found []api.Overlap
 		other := analysis.SubjectOf(&v.Request)
 		near := s.Distance(other.Area.Centre) <= float64(other.Area.RadiusM)+sameActM &&
 			s.Gap(other.From, other.Until).Abs() <= sameActTime
-		// Of two inquiries into one verdict, the later supersedes the earlier.
+		// Skip another inquiry into the same verdict. The later result supersedes the earlier, so nothing counts twice.
 		if near && v.State == treaty.InquiryOpen && v.ID != k.ID && (k.Subject == nil || v.Subject != k.Subject.ID) {
 			text := fmt.Sprintf("open inquiry %s: %q", v.ID.Short(), v.Request.Question)
 			found = append(found, api.Overlap{ID: v.ID, Inquiry: &v.Inquiry, Text: text})
@@ -87,13 +89,14 @@ func (d *Desk) allPending() (views []tally.InquiryView) {
 // maxListed bounds the overlaps that an error message lists.
 const maxListed = 5
 
-// checkOverlaps refuses a breach that could count twice, unless the officer has said that the acts differ.
+// checkOverlaps refuses a determination of BREACH if a nearby verdict or open inquiry may already count the same act,
+// unless the officer has said that the acts differ.
 //
-// A nation accuses in only one of two open inquiries into the same act. Any two quorums share an honest nation, so at
-// most one of them finds the breach.
+// If two open inquiries concern the same act, a nation may accuse in only one of them. Any two quorums share an honest
+// nation, so at most one of the inquiries finds the breach.
 func (d *Desk) checkOverlaps(k *api.Case, b *treaty.Determination, o *api.Determine) error {
 	if b.Finding != treaty.Breach || k.Subject != nil && k.Subject.Party == b.Party {
-		return nil // a confirmation adds no breach
+		return nil // only a new accusation can count twice
 	}
 	overlaps, err := d.overlaps(k, b)
 	if err != nil {

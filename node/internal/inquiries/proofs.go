@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Proofs returns the entries for the case folder of an inquiry that has opened.
+// Proofs returns the ledger entries of an inquiry that has opened, with their inclusion proofs, for export in a case
+// folder.
 func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, err error) {
 	d.catchUp(ctx)
 	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) error {
@@ -49,7 +50,7 @@ func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, 
 	return proofs, err
 }
 
-// verdictChain returns a verdict and its successors, as far as they are in one ledger.
+// verdictChain returns a verdict followed by the verdicts that supersede it in turn, as far as they are in x's ledger.
 func verdictChain(x *index.Index, id treaty.Hash) (chain []index.FinalVerdict, err error) {
 	for {
 		i, final, _ := x.Log().Find(id)
@@ -66,7 +67,7 @@ func verdictChain(x *index.Index, id treaty.Hash) (chain []index.FinalVerdict, e
 }
 
 func prove(log index.Log, indexes []uint64) (*api.Proofs, error) {
-	size, checkpoint, _ := log.Cosigned() // it covers every indexed entry
+	size, checkpoint, _ := log.Cosigned() // the latest checkpoint covers every indexed entry
 	entries, err := index.Load(indexes, func(i uint64) (api.Proof, error) {
 		entry, entryErr := log.Entry(i)
 		path, pathErr := log.ProveRecord(i, size)

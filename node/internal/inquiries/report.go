@@ -11,10 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// maxVerdicts bounds the verdicts that one report reads from each ledger.
+// maxVerdicts bounds the verdicts that the analysis of one inquiry reads from each ledger.
 const maxVerdicts = 20_000
 
-// analyse computes the report of a case whose files have been read.
+// analyse sets k.Report to the analysis of an inquiry's exhibits. Their files must have been read already.
 func (d *Desk) analyse(k *api.Case) error {
 	in := analysis.Input{Net: d.Net, Subject: analysis.SubjectOf(&k.Request), Docket: new(treaty.Docket)}
 	for _, x := range k.Exhibits {
@@ -25,7 +25,8 @@ func (d *Desk) analyse(k *api.Case) error {
 	verdicts, truncated, err := d.standingVerdicts(&index.Filter{From: from, Until: until})
 	in.Verdicts = slices.DeleteFunc(verdicts, func(v analysis.Verdict) bool { return v.Inquiry == k.ID })
 	err = cmp.Or(err, d.eachIndex(func(x *index.Index) error {
-		if in.Subject.Until < in.Net.Accord.Founded { // the line and zones are those of the act's time
+		// use the line and zones of the accord that was in force at the time of the act
+		if in.Subject.Until < in.Net.Accord.Founded {
 			in.Net = x.Net()
 		}
 		return cmp.Or(addNotices(x, &in), addOtherInquiries(x, in.Exhibits))
@@ -50,7 +51,7 @@ func (d *Desk) analyse(k *api.Case) error {
 	return nil
 }
 
-// soleOrigin returns the nation that filed all original files, if there is only one.
+// soleOrigin returns the nation that filed all original (not derived) exhibits, or "" if several nations did.
 func soleOrigin(exhibits []api.Exhibit) (nation treaty.Nation) {
 	seen := map[treaty.Hash]bool{}
 	for _, x := range exhibits {
@@ -65,7 +66,7 @@ func soleOrigin(exhibits []api.Exhibit) (nation treaty.Nation) {
 	return nation
 }
 
-// standingVerdicts returns the matching verdicts of all accords on this machine that stand.
+// standingVerdicts returns the verdicts that match f and have not been superseded, from all accords on this machine.
 func (d *Desk) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, truncated bool, err error) {
 	err = d.eachIndex(func(x *index.Index) error {
 		first, err := x.FirstDecidedAt(f.From.Add(-actSlack))
@@ -92,7 +93,8 @@ func (d *Desk) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, t
 	return verdicts, truncated, err
 }
 
-// addNotices adds the notices that were filed before the subject or an exhibit, and cover its time.
+// addNotices adds the notices that cover the start of the period under inquiry or the time of an exhibit. A notice must
+// have been filed by the time that it covers.
 func addNotices(x *index.Index, in *analysis.Input) error {
 	times := []treaty.Time{in.Subject.From}
 	for _, e := range in.Exhibits {

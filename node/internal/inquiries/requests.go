@@ -48,7 +48,7 @@ func (d *Desk) Join(ctx context.Context, id treaty.Hash) (*api.Receipt, error) {
 	return d.file(ctx, &k.Request)
 }
 
-// loadPending returns an inquiry that accepts statements.
+// loadPending loads an inquiry, and returns an error unless it is requested or open, and so still accepts statements.
 func (d *Desk) loadPending(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	d.catchUp(ctx)
 	k, err := d.load(id)
@@ -66,7 +66,7 @@ func (d *Desk) loadPending(ctx context.Context, id treaty.Hash) (*api.Case, erro
 	return k, d.checkSubject(&v)
 }
 
-// checkStanding returns an error unless v, the result of findVerdict for id, is a verdict that stands.
+// checkStanding returns an error if a verdict is unknown or superseded. v is the result of findVerdict for id.
 func checkStanding(id treaty.Hash, v *api.Verdict) error {
 	switch {
 	case v == nil:

@@ -9,10 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// rightly is the policy of rules 4, under which only evidence against the accused counts as a source.
+// rightly is the policy of rules 4, which counts an inquiry's independent sources correctly: only evidence against the
+// accused is a source.
 var rightly = treaty.Policy{Rules: 4}
 
-// weigh returns the sources of some agreeing determinations. An exhibit counts if more than f of them rely on it.
+// weigh returns the independent sources of evidence behind a group of agreeing determinations. An exhibit counts if
+// more than f of the determinations cite it.
 func weigh(p treaty.Policy, f int, k *api.Case, group ...*treaty.Determination) tally.Sources {
 	exhibits := make([]tally.Exhibit, len(k.Exhibits))
 	for i, x := range k.Exhibits {
@@ -29,7 +31,8 @@ func weigh(p treaty.Policy, f int, k *api.Case, group ...*treaty.Determination) 
 	return tally.WeighSources(p, f, exhibits, subject, group)
 }
 
-// addSources names the sources of the largest group of agreeing nations, and says why other exhibits do not count.
+// addSources lists the independent sources of evidence behind the largest group of agreeing determinations. It also
+// explains, for each other exhibit, why it does not count as a source.
 func addSources(k *api.Case, net *treaty.Network) {
 	var leading []*treaty.Determination
 	for _, x := range k.Determinations {
@@ -77,15 +80,16 @@ func explainDiscount(why tally.Discount, f int) string {
 	}[why]
 }
 
-// omitExhibits removes the retracted exhibits from a determination, and those that rules 3 would miscount for a
-// breach. It returns a note on each.
+// omitExhibits removes the retracted exhibits from a determination. From a BREACH under rules 3, it also removes the
+// exhibits that those rules would count wrongly. It returns a note for the officer on each removed exhibit.
 func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []string) {
 	miscounts := b.Finding == treaty.Breach && !d.Net.Accord.Policy.WeighsSources()
 	submitted := map[treaty.Hash]bool{}
 	for i, why := range weigh(rightly, 0, k, b).Discounts {
 		x := &k.Exhibits[i]
 		submitted[x.File] = submitted[x.File] || why == tally.DiscountSubmission
-		// Rules 3 count a submission or its copy, and let a derived copy disqualify its original.
+		// Rules 3 have two flaws. They count a party's own submission, or a copy of it, as a source. And a copy that is
+		// filed as derived disqualifies its original.
 		wrong := submitted[x.File] || why == tally.DiscountCopy && len(x.DerivedFrom) > 0
 		at := slices.IndexFunc(b.Exhibits, func(c treaty.CitedExhibit) bool { return c.ID == x.ID })
 		if at >= 0 && (x.Retracted || miscounts && wrong) {
@@ -97,8 +101,8 @@ func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []strin
 	return notes
 }
 
-// checkSources refuses a BREACH that would have enough sources under rules 3 only by counting a verdict that is not
-// evidence against the accused.
+// checkSources refuses a BREACH that has enough sources only because rules 3 count the verdict under inquiry as a
+// source, although that verdict is no evidence against the accused party.
 func (d *Desk) checkSources(k *api.Case, b *treaty.Determination) error {
 	needed, have := int(d.Net.Accord.Inquiries.Sources), weigh(rightly, 0, k, b).Count()
 	if b.Finding != treaty.Breach || have >= needed || weigh(d.Net.Accord.Policy, 0, k, b).Count() < needed {

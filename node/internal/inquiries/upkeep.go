@@ -12,21 +12,22 @@ import (
 	"truceline/treaty"
 )
 
-// upkeepEvery is the time between two passes of Maintain while no subject changes.
+// upkeepEvery is the shortest time between two passes of Maintain, unless the verdict under some inquiry has changed.
 const upkeepEvery = 2 * time.Second
 
 // upkeep is the progress of Maintain.
 type upkeep struct {
 	at time.Time
-	// indexed is the size of the index at the last complete pass, and subjects are the verdicts that it saw.
+	// indexed is the size of the index at the last complete pass of Maintain. subjects are the verdicts that were under
+	// inquiry at the last pass.
 	indexed  uint64
 	subjects []treaty.Hash
 }
 
 // A Change describes developments in an open inquiry of which the nation's officer must be informed.
 type Change struct {
-	Lapsed    bool // the nation's determination has lapsed
-	Retracted int  // the number of retracted exhibits
+	Lapsed    bool // the nation's determination concerns a verdict that has since been superseded
+	Retracted int  // the number of exhibits that other nations have retracted
 }
 
 // Change returns the news in an open inquiry, as of the last pass of Maintain.
@@ -36,8 +37,8 @@ func (d *Desk) Change(inquiry treaty.Hash) Change {
 	return d.changes[inquiry]
 }
 
-// Maintain protects the nation's determinations, and fetches the files on which any nation relies. It is periodic, and
-// returns at once if there is nothing new.
+// Maintain replaces the nation's outdated determinations (see protectVote), and fetches the files that any nation's
+// determination cites. It is called periodically, and returns at once if there is nothing new.
 func (d *Desk) Maintain(ctx context.Context) error {
 	u, indexed := &d.upkeep, d.Index.Indexed()
 	if indexed == u.indexed {
@@ -80,7 +81,8 @@ func (d *Desk) changeIn(k *api.Case) Change {
 	return c
 }
 
-// fetchRelied starts the transfers for the open cases, and for the inquiries that have ended since an index.
+// fetchRelied starts fetching the files that determinations cite. It covers the given open inquiries, and those that
+// have ended at or after the log index since.
 func (d *Desk) fetchRelied(cases []*api.Case, since uint64) error {
 	changed, err := d.Index.InquiriesSince(since)
 	for _, q := range changed {
