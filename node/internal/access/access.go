@@ -54,7 +54,7 @@ func (r Role) Includes(other Role) bool {
 
 // Names in the audit log that no officer can have.
 const (
-	// Operator is the holder of operator.token, or of the stopped node's folder.
+	// Operator is a caller who presents operator.token, or who runs a command on the folder of a stopped node.
 	Operator = "operator"
 	// Anonymous is a caller without a valid credential.
 	Anonymous = "anonymous"

@@ -16,7 +16,7 @@ import (
 	"truceline/internal/durable"
 )
 
-// The events of the audit log.
+// The kinds of entry in the audit log, as stored in Entry.Event.
 const (
 	// Act is written before the node does what was requested.
 	Act = "act"
@@ -44,7 +44,8 @@ type Entry struct {
 	Time  time.Time `json:"time"`
 	ID    string    `json:"id"`
 	Event string    `json:"event"`
-	// Officer is the authenticated name, Operator or Anonymous. It never comes from a header or a form.
+	// Officer is the authenticated officer's name, or one of the constants Operator and Anonymous. It never comes from
+	// a header or a form.
 	Officer    string `json:"officer,omitempty"`
 	Role       Role   `json:"role,omitempty"`
 	Credential string `json:"credential,omitempty"`
@@ -56,15 +57,16 @@ type Entry struct {
 	// Status is the HTTP status of the response. It is 0 for an act whose result is unknown.
 	Status int    `json:"status,omitempty"`
 	Reason Reason `json:"reason,omitempty"`
-	// Count is the number of refusals that the entry stands for, if there are several. It describes the last one.
+	// Count is the number of refusals that the entry stands for, if there are several. The other fields then describe
+	// the last refusal.
 	Count int `json:"count,omitempty"`
 	// Details describe the result, for example with the id of the signed record.
 	Details map[string]string `json:"details,omitempty"`
 }
 
 const (
-	// For each officer and reason, the first refusalBurst refusals are logged singly, and then one entry in each
-	// refusalInterval.
+	// For each officer and reason, the first refusalBurst refusals get an entry each. Further refusals are counted, and
+	// summed up in one entry per refusalInterval.
 	refusalBurst    = 200
 	refusalInterval = time.Minute
 	// maxField limits the bytes of a field that a caller controls.
@@ -81,7 +83,8 @@ type Log struct {
 	refusals map[refusalKey]*refusals
 }
 
-// refusalKey separates the limits, so that an anonymous flood cannot hide a revoked officer's attempt.
+// refusalKey gives each officer and reason a separate rate limit, so that a flood of anonymous requests cannot hide a
+// revoked officer's attempt.
 type refusalKey struct {
 	officer string
 	reason  Reason
@@ -92,7 +95,8 @@ type refusals struct {
 	pending Entry // the last unwritten refusal, with the count of all unwritten ones
 }
 
-// Begin durably records an act, and returns its id. After an error the act must not be done.
+// Begin durably logs an action before it is carried out, and returns the entry's id. If Begin fails, the caller must
+// not carry out the action.
 func (l *Log) Begin(e Entry) (id string, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -107,7 +111,8 @@ func (l *Log) End(id string, now time.Time, status int, details map[string]strin
 	return l.append(Entry{Time: now, ID: id, Event: Result, Status: status, Details: details})
 }
 
-// Refuse records a refusal, or only counts it during a flood. It reports whether the refusal was within the limit.
+// Refuse logs a refused request. Above the rate limit it only counts the refusal, for a later entry. It reports whether
+// the refusal was within the limit.
 func (l *Log) Refuse(e Entry) (withinLimit bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -125,7 +130,8 @@ func (l *Log) Refuse(e Entry) (withinLimit bool, err error) {
 	return true, l.writePending(r)
 }
 
-// Flush records the counted refusals whose limit allows it by now, or all of them if the node stops.
+// Flush logs the refusals that Refuse has only counted, as far as the rate limits now allow. If stopping is true, it
+// logs all of them.
 func (l *Log) Flush(now time.Time, stopping bool) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -11,8 +11,9 @@ import (
 	"truceline/internal/durable"
 )
 
-// Merge adds the officers and audit entries of another node's folder, such as a restored copy. Either store may be the
-// older one: no entry is lost, and a revocation in either holds. Merging twice changes nothing.
+// Merge adds the officers and audit entries of another node's folder, such as a restored copy. It does not matter which
+// store is older: no entry is lost, and an officer who is revoked in either store stays revoked. Merging twice changes
+// nothing.
 func (s *Store) Merge(nodeDir string) error {
 	other, err := Open(nodeDir)
 	if err != nil {
@@ -46,7 +47,8 @@ func (b *Officers) merge(others []Officer) error {
 	return b.save(list)
 }
 
-// merge appends the complete lines of a file that the log's file of the same name lacks.
+// merge copies the complete lines of another audit file to this log's file of the same name. It skips lines that are
+// already there.
 func (l *Log) merge(from string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

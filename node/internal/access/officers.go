@@ -25,7 +25,7 @@ const (
 	officersFile    = "officers.json"
 	officersVersion = 1
 	maxOfficersFile = 16 << 20
-	// maxOfficers includes the revoked ones, and keeps the file below maxOfficersFile.
+	// maxOfficers limits the number of officers, including revoked ones, so that the file stays below maxOfficersFile.
 	maxOfficers   = 10_000
 	maxNameLength = 64
 )
@@ -44,7 +44,7 @@ type Officer struct {
 	Credential string `json:"credential"` // ByToken or ByCertificate
 	// SHA256 is the hash of the token, or of the certificate's public key.
 	SHA256 string `json:"sha256"`
-	// Subject and Expires describe the newest certificate that was seen with that key.
+	// Subject and Expires describe the newest certificate that was seen with the officer's public key.
 	Subject string    `json:"subject,omitempty"`
 	Expires time.Time `json:"expires,omitzero"`
 	Added   time.Time `json:"added"`
@@ -199,7 +199,8 @@ func (b *Officers) WithToken(token string) (Officer, bool) {
 	return Officer{}, false
 }
 
-// WithCertificate is like WithToken for a verified certificate. It stores the expiry of a renewed one.
+// WithCertificate is like WithToken for a verified certificate. If the certificate has been renewed, it stores the new
+// expiry date.
 func (b *Officers) WithCertificate(c *x509.Certificate) (Officer, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -210,7 +211,7 @@ func (b *Officers) WithCertificate(c *x509.Certificate) (Officer, bool) {
 	if c.NotAfter.After(b.list[i].Expires) {
 		list := slices.Clone(b.list)
 		list[i].Subject, list[i].Expires = Subject(c), c.NotAfter
-		// If this fails, the alarm about the old certificate stays, and the next request retries.
+		// If saving fails, the alarm about the old certificate's expiry stays on, and the next request retries.
 		_ = b.save(list)
 	}
 	return b.list[i], true

@@ -9,7 +9,8 @@ import (
 	"truceline/internal/durable"
 )
 
-// Open reads the store in a node's folder. It creates no file. A caller that writes holds the folder's lock.
+// Open reads the store in a node's folder. It creates no file. A caller that will write to the store must hold the
+// folder's lock.
 func Open(nodeDir string) (*Store, error) {
 	dir := filepath.Join(nodeDir, Folder)
 	officers, err := openOfficers(dir)

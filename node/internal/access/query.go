@@ -50,7 +50,8 @@ func (l *Log) Read(q Query) (Extract, error) {
 		if x.More || month.AddDate(0, 1, 0).Before(q.Since) {
 			break
 		}
-		if !q.Until.IsZero() && month.After(q.Until.AddDate(0, 0, 1)) { // a result may follow in the next month
+		// The extra day is needed because an act's result may be in the next month's file.
+		if !q.Until.IsZero() && month.After(q.Until.AddDate(0, 0, 1)) {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(l.dir, name))
@@ -64,7 +65,8 @@ func (l *Log) Read(q Query) (Extract, error) {
 	return x, nil
 }
 
-// addBackwards adds the matching lines of a file, newest first. results holds the results that still lack their act.
+// addBackwards adds the matching lines of a file, newest first. Reading backwards, it meets each Result entry before
+// its Act, and keeps the Result in the given map until the Act is found.
 func (x *Extract) addBackwards(text []byte, q *Query, results map[string]Entry) {
 	for _, line := range slices.Backward(slices.Collect(bytes.Lines(text))) {
 		var e Entry

@@ -12,21 +12,24 @@ import (
 	"truceline/treaty"
 )
 
-// Briefing is a case file with the context that the duty officer needs for a decision.
+// Briefing is an incident's case file (its evidence and votes), with the context that the duty officer needs for a
+// decision.
 type Briefing struct {
 	casefile.CaseFile
 
 	// Deadline is when the attestations are counted, and Now is the ledger time.
 	Deadline treaty.Time `json:"deadline"`
 	Now      treaty.Time `json:"ledger_time"`
-	// Standing is the current verdict's outcome if the case was reopened, and otherwise zero.
+	// Standing is the outcome of the event's current verdict if this incident amends an earlier one, and otherwise
+	// zero.
 	Standing treaty.Finding `json:"standing,omitzero"`
-	Means    *Meaning       `json:"means,omitempty"` // the consequences of Own
-	// Decisions lists the duty officers' decisions in this case, newest first.
+	Means    *Meaning       `json:"means,omitempty"` // the consequences of this nation's assessment, CaseFile.Own
+	// Decisions lists the duty officers' decisions on all incidents about this event, newest first.
 	Decisions []*evidence.Decision `json:"decisions"`
 	// Settled is true if this nation's vote can no longer change the verdict.
 	Settled bool `json:"settled"`
-	// Event is set by the operator's API while the incident waits for review.
+	// Event is the group of pending reviews to which the incident belongs. Package operator sets it while the incident
+	// waits for review.
 	Event *ReviewEvent `json:"event,omitempty"`
 }
 
@@ -39,8 +42,8 @@ type Meaning struct {
 	// Agree counts the nations with this finding, including this nation. Needed is the quorum.
 	Agree  int `json:"agree"`
 	Needed int `json:"needed"`
-	// Counts lists the triggers that count the breach, and Meets is the trigger that it would meet. Round is the
-	// round of consultation that would then begin; round 1 opens a consultation.
+	// Counts lists the triggers towards which the breach counts. Meets is the trigger that the breach would complete,
+	// if any. Round is the round of the governments' voting that would then begin; round 1 opens a consultation.
 	Counts []string `json:"counts"`
 	Meets  string   `json:"meets,omitempty"`
 	Round  uint32   `json:"round,omitempty"`

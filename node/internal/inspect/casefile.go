@@ -73,7 +73,8 @@ func summarizeVotes(v *tally.IncidentView) []casefile.NationSays {
 	return out
 }
 
-// addOwnAssessment adds this nation's assessment from the review queue, the outbox or the ledger.
+// addOwnAssessment adds this nation's assessment from the review queue, from the outbox of signed records that are not
+// FINAL yet, or from the ledger.
 func (in *Inspector) addOwnAssessment(f *casefile.File) error {
 	if p, err := in.Evidence.Review(f.Incident); err == nil {
 		f.Own = &p.Attestation.Assessment

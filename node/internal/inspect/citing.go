@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// CitingVerdict is a FINAL verdict, with the number of one sensor's detections that its incident cites.
+// CitingVerdict is a FINAL verdict whose incident cites a given sensor, with the number of that sensor's cited
+// detections.
 type CitingVerdict struct {
 	ID         treaty.Hash    `json:"id"`
 	Outcome    treaty.Finding `json:"outcome"`
@@ -48,7 +49,7 @@ func (rs *Recordings) VerdictsCiting(sensor treaty.SensorID) ([]CitingVerdict, e
 	}
 }
 
-// A citationCounter counts the citations of one sensor. It skips batches that are lost.
+// A citationCounter counts how many detections of one sensor an incident cites. It skips batches that are lost.
 type citationCounter struct {
 	*Recordings
 	sensor, pseudonym treaty.SensorID // older releases sealed the real name, not the pseudonym

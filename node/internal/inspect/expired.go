@@ -23,8 +23,8 @@ type WhyVerdict struct {
 	Withdrawn bool              `json:"withdrawn,omitempty"`
 }
 
-// addExpired sets w.Expired and w.Verdicts, if the detections of the queried time have expired. It lists the verdicts
-// within radius metres and within slack of that time.
+// addExpired handles a query for a time whose detections the node no longer holds. It then sets w.Expired, and lists in
+// w.Verdicts the verdicts within radius metres of the queried place and within slack of the queried time.
 func (in *Inspector) addExpired(w *Why, radius float64, slack time.Duration) error {
 	accord := in.Net.Accord
 	in.Tally(func(s *tally.State) { w.Expired = w.At.Add(accord.Policy.Horizon()) < s.LedgerTime() })
@@ -32,7 +32,7 @@ func (in *Inspector) addExpired(w *Why, radius float64, slack time.Duration) err
 	if !w.Expired {
 		return nil
 	}
-	// The filter selects events by their start, which may be a day before one of their verdicts.
+	// The filter selects events by their start, and an event may start up to a day before one of its acts.
 	found, err := in.FinalEvents(&view.Filter{From: max(0, w.At.Add(-24*time.Hour-slack)), Until: w.At.Add(slack) + 1})
 	if err != nil {
 		return fmt.Errorf("the detections have expired, and the verdicts of that time cannot be read: %w", err)

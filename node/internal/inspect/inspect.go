@@ -24,10 +24,11 @@ type Inspector struct {
 	Tally func(read func(*tally.State))
 	// CarriedNotices returns the previous accord's notices that still apply.
 	CarriedNotices func() []treaty.CountedNotice
-	// Sightings returns the sightings around an event, as the node's own search sees them.
+	// Sightings returns the sightings of people and vehicles near an event and before it, as the node's own search uses
+	// them.
 	Sightings func(*attribution.Event) attribution.Context
 	// FinalEvents returns the events of FINAL verdicts, including those of earlier accords.
 	FinalEvents func(*view.Filter) ([]events.Event, error)
-	// Now reads the sensor clock.
+	// Now reads the clock by which sensor data is dated. It differs from the wall clock only in exercises.
 	Now func() treaty.Time
 }

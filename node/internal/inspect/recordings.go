@@ -33,7 +33,8 @@ type Index interface {
 	Attestations(incident treaty.Hash) ([]*treaty.Record, error)
 }
 
-// ErrUnknownVerdict means that an id does not name a FINAL verdict of this accord. Its text follows the id.
+// ErrUnknownVerdict means that an id does not name a FINAL verdict of this accord. Its message is worded to follow the
+// id.
 var ErrUnknownVerdict = errors.New("is not a FINAL verdict on this node: copy the id from truceline verdict list")
 
 // A citation is one of this nation's detections that an attestation cites.
@@ -44,8 +45,8 @@ type citation struct {
 	citedBy []*treaty.Record // other nations' attestations
 }
 
-// Exhibit returns a sensor's recording behind a verdict, with the proof that it was sealed. A public exhibit discloses
-// only the measurement and its time.
+// Exhibit returns a sensor's recording on which a verdict rests, with the proof that it was sealed. If public is true,
+// the result discloses only the measurement and its time.
 func (rs *Recordings) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	all, err := rs.ownCitations(verdict)
 	if err != nil {
@@ -150,7 +151,8 @@ func (rs *Recordings) buildExhibit(
 ) (*treaty.Exhibit, error) {
 	x := &treaty.Exhibit{Seal: c.seal.Raw(), Index: c.index, Cited: [][]byte{}}
 	size, note, err := store.Checkpoint(c.at)
-	// The checkpoint was lost in a repair. Use a later one, which dates the seal less tightly.
+	// The first checkpoint over the seal was lost in a repair. Use a later one, which proves the seal's age less
+	// precisely.
 	if errors.Is(err, kept.ErrNotKept) {
 		size, note, err = rs.Ledger.CosignedOver(c.at)
 	}

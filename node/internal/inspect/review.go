@@ -16,8 +16,8 @@ type ReviewItem struct {
 	Since      treaty.Time       `json:"since"`
 	Likelihood string            `json:"likelihood"`
 	Assessment treaty.Assessment `json:"assessment"`
-	// Deadline is when the attestations are counted; a later one still counts while the outcome is INCONCLUSIVE.
-	// Now is the ledger time. Both are zero once the tally has pruned the incident.
+	// Deadline is when the attestations are counted. An attestation after the deadline still counts while the outcome
+	// is INCONCLUSIVE. Now is the ledger time. Both are zero once the tally has pruned the incident.
 	Deadline treaty.Time `json:"deadline,omitzero"`
 	Now      treaty.Time `json:"ledger_time,omitzero"`
 	// Outcome is zero while the incident has no verdict. Nations lists the attestations that count.
@@ -25,10 +25,11 @@ type ReviewItem struct {
 	Nations []casefile.NationSays `json:"nations"`
 	// Settled is true if this nation's vote can no longer change the verdict.
 	Settled bool `json:"settled"`
-	// Event is the id under which one decision covers all pending reviews of the same event.
+	// Event is the id of the event to which this review belongs. A decision on that id covers all of the event's
+	// pending reviews.
 	Event treaty.Hash `json:"event,omitzero"`
 
-	firstIncident treaty.Hash // the first incident of its case
+	firstIncident treaty.Hash // the first incident about the same act, which later incidents amend
 }
 
 func newReviewItem(p *evidence.Pending) ReviewItem {
@@ -51,8 +52,9 @@ func (in *Inspector) addVotes(it *ReviewItem, s *tally.State) {
 	}
 }
 
-// isSettled reports whether no decision on an assessment can change its incident's verdict. Late votes replace an
-// INCONCLUSIVE only if the silent nations can still complete a quorum for the assessment's breach, or for NO_BREACH.
+// isSettled reports whether the incident's verdict is beyond the reach of the duty officer's decision. After the
+// deadline, only an INCONCLUSIVE can change, and only if the nations that have not voted can still complete a quorum
+// for NO_BREACH or for the breach in this nation's assessment.
 func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treaty.Assessment) bool {
 	if v.Open() {
 		return false
@@ -72,7 +74,8 @@ func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treat
 	return !canCarry(treaty.NoBreach, "") && (own.Finding != treaty.Breach || !canCarry(treaty.Breach, own.Party))
 }
 
-// byUrgency puts open incidents first, then those that a late vote can change, and each group by deadline.
+// byUrgency orders reviews: first the incidents without a verdict, then those whose verdict a late vote can change,
+// then the settled ones. Each group is ordered by deadline.
 func byUrgency(a, b ReviewItem) int {
 	rank := func(it *ReviewItem) int {
 		switch {

@@ -13,19 +13,21 @@ import (
 
 // ReviewEvent is an event with findings that await the duty officer's decision.
 type ReviewEvent struct {
-	// ID stays the same while more rounds join the event, until it gains a different BREACH or NO_BREACH finding.
+	// ID stays the same while further shots join the event. It changes when the event gains a different BREACH or
+	// NO_BREACH finding.
 	ID treaty.Hash `json:"id"`
 	// Lead is the incident that gives the event its finding.
 	Lead treaty.Hash `json:"lead"`
 	// Settled is true if this nation's vote can change none of the event's verdicts.
 	Settled  bool           `json:"settled"`
-	Findings []FindingCount `json:"findings"` // the lead's first
-	Items    []ReviewItem   `json:"items"`    // in the order of their acts
+	Findings []FindingCount `json:"findings"` // the finding of the incident Lead comes first
+	Items    []ReviewItem   `json:"items"`    // ordered by the time of the act
 
 	ids []treaty.Hash
 }
 
-// FindingCount counts an event's acts with the same class and claim. A reopened case counts once.
+// FindingCount counts an event's acts with the same class, finding, party and clause. An act with several incidents
+// counts once.
 type FindingCount struct {
 	evidence.Claim
 	Class treaty.EventClass `json:"class"`
@@ -37,8 +39,8 @@ func (e *ReviewEvent) Item(incident treaty.Hash) *ReviewItem {
 	return &e.Items[slices.IndexFunc(e.Items, func(it ReviewItem) bool { return it.Incident == incident })]
 }
 
-// ClassOf returns the class under which to show one of the event's items. An impact keeps its class if the event also
-// has a breach.
+// ClassOf returns the class under which to show one of the event's items. This is normally casefile.ShownClass, but an
+// impact is always shown as an impact if the event's main finding is a breach.
 func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 	if it.Assessment.Class == treaty.ClassImpact && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
 		return treaty.ClassImpact
@@ -49,7 +51,7 @@ func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 // MostUrgent returns the item that needs this nation's vote soonest.
 func (e *ReviewEvent) MostUrgent() *ReviewItem { return new(slices.MinFunc(e.Items, byUrgency)) }
 
-// Attestations returns the event's pending attestations: the lead, and then the others by urgency.
+// Attestations returns the event's pending attestations: the one for the incident Lead, and then the others by urgency.
 func (e *ReviewEvent) Attestations() []*treaty.Attestation {
 	all := []*treaty.Attestation{e.Item(e.Lead).attestation()}
 	for _, it := range slices.SortedStableFunc(slices.Values(e.Items), byUrgency) {
@@ -60,7 +62,7 @@ func (e *ReviewEvent) Attestations() []*treaty.Attestation {
 	return all
 }
 
-// ReviewEvents returns the pending reviews as events, the most urgent first.
+// ReviewEvents returns the pending reviews grouped into events, the most urgent first.
 func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
 	var all []*treaty.Attestation
 	items := map[treaty.Hash]ReviewItem{}
@@ -94,7 +96,8 @@ func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
 	return list, nil
 }
 
-// FindReviewEvent returns the waiting event with an id, or with the incident of that id. It returns nil if none waits.
+// FindReviewEvent looks among the events that await review for one that has the given id, or that contains an incident
+// with that id. It returns nil if there is none.
 func (in *Inspector) FindReviewEvent(id treaty.Hash) (e *ReviewEvent, isEventID bool, err error) {
 	list, err := in.ReviewEvents()
 	for i := range list {
@@ -134,7 +137,8 @@ type DecidedEvent struct {
 // maxDecidedEvents limits the result of DecidedEvents.
 const maxDecidedEvents = 20
 
-// DecidedEvents returns the latest decisions that officers made themselves, newest first.
+// DecidedEvents returns the officers' latest decisions, newest first. A decision that was applied to several incidents
+// appears once.
 func (in *Inspector) DecidedEvents() ([]DecidedEvent, error) {
 	all, err := in.allDecisions()
 	list, at := []DecidedEvent{}, map[treaty.Hash]int{}

@@ -19,7 +19,8 @@ import (
 type Why struct {
 	At   treaty.Time     `json:"at"`
 	Near treaty.Position `json:"near"`
-	// Now is the sensor clock. Sound travels for up to a minute, and detections are revealed some seconds later.
+	// Now is the current time of the sensors' clock. An event shortly before Now may be missing, because sound travels
+	// for up to a minute, and detections are revealed some seconds later.
 	Now treaty.Time `json:"now"`
 	// Heard lists the nations with detections that fit the time and place.
 	Heard []WhyHeard `json:"heard"`
@@ -42,8 +43,8 @@ type WhyHeard struct {
 	AfterClose int `json:"after_close,omitempty"`
 }
 
-// WhyEvent is an event that a new search has found, with its state in the ledger. If this nation has signed an
-// assessment of the event, the finding and reasons are the signed ones.
+// WhyEvent is an event that the query found by searching the evidence again, with its state in the ledger. If this
+// nation has signed an assessment of the event, the finding and reasons are the signed ones.
 type WhyEvent struct {
 	Time      treaty.Time       `json:"time"`
 	Position  treaty.Position   `json:"position"`
@@ -61,15 +62,18 @@ type WhyEvent struct {
 }
 
 const (
-	// whyBefore and whyAfter delimit the evidence around the queried time. Sensors report their status every few
-	// minutes, and a sensor with a wrong time zone is an hour late.
+	// A query reads the evidence from whyBefore before the queried time to whyAfter after it. The first covers the
+	// sensors' status reports, which come every few minutes. The second covers a sensor that is an hour late because
+	// its time zone is wrong.
 	whyBefore, whyAfter = 5 * time.Minute, 65 * time.Minute
-	// maxWhyBatches limits a query to the earliest batches. It suffices for 35 nations and a quarter of an hour.
+	// maxWhyBatches is the most batches that a query reads, the earliest first. It suffices for 35 nations and a
+	// quarter of an hour.
 	maxWhyBatches = 16_384
 	soundSpeed    = 340.0 // m/s
 )
 
-// Why searches the evidence around a time and place, in the same way as a backfill.
+// Why searches the evidence around a time and place, in the same way as the node searches a past period when late
+// evidence arrives.
 func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 	place := treaty.Position{LatE7: int64(math.Round(near.Lat * 1e7)), LonE7: int64(math.Round(near.Lon * 1e7))}
 	out := &Why{At: at, Near: place, Now: in.Now(), Events: []WhyEvent{}}
@@ -127,8 +131,8 @@ func (in *Inspector) groundsAt(t treaty.Time) (g search.Grounds) {
 	return g
 }
 
-// signedAssessment copies an event's state in the ledger to w. It returns this nation's latest signed assessment in the
-// event's case, or nil.
+// signedAssessment copies an event's incident and verdict from the tally to w. It returns this nation's latest signed
+// assessment in any incident about the event, or nil.
 func (in *Inspector) signedAssessment(e *attribution.Event, w *WhyEvent) (*treaty.Assessment, error) {
 	var last tally.AttestationView
 	in.Tally(func(s *tally.State) {
@@ -139,7 +143,7 @@ func (in *Inspector) signedAssessment(e *attribution.Event, w *WhyEvent) (*treat
 		v, _ := s.Incident(id)
 		w.Incident, w.Verdict, w.Concluded, w.Withdrawn = id, v.Current, v.CurrentOutcome, s.CaseWithdrawn(id)
 		inCase := []tally.IncidentView{v}
-		if v.Verdict != v.Current || v.Undecided > 0 { // it may have been amended
+		if v.Verdict != v.Current || v.Undecided > 0 { // later incidents may have amended this one
 			inCase = slices.DeleteFunc(s.Kept(), func(o tally.IncidentView) bool { return o.First != v.First })
 		}
 		for _, o := range inCase {

@@ -18,7 +18,7 @@ type caller struct {
 	refused access.Reason
 }
 
-// named reports whether the caller has an officer's own credential.
+// named reports whether the caller used an officer's personal credential, as opposed to the shared operator's token.
 func (c caller) named() bool { return c.SHA256 != "" }
 
 // identify authenticates a request with a token, which may be empty. A token takes precedence over the connection's
@@ -76,8 +76,9 @@ func claimedName(r *http.Request) string {
 	return name[:min(len(name), 100)]
 }
 
-// deciderName returns the name to store with a review decision. The operator's token is shared, so its holder may
-// state a name; older clients send only the header.
+// deciderName returns the officer's name to store with a review decision. An officer with a personal credential is
+// named by it. The operator's token is shared, so its holder may state a name, which older clients send in the From
+// header.
 func deciderName(r *http.Request, stated string) string {
 	if c := trailOf(r).caller; c.named() {
 		return c.Name

@@ -52,7 +52,8 @@ func (s *api) postExhibitFile(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, UploadedFile{hash, size, description, description.Lines()})
 }
 
-// getExhibitFile sends a file as a download of no type, so that a browser never runs another nation's HTML or SVG.
+// getExhibitFile sends a file as an untyped download (application/octet-stream), so that a browser never runs another
+// nation's HTML or SVG.
 func (s *api) getExhibitFile(w http.ResponseWriter, r *http.Request) {
 	hash, err := treaty.ParseHash(r.PathValue("sha256"))
 	if err != nil {
@@ -75,14 +76,15 @@ func (s *api) getExhibitFile(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(&streamWriter{w: w}, f) // the client detects an interruption by Content-Length
 }
 
-// streamReader renews both deadlines before each read, so that a long upload does not time out.
+// streamReader renews the connection's read and write deadlines before each read, so that a long upload does not time
+// out.
 type streamReader struct {
 	body io.Reader
 	conn *http.ResponseController
 }
 
 func (s streamReader) Read(b []byte) (int, error) {
-	_ = s.conn.SetReadDeadline(time.Now().Add(time.Minute)) // a handler without a connection has no deadlines
+	_ = s.conn.SetReadDeadline(time.Now().Add(time.Minute)) // fails only if there is no connection, which is harmless
 	_ = s.conn.SetWriteDeadline(time.Now().Add(2 * time.Minute))
 	return s.body.Read(b)
 }

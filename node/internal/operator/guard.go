@@ -47,9 +47,10 @@ func guard(m http.Handler) http.Handler {
 var pagePath = regexp.MustCompile(
 	`^/$|^/v1/sources/[^/]*/report$|^/(review|report|inquiries|v1/inquiries|v1/exhibit-files)(/|$)`)
 
-// rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects requests that
-// Origin or Sec-Fetch-Site attribute to a web page, except those that the listener's own pages send to a pagePath. To
-// prevent DNS rebinding, Host must be an IP address or localhost, unless the browser has verified the name by TLS.
+// rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects a request whose
+// Origin or Sec-Fetch-Site header shows that a web page sent it. The exception is a request from the listener's own
+// pages to a path that pagePath matches. To prevent DNS rebinding, the Host header must be an IP address or localhost,
+// unless the browser has verified the name by TLS.
 func rejectCrossOrigin(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := r.Host

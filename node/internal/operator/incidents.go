@@ -37,7 +37,8 @@ func (s *api) postReview(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// decideByID applies a decision to the waiting event with an id, or else to that incident alone.
+// decideByID applies a review decision. If id names an event that awaits review, the decision covers all its incidents.
+// Otherwise it covers only the incident with that id.
 func (s *api) decideByID(r *http.Request, id treaty.Hash, d judging.Decision) (map[string]string, error) {
 	if _, err := s.Inspector.Evidence.Review(id); errors.Is(err, evidence.ErrNotFound) {
 		e, isEventID, errEvent := s.Inspector.FindReviewEvent(id)

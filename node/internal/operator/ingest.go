@@ -13,8 +13,9 @@ import (
 )
 
 // postDetections passes sensor input to the source that the path or the sender's token names, or else to the default
-// source. The default source has no tokens, so it treats every sender but the operator as unidentified. trustLocal is
-// false on the sensors' listener, where a proxy or VPN makes all senders look local.
+// source. The default source has no tokens, so it treats every sender but the operator as unidentified. If trustLocal
+// is true, a sender on this machine counts as the operator. It is false on the sensors' listener, where a proxy or VPN
+// can make all senders look local.
 func (s *api) postDetections(trustLocal bool) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		id := cmp.Or(r.PathValue("id"), s.Intake.SourceOf(r), sensorio.PushID)
@@ -37,7 +38,8 @@ func (s *api) fromOperator(r *http.Request) bool {
 	if s.Token != "" && s.identify(r, bearerToken(r)).Role == access.Administrator {
 		return true
 	}
-	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} { // set by a local proxy
+	// With one of these headers, the local sender is only a proxy for somebody else.
+	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
 		if r.Header.Get(h) != "" {
 			return false
 		}

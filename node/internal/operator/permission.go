@@ -15,12 +15,13 @@ type permission struct {
 	open func(*api) bool
 	// basic also accepts the token as the password of basic authentication, for browsers.
 	basic bool
-	// audited requests are in the audit log before their handler runs.
+	// audited means that a request is written to the audit log before its handler runs.
 	audited bool
 }
 
 var (
-	// anybody is the permission for the status, and for sensor input, which has its own credentials.
+	// anybody needs no credential. It is for the status, and for sensor input, whose handlers check their own
+	// credentials.
 	anybody = permission{role: access.Read, open: func(*api) bool { return true }}
 	// readerIfHidden is for routes that show sensor positions. It requires a credential only if HideSensors is set.
 	readerIfHidden = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}
@@ -28,8 +29,8 @@ var (
 	auditedReader  = permission{role: access.Read, audited: true}
 	dutyOfficer    = permission{role: access.DutyOfficer}
 	dutyAct        = permission{role: access.DutyOfficer, audited: true}
-	// dutyActOnceNamed is for an act that released clients send without a token. They keep working until the nation
-	// names its first officer.
+	// dutyActOnceNamed is like dutyAct, but needs no credential until the nation has added its first officer. It is for
+	// an action that released clients send without a token, so that those clients keep working.
 	dutyActOnceNamed = permission{role: access.DutyOfficer, audited: true, open: func(s *api) bool {
 		return s.Access == nil || len(s.Access.Officers.List()) == 0
 	}}
@@ -55,13 +56,14 @@ func (m *router) Handle(pattern string, p permission, h http.Handler) {
 	m.mux.Handle(pattern, m.api.require(p, h))
 }
 
-// handleSignIn adds a page that shows a form to sign in, instead of an error. The page must call api.mayRead.
+// handleSignIn adds a page that shows an unauthenticated caller a sign-in form instead of an error. The page must check
+// the credential itself, with api.mayRead.
 func (m *router) handleSignIn(pattern string, h http.Handler) {
 	m.permissions[pattern] = reader
 	m.mux.Handle(pattern, h)
 }
 
-// mayRead reports whether a request has a valid credential, and audits one that it refuses.
+// mayRead reports whether a request has a valid credential. It writes a wrong or revoked credential to the audit log.
 func (s *api) mayRead(r *http.Request) bool {
 	c := s.identify(r, bearerToken(r))
 	return c.refused != access.NoCredential && s.admit(r, c, reader) == nil
@@ -88,7 +90,7 @@ func (s *api) require(p permission, h http.Handler) http.Handler {
 		if r.Method == http.MethodGet && (c.named() || c.holder.Name != "") {
 			ctx, cancel := context.WithCancel(r.Context())
 			defer cancel()
-			go func() { // a stream of events would otherwise outlast the revocation
+			go func() { // Cancel the request if the officer is revoked, so that a running event stream ends too.
 				if s.Access.Officers.AwaitRevocation(ctx, c.Officer, c.holder) {
 					cancel()
 				}
@@ -105,7 +107,8 @@ type denial struct {
 	err    error
 }
 
-// admit decides whether a caller may proceed, and writes the refusal or the act to the audit log.
+// admit decides whether a caller may proceed, and returns nil if so. It writes a refusal to the audit log, and also an
+// admitted request if p is audited.
 func (s *api) admit(r *http.Request, c caller, p permission) *denial {
 	t := trailOf(r)
 	t.caller = c

@@ -10,11 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// ReviewQueue is the duty officer's work, by event.
+// ReviewQueue holds the duty officer's pending reviews and latest decisions, grouped by event.
 type ReviewQueue struct {
 	Waiting []inspect.ReviewEvent  `json:"waiting"` // the most urgent first
 	Decided []inspect.DecidedEvent `json:"decided"` // newest first
-	// Continuing is the number of decisions that still cover further findings of their events.
+	// Continuing is the number of decisions that are still applied automatically to new findings of the same event.
 	Continuing int `json:"continuing"`
 }
 
@@ -38,7 +38,8 @@ func (s *api) postReviewStop(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, map[string]int{"stopped": n})
 }
 
-// decideEvent applies and audits a decision on an event. Its result has the keys of a decision on the lead incident.
+// decideEvent applies a decision to all pending reviews of an event, and writes it to the audit log. The result has the
+// same keys as for a decision on the event's main incident (e.Lead), plus "event" and "findings".
 func (s *api) decideEvent(r *http.Request, e *inspect.ReviewEvent, d judging.Decision) (map[string]string, error) {
 	d.Officer = deciderName(r, d.Officer)
 	records, err := s.Events.Decide(r.Context(), e.Attestations(), d)
@@ -64,7 +65,8 @@ func decisionResult(incident treaty.Hash, r *treaty.Record) map[string]string {
 	return map[string]string{"record": r.ID.String(), "incident": incident.String()}
 }
 
-// briefing returns the briefing for an incident, or for the lead of a waiting event.
+// briefing returns the briefing for an incident. If id names an event that awaits review, it returns the briefing for
+// the event's main incident.
 func (s *api) briefing(id treaty.Hash) (b *inspect.Briefing, isEventID bool, err error) {
 	e, isEventID, err := s.Inspector.FindReviewEvent(id)
 	if err != nil {

@@ -27,8 +27,8 @@ var reviewFiles embed.FS
 
 var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.html"))
 
-// reviewRoutes adds the duty officer's pages: the review queue, and each case with a form for the decision. They must
-// stay below /review/, where rejectCrossOrigin admits a page's own requests.
+// reviewRoutes adds the duty officer's pages: the review queue, and a page for each incident with a form for the
+// decision. They must stay below /review/, where rejectCrossOrigin admits a page's own requests.
 func (s *api) reviewRoutes(m *router) {
 	page := func(h http.HandlerFunc) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
@@ -103,7 +103,7 @@ func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, prob
 	s.writeReview(w, r, code, p)
 }
 
-// showCase adds the requested case to p and sends the page.
+// showCase adds the incident or event that the request names to p, and sends the page.
 func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
 	p.selectLanguage(r)
 	incident, err := treaty.ParseHash(r.PathValue("incident"))

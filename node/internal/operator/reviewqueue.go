@@ -13,13 +13,14 @@ import (
 	"truceline/treaty"
 )
 
-// waitingRow is an event in the queue, or a finding of an event.
+// waitingRow is a row of the review page: an event in the queue, or one of an event's findings.
 type waitingRow struct {
 	ID, Query, Head, About, State, Said string
 	Findings                            []string
 }
 
-// eventView describes the event that a form decides. Members is empty if it has only one finding.
+// eventView describes the event that a form decides. Members lists the event's findings, and is empty if there is only
+// one.
 type eventView struct {
 	ID, About string
 	Findings  []string
@@ -63,7 +64,7 @@ func (s *api) fillQueue(p *reviewPage, q *ReviewQueue) {
 	}
 }
 
-// fillEvent makes the case's form decide the whole event, if the address names the event or its only finding.
+// fillEvent makes the review form decide the whole event, if the URL names the event or its only finding.
 func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 	t, c, e := p.Words, p.Case, b.Event
 	switch {
@@ -92,7 +93,7 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 	c.addChoices(t, t.Text("review.approve.event"), common)
 }
 
-// aboutEvent states an event's period, and the place of its lead.
+// aboutEvent states an event's period, and the place of its main incident.
 func aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
 	period := formatTime(t, e.Items[0].Assessment.Time)
 	if len(e.Items) > 1 {

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// reviewPage is the template's data, for either the queue or one case.
+// reviewPage is the template's data, for either the review queue or one incident.
 type reviewPage struct {
 	Words                       *words.Words
 	Languages                   []words.Language
@@ -47,12 +47,13 @@ type caseView struct {
 	Facts                                 []struct{ Name, Value string }
 	Earlier                               []decidedRow
 	Choices                               []struct{ Value, Text string } // empty unless a review is pending
-	// Event is set if the form decides a whole event. PartOf is set if it decides one of an event's findings.
+	// Event is set if the form decides a whole event. PartOf is set if the form decides only one of an event's
+	// findings.
 	Event  *eventView
 	PartOf *struct{ ID, Text string }
 }
 
-// detectionView describes a cited detection. Only this nation's detections have media.
+// detectionView describes a cited detection. Only this nation's detections have sounds or pictures.
 type detectionView struct {
 	Text     string
 	Recorded []mediaView
@@ -63,10 +64,11 @@ type mediaView struct {
 	Sound   bool
 }
 
-// A case's page lists at most maxDetections detections, and embeds the media of at most maxRecordings.
+// An incident's page lists at most maxDetections detections, and embeds the sounds and pictures of at most
+// maxRecordings of them.
 const maxDetections, maxRecordings = 60, 6
 
-// fillCase adds one case to p.
+// fillCase adds the details of one incident to p.
 func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 	t := p.Words
 	c := &caseView{
@@ -137,7 +139,8 @@ func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out 
 	return out
 }
 
-// addChoices sets the form's choices. found is the finding that needs no change, or zero.
+// addChoices sets the form's choices: approve, change the finding, or decline. found is the present finding, which is
+// not offered as a change, or zero.
 func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Finding) {
 	c.Choices = nil
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }

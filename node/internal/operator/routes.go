@@ -45,7 +45,7 @@ type Config struct {
 	Token string
 	// Access holds the officers and the audit log. It may be nil.
 	Access *access.Store
-	// HideSensors also requires a credential for routes that show sensor positions.
+	// HideSensors makes the routes that show sensor positions require a credential.
 	HideSensors bool
 
 	Status    func() status.Status
@@ -151,7 +151,7 @@ func (s *api) sensorRoutes(trustLocal bool) *router {
 	return m
 }
 
-// ArchiveHandler returns the operator's API for an ended accord. It uses only Token, Access, Log, Backups and
+// ArchiveHandler returns the operator's API for an ended accord. Of cfg it uses only Token, Access, Log, Backups and
 // Recordings.
 func ArchiveHandler(cfg Config) http.Handler {
 	s := &api{cfg}
@@ -165,8 +165,8 @@ func (s *api) archiveRoutes() *router {
 	return archive
 }
 
-// WithLedger adds the members' view of the ledger to the operator's API, below /ledger/. It uses only Token, Access and
-// Log.
+// WithLedger adds the site of the members' full ledger to the operator's API, below /ledger/. Of cfg it uses only
+// Token, Access and Log.
 func WithLedger(operator, ledger http.Handler, cfg Config) http.Handler {
 	s := &api{cfg}
 	ledger = rejectCrossOrigin(s.require(reader, http.StripPrefix("/ledger", ledger)))

@@ -15,7 +15,8 @@ import (
 	"truceline/internal/durable"
 )
 
-// TokenFile is the file in a node's folder that holds the operator's token. Its reader can sign for the nation.
+// TokenFile is the file in a node's folder that holds the operator's token. Anybody who can read it can sign for the
+// nation.
 const TokenFile = "operator.token"
 
 const minTokenLength, maxTokenLength = 32, 256
@@ -47,7 +48,8 @@ func EnsureToken(dir string) (string, error) {
 	return token, durable.CreateNew(filepath.Join(dir, TokenFile), []byte(token+"\n"), 0o600)
 }
 
-// signTimeout limits a request that signs. It is shorter than the clients' timeout, so they learn the result.
+// signTimeout limits a request that signs a record. It is shorter than the clients' timeout, so that a client gets an
+// answer before it gives up.
 const signTimeout = 15 * time.Second
 
 // signing applies signTimeout to a handler that signs for the nation.

@@ -19,16 +19,17 @@ type trail struct {
 	api     *api // nil in a trail that records nothing
 	request *http.Request
 	caller  caller
-	actID   string // empty until the act is recorded
+	actID   string // the id of the request's entry in the audit log; empty until that is written
 	details map[string]string
 	status  int
-	// refused is set once a refusal is recorded.
+	// refused is set once the request's refusal has been written to the audit log.
 	refused bool
 }
 
 type trailKey struct{}
 
-// trailOf returns a request's trail, never nil. Requests to the sensors' listener get one that records nothing.
+// trailOf returns a request's audit trail, never nil. A request to the sensors' listener gets a trail that records
+// nothing.
 func trailOf(r *http.Request) *trail {
 	if t, ok := r.Context().Value(trailKey{}).(*trail); ok {
 		return t
@@ -36,7 +37,7 @@ func trailOf(r *http.Request) *trail {
 	return &trail{}
 }
 
-// withTrail gives each request a trail, unless an outer handler has done so.
+// withTrail gives each request a trail, which records it in the audit log, unless an outer handler has done so.
 func (s *api) withTrail(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if trailOf(r).api != nil {
@@ -45,7 +46,7 @@ func (s *api) withTrail(h http.Handler) http.Handler {
 		}
 		t := &trail{ResponseWriter: w, api: s, request: r}
 		h.ServeHTTP(t, r.WithContext(context.WithValue(r.Context(), trailKey{}, t)))
-		t.end() // not after a panic, which leaves the result unknown
+		t.end() // not deferred: after a panic the result is unknown, and must not be logged
 	})
 }
 
@@ -53,7 +54,9 @@ func (t *trail) WriteHeader(status int) {
 	if t.status == 0 {
 		t.status = status
 		if status == http.StatusUnauthorized || status == http.StatusForbidden {
-			t.refuse(access.SensorRefused, status, nil) // all other refusals are recorded by now
+			// Every other kind of refusal has been logged before the header is written, so an unlogged one comes from a
+			// sensor's handler.
+			t.refuse(access.SensorRefused, status, nil)
 		}
 	}
 	t.ResponseWriter.WriteHeader(status)
@@ -83,7 +86,7 @@ func certificateSubject(r *http.Request) string {
 
 func (t *trail) stored() bool { return t.api != nil && t.api.Access != nil }
 
-// refuse records the request's first refusal, and returns the response.
+// refuse writes the request's first refusal to the audit log, and returns the response to send.
 func (t *trail) refuse(reason access.Reason, status int, err error) *denial {
 	if t.stored() && !t.refused {
 		e := t.entry()
@@ -104,7 +107,7 @@ func recordRefusal(audit *access.Log, log *slog.Logger, e access.Entry) {
 	}
 }
 
-// begin records the act.
+// begin writes the request to the audit log before it is carried out.
 func (t *trail) begin() error {
 	if !t.stored() || t.actID != "" {
 		return nil
@@ -118,7 +121,7 @@ func (t *trail) begin() error {
 	return nil
 }
 
-// end records the act's result.
+// end writes the request's result to the audit log, if begin has logged the request.
 func (t *trail) end() {
 	if t.actID == "" {
 		return
@@ -128,7 +131,7 @@ func (t *trail) end() {
 	}
 }
 
-// audit describes the result of an act, in the audit log and in the node's log.
+// audit describes the result of a request, for the audit log and in the node's log.
 func (s *api) audit(r *http.Request, message string, attrs ...slog.Attr) {
 	t := trailOf(r)
 	t.details = map[string]string{"what": message}

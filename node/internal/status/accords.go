@@ -13,27 +13,28 @@ import (
 type Accord struct {
 	Accord treaty.Hash `json:"accord"`
 	Runs   bool        `json:"runs"`
-	Ended  bool        `json:"ended,omitempty"` // its ledger can be read
+	Ended  bool        `json:"ended,omitempty"` // the accord has ended, and its ledger can still be read
 	Why    string      `json:"problem,omitempty"`
-	Front  bool        `json:"front,omitempty"` // it has the machine's listeners and sensors
-	// Follows is the accord's predecessor, and From its start. Until is its successor's start, if one is decided.
+	Front  bool        `json:"front,omitempty"` // this accord's node has the machine's listeners and sensors
+	// Follows is the accord's predecessor. From is when the accord starts, and Until is when its successor starts, if
+	// one is decided.
 	Follows treaty.Hash `json:"follows,omitzero"`
 	From    treaty.Time `json:"from,omitempty"`
 	Until   treaty.Time `json:"until,omitempty"`
 	Outside bool        `json:"outside,omitempty"` // this nation is not a member of it
-	Wrong   string      `json:"wrong,omitempty"`   // the most severe condition of that accord's node
-	KeysAt  string      `json:"keys_at,omitempty"` // the location of keys that have outlived the accord
+	Wrong   string      `json:"wrong,omitempty"`   // the most severe fault or task of this accord's node
+	KeysAt  string      `json:"keys_at,omitempty"` // where the keys are, if they still exist after the accord's end
 	// Growing means that this machine is still copying the accord's ledger from other nations.
 	Growing bool `json:"growing,omitempty"`
-	// Stalled is the reason why finality has stalled in its network. Away lists the disconnected nations.
+	// Stalled is the reason why finality has stalled in the accord's network. Away lists the disconnected nations.
 	Stalled string          `json:"stalled,omitempty"`
 	Away    []treaty.Nation `json:"away,omitempty"`
-	// Archive is the state of its old seals. It is nil while its ledger is not open.
+	// Archive is the state of the accord's archive of old seals. It is nil while the accord's ledger is not open.
 	Archive *archiver.Status `json:"archive,omitempty"`
 }
 
-// Summarize fills in a from the status of the accord's running node. A network that was handed over is expected to
-// stall.
+// Summarize fills in the Accord a from the status of that accord's running node. If handedOver is true, a successor has
+// taken over, so stalled finality is expected and is not put in a.Stalled.
 func Summarize(a *Accord, s *Status, handedOver bool) {
 	a.Runs = true
 	all := Conditions(s, s.Now)
@@ -63,7 +64,8 @@ type Successor struct {
 	DecideBy treaty.Time `json:"decide_by,omitempty"`
 }
 
-// Successors lists the proposals that any nation supports, followed by those that this machine has joined.
+// Successors lists the proposed successors that any nation supports, followed by those for which this machine has set
+// up a node.
 func Successors(net *treaty.Network, s *succession.State, decided treaty.Support, local []Accord) (out []Successor) {
 	proposals := slices.Clone(s.Supports)
 	for _, a := range local {

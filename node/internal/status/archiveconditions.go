@@ -8,7 +8,8 @@ import (
 	"truceline/node/internal/archiver"
 )
 
-// archives reports on the archive of this accord, and at the active node also on those of the others.
+// archives adds the conditions of this accord's archive. The node that has the machine's listeners also adds those of
+// the other accords' archives.
 func (c *conditions) archives() {
 	c.archive(&c.s.Archive, "", "")
 	if slices.ContainsFunc(c.s.Accords, func(a Accord) bool { return a.Front }) {
@@ -20,7 +21,7 @@ func (c *conditions) archives() {
 		}
 		other := *a.Archive
 		if other.Problem == c.s.Archive.Problem {
-			other.Problem = "" // the accords share a disk
+			other.Problem = "" // the accords share a disk, so report its problem only once
 		}
 		c.archive(&other, a.Accord.String(), " of accord "+a.Accord.Short())
 	}

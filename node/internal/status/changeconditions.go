@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// Each node reports the change that ends its own accord, and only the active node reports on the machine's other nodes.
-// Thus no condition is reported twice.
+// A machine runs one node for each accord. Each node reports on the handover from its own accord to the successor. Only
+// the active node, which has the machine's listeners, reports on the other nodes. Thus no condition is reported twice.
 
 // LateEvidenceDeadline returns the end of the period in which a replaced accord still accepts evidence. Its members
 // keep their nodes and keys until then.
@@ -22,7 +22,7 @@ func LateEvidenceDeadline(replaced treaty.Time) treaty.Time {
 }
 
 // retired reports whether the accord has ended and this nation is not a member of its successor. If so, it adds the
-// only remaining task; disconnected peers are then no fault.
+// task of stopping the node. No other condition, such as a disconnected peer, then applies.
 func (c *conditions) retired() bool {
 	i := slices.IndexFunc(c.s.Successors, func(x Successor) bool { return x.Decided })
 	if i < 0 || !c.leaves(&c.s.Successors[i]) || c.s.Clock.Now <= LateEvidenceDeadline(c.s.Successors[i].From) {
@@ -92,7 +92,8 @@ func (c *conditions) accords() {
 	}
 }
 
-// connections reports an earlier accord that has stalled, and a successor that would begin without some nations.
+// connections adds a condition for an earlier accord whose finality has stalled, or for a successor whose node is not
+// yet connected to all nations.
 func (c *conditions) connections(a *Accord) {
 	k := alert.Condition{About: a.Accord.String(), Do: statusCommand(a.Accord)}
 	switch {
@@ -114,8 +115,9 @@ func statusCommand(accord treaty.Hash) string {
 	return "truceline node status --dir FOLDER/accords/" + accord.Short() + "*"
 }
 
-// undecided reports a proposed successor that lacks a quorum. A proposal that this nation has neither supported nor
-// joined is reported only if more than f nations support it, and only until its start.
+// undecided adds a condition for a proposed successor that lacks a quorum's support. If this nation has neither
+// supported the proposal nor set up a node for it, the condition applies only if more than f nations support it, and
+// only until its proposed start.
 func (c *conditions) undecided(x *Successor) {
 	n, lead, now := &c.s.Network, x.From.Sub(x.DecideBy), c.s.Clock.Now
 	supported, joined := slices.Contains(x.Supporters, n.Node.Nation), c.accord(x.Accord) != nil
@@ -154,13 +156,14 @@ func (c *conditions) undecided(x *Successor) {
 	c.add(k)
 }
 
-// takesOver reports whether the machine is ready for the decided successor.
+// takesOver adds a condition that states whether the machine is ready for the decided successor.
 func (c *conditions) takesOver(x *Successor) {
 	a, n := c.accord(x.Accord), &c.s.Network
 	k := alert.Condition{Kind: alert.Successor, Class: alert.Task, About: x.Accord.String(), Until: c.wallTime(x.From)}
 	takes := fmt.Sprintf("accord %s takes over at %s", x.Accord.Short(), x.From)
 	switch {
-	case a == nil && len(c.s.Accords) == 0 && c.s.Beside: // older nodes do not say which accords run
+	// the status of an older release does not list the machine's other accords
+	case a == nil && len(c.s.Accords) == 0 && c.s.Beside:
 		return
 	case a == nil:
 		k.What = takes + ", and this nation's node has not joined it"
@@ -176,7 +179,8 @@ func (c *conditions) takesOver(x *Successor) {
 		k.Do = "keep it running; then it says which keys to destroy"
 	case a.Why != "" || !c.isActive(): // reported by c.accords, or the changeover is already done
 		return
-	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy: // until then the others may still join
+	// until DecideBy, other nations may still be setting up their nodes
+	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy:
 		k.Class = alert.Fault
 		k.What = takes + ", and its node is not ready: " + a.Wrong
 		k.Do = statusCommand(x.Accord)

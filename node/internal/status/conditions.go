@@ -51,7 +51,7 @@ type conditions struct {
 
 func (c *conditions) add(k alert.Condition) { c.all = append(c.all, k) }
 
-// fault adds a fault without a subject, so at most one of its kind is active.
+// fault adds a fault with an empty About field, so at most one fault of each kind is active.
 func (c *conditions) fault(k alert.Kind, since time.Time, remedy, format string, args ...any) {
 	what := fmt.Sprintf(format, args...)
 	c.add(alert.Condition{Kind: k, Class: alert.Fault, What: what, Do: remedy, Since: since})

@@ -11,17 +11,19 @@ import (
 	"truceline/treaty"
 )
 
-// CoverageStatus summarizes the current coverage of the line. A cell is one side of one kilometre.
+// CoverageStatus summarizes the current coverage of the line. It counts cells: a cell is one kilometre of the line on
+// one party's side.
 type CoverageStatus struct {
 	Quarter treaty.Time    `json:"quarter"` // the start of the latest complete quarter-hour
 	Cells   int            `json:"cells"`   // the total
 	Covered []CoveredKind  `json:"covered"`
-	Absent  []AbsentNation `json:"absent,omitempty"` // the most useful first
-	// Deaf are this nation's microphones that heard less than half of the breaches near them: they do not count.
+	Absent  []AbsentNation `json:"absent,omitempty"` // the nation whose return would add the most coverage comes first
+	// Deaf lists this nation's microphones that heard less than half of the breaches near them. They do not count
+	// towards coverage.
 	Deaf []treaty.SensorID `json:"deaf,omitempty"`
 }
 
-// CoveredKind counts the covered cells for one class of fire.
+// CoveredKind counts the covered cells (kilometres of the line, on one side) for one class of fire.
 type CoveredKind struct {
 	Class treaty.EventClass `json:"class"`
 	Cells int               `json:"cells"`
@@ -31,7 +33,8 @@ type CoveredKind struct {
 type AbsentNation struct {
 	Nation      treaty.Nation `json:"nation"`
 	Microphones int           `json:"microphones"`
-	// Cells is the number of cells that their return would add, summed over all classes of fire.
+	// Cells is how many more cells (kilometres of the line, on one side) would be covered if these microphones worked
+	// again, summed over all classes of fire.
 	Cells int `json:"cells"`
 }
 
@@ -39,7 +42,8 @@ type AbsentNation struct {
 type CoverageMap struct {
 	CoverageStatus
 	Sides []CoveredSide `json:"sides"`
-	// Plan lists the best sites for more of this nation's microphones. Each site assumes the preceding ones.
+	// Plan lists the best sites for more of this nation's microphones. Each site is chosen on the assumption that the
+	// preceding ones are in use.
 	Plan []ProposedPlace `json:"plan,omitempty"`
 }
 
@@ -56,8 +60,8 @@ type ProposedPlace struct {
 	Km       int             `json:"km"`
 	Party    treaty.Party    `json:"party"` // who holds the ground
 	Position treaty.Position `json:"position"`
-	// Cells counts the cells that the site would cover. Helps counts the cells that it would improve, but that also
-	// need other nations' microphones.
+	// Cells counts the cells (kilometres of the line, on one side) that the site would cover. Helps counts the cells
+	// that it would improve, but that also need other nations' microphones.
 	Cells int `json:"cells"`
 	Helps int `json:"helps"`
 }
@@ -83,8 +87,8 @@ func SummarizeCoverage(net *treaty.Network, nation treaty.Nation, l judging.List
 	return s
 }
 
-// MapCoverage returns the coverage map, or nil if it is not known yet. The map proposes sites for more microphones,
-// each of which hears a howitzer at hearsM metres.
+// MapCoverage returns the coverage map, or nil if it is not known yet. The parameter more is the number of new
+// microphones for which the map proposes sites. Each is assumed to hear a howitzer at hearsM metres.
 func MapCoverage(net *treaty.Network, l judging.Listening, nation treaty.Nation, more int, hearsM int64) *CoverageMap {
 	now := SummarizeCoverage(net, nation, l)
 	if now == nil {

@@ -19,7 +19,8 @@ const (
 	lowDiskPercent = 10
 )
 
-// diskWarningDays leaves time to order and install a disk.
+// diskWarningDays is how many days before the disk is full the operator is warned. It leaves time to order and install
+// a disk.
 const diskWarningDays = 30
 
 func (c *conditions) disk() {

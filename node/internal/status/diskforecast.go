@@ -22,7 +22,7 @@ const (
 // DiskHistory holds hourly samples of a disk's usage for one week. The zero value is empty.
 type DiskHistory struct {
 	Samples  []DiskSample `json:"samples"`
-	daysLeft float64      // of the previous forecast
+	daysLeft float64      // the result of the previous forecast
 }
 
 // DiskSample is one measurement. It records used bytes, not free ones, so that it stays valid if the disk is enlarged.
@@ -34,7 +34,8 @@ type DiskSample struct {
 // Record adds a sample if one is due, and reports whether it did.
 func (h *DiskHistory) Record(now time.Time, d Disk) bool {
 	h.Samples = slices.DeleteFunc(h.Samples, func(s DiskSample) bool {
-		return s.At.After(now) || now.Sub(s.At) > forecastWindow+sampleInterval // the clock may have been set back
+		// samples lie in the future if the clock was set back
+		return s.At.After(now) || now.Sub(s.At) > forecastWindow+sampleInterval
 	})
 	if n := len(h.Samples); n > 0 && now.Sub(h.Samples[n-1].At) < sampleInterval {
 		return false
@@ -53,7 +54,8 @@ func (h *DiskHistory) Forecast(d Disk) *DiskForecast {
 	if growth <= 0 {
 		return f
 	}
-	// Compactions make the free space fluctuate. Ignoring small gains keeps the alarm from flapping.
+	// The database's compactions make the free space fluctuate. Ignore a gain of up to 10 %, so that the alarm does not
+	// turn on and off repeatedly.
 	if days := float64(d.Free) / float64(growth); days < h.daysLeft || days > 1.1*h.daysLeft {
 		h.daysLeft = days
 	}
@@ -61,7 +63,7 @@ func (h *DiskHistory) Forecast(d Disk) *DiskForecast {
 	return f
 }
 
-// growthPerDay returns the larger of the mean and the median daily growth. The mean alone would be blind for a week
+// growthPerDay returns the larger of the mean and the median daily growth. The mean alone would hide growth for a week
 // after a large deletion, and the median alone would miss growth that comes in bursts.
 func (h *DiskHistory) growthPerDay() (growth int64, ok bool) {
 	rate := func(from, to DiskSample) int64 {

@@ -18,15 +18,16 @@ type Inquiry struct {
 	Joined   []treaty.Nation     `json:"joined"`
 	Opened   treaty.Time         `json:"opened,omitempty"`
 	Deadline treaty.Time         `json:"deadline"`
-	// Owed is true if this nation has not joined the request or, once the inquiry is open, has not determined.
+	// Owed is true if this nation has not joined the request or, once the inquiry is open, has not signed a
+	// determination.
 	Owed bool `json:"owed"`
-	// Lapsed is true if this nation has determined only on a verdict that has since been superseded.
+	// Lapsed is true if this nation's determination concerns a verdict that has since been superseded.
 	Lapsed bool `json:"lapsed,omitempty"`
 	// Retracted is the number of exhibits that other nations have retracted.
 	Retracted int `json:"retracted,omitempty"`
 }
 
-// Inquiries returns the tally's inquiries as they concern a nation.
+// Inquiries returns the tally's requested and open inquiries, and marks those in which a nation still has to act.
 func Inquiries(t *tally.State, nation treaty.Nation) (all []Inquiry) {
 	for _, v := range t.Inquiries() {
 		done := slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == nation }) ||
@@ -38,7 +39,8 @@ func Inquiries(t *tally.State, nation treaty.Nation) (all []Inquiry) {
 	return all
 }
 
-// dueInquiries reports a lapsed determination, and a missing one in the last quarter of an inquiry's time.
+// dueInquiries adds a task if this nation's determination concerns a superseded verdict, or if the nation has signed
+// none and three quarters of the inquiry's time have passed.
 func (c *conditions) dueInquiries() {
 	for _, q := range c.s.Inquiries {
 		since := q.Deadline.Add(-q.Deadline.Sub(q.Opened) / 4)
@@ -61,8 +63,8 @@ func (c *conditions) dueInquiries() {
 	}
 }
 
-// inquiries reports requests, openings and retractions. They are news, not tasks: one nation must not make all nodes
-// unhealthy.
+// inquiries reports requested and open inquiries, and retracted exhibits. They are news, not tasks, because a task
+// fails the health check, and one nation must not be able to cause that on all nodes.
 func (c *conditions) inquiries() {
 	for _, q := range c.s.Inquiries {
 		k := alert.Condition{

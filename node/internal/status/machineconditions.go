@@ -10,7 +10,8 @@ import (
 	"truceline/node/alert"
 )
 
-// maxClockError is the largest tolerated offset from the other nations' clocks. The tally refuses a seal at 5 s.
+// maxClockError is the largest tolerated offset from the other nations' clocks. At an offset of 5 s the tally refuses
+// the node's seals.
 const maxClockError = time.Second
 
 func (c *conditions) machine() {

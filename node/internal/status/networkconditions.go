@@ -15,9 +15,10 @@ import (
 const (
 	// stalledAfter is how long records may wait before finality counts as stalled.
 	stalledAfter = 15 * time.Second
-	// duplicateKeyAlarm is how long a second node with this nation's keys is reported. That node stops within seconds.
+	// duplicateKeyAlarm is how long the alarm about a second node with this nation's keys stays on. The second node
+	// stops within seconds, so the alarm must outlast it.
 	duplicateKeyAlarm = time.Hour
-	// maxBehind is how many entries may wait to become FINAL.
+	// maxBehind is how many entries may wait to become FINAL before an alarm is raised.
 	maxBehind = 1000
 )
 
@@ -91,7 +92,7 @@ func (c *conditions) finality() {
 			"no margin: one more nation lost, and nothing becomes FINAL")
 	}
 	switch lead := &c.s.Lead; {
-	case v.Margin < 0: // no leader can help
+	case v.Margin < 0: // a quorum is not connected, so the leader is not to blame
 	case lead.Slow != "":
 		c.add(alert.Condition{
 			Kind: alert.LeaderSlow, Class: alert.Fault, About: string(lead.Slow), Since: lead.SlowSince,
@@ -108,7 +109,7 @@ func (c *conditions) finality() {
 	}
 }
 
-// lostAt returns the time at which the k-th of the currently disconnected nations was lost.
+// lostAt returns since when k of the currently disconnected nations have been disconnected.
 func (c *conditions) lostAt(k int) time.Time {
 	var losses []time.Time
 	for _, p := range c.s.Peers {

@@ -20,8 +20,8 @@ var overloadCauses = map[judging.OverloadCause]string{
 	judging.Crowded:     "many sounds fit no event",
 }
 
-// overloads adds one condition for each quarter-hour with fire that was too dense to judge, and one for each nation
-// that alone had detections dropped.
+// overloads adds one condition for each quarter-hour with fire that was too dense to judge. If only one nation's
+// detections were dropped, it adds one condition for that nation instead.
 func (c *conditions) overloads() {
 	type subject struct {
 		kind  alert.Kind
@@ -53,7 +53,7 @@ func (c *conditions) overloads() {
 	}
 }
 
-// overloadPlaces describes the places, times and causes of some overloads.
+// overloadPlaces describes where, when and why evidence went unjudged.
 func overloadPlaces(all []judging.Overload) string {
 	var parts []string
 	for _, o := range all[:min(len(all), maxPlacesListed)] {

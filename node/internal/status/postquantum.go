@@ -7,8 +7,9 @@ import (
 	"truceline/node/internal/cosigner"
 )
 
-// postQuantum raises an alarm if post-quantum notes are overdue. If an unfinished upgrade explains that, the status
-// gives advice instead.
+// postQuantum raises an alarm if the checkpoints' post-quantum cosignatures are overdue. It raises none if an
+// unfinished upgrade (a missing key, or too many outdated programs) explains the delay; the status then gives advice
+// instead.
 func (c *conditions) postQuantum() {
 	s := c.s.PostQuantum
 	if s == nil || !s.Overdue || s.KeyMissing || s.Keys-len(s.Outdated) < c.s.Network.Quorum {

@@ -22,20 +22,22 @@ type Breach struct {
 	Time    treaty.Time     `json:"time"`    // of the act
 	Decided treaty.Time     `json:"decided"` // ledger time
 	Summary string          `json:"summary"`
-	// Withdrawn is true if a later verdict has reversed the finding. Party is empty if the breach is over a day old.
+	// Withdrawn is true if a later verdict has reversed the finding. If the reversed breach is over a day old, Party is
+	// empty.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// Explained is Summary, followed by the agreement and the basis in plain words.
+	// Explained is Summary, followed in plain words by how many nations agreed and by the verdict's basis.
 	Explained string `json:"explained,omitempty"`
 }
 
-// Consultation is a consultation of the governments that is open or affirmed.
+// Consultation is a consultation that is open, or in which the governments have affirmed the guarantee.
 type Consultation struct {
 	ID    treaty.Hash              `json:"id"`
 	Party treaty.Party             `json:"party"`
 	State treaty.ConsultationState `json:"state"`
 	Round uint32                   `json:"round"`
 	Began treaty.Time              `json:"began"`
-	// Owed is true if this nation's government has not answered in this round. Due is the next deadline.
+	// Owed is true if this nation's government has not answered in the consultation's current round of voting. Due is
+	// the next deadline.
 	Owed bool        `json:"answer_owed"`
 	Due  treaty.Time `json:"due,omitempty"`
 }
@@ -59,7 +61,8 @@ type Recent struct {
 	Nation treaty.Nation
 	// Overturned reports whether an inquiry has overturned a breach.
 	Overturned func(verdict treaty.Hash) bool
-	// Floor, if set, returns the first entry that the index covers. The cache is read again when that changes.
+	// Floor, if set, returns the log index of the first entry that the index covers. The cache is reloaded when that
+	// changes.
 	Floor func() uint64
 
 	mu       sync.Mutex
@@ -129,7 +132,8 @@ func (r *Recent) advance(to uint64, since treaty.Time) error {
 	return nil
 }
 
-// addVerdict applies a verdict to the list of breaches. An amendment that repeats the finding is not a new breach.
+// addVerdict applies a verdict to the list of breaches. A verdict that supersedes a listed one with the same finding is
+// not a new breach.
 func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 	b := Breach{
 		ID: v.ID, Verdict: v.ID, Party: v.Verdict.Party, Clause: v.Verdict.Clause, Time: v.Verdict.Time,

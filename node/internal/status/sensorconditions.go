@@ -12,7 +12,7 @@ import (
 const (
 	// A source is flapping if it disconnects sensorio.KeptLosses times within flappingWindow.
 	flappingWindow = 10 * time.Minute
-	// lateAlarm is how long a late detection is reported, on the sensor clock.
+	// lateAlarm is how long the alarm about a late detection stays on, measured by Status.Clock.
 	lateAlarm = 10 * time.Minute
 )
 

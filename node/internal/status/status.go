@@ -29,7 +29,7 @@ type Status struct {
 	Network view.Network                 `json:"network"`
 	Peers   []peer.PeerStatus            `json:"peers"`
 	Sensors sensorio.Stats               `json:"sensors"`
-	Refused map[string]map[string]uint64 `json:"refused"` // Raft frames, by peer and reason
+	Refused map[string]map[string]uint64 `json:"refused"` // the number of refused Raft messages, by peer and reason
 	Review  int                          `json:"review_waiting"`
 	Term    uint64                       `json:"order_term"`
 	Index   uint64                       `json:"order_index"`
@@ -38,7 +38,7 @@ type Status struct {
 	Lead    Leader                       `json:"order_lead"`
 	Hostile bool                         `json:"hostile,omitempty"` // this node attacks the others, for an exercise
 
-	// Now is the wall clock and Clock the sensor clock. They differ only in exercises.
+	// Now is the wall clock, and Clock the clock by which sensor data is dated. They differ only in exercises.
 	Now   time.Time `json:"now,omitzero"`
 	Clock Clock     `json:"clock"`
 	// FinalAt is when an entry last became FINAL, or zero if none has since the start. WaitsSince is the start of
@@ -52,7 +52,8 @@ type Status struct {
 	ElsewhereAt time.Time `json:"elsewhere_at,omitzero"`
 	// Reviews lists the pending reviews, the most urgent first, at most maxReviews.
 	Reviews []Review `json:"reviews,omitempty"`
-	// FollowingReviews holds the incidents whose event has already raised an alarm.
+	// FollowingReviews marks the pending reviews that raise no alarm, because an earlier review of the same event has
+	// raised one.
 	FollowingReviews map[treaty.Hash]bool `json:"-"`
 	Breaches         []Breach             `json:"breaches,omitempty"`
 	Consultations    []Consultation       `json:"consultations,omitempty"`
@@ -66,7 +67,7 @@ type Status struct {
 	Overloads []judging.Overload `json:"overloads,omitempty"`
 	// Founded is when this node's accord takes effect.
 	Founded treaty.Time `json:"founded,omitempty"`
-	// Successors lists the proposed successors that any nation supports or this nation has joined.
+	// Successors lists the proposed successors that any nation supports, or for which this machine has set up a node.
 	Successors []Successor `json:"successors,omitempty"`
 	// Beside is true if this nation's node under another accord runs in the same process.
 	Beside bool `json:"beside,omitempty"`
@@ -81,21 +82,22 @@ type Status struct {
 	Archive archiver.Status `json:"archive"`
 	// Cited is the size of the cited evidence, which is never pruned.
 	Cited kept.Usage `json:"cited_evidence"`
-	// CitedCopy is the state of its second copy, and CitedLost lists the items found missing within the last day.
+	// CitedCopy is the state of the second copy of the cited evidence. CitedLost lists the evidence that was found
+	// missing within the last day.
 	CitedCopy kept.CopyStatus `json:"cited_evidence_copy"`
 	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
 	// Exhibits lists the faults in the store of the inquiries' files.
 	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
-	// PostQuantum describes the notes with ML-DSA-44 cosignatures. It is nil in the status of an older program.
+	// PostQuantum describes the checkpoints with ML-DSA-44 cosignatures. It is nil in the status of an older program.
 	PostQuantum *cosigner.Status `json:"post_quantum,omitempty"`
-	// Certificates lists those of the listeners and the officers.
+	// Certificates lists the TLS certificates of the listeners and the officers.
 	Certificates []Certificate `json:"certificates,omitempty"`
 	Backup       Backup        `json:"backup,omitzero"`
 	// KeysGone means that the keys' files are no longer at KeysAt.
 	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is the current sensor coverage, or nil if it is not known yet.
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
-	// Silence is each source's longest permitted silence, on the sensor clock.
+	// Silence is how long each sensor source may send nothing before an alarm is raised, measured by Clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
 	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
 	SensorsExposed bool `json:"sensors_exposed,omitempty"`
@@ -104,18 +106,18 @@ type Status struct {
 	Version string        `json:"version,omitempty"`
 }
 
-// Clock is a reading of the sensor clock, with its speed relative to real time.
+// Clock is a reading of the clock by which sensor data is dated, with its speed relative to real time.
 type Clock struct {
 	Now   treaty.Time `json:"now,omitempty"`
 	Speed float64     `json:"speed,omitempty"`
 }
 
-// Leader describes this node's view of the Raft leader.
+// Leader describes the Raft leader, as this node sees it.
 type Leader struct {
 	// Tenure is the leader's time in office, in seconds. Complaining lists the nations that ask for a view change.
 	Tenure      float64         `json:"tenure_seconds"`
 	Complaining []treaty.Nation `json:"complaining,omitempty"`
-	// Deposed is the previous leader. About is why its view ended, if known, and At is when.
+	// Deposed is the previous leader. About is why it was replaced, if known, and At is when.
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
@@ -137,7 +139,8 @@ type Review struct {
 // maxReviews limits Status.Reviews.
 const maxReviews = 200
 
-// Following returns the incidents that need no alarm of their own: in each event, all but the longest-waiting one.
+// Following marks the pending reviews that need no alarm of their own: in each event, all but the one that has waited
+// longest.
 func Following(reviews []Review, events []pending.Event) map[treaty.Hash]bool {
 	since, following := map[treaty.Hash]treaty.Time{}, map[treaty.Hash]bool{}
 	for _, r := range reviews {

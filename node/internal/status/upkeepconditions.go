@@ -50,7 +50,8 @@ func (c *conditions) certificates() {
 		default:
 			continue
 		}
-		k.About = fmt.Sprintf("%s, %s, %s, %s", cert.Use, cert.Subject, date, stage) // each stage sends an alert
+		// the stage is part of About, so each stage sends a new alert
+		k.About = fmt.Sprintf("%s, %s, %s, %s", cert.Use, cert.Subject, date, stage)
 		c.add(k)
 	}
 }

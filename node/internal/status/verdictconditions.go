@@ -39,7 +39,8 @@ func (c *conditions) tasks() {
 		c.add(alert.Condition{
 			Kind: alert.AnswerDue, Class: alert.Task, About: fmt.Sprintf("%s/%d", q.ID, q.Round), Since: began,
 			Until: due,
-			Tell:  began.Add(due.Sub(began) / 2), // a reminder: the consultation itself is announced at once
+			// remind halfway; a separate condition announces the consultation at once
+			Tell: began.Add(due.Sub(began) / 2),
 			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
 				q.ID.Short(), q.Party),
 			Do: "bring it to the government: truceline consultation export " + q.ID.String() + " --out case",
@@ -69,13 +70,15 @@ func (c *conditions) news() {
 	c.breaches()
 }
 
-// barragePause is how long a party must commit no breach before its next one is an alert again. The rule
-// TrucelineBreach for Prometheus has the same number.
+// barragePause is how long a party must commit no breach before its next breach raises an alert again. The Prometheus
+// alerting rule TrucelineBreach uses the same duration.
 const barragePause = 15 * time.Minute
 
-// breaches lists the recent breaches. Only the first of a barrage is an alert.
+// breaches adds a condition for each recent breach. In a rapid series of breaches by one party, only the first sends an
+// alert.
 func (c *conditions) breaches() {
-	// A breach at the old end of the list may follow one that has left the list.
+	// A breach within barragePause of the list's start sends no alert, because it may closely follow a breach that is
+	// no longer listed.
 	listedFrom := c.s.Clock.Now.Add(-recentWindow)
 	if len(c.s.Breaches) >= maxBreaches {
 		listedFrom = c.s.Breaches[0].Decided

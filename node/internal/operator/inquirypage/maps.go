@@ -15,13 +15,15 @@ import (
 
 const (
 	mapWidth, mapHeight = 520, 380
-	// maxOverviewM keeps a misplaced exhibit from shrinking the overview.
+	// maxOverviewM is the greatest distance, in metres, of a crater that the overview map zooms out for. It keeps a
+	// misplaced exhibit from ruining the map's scale.
 	maxOverviewM = 500_000
-	// maxCraters bounds the dots of one exhibit.
+	// maxCraters bounds the craters that the map draws for one exhibit.
 	maxCraters = 500
 )
 
-// Maps returns a close view of the subject, and an overview that reaches the line and the firing areas.
+// Maps returns two maps: a close view of the area under inquiry, and an overview that also shows the line and the
+// possible firing areas.
 func (v *view) Maps() []template.HTML {
 	report := v.Case.Report
 	centre, radius := report.Subject.Area.Centre, float64(report.Subject.Area.RadiusM)

@@ -28,7 +28,8 @@ var (
 	templates = sync.OnceValue(func() *template.Template {
 		return template.Must(template.ParseFS(files, "assets/*.html"))
 	})
-	// The page has its own catalogue, because every reader of the public page downloads the shared one.
+	// The page has its own catalogue of translated messages, so that the shared catalogue, which every reader of the
+	// public site downloads, stays small.
 	catalogues = sync.OnceValue(func() []*words.Words { return words.MustLoad(files, "messages") })
 )
 

@@ -34,7 +34,7 @@ func (v *view) selectLanguage(r *http.Request) {
 	}
 }
 
-// ownWords returns the page's messages in the language of the shared ones.
+// ownWords returns this page's own catalogue of messages, in the same language as the given shared catalogue.
 func ownWords(shared *words.Words) *words.Words {
 	return catalogues()[slices.Index(words.Languages(), shared.Language)]
 }
@@ -66,7 +66,7 @@ func (v *view) Text(parts ...any) string {
 	return v.Words.Text(key)
 }
 
-// Class names the class of a verdict's act, unless it is a blast that is not shown to be fire.
+// Class names the class of a verdict's act. An explosion that was not shown to be weapon fire is only called a blast.
 func (v *view) Class(subject *inquiryapi.Verdict) string {
 	if events.IsBlast(subject.Verdict) {
 		return v.Text("class.blast")
@@ -105,7 +105,8 @@ func (v *view) Conclusion(finding treaty.Finding, party treaty.Party, clause tre
 	return v.Words.Text("review.claim", words.Args{"finding": breach, "id": string(clause)})
 }
 
-// Verdict returns a verdict's conclusion, and says if that is presumed or no longer stands.
+// Verdict returns a verdict's conclusion as text. The text notes if the party is only presumed, or if the verdict no
+// longer stands.
 func (v *view) Verdict(x *inquiryapi.Verdict) string {
 	text := v.Conclusion(x.Outcome, x.Party, x.Clause)
 	switch {
@@ -126,14 +127,16 @@ func (v *view) CanJoin() bool {
 	return v.Case.State == treaty.InquiryRequested && !slices.Contains(v.Case.Joined, v.Nation)
 }
 
-// AwaitsOfficer reports whether the nation has yet to join or to determine.
+// AwaitsOfficer reports whether this nation has yet to join a requested inquiry, or to sign a determination in an open
+// one.
 func (v *view) AwaitsOfficer(s inquiryapi.Summary) bool {
 	voted := slices.ContainsFunc(s.Votes, func(x treaty.InquiryVote) bool { return x.Nation == v.Nation })
 	return s.State == treaty.InquiryOpen && !voted ||
 		s.State == treaty.InquiryRequested && !slices.Contains(s.Joined, v.Nation)
 }
 
-// Number returns the number of the first exhibit with an id or a file, or 0.
+// Number returns the position, counted from 1, of the first exhibit whose id or file hash equals id. It returns 0 if
+// there is none.
 func (v *view) Number(id treaty.Hash) int {
 	return 1 + slices.IndexFunc(v.Case.Exhibits, func(x inquiryapi.Exhibit) bool { return x.ID == id || x.File == id })
 }
@@ -148,7 +151,7 @@ func (v *view) Lacking(cited []treaty.CitedExhibit) (ids []treaty.Hash) {
 	return ids
 }
 
-// maxPreview bounds a photograph that the page loads without being asked.
+// maxPreview is the size in bytes of the largest photograph that the page loads without being asked.
 const maxPreview = 32 << 20
 
 // HasPreview reports whether the page may show an exhibit as a picture. It trusts only this node's analysis of the
@@ -157,7 +160,7 @@ func (*view) HasPreview(x inquiryapi.Exhibit) bool {
 	return x.Content != nil && x.Content.Kind == "photo" && x.Status.Size <= maxPreview
 }
 
-// A result is a statement of the report with its details.
+// A result is one line of the inquiry's analysis report, with the indented details below it.
 type result struct {
 	Text    string
 	Details []string
