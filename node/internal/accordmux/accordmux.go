@@ -44,7 +44,7 @@ func (m *Mux) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m.serveAny(w, r)
 }
 
-// serveNamed serves the path /accords/rest.
+// serveNamed serves a path that names its accord. rest is the part of the path after /accords/.
 func (m *Mux) serveNamed(w http.ResponseWriter, r *http.Request, rest string) {
 	digest, _, hasPath := strings.Cut(rest, "/")
 	prefix := "/accords/" + digest
@@ -66,7 +66,8 @@ func (m *Mux) serveNamed(w http.ResponseWriter, r *http.Request, rest string) {
 	_, _ = io.WriteString(w, `{"error": "no node for this accord runs here"}`+"\n")
 }
 
-// serveAny sends the first response that is not a 404, or else the own accord's 404.
+// serveAny tries the listener's own accord and then the others, and sends the first response that is not a 404. If all
+// return 404, it sends the response of the own accord.
 func (m *Mux) serveAny(w http.ResponseWriter, r *http.Request) {
 	others := m.Others()
 	if len(others) == 0 {
@@ -94,8 +95,9 @@ func (m *Mux) serveAny(w http.ResponseWriter, r *http.Request) {
 	m.Own.ServeHTTP(w, replay())
 }
 
-// namesObject reports whether a path contains a hash, a source or an observer's link, any of which may belong to
-// another accord. Resources that every accord has, such as its checkpoint, never fall back.
+// namesObject reports whether a path contains a hash, a sensor source or an observer's personal link, any of which may
+// belong to another accord. A resource that every accord has, such as its checkpoint, is never looked up in another
+// accord.
 func namesObject(path string) bool {
 	return strings.HasPrefix(path, "/v1/sources/") || strings.HasPrefix(path, "/report/") ||
 		slices.ContainsFunc(strings.Split(path, "/"), func(part string) bool {
@@ -133,8 +135,8 @@ type errorReader struct{ err error }
 
 func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
 
-// unknownHeader marks the response of an accord that lacks history, and has not found an object in the rest. It is
-// treated like a 404.
+// unknownHeader marks a response from an accord that has not found the requested object, but still lacks part of its
+// ledger. The Mux treats such a response like a 404.
 const unknownHeader = "X-Truceline-Unknown"
 
 // notFoundFilter forwards a response unless its status is 404.

@@ -2,8 +2,8 @@
 // fetches those that are missing or corrupt, and reports which nations hold which entries.
 //
 // One goroutine works on the disk (archiver.go, marker.go, check.go) and one with the peers (repair.go, holdings.go),
-// so that a slow peer does not delay pruning. A node that fetched its history without seals has an archive whose files
-// are all missing, and fills it as a repair.
+// so that a slow peer does not delay pruning. A node that fetched its history without the seals starts with all archive
+// files missing. The ordinary repair then fetches them.
 package archiver
 
 import (
@@ -40,10 +40,10 @@ type Config struct {
 	// FS holds the archive and the data folder Dir.
 	FS  vfs.FS
 	Dir string
-	// Keep and Checkpoints are those of ledger.Retention. A zero Keep means DefaultKeep.
+	// Keep and Checkpoints set the ledger.Retention fields of the same names. A zero Keep means DefaultKeep.
 	Keep        time.Duration
 	Checkpoints func(from, to uint64) ([]uint64, error)
-	// SkipOld means that the files before the oldest in the archive are absent on purpose.
+	// SkipOld means that files older than the archive's oldest file were removed on purpose, and are not fetched.
 	SkipOld bool
 	// Now supplies ledger.Retention.Now. It is nil unless the accord has ended.
 	Now func() treaty.Time
@@ -59,9 +59,10 @@ type Status struct {
 	// Dir is the accord's folder in the archive. It is empty if no archive is configured.
 	Dir  string        `json:"dir,omitempty"`
 	Keep time.Duration `json:"keep_ns,omitempty"`
-	// Archived is the ledger size below which uncited seals have left the store.
+	// Archived is the ledger index below which seals have been pruned from the store, except those cited as evidence.
 	Archived uint64 `json:"archived_entries"`
-	// Offline is the size below which the folder has no files. If SkipsOld is set, they are not fetched.
+	// Offline is the ledger index below which the archive has no files. If SkipsOld is set, the node does not fetch
+	// those files.
 	Offline  uint64 `json:"offline_entries"`
 	SkipsOld bool   `json:"skips_old_seals,omitempty"`
 	// Problem is the reason why the archive cannot be read or written.
@@ -88,7 +89,8 @@ type Archiver struct {
 	mu      sync.Mutex
 	mounted bool
 	listed  bool // every folder has been listed since the archive was mounted
-	// These sets hold the numbers of files. unavailable is a subset of the other two.
+	// These sets hold the numbers of archive files. unavailable holds the absent or corrupt files that no peer has
+	// supplied.
 	absent, corrupt, unavailable ranges
 	fetched                      uint64
 	diskErr, repairErr           error
@@ -111,7 +113,7 @@ func New(cfg Config) *Archiver {
 		a.archive.Guard(func() error { _, err := a.readMarker(); return err })
 	}
 	a.saved.Store(&s)
-	// A repair may have replaced the store by a shorter one.
+	// Drop corrupt files beyond the archive's end, because a repair may have replaced the store by a shorter one.
 	a.corrupt, a.check.next = ranges{}.union(s.Corrupt).without(a.files(), math.MaxUint64), s.Next
 	return a
 }
@@ -142,7 +144,8 @@ func (a *Archiver) Status() Status {
 	return s
 }
 
-// Run works until ctx ends. A failure leaves the seals in the store, so it is only reported, and retried.
+// Run maintains the archive until ctx ends. A failed step loses nothing, because the seals stay in the store, so Run
+// only reports the failure and retries.
 func (a *Archiver) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -151,7 +154,9 @@ func (a *Archiver) Run(ctx context.Context) {
 		return
 	}
 	if a.savedState().Root != a.root && len(a.cfg.Siblings()) > 0 {
-		sleep.For(ctx, startTime) // wait for the other accords, which may recognize an unmounted archive
+		// Wait until the other accords are open. They may know that this empty folder is the mount point of an absent
+		// archive.
+		sleep.For(ctx, startTime)
 	}
 	for ctx.Err() == nil {
 		more, err := a.step()
@@ -205,7 +210,7 @@ func (a *Archiver) pause(ctx context.Context) {
 	}
 }
 
-// report stores the result of a step in a field that mu guards, and logs the first of a series of errors.
+// report stores a step's error in *last, which mu guards. It logs an error only if the previous step succeeded.
 func (a *Archiver) report(last *error, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

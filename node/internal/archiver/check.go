@@ -12,28 +12,28 @@ import (
 
 // Listing a folder finds missing files cheaply. Only reading a file shows that it is corrupt.
 const (
-	// checkPeriod is the longest time between two readings of a file. The rate grows with the archive, so the accords
-	// of a machine need no common budget.
+	// checkPeriod is the longest time between two verifications of the same file. Each archive is read at a rate
+	// proportional to its size, so the accords on a machine need no shared limit on disk reads.
 	checkPeriod = 30 * 24 * time.Hour
-	// minFiles and foldersPerInterval are the least work in one interval.
+	// In each interval, at least minFiles files are verified and foldersPerInterval folders are listed again.
 	minFiles           = 16
 	foldersPerInterval = 4
-	// newFolders bounds the folders in one step that have never been listed.
+	// newFolders is the most folders that one step lists for the first time.
 	newFolders = 256
-	// saveInterval is the longest time for which the position of the check is not saved.
+	// saveInterval is how often the number of the next file to verify is saved.
 	saveInterval = 10 * time.Minute
-	// maxSaved bounds state.Corrupt.
+	// maxSaved bounds the number of ranges in state.Corrupt and in Archiver.unavailable.
 	maxSaved = 1000
 )
 
-// checkProgress belongs to the goroutine that works on the disk.
+// checkProgress tracks how far the archive has been checked. Only the goroutine that works on the disk uses it.
 type checkProgress struct {
-	listed       uint64 // the files below it have been listed at least once
+	listed       uint64 // files with lower numbers have been listed at least once
 	folder, next uint64 // the next folder to list again, and the next file to read
 	at, savedAt  time.Time
 }
 
-// filesPerInterval returns the rate at which an archive is read.
+// filesPerInterval returns how many files to verify in each interval, for an archive with the given number of files.
 func filesPerInterval(files uint64) uint64 {
 	return min(files, max(minFiles, files/uint64(checkPeriod/interval)+1))
 }
@@ -98,7 +98,8 @@ func (a *Archiver) list(folder, files uint64) error {
 	return nil
 }
 
-// verify reads a file, and records and reports whether it is intact. An error concerns the store.
+// verify reads an archive file, updates the sets of absent and corrupt files, and reports whether the file is intact.
+// An error means that the ledger's store failed, not that the file is bad.
 func (a *Archiver) verify(file uint64) (intact bool, err error) {
 	err = a.cfg.Ledger.CheckFile(file)
 	if err != nil && !errors.Is(err, ledger.ErrArchived) {
@@ -128,7 +129,9 @@ func (a *Archiver) checkFailedRead(file uint64) error {
 	a.mu.Lock()
 	known := !a.mounted || a.absent.has(file) || a.corrupt.has(file)
 	a.mu.Unlock()
-	if known || file >= a.files() { // a tile that came without its seals is listed once pruning has passed it
+	// A file beyond the pruned size may be absent because its entries were fetched without their seals. It is listed,
+	// and then repaired, once pruning has passed it.
+	if known || file >= a.files() {
 		return nil
 	}
 	if err := a.archive.Mounted(); err != nil {
@@ -155,7 +158,7 @@ func (a *Archiver) saveProgress() error {
 	return a.saveState(s)
 }
 
-// forgetFiles drops the results of listing, because another disk may be mounted next.
+// forgetFiles forgets which files are present or absent, because another disk may be mounted next.
 func (a *Archiver) forgetFiles() {
 	a.check.listed = 0
 	a.mu.Lock()

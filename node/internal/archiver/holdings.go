@@ -15,11 +15,12 @@ import (
 
 // Holdings lists the entries of a ledger that each nation claims to be able to serve.
 type Holdings struct {
-	// Nations has the holders in the roster's order, this nation included.
+	// Nations lists the nations that have answered, including this one, in the accord's order.
 	Nations []Holder `json:"nations"`
 	// Unknown lists the nations that have not answered: they are not connected, or run release 1.1.0 or older.
 	Unknown []treaty.Nation `json:"unknown,omitempty"`
-	// Needed is f+1. Scarce lists the entries that fewer nations hold, even if the unknown ones all do.
+	// Needed is f+1. Scarce lists the entries that fewer than Needed nations hold, even if every nation in Unknown is
+	// counted as a holder.
 	Needed int            `json:"needed"`
 	Scarce []ledger.Range `json:"scarce,omitempty"`
 }
@@ -30,7 +31,7 @@ type Holder struct {
 	Ranges []ledger.Range `json:"ranges"`
 }
 
-// maxRanges bounds the ranges of a Holder. A nation with more reports the newest.
+// maxRanges bounds the ranges of a Holder. A nation that holds more ranges reports only the newest ones.
 const maxRanges = 32
 
 // Holding returns the entries that this node can serve, as pairs of big-endian 64-bit indexes.
@@ -77,10 +78,11 @@ func decodeHolding(reply []byte) (held ranges, ok bool) {
 	return held, true
 }
 
-// The peers are asked every askInterval. For an ended accord with a complete archive, askIntervalEnded suffices.
+// The peers are asked every askInterval which entries they hold. For an ended accord with a complete archive,
+// askIntervalEnded suffices.
 const askInterval, askIntervalEnded = 30 * time.Second, 10 * time.Minute
 
-// census holds each nation's last answer.
+// census holds each nation's last answer to the question which entries it holds.
 type census map[treaty.Nation]answer
 
 type answer struct {
@@ -94,7 +96,7 @@ func (c census) lacks(k treaty.Nation, entries ledger.Range) bool {
 	return answered && len(ranges{entries}.minus(a.held)) > 0
 }
 
-// countHolders asks the peers whose answers are stale, and updates the status.
+// countHolders asks the peers which entries they hold, unless their last answer is recent, and updates the status.
 func (r *repairer) countHolders(ctx context.Context, peers Peers) {
 	own, known := r.held()
 	stale := askInterval
@@ -130,7 +132,8 @@ func (r *repairer) countHolders(ctx context.Context, peers Peers) {
 	r.holdings = h
 }
 
-// summarize finds the scarce entries of a ledger that this node has pruned up to the given size.
+// summarize lists the holders, and finds the entries that fewer than f+1 nations hold. pruned is the size up to which
+// this node has pruned the ledger.
 func (c census) summarize(net *treaty.Network, pruned uint64) *Holdings {
 	h := &Holdings{Needed: net.F + 1}
 	var bounds, ends []uint64
@@ -148,8 +151,8 @@ func (c census) summarize(net *treaty.Network, pruned uint64) *Holdings {
 			ends = append(ends, a.held[len(a.held)-1].To)
 		}
 	}
-	// The answers differ in age, so the newest entries always seem scarce. Consider only those that are
-	// pruned here, or below the ends of 2f+1 answers, of which f+1 are honest.
+	// The nations answered at different times, so the newest entries always seem scarce. Consider an entry only if this
+	// node has pruned it, or if the answers of 2f+1 nations (at least f+1 of them honest) reach beyond it.
 	old := pruned
 	if slices.Sort(ends); len(ends) > 2*net.F {
 		old = max(old, ends[len(ends)-1-2*net.F])

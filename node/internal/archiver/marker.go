@@ -17,22 +17,24 @@ import (
 	"truceline/treaty"
 )
 
-// markerName is the file that distinguishes an archive's root from an empty mount point. It is hidden, so that the
-// pattern ROOT/* matches only the folders of accords.
+// markerName is the marker file, which distinguishes an archive's root from an empty mount point. The file is hidden,
+// so that the shell pattern ROOT/* matches only the folders of accords.
 const markerName = ".truceline-archive"
 
 const markerVersion = 1
 
 type marker struct {
 	Version int `json:"version"`
-	// Started is when the operator chose this folder. It is zero if a node wrote the marker. A node refuses a marker
-	// that is older than one it has seen, such as one that was left below a mount point.
+	// Started is when the operator chose this folder as the archive. It is zero if a node wrote the marker on its own.
+	// A node refuses a marker that is older than the last one it has seen, such as a stale marker that appears when a
+	// disk is unmounted.
 	Started time.Time `json:"started,omitzero"`
 	// Adopted means that the folder had files before it had a marker.
 	Adopted bool `json:"adopted,omitempty"`
 }
 
-// Mark makes an existing folder the archive, in place of any earlier one, and returns the marker's path.
+// Mark declares an existing folder to be the archive by writing a marker file, and returns that file's path. The new
+// marker supersedes any earlier one.
 func Mark(disk vfs.FS, root string, now time.Time) (string, error) {
 	m := marker{Version: markerVersion, Started: now.UTC()}
 	return disk.PathJoin(root, markerName), writeJSON(disk, root, markerName, m)
@@ -52,7 +54,8 @@ func hasAccords(disk vfs.FS, root string) bool {
 	})
 }
 
-// readMarker returns the archive's marker, or an error unless it is at least as new as the last one seen.
+// readMarker returns the archive's marker. It returns an error if the marker is missing, or older than the last marker
+// that this node has seen.
 func (a *Archiver) readMarker() (m marker, err error) {
 	root := a.archive.Root()
 	err = readJSON(a.cfg.FS, root, markerName, &m)
@@ -77,8 +80,8 @@ func (e noMarkerError) Error() string {
 // marking keeps the archivers of several accords from writing one marker at once.
 var marking sync.Mutex
 
-// identify returns an error unless the configured folder is the archive. It marks a folder that is used for the first
-// time.
+// identify returns an error unless the configured folder is the archive. It writes the marker file into a folder that
+// is used for the first time.
 func (a *Archiver) identify() error {
 	if _, err := a.cfg.FS.Stat(a.archive.Root()); err != nil {
 		return err
@@ -91,14 +94,15 @@ func (a *Archiver) identify() error {
 	if err != nil || seen.Root == a.root && seen.Marker.Started.Equal(m.Started) {
 		return err
 	}
-	// Releases without markers let operators move the oldest files away, and needed no setting for that.
+	// Earlier releases, which had no markers, let operators move the oldest files away without setting SkipOld. If an
+	// archive from such a release lacks its first file, treat the old files as removed on purpose.
 	cold := m.Adopted && a.prunedAtStart > 0 && !a.archive.Has(0)
 	a.forgetFiles()
 	return a.saveState(state{Root: a.root, Marker: m, Cold: cold})
 }
 
-// adopt writes a marker into a folder that already has archive files, or into an empty one if no accord expects files
-// there. Otherwise it returns the error refusal.
+// adopt writes a marker into a folder that has none. If an accord on this machine expects a marker or files that the
+// folder lacks, the disk is probably not mounted, and adopt returns the given refusal instead.
 func (a *Archiver) adopt(refusal error) (marker, error) {
 	root := a.archive.Root()
 	m := marker{Version: markerVersion, Adopted: hasAccords(a.cfg.FS, root)}
@@ -106,7 +110,8 @@ func (a *Archiver) adopt(refusal error) (marker, error) {
 	marking.Lock()
 	defer marking.Unlock()
 	expected := slices.ContainsFunc(all, func(o *Archiver) bool {
-		if o == nil || o.root != a.root || o.archive.Mounted() == nil { // it has no archive, or another one
+		// o has no archive, another archive, or one that is mounted
+		if o == nil || o.root != a.root || o.archive.Mounted() == nil {
 			return false
 		}
 		return o.savedState().Root == a.root || o.prunedAtStart > 0 && !m.Adopted
@@ -128,15 +133,15 @@ func absolute(dir string) string {
 	return dir
 }
 
-// stateName is the file in the data folder that holds a state.
+// stateName is the file in the data folder that stores the archiver's state.
 const stateName = "archive.json"
 
 // state is the archiver's memory across restarts. If it is lost, the check of the files begins again.
 type state struct {
-	// Root is the folder in which Marker was last seen.
+	// Root is the folder in which the archive's marker file was last seen, and Marker is that file's content.
 	Root   string `json:"root"`
 	Marker marker `json:"marker"`
-	// Cold has the effect of Config.SkipOld.
+	// Cold means that the oldest files were moved to cold storage. Like Config.SkipOld, it stops their fetching.
 	Cold bool `json:"cold,omitempty"`
 	// Next is the next file to verify, and Corrupt holds the files that failed and are not replaced yet.
 	Next    uint64 `json:"next"`

@@ -34,20 +34,21 @@ const (
 	maxFailures = 3
 	// settleTime lets an operator finish replacing a file before the node fetches it.
 	settleTime = time.Second
-	// connectTime is how long after the start a lack of peers does not count as a failure.
+	// connectTime is the grace period after the start. Until it ends, having no peers does not count as a failure.
 	connectTime = 30 * time.Second
-	// A copy of more than bulkFiles waits while the node catches up, and leaves diskReserve bytes free.
+	// If more than bulkFiles files are wanted, fetching pauses while the node catches up with the ledger, and stops
+	// when fewer than diskReserve bytes are free.
 	bulkFiles   = 64
 	diskReserve = 2 << 30
 )
 
-// repairer belongs to the goroutine that works with the peers.
+// repairer fetches missing and corrupt archive files. Only the goroutine that works with the peers uses it.
 type repairer struct {
 	*Archiver
 	started time.Time
-	below   uint64 // the next batch ends at the last wanted file below this number
+	below   uint64 // the next batch takes the newest wanted files with numbers below this one
 	census  census
-	asked   map[treaty.Nation]time.Time // when each nation was last asked for its holding
+	asked   map[treaty.Nation]time.Time // when each nation was last asked which entries it holds
 }
 
 func (a *Archiver) workWithPeers(ctx context.Context) {
@@ -73,8 +74,8 @@ func (r *repairer) wantedNow() ranges {
 	return r.wanted()
 }
 
-// repair fetches wanted files, the newest first, until none is left or the peers have failed maxFailures times. An
-// error concerns this machine's disks.
+// repair fetches wanted files, the newest first, until none is left or the peers have failed maxFailures times. It
+// returns an error only for a problem with this machine's disks.
 func (r *repairer) repair(ctx context.Context) error {
 	pause := settleTime
 	for failures := 0; failures < maxFailures && len(r.wantedNow()) > 0 && sleep.For(ctx, pause); {
@@ -97,11 +98,13 @@ func (r *repairer) repair(ctx context.Context) error {
 			return err
 		}
 		r.report(&r.repairErr, nil)
-		r.below, pause = batch.To-done, time.Since(began) // the link is free for half of the time
+		// pause as long as the batch took, to leave the link half free
+		r.below, pause = batch.To-done, time.Since(began)
 		if done == 0 {
 			failures++
 			r.markUnavailable(batch.To - 1)
-			// Millions of files may be unavailable, so trying them in order could starve the others.
+			// Continue at a random file. Millions of files may be unavailable, and trying them all in order would delay
+			// the files that peers can supply.
 			r.below = wanted.nth(rand.Uint64N(wanted.count())) + 1
 		}
 	}
@@ -117,7 +120,8 @@ func (r *repairer) nextBatch(wanted ranges) ledger.Range {
 	return ledger.Range{From: last.To - min(last.Len(), batchFiles), To: last.To}
 }
 
-// repairBatch repairs a batch, or else its last file, and returns the number of files repaired.
+// repairBatch fetches a batch of files, and returns the number of files repaired. If no peer supplies the whole batch,
+// it tries the last file alone.
 func (r *repairer) repairBatch(ctx context.Context, peers Peers, batch ledger.Range) (uint64, error) {
 	// The operator may have put the file back.
 	if intact, err := r.verify(batch.To - 1); intact || err != nil {

@@ -11,8 +11,9 @@ import (
 	"truceline/node/internal/access"
 )
 
-// WriteAccess writes the archive of the officers and the audit log in a node's folder. It must follow the archives of
-// all accords, the first of which announces it. Version 1.1.0 takes it for padding, and so can restore the rest.
+// WriteAccess writes a tar archive of the officers and the audit log in a node's folder. In a backup, this archive must
+// come after those of all accords, and the first archive must set Info.Access. Version 1.1.0 ignores this archive as
+// padding, and so can still restore the accords.
 func WriteAccess(w io.Writer, nodeDir string, info Info) error {
 	dir, err := os.MkdirTemp(nodeDir, ".access.tmp-*")
 	if err != nil {

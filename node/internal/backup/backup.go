@@ -4,12 +4,12 @@
 //
 //	backup.json              nation, accord and time
 //	sources/ raw/ store/     the files of these folders
-//	exhibits/                complete exhibits with their labels
+//	exhibits/                complete exhibits with their metadata
 //	SHA256SUMS               checksums of all preceding files, in the format of sha256sum
 //
-// A backup contains no keys. It also omits the file "place", so a restored node starts in backup mode. The backup of a
-// machine with several accords is a concatenation of such archives, the active accord first; tar -i reads them all.
-// A last archive may hold access/, the machine's officers and audit log.
+// A backup contains no keys. It also omits the file "place", whose absence makes a restored node start in backup mode.
+// The backup of a machine with several accords is a concatenation of such archives, the active accord first; tar -i
+// reads them all. A last archive may hold access/, the machine's officers and audit log.
 package backup
 
 import (
@@ -42,7 +42,7 @@ type Info struct {
 type BackupFolder struct {
 	// Also lists the accords whose backups follow in the same file.
 	Also []treaty.Hash `json:"also,omitempty"`
-	// Access means that the archive of WriteAccess follows those.
+	// Access means that the file ends with an archive of the officers and the audit log (see WriteAccess).
 	Access bool `json:"access,omitempty"`
 	// Files holds this accord's files, keyed by their paths in the node's folder.
 	Files map[string][]byte `json:"files,omitempty"`

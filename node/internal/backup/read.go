@@ -34,7 +34,8 @@ var dataFolders = []string{"sources", "raw", "store", exhibitstore.Folder, acces
 const maxText = 16 << 20
 
 // Check reads a whole backup. It returns ErrIncomplete unless every checksum matches, and ErrStoreCorrupt if the store
-// in the backup is corrupt. If accept is not nil, it sees each accord's Info and may reject the backup.
+// in the backup is corrupt. If accept is not nil, Check calls it with each accord's Info, and an error from accept
+// rejects the backup.
 func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 	return eachBackup(r, func(b Info) error {
 		if accept == nil {
@@ -54,8 +55,8 @@ func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 	})
 }
 
-// eachBackup calls read for each accord's backup, and checks each against the list in the first. If the officers'
-// archive follows, it calls beforeAccess and reads that too.
+// eachBackup calls read for each accord's backup, and checks each against the list in the first. If the archive of the
+// officers and the audit log follows, eachBackup calls beforeAccess and then reads that archive too.
 func eachBackup(
 	r io.Reader, accept func(Info) error, beforeAccess func(),
 	read func(accept func(Info) error) (Info, Size, error),

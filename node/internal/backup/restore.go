@@ -25,14 +25,14 @@ func Restore(r io.Reader, data string, accept func(Info) error) (Info, Size, err
 	})
 }
 
-// RestoreAll extracts each accord's backup into the data folder that place returns, and skips an accord for which place
-// returns "". On an error it removes all folders that it has restored.
+// RestoreAll extracts each accord's backup into the data folder that the function place returns for it. An empty name
+// skips the accord. On an error, RestoreAll removes all folders that it has restored.
 func RestoreAll(r io.Reader, place func(Info) (data string, err error)) (Info, Size, error) {
 	return RestoreWithAccess(r, place, "")
 }
 
 // RestoreWithAccess is like RestoreAll, but also extracts the officers and the audit log, if the backup has them. They
-// go into accessTo as into a node's folder, which must be empty or missing.
+// go into the folder accessTo, which must be empty or missing, and gets the layout of a node's folder.
 func RestoreWithAccess(
 	r io.Reader, place func(Info) (data string, err error), accessTo string,
 ) (info Info, size Size, err error) {
@@ -56,7 +56,7 @@ func RestoreWithAccess(
 	return info, size, err
 }
 
-// restoreNext extracts the next accord's backup into *data, which accept sets.
+// restoreNext extracts the next accord's backup into the folder *data. The function accept sets *data.
 func restoreNext(
 	r io.Reader, data *string, accept func(Info) error,
 ) (info Info, size Size, err error) {

@@ -17,7 +17,7 @@ import (
 	"truceline/node/internal/exhibitstore"
 )
 
-// snapshotDir exists in the data folder while a backup runs.
+// snapshotDir is the subfolder of the data folder that holds the snapshot while a backup runs.
 const snapshotDir = "backup"
 
 // A snapshot is a consistent copy of a data folder. It consists of hard links, so it uses space only for files that
@@ -44,8 +44,9 @@ func takeSnapshot(disk vfs.FS, data string, checkpoint func(dir string) error) (
 	return s, nil
 }
 
-// fill links the progress markers first, then the store, and last the messages and exhibits that they refer to. In
-// this order no file refers to data that the snapshot lacks.
+// fill adds the files to the snapshot. It adds the files that track how far sensor input has been read first, then the
+// store, and last the raw sensor messages and the exhibits. Files refer only to data later in this order, so no file
+// refers to data that the snapshot lacks.
 func (s *snapshot) fill(data string, checkpoint func(dir string) error) error {
 	if err := s.remove(); err != nil { // a killed process may have left a snapshot
 		return err
@@ -78,7 +79,7 @@ func (s *snapshot) addStore(data string, checkpoint func(dir string) error) erro
 	return err
 }
 
-// link adds the matching files of one subfolder of data.
+// link hard-links the matching files of one subfolder of the data folder into the snapshot.
 func (s *snapshot) link(data, folder string, match func(name string) bool) error {
 	from, to := s.fs.PathJoin(data, folder), s.fs.PathJoin(s.dir, folder)
 	names, err := s.fs.List(from)

@@ -20,14 +20,16 @@ import (
 var ErrStoreCorrupt = errors.New("the node's store was corrupt when the backup was taken: " +
 	"stop the node, run truceline node fsck --repair, and take another backup")
 
-// maxTable bounds a table that is checked in memory. Pebble's are at most 128 MiB, give or take a block.
+// maxTable is the size of the largest Pebble table (.sst file) that is checked in memory. Real tables have at most
+// about 128 MiB.
 const maxTable = 1 << 30
 
-// tableMagic ends a complete table. A node that was killed may leave an incomplete one, which Pebble deletes.
+// tableMagic is the last bytes of a complete Pebble table. A node that was killed may leave an incomplete table, which
+// is harmless because Pebble deletes it.
 const tableMagic = "\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3"
 
-// checkStoreFile reads one file of a backup, and verifies Pebble's checksums or an exhibit's hash. The backup's
-// checksums cannot reveal damage that predates the backup.
+// checkStoreFile reads one file of a backup, and verifies Pebble's checksums or an exhibit's hash. This finds damage
+// that predates the backup, which the backup's own checksums cannot reveal.
 func checkStoreFile(name string, size int64, r io.Reader) error {
 	folder, base := path.Split(name)
 	number, kind, _ := strings.Cut(base, ".")
@@ -72,7 +74,8 @@ func newLogReader[N ~uint64](open func(io.Reader, N) *record.Reader, r io.Reader
 	return open(r, N(number))
 }
 
-// checkLog fails only for damage before a later synced record. The end of a log may be torn.
+// checkLog verifies a Pebble write-ahead log. It fails only if the damage is followed by data that was synced, because
+// a crash may leave the end of an intact log half written.
 func checkLog(r *record.Reader) error {
 	for {
 		rec, err := r.Next()

@@ -1,8 +1,10 @@
-// Package cosigner signs a node's FINAL trees with ML-DSA-44, and collects a quorum's cosignatures into notes.
+// Package cosigner signs FINAL checkpoints with the post-quantum scheme ML-DSA-44, and collects a quorum's cosignatures
+// into notes. A note is the text of a checkpoint with those cosignatures.
 //
-// Each node derives the size to sign from its own log, so there is no vote, and finality never waits for this package.
-// A node only answers requests from memory or from its store, and reads only replies that it has asked for. A hostile
-// peer therefore cannot make it sign, and holds at most one cosignature in its memory for each log.
+// Each node derives the log size to sign from its own log, so there is no vote, and finality never waits for this
+// package. A node answers requests only with data that it already has, and reads only replies that it has asked for. A
+// hostile peer therefore cannot make a node sign, and can occupy the node's memory with at most one cosignature for
+// each log.
 package cosigner
 
 import (
@@ -30,17 +32,19 @@ type Peers interface {
 
 // Config configures a Cosigner.
 type Config struct {
-	// Logs are the stores of an accord's ledger and, if it has one, of its public log.
+	// Logs holds the stores of post-quantum notes: one for the ledger, and one for the public log if there is one.
 	Logs   []*notes.Store
 	Nation treaty.Nation
-	// Key is the nation's ML-DSA-44 key. Without it the Cosigner only collects.
+	// Key is the nation's ML-DSA-44 key. Without a key, the Cosigner only collects other nations' cosignatures.
 	Key crypto.Signer
-	// TermEnded reports whether a successor has taken over. The accord may then stop before its next hourly count.
+	// TermEnded reports whether a successor has taken over. The accord may then stop before the tally writes its next
+	// hourly count, the entry that normally triggers a cosignature.
 	TermEnded func() bool
 	Log       *slog.Logger
 }
 
-// A Cosigner keeps the notes of one accord up to date. It is safe for concurrent use.
+// A Cosigner keeps one accord's notes (checkpoints with post-quantum cosignatures) up to date. It is safe for
+// concurrent use.
 type Cosigner struct {
 	cfg  Config
 	logs []*logState
@@ -49,10 +53,10 @@ type Cosigner struct {
 	mu       sync.Mutex // guards the fields of logState that are marked so
 }
 
-// logState is the progress on one log.
+// logState tracks the progress towards a post-quantum note for one log. The target is the log size that needs a note.
 type logState struct {
 	*notes.Store
-	// These belong to the holder of Cosigner.stepping.
+	// These are guarded by Cosigner.stepping.
 	collected map[treaty.Nation]*treaty.Cosignature // the verified cosignatures of the target size
 	targetAt  time.Time                             // when the target last changed
 	retryAt   time.Time
@@ -60,18 +64,19 @@ type logState struct {
 	// These are guarded by Cosigner.mu.
 	target       uint64
 	own          []*treaty.Cosignature // oldest first
-	waitingSince time.Time             // zero while the latest note covers the target
-	coveredAt    time.Time             // when the last wait ended
+	waitingSince time.Time             // zero while the latest note reaches the target size
+	coveredAt    time.Time             // when a note last reached the target size
 }
 
 const (
-	// keepOwn is the number of its own cosignatures that a node offers, since nations reach a size at different times.
+	// keepOwn is how many of its latest cosignatures a node offers to peers. It keeps several, because the nations'
+	// logs reach a given size at different times.
 	keepOwn = 3
 	// maxPause bounds the backoff between two failed attempts to obtain a note.
 	maxPause = 2 * time.Minute
 )
 
-// New returns a Cosigner. It does nothing under an accord with too few keys.
+// New returns a Cosigner. The Cosigner does nothing if the accord lists too few ML-DSA-44 keys for a quorum.
 func New(cfg Config) *Cosigner {
 	c := &Cosigner{cfg: cfg}
 	for _, s := range cfg.Logs {
@@ -86,7 +91,8 @@ func New(cfg Config) *Cosigner {
 	return c
 }
 
-// Step signs the sizes that are due, and tries to obtain their notes from the accord's members.
+// Step cosigns each log whose checkpoint is due for a post-quantum signature. It then tries to obtain a note (the
+// checkpoint with a quorum's cosignatures) from the accord's members.
 func (c *Cosigner) Step(ctx context.Context, peers Peers) error {
 	return c.forEachDue(func(l *logState, target uint64) error {
 		err := c.collect(ctx, peers, l, target)
@@ -94,12 +100,14 @@ func (c *Cosigner) Step(ctx context.Context, peers Peers) error {
 	})
 }
 
-// Fetch is like Step for an accord whose network has stopped. It asks a later accord's members for finished notes.
+// Fetch is like Step for an accord whose network has stopped. It signs nothing, and asks a later accord's members for
+// notes that already have a quorum's cosignatures.
 func (c *Cosigner) Fetch(ctx context.Context, peers Peers) error {
 	return c.forEachDue(func(l *logState, target uint64) error { return c.fetchNote(ctx, peers, l, target) })
 }
 
-// forEachDue calls obtain for each log whose latest note does not cover its target size, with increasing backoff.
+// forEachDue calls obtain for each log that lacks a note for its target size (see dueSize). Repeated calls for the same
+// target back off.
 func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) error {
 	c.stepping.Lock()
 	defer c.stepping.Unlock()
@@ -121,8 +129,9 @@ func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) err
 	return errors.Join(errs...)
 }
 
-// dueSize returns the size that needs a note: that of the last hourly count, or of the successor's entry, so that a
-// link is protected at once. After the accord's term it also covers the last verdict and consultation.
+// dueSize returns the log size that needs a post-quantum note. That size includes the tally's last hourly count. It
+// also includes the entry that names the successor, so that the link between the accords is protected at once. After
+// the successor has taken over, it includes the last verdict and consultation too.
 func (c *Cosigner) dueSize(l *logState) (size uint64, _ error) {
 	count, at, errCount := l.Index.HourlyCount(math.MaxInt64)
 	if at != 0 {
@@ -143,7 +152,8 @@ func (c *Cosigner) dueSize(l *logState) (size uint64, _ error) {
 	return max(size, last.Size), nil
 }
 
-// advance raises a log's target to size, and records whether it waits for a note.
+// advance raises a log's target (the size that needs a note) to the given size. It also tracks since when the log has
+// been waiting for that note.
 func (c *Cosigner) advance(l *logState, size uint64) (target uint64, changed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -157,7 +167,8 @@ func (c *Cosigner) advance(l *logState, size uint64) (target uint64, changed boo
 	return l.target, changed
 }
 
-// collect signs a size, asks the peers for their cosignatures of it, and stores the note if they make a quorum.
+// collect cosigns the log's checkpoint at the given size, and asks the peers for their cosignatures of it. Once a
+// quorum has cosigned, it stores the resulting note.
 func (c *Cosigner) collect(ctx context.Context, peers Peers, l *logState, size uint64) error {
 	root, err := l.Index.Log().RootAt(size)
 	if err != nil {
@@ -184,8 +195,8 @@ func (c *Cosigner) collect(ctx context.Context, peers Peers, l *logState, size u
 	return errors.Join(errSign, err)
 }
 
-// sign returns this nation's cosignature of a FINAL tree, or nil if it has no key. The cosignature needs no write,
-// because a FINAL tree never changes.
+// sign returns this nation's cosignature of a FINAL checkpoint, or nil if the nation has no key. The cosignature need
+// not be stored on disk: a FINAL checkpoint never changes, so signing again cannot contradict it.
 func (c *Cosigner) sign(l *logState, size uint64, root treaty.Hash) (*treaty.Cosignature, error) {
 	if own := c.signed(l, size); own != nil || c.cfg.Key == nil {
 		return own, nil
@@ -200,7 +211,7 @@ func (c *Cosigner) sign(l *logState, size uint64, root treaty.Hash) (*treaty.Cos
 	return own, nil
 }
 
-// signed returns this nation's recent cosignature of a size, or nil.
+// signed returns this nation's cached cosignature of the checkpoint with the given size, or nil.
 func (c *Cosigner) signed(l *logState, size uint64) *treaty.Cosignature {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -211,14 +222,15 @@ func (c *Cosigner) signed(l *logState, size uint64) *treaty.Cosignature {
 }
 
 const (
-	// linger is the time for which a node stays after its last note, so that slower peers can fetch it.
+	// linger is how long the node of an ended accord keeps running after it has obtained its last post-quantum note, so
+	// that slower peers can fetch the note.
 	linger = 15 * time.Second
 	// maxFinalWait bounds the wait for an accord's last note, which a quorum may never sign.
 	maxFinalWait = 10 * time.Minute
 )
 
-// Finished reports whether the node of an ended accord may stop: its last notes exist, or the wait for them has timed
-// out.
+// Finished reports whether the node of an ended accord may stop: its last post-quantum notes exist, or the wait for
+// them has timed out.
 func (c *Cosigner) Finished() bool {
 	return !slices.ContainsFunc(c.logs, func(l *logState) bool {
 		due, _ := c.dueSize(l) // Step reports the error

@@ -9,25 +9,26 @@ import (
 	"truceline/treaty"
 )
 
-// Status describes the post-quantum notes of one accord.
+// Status describes one accord's post-quantum notes: its checkpoints with a quorum's ML-DSA-44 cosignatures.
 type Status struct {
-	// Keys is the number of nations with an ML-DSA-44 key in the accord. Notes need a quorum of them.
+	// Keys is the number of nations with an ML-DSA-44 key in the accord. A post-quantum checkpoint needs a quorum of
+	// such nations.
 	Keys int `json:"keys"`
 	// KeyMissing means that the accord lists a key of this nation, and that this node does not have it.
 	KeyMissing bool `json:"key_missing,omitempty"`
 	// Outdated lists the connected nations that have a key, and whose program cannot cosign with it.
 	Outdated []treaty.Nation `json:"outdated,omitempty"`
-	// Latest is the ledger time of the hourly count in the latest note, or 0 if there is no note. With a public log it
-	// is the earlier time of the two logs.
+	// Latest is the ledger time up to which post-quantum cosignatures protect the log: the time of the last hourly
+	// count that they cover, or 0 if there are none. With a public log it is the earlier time of the two logs.
 	Latest treaty.Time `json:"latest,omitzero"`
-	// Overdue means that a log has grown for OverdueAfter without a note.
+	// Overdue means that a log has grown for longer than OverdueAfter without new post-quantum cosignatures.
 	Overdue bool `json:"overdue,omitempty"`
 }
 
 const (
-	// OverdueAfter is the ledger time without a note after which the operator must act.
+	// OverdueAfter is how much ledger time may pass without new post-quantum cosignatures before the operator must act.
 	OverdueAfter = 3 * time.Hour
-	// catchUpTime is the time in which a node that was away obtains the latest note.
+	// catchUpTime is how long a node that was offline may take to fetch the latest note before it reports Overdue.
 	catchUpTime = time.Minute
 )
 
@@ -62,7 +63,7 @@ func (c *Cosigner) Status(peers Peers) Status {
 	return s
 }
 
-// waited returns the time since which a log has lacked the note that is due.
+// waited returns how long a log has been waiting for the post-quantum note that is due, or 0 if none is due.
 func (c *Cosigner) waited(l *logState) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

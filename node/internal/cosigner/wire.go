@@ -20,13 +20,13 @@ import (
 type request struct {
 	Log  treaty.Hash // the SHA-256 of the accord's digest and the log's origin
 	Kind byte
-	// The reply is about a size in (Above, UpTo].
+	// The reply must be about a checkpoint whose log size is in (Above, UpTo].
 	Above, UpTo uint64
 }
 
 const (
-	wantCosignature byte = iota // the reply is the peer's treaty.Cosignature of the size UpTo
-	wantNote                    // the reply is the peer's largest note in the range
+	wantCosignature byte = iota // the reply is the peer's treaty.Cosignature of the checkpoint at size UpTo
+	wantNote                    // the reply is the peer's latest quorum-signed checkpoint in the range
 )
 
 func (l *logState) id() treaty.Hash {
@@ -61,10 +61,11 @@ func (c *Cosigner) Serve(raw []byte) ([]byte, error) {
 	return nil, peer.ErrNotFound
 }
 
-// cosignatureTimeout bounds the time for which a silent peer can hold up a note.
+// cosignatureTimeout bounds the wait for a peer's cosignature, so that a silent peer cannot delay the collection.
 const cosignatureTimeout = 5 * time.Second
 
-// askForCosignatures asks, all at once, the peers whose cosignature is missing. The results are unverified, or nil.
+// askForCosignatures concurrently asks all peers whose cosignature is still missing. The results are unverified, and
+// are nil for a peer that sent none.
 func askForCosignatures(ctx context.Context, peers Peers, l *logState, size uint64) []*treaty.Cosignature {
 	ctx, cancel := context.WithTimeout(ctx, cosignatureTimeout)
 	defer cancel()
@@ -90,7 +91,8 @@ func askForCosignatures(ctx context.Context, peers Peers, l *logState, size uint
 // fetchBudget is the time after which fetchNote asks no further peer, so that silent peers cannot hold up a Step.
 const fetchBudget = 5 * time.Second
 
-// fetchNote asks the peers in random order for a larger note, until the latest one covers the target.
+// fetchNote asks the peers in random order for a newer note (a checkpoint with a quorum's cosignatures), until the
+// latest stored note reaches the target size.
 func (c *Cosigner) fetchNote(ctx context.Context, peers Peers, l *logState, target uint64) error {
 	nations, began := peers.Serving(peer.MethodPostQuantum), time.Now()
 	for _, i := range rand.Perm(len(nations)) {

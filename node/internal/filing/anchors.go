@@ -8,8 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// FileAnchors files the anchor of each complete earlier ledger. It is periodic: the next call retries whatever has
-// failed. Every accord anchors all its predecessors, so the proof of a verdict of any age takes one step.
+// FileAnchors files an anchor for each complete earlier ledger. An anchor states the size and root of the earlier log,
+// so that this accord's keys can prove the verdicts in it. Every accord anchors all its predecessors, so a proof never
+// needs more than one anchor. FileAnchors is called periodically, and the next call retries whatever has failed.
 func (f *Filer) FileAnchors(ctx context.Context) {
 	if f.anchored == nil {
 		f.anchored = map[treaty.Hash]bool{}

@@ -16,8 +16,8 @@ import (
 	"truceline/treaty"
 )
 
-// A Filer files statements under one accord. Its exported fields are required and must not change after first use.
-// Its methods may run concurrently, except that a method documented as periodic must not overlap with itself.
+// A Filer files statements under one accord. Its exported fields are required and must not change after first use. Its
+// methods may run concurrently, except that two calls of the same periodically called method must not overlap.
 type Filer struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
@@ -35,9 +35,9 @@ type Filer struct {
 	Log     *slog.Logger
 
 	anchored        map[treaty.Hash]bool       // accords that FileAnchors has finished
-	checkedPassages map[treaty.Hash]bool       // withdrawn verdicts that WithdrawStrikes has finished
-	requestedAt     map[treaty.Party]time.Time // the last requests of ContinueConsultations
-	collected       uint64                     // the size of the index at the last result of CollectUnfinished
+	checkedPassages map[treaty.Hash]bool       // withdrawn verdicts whose strikes WithdrawStrikes has dealt with
+	requestedAt     map[treaty.Party]time.Time // when ContinueConsultations last filed a request about each party
+	collected       uint64                     // the size of the index when CollectUnfinished last returned a result
 }
 
 // Index is the part of a ledger's index that a Filer reads.
@@ -60,7 +60,8 @@ type EarlierAccord struct {
 	Complete bool
 	// ReadIndex calls read with the ledger's index. It does nothing if the ledger is closed.
 	ReadIndex func(read func(Index) error) error
-	// Anchor returns the anchor of the accord's public log, if it is available.
+	// Anchor returns the size and root of the accord's public log, for a later accord to vouch for. ok is false if they
+	// are not available.
 	Anchor func() (anchor treaty.Anchor, ok bool, err error)
 }
 

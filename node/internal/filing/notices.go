@@ -21,11 +21,12 @@ func (f *Filer) Notices() []casefile.Notice {
 	return append(casefile.GroupFilings(f.Net, d), carried...)
 }
 
-// Notice files a party's notice, by which the nation confirms that it has received it. A notice counts once f+1 nations
-// have filed it.
+// Notice files a party's notice. By filing it, the nation confirms that it has received the notice. A notice takes
+// effect once f+1 nations have filed it.
 func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
 	a := f.Net.Accord
-	if a.Policy.NarrowsNotices() && b.Classes == 0 { // callers written for earlier rules name no classes
+	// A caller written for earlier rules names no classes of event, so use all that this kind of notice can excuse.
+	if a.Policy.NarrowsNotices() && b.Classes == 0 {
 		b = new(*b)
 		b.Classes = b.Kind.Excusable()
 	}

@@ -13,7 +13,7 @@ import (
 var ErrRemarkLimit = fmt.Errorf("this nation has made its %d remarks of this hour: try again after the full hour",
 	treaty.MaxRemarks)
 
-// Remark files a plain remark or a report of harm.
+// Remark files a nation's free-text comment, or its report of harm (casualties and damage).
 func (f *Filer) Remark(ctx context.Context, m *treaty.Remark) (*treaty.Record, error) {
 	if m.Withdraws != nil {
 		return nil, errors.New("this route takes plain remarks only: " +

@@ -9,11 +9,12 @@ import (
 	"truceline/treaty"
 )
 
-// WithdrawStrikes withdraws each strike whose passage was withdrawn or overturned. It is periodic: the next call retries
-// whatever has failed.
+// WithdrawStrikes withdraws the verdict on each strike whose passage verdict was withdrawn or overturned. It is called
+// periodically, and the next call retries whatever has failed.
 //
-// A missile's strike takes its party from the verdict on its passage, so it falls with that verdict. The tally cannot
-// derive this: a passage may be withdrawn after years, or under a later accord, when the tally has pruned the strike.
+// The verdict on a missile's strike takes its party from the verdict on the passage, so it cannot stand without that
+// verdict. The tally cannot withdraw the strike by itself: a passage may be withdrawn after years, or under a later
+// accord, when the tally has pruned the strike.
 func (f *Filer) WithdrawStrikes(ctx context.Context) {
 	if f.checkedPassages == nil {
 		f.checkedPassages = map[treaty.Hash]bool{}
@@ -37,7 +38,8 @@ func (f *Filer) WithdrawStrikes(ctx context.Context) {
 func (f *Filer) withdrawStrikeOn(ctx context.Context, passage treaty.Hash) (done bool, err error) {
 	var strike treaty.Hash
 	find := func(s Index) error {
-		// Once the index has the withdrawal, it also has every strike that was derived before it.
+		// Wait until the index has the passage's withdrawal. By then it also has every strike that rests on the
+		// passage.
 		by, err := s.SupersededBy(passage)
 		if err != nil || by.IsZero() || done {
 			return err

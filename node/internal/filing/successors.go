@@ -90,9 +90,9 @@ func checkSupport(
 	return b, next.Accord.Policy.Rules, nil
 }
 
-// outdatedNations returns the peers that report a version too old for the given rules, and an error if the rest are
-// fewer than a quorum. A version that knows only rules 0 is always too old: it ignores the predecessor's notices, and
-// so would accuse a party that they excuse.
+// outdatedNations returns the peers whose program is too old for the given rules. It returns an error if the remaining
+// nations are fewer than a quorum. A program that knows only rules 0 is always too old: it ignores the predecessor's
+// notices, and so would accuse a party that those notices excuse.
 func outdatedNations(rules uint32, net *treaty.Network, peers []peer.PeerStatus) (older []treaty.Nation, err error) {
 	for _, p := range peers {
 		if p.Rules != nil && *p.Rules < max(rules, 1) {

@@ -22,8 +22,8 @@ type Unfinished struct {
 	Verdicts      []index.FinalVerdict // the latest, oldest first
 }
 
-// CollectUnfinished returns the state that the successor needs to continue consultations. It is periodic, and returns
-// nil before the successor is in force or if the ledger has not grown since the last result.
+// CollectUnfinished returns the state that the successor needs to continue consultations. It is called periodically. It
+// returns nil before the successor is in force, and if the ledger has not grown since the last result.
 func (f *Filer) CollectUnfinished() (*Unfinished, error) {
 	indexed, change := f.Index.Indexed(), f.succession().Successor.From
 	if indexed == f.collected || change == 0 || f.Ledger.FinalLedgerTime() < change || f.Index.LacksHistory() {
@@ -47,9 +47,9 @@ func (f *Filer) CollectUnfinished() (*Unfinished, error) {
 	return u, nil
 }
 
-// ContinueConsultations requests a consultation about each party whose consultation the predecessor left open, or whose
-// breaches meet a trigger only across the change of accord. Like any request it takes effect with f+1 nations. The
-// method is periodic, and u may be nil.
+// ContinueConsultations requests a consultation about a party in two situations: the predecessor left a consultation
+// about the party open, or the party's breaches under both accords together meet a trigger. Like any request, it takes
+// effect once f+1 nations have filed it. The method is called periodically, and u may be nil.
 func (f *Filer) ContinueConsultations(ctx context.Context, u *Unfinished) error {
 	accord := f.Net.Accord
 	if u == nil || accord.Answers == nil || f.Ledger.FinalLedgerTime() < accord.Founded || f.Index.LacksHistory() {
@@ -59,7 +59,8 @@ func (f *Filer) ContinueConsultations(ctx context.Context, u *Unfinished) error 
 		f.requestedAt = map[treaty.Party]time.Time{}
 	}
 	for _, p := range accord.Parties {
-		// A request expires at the first deadline, so it is renewed halfway.
+		// A request expires after the period that governments have for a first answer, so renew it after half that
+		// period.
 		if at, ok := f.requestedAt[p.Code]; ok && time.Since(at) < accord.Answers.First()/2 {
 			continue
 		}
@@ -81,8 +82,8 @@ func (f *Filer) ContinueConsultations(ctx context.Context, u *Unfinished) error 
 	return nil
 }
 
-// continuationText returns the text of the request about a party. It returns "" if there is nothing to continue, or if
-// this accord has already had a consultation about the party.
+// continuationText returns the reason to give in the request for a consultation about a party. It returns "" if there
+// is nothing to continue, or if this accord has already had a consultation about the party.
 func (f *Filer) continuationText(about treaty.Party, u *Unfinished) (why string, err error) {
 	if _, begun, err := f.Index.LatestConsultation(about); err != nil || begun {
 		return "", err

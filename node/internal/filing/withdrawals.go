@@ -21,8 +21,9 @@ func (f *Filer) Withdraw(ctx context.Context, q *treaty.Remark) (*treaty.Record,
 	return f.Submit(ctx, q)
 }
 
-// completeWithdrawal adds the withdrawn finding to a remark, or returns why the withdrawal would have no effect. If the
-// machine lacks the ledger of the verdict's accord, the remark must already contain the verdict.
+// completeWithdrawal copies the verdict that is to be withdrawn into the remark q. It returns an error if the
+// withdrawal would have no effect. If the machine lacks the ledger of the verdict's accord, q must already contain the
+// verdict.
 func (f *Filer) completeWithdrawal(q *treaty.Remark) error {
 	net, id := f.Net, q.About
 	if !net.Accord.Policy.WithdrawsVerdicts() {

@@ -18,7 +18,7 @@ func Inquiring(publicLog bool) *treatytest.Fixture {
 	})
 }
 
-// AreaRequest returns a request about the present moment, at a place 150 km behind the line.
+// AreaRequest returns a request for an inquiry into the present moment, at a place 150 km behind the line.
 func (w *World) AreaRequest() *treaty.InquiryRequest {
 	return &treaty.InquiryRequest{
 		Area: treaty.Circle{Centre: Place(49.35, 37.9), RadiusM: 2000}, From: w.Now, Until: w.Now,
@@ -52,7 +52,8 @@ func (w *World) OpenInquiry(request *treaty.InquiryRequest) treaty.Determination
 	return d
 }
 
-// Decide waits for the end of the hearing, and has a quorum submit d with a finding. A breach is of clause 1.2.
+// Decide advances time past the end of the hearing, and has a quorum submit d with the given finding. A breach cites
+// clause 1.2.
 func (w *World) Decide(d treaty.Determination, finding treaty.Finding, party treaty.Party) {
 	d.Finding, d.Party = finding, party
 	if finding == treaty.Breach {

@@ -45,7 +45,8 @@ type World struct {
 	Window treaty.Window
 	// Class is the class of the incidents that Judge creates. The default is artillery.
 	Class treaty.EventClass
-	// Exception is the reason that Judge gives for NO_BREACH. The default is that the event was not fire.
+	// Exception is the reason that the method Judge gives for NO_BREACH. The default is that the event was not weapon
+	// fire.
 	Exception treaty.Reason
 
 	Height   uint64 // of the last certificate
@@ -79,7 +80,8 @@ func Must[T any](value T, err error) T {
 
 // Open opens the store and the ledger on FS. The caller must have closed DB.
 func (w *World) Open() {
-	// The writer of the default format pools channels, which must not leave a synctest bubble.
+	// Use the newest format. With the default format, Pebble's log writer pools channels, and a channel must not be
+	// reused outside the synctest bubble that made it.
 	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: quiet{}, FormatMajorVersion: pebble.FormatNewest}))
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 }
@@ -124,7 +126,8 @@ func (w *World) Certify() treaty.Checkpoint {
 // CosignedAt is the Unix time of all cosignatures.
 const CosignedAt = 1_700_000_000
 
-// Cosign makes a certified checkpoint FINAL, and publishes the entries that are due.
+// Cosign makes a certified checkpoint FINAL. It also cosigns the public log, if the accord has one and new entries are
+// due in it.
 func (w *World) Cosign(c treaty.Checkpoint) {
 	w.T.Helper()
 	note := w.Fixture.Note(w.Net.Ledger(), c, CosignedAt)

@@ -30,8 +30,8 @@ func (w *World) Answer(k treaty.Nation, a treaty.Answer) *treaty.Record {
 	return w.Submit("AUT", &treaty.Delivery{Answer: raw})
 }
 
-// Cover has all nations report coverage of artillery on the first pieces of the line, each for one hour less than the
-// previous nation. It returns the date.
+// Cover has all nations report coverage of artillery on the given number of pieces at the start of the line. The first
+// nation reports the given hours, and each further nation one hour less. It returns the day's date.
 func (w *World) Cover(day treaty.Time, hours uint8, pieces int) string {
 	w.T.Helper()
 	c := treaty.Coverage{Day: day, Class: treaty.ClassArtillery}
@@ -53,7 +53,8 @@ func (w *World) Misbehave(k treaty.Nation, term uint64) *treaty.Record {
 	return w.Accuse(k, k, term)
 }
 
-// Accuse files a proof against accused whose messages signer has signed.
+// Accuse files a proof of misbehaviour against the nation accused. The nation signer signs the contradictory messages,
+// so the proof is valid only if the two are the same nation.
 func (w *World) Accuse(accused, signer treaty.Nation, term uint64) *treaty.Record {
 	w.T.Helper()
 	head := func(chain string) []byte {
@@ -106,7 +107,7 @@ func (w *World) Seal() treaty.Cites {
 	return treaty.NewCites(refs)
 }
 
-// Judge orders an incident and every nation's attestation. It returns the incident.
+// Judge submits an incident and every nation's attestation to it. It returns the incident.
 func (w *World) Judge(
 	finding treaty.Finding, party treaty.Party, at treaty.Position, amends treaty.Hash,
 ) *treaty.Record {
@@ -154,7 +155,7 @@ func Place(lat, lon float64) treaty.Position {
 	return treaty.Position{LatE7: int64(lat * 1e7), LonE7: int64(lon * 1e7)}
 }
 
-// Night orders five verdicts: an INCONCLUSIVE, a breach by B, a NO_BREACH, a breach by A that supersedes the first
+// Night produces five verdicts: an INCONCLUSIVE, a breach by B, a NO_BREACH, a breach by A that supersedes the first
 // verdict, and another INCONCLUSIVE.
 func (w *World) Night() {
 	first := w.Judge(treaty.Inconclusive, "", Place(48.012, 37.9), treaty.Hash{})

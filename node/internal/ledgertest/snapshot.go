@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Archive prunes the ledger. It also lets the ledger serve excerpts.
+// Archive prunes the ledger as far as r allows. Pruning also surveys the entries, which the ledger must do before it
+// can serve its history to a peer.
 func (w *World) Archive(r ledger.Retention) {
 	for Must(w.Ledger.Prune(r)) {
 	}
@@ -42,7 +43,8 @@ func (w *World) Replace(source *World) {
 	w.Seq, w.LastSeal = maps.Clone(source.Seq), maps.Clone(source.LastSeal)
 }
 
-// FetchTile stores the newest missing tile, and the summaries of seals, from an honest source.
+// FetchTile copies the newest tile (a run of 256 entries) that w's ledger lacks from source, along with the daily
+// summaries of seals.
 func (w *World) FetchTile(source *World) {
 	w.T.Helper()
 	err := w.Ledger.AddSealedDays(Must(source.Ledger.SealedDays(w.Ledger.Missing().To, 0)))

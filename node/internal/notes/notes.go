@@ -1,8 +1,8 @@
 // Package notes stores a log's post-quantum notes: checkpoints with a quorum's ML-DSA-44 cosignatures. It accepts a
-// note only for a tree that is FINAL in this node's own log, and keeps the last note of each day.
+// note only for a checkpoint that is FINAL in this node's own log, and keeps the last note of each day.
 //
-// A key is Prefix, the log ('l' for the ledger, 'p' for the public log), the start of the day and the tree's size.
-// Numbers are 8 bytes, big-endian. The value is the note.
+// A key consists of [Prefix], a letter for the log ('l' for the ledger, 'p' for the public log), the start of the day
+// and the checkpoint's size. Numbers are 8 bytes, big-endian. The value is the note.
 package notes
 
 import (
@@ -29,13 +29,13 @@ const Prefix = 'n'
 
 const day = treaty.Time(24 * time.Hour)
 
-// Note is a verified note. The zero value stands for none.
+// Note is a checkpoint with verified post-quantum cosignatures. The zero value means that there is no note.
 type Note struct {
 	Size uint64
 	Text []byte
 }
 
-// Store holds the notes of one log. It is safe for concurrent use.
+// Store holds one log's notes: checkpoints with post-quantum cosignatures. It is safe for concurrent use.
 type Store struct {
 	// Keys is nil if too few nations have an ML-DSA-44 key. The store is then always empty.
 	Keys  *postquantum.Log
@@ -66,15 +66,16 @@ func Open(db *pebble.DB, x *index.Index, log *slog.Logger) (_ *Store, err error)
 	return s, nil
 }
 
-// Latest returns the note of the largest tree.
+// Latest returns the note that covers the most entries, or the zero Note.
 func (s *Store) Latest() Note {
-	if n := s.latest.Load(); n.Size <= s.Index.Log().CosignedSize() { // a repaired log may be shorter for a while
+	// after a repair, the log may be shorter than the note for a while
+	if n := s.latest.Load(); n.Size <= s.Index.Log().CosignedSize() {
 		return *n
 	}
 	return Note{}
 }
 
-// UpTo returns the note of the largest tree with at most size entries.
+// UpTo returns the latest note that covers at most size entries.
 func (s *Store) UpTo(size uint64) (Note, error) {
 	if n := s.latest.Load(); n != nil && n.Size <= size {
 		return *n, nil
@@ -91,7 +92,7 @@ func (s *Store) dayKey(start treaty.Time) []byte {
 	return kv.Key(Prefix, s.kind, kv.Uint64(uint64(start)))
 }
 
-// last returns the last valid note of the days in [from, to) with at most size entries.
+// last returns the last valid note that belongs to a day in [from, to) and covers at most size entries.
 func (s *Store) last(from, to treaty.Time, size uint64) (n Note, _ error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: s.dayKey(from), UpperBound: s.dayKey(to)})
 	if err != nil {
@@ -112,10 +113,10 @@ func (s *Store) last(from, to treaty.Time, size uint64) (n Note, _ error) {
 	return n, it.Close()
 }
 
-// ErrRefused means that a note is invalid, or is not of a tree that this node has as FINAL.
+// ErrRefused means that a note is invalid, or that its checkpoint is not FINAL in this node's log.
 var ErrRefused = errors.New("the post-quantum note is refused")
 
-// Add verifies a note and stores it, synced, unless the latest note is as large.
+// Add verifies a note and stores it durably, unless the latest stored note covers at least as many entries.
 func (s *Store) Add(text []byte) error {
 	c, err := s.Keys.VerifyNote(text)
 	if err != nil {
@@ -149,7 +150,8 @@ func (s *Store) Add(text []byte) error {
 	return nil
 }
 
-// Time returns the ledger time of the last hourly count in a tree, or else the time of the log's first entry.
+// Time returns the ledger time of the last treaty.HourlyCount among the log's first size entries. If there is none, it
+// returns the time of the log's first entry.
 func (s *Store) Time(size uint64) (treaty.Time, error) {
 	for before := treaty.Time(math.MaxInt64); size > 0; {
 		i, at, err := s.Index.HourlyCount(before)

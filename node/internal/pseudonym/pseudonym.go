@@ -1,8 +1,8 @@
-// Package pseudonym keeps the identity of human observers at their own node.
+// Package pseudonym hides the identity of human observers from all nodes but their own nation's.
 //
-// Every member judges for itself, so it gets every detection. Of a person's report it needs the time, the class, the
-// direction and distance, and roughly where the observer stood. It does not get the name, the free text or the exact
-// post. Photos are in the raw message, which only `truceline evidence open` passes on.
+// Every member judges for itself, so every member gets every detection. From a person's report it needs the time, the
+// class, the direction and distance, and roughly where the observer stood. It does not get the name, the free text or
+// the exact position. Photos are in the raw message, which only `truceline evidence open` passes on.
 package pseudonym
 
 import (
@@ -18,7 +18,8 @@ import (
 // KeySize is the length of the secret from which pseudonyms are derived.
 const KeySize = 32
 
-// remembered bounds the reports that a Book can restore: more than a nation's observers send within an accord's horizon.
+// remembered is how many original reports a Book keeps for Restore. It exceeds the number that a nation's observers
+// send within an accord's horizon.
 const remembered = 8192
 
 // Book assigns pseudonyms to observers. It is safe for concurrent use.
@@ -64,7 +65,8 @@ func (b *Book) Conceal(d treaty.Detection) treaty.Detection {
 	return out
 }
 
-// originalKey identifies a concealed report whatever class the accord's rules seal it with.
+// originalKey returns the key under which the original of a concealed report is remembered. It ignores the class, which
+// the accord's rules may change before the report is sealed.
 func originalKey(concealed *treaty.Detection) treaty.Hash {
 	d := *concealed
 	d.Class, d.NotFiring = 0, false
@@ -84,8 +86,8 @@ func (b *Book) remember(key treaty.Hash, d *treaty.Detection) {
 	}
 }
 
-// Restore returns a recent report of this nation as the observer wrote it, for its own duty officer. It returns any
-// other detection unchanged. The result must not be modified.
+// Restore returns a recent report of this nation as the observer wrote it, for this nation's duty officer. It returns
+// any other detection unchanged. The result must not be modified.
 func (b *Book) Restore(d *treaty.Detection) *treaty.Detection {
 	if !d.HasPseudonym() {
 		return d
@@ -98,9 +100,9 @@ func (b *Book) Restore(d *treaty.Detection) *treaty.Detection {
 	return d
 }
 
-// An observer's position, the post, is moved to the centre of a square cell. Its side is the largest of 50, 100, ...
-// 800 m that the report's own error allows. The grid is fixed and its cells are nested, so averaging many reports from
-// one post does not reveal it.
+// An observer's position is moved to the centre of a square grid cell. The cell's side is the largest of 50, 100, ...
+// 800 m that does not exceed the report's own error. The grid is fixed and its cells are nested, so averaging many
+// reports from one position does not reveal that position.
 const (
 	smallestCellMm = 50_000
 	largestCellMm  = 800_000
@@ -110,12 +112,13 @@ const (
 	rangeError = 0.35
 )
 
-// toleranceMm returns the error, one sigma, that a report has at the place of the event. It is 0 where the observer's
-// position is itself the measurement, as with a crater or an arrival time.
+// toleranceMm returns the standard deviation of the error with which a report locates its event. The observer's
+// position may be blurred by that much. The result is 0 if that position is itself the measurement, as with a crater or
+// an arrival time.
 func toleranceMm(d *treaty.Detection) float64 {
 	switch h := d.Human; {
 	case d.Location != nil:
-		return largestCellMm // the report names the place of the event, so the post hardly matters
+		return largestCellMm // the report names the event's place, so the observer's position hardly matters
 	case d.Bearing != nil:
 		return assumedRangeMm * float64(d.Bearing.Azimuth.SigmaUrad) / 1e6
 	case d.RangeBearing != nil:
@@ -135,8 +138,8 @@ func toleranceMm(d *treaty.Detection) float64 {
 	}
 }
 
-// coarsened moves a post to the middle of its cell, and adds the error of that to its uncertainty. That error is under
-// 0.3 of the tolerance, so the report's total error grows by 4 % at most.
+// coarsened moves an observer's position to the middle of its grid cell, and adds the resulting error to the position's
+// uncertainty. The added error is under 0.3 of toleranceMm, so the report's total error grows by 4 % at most.
 func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	if toleranceMm < smallestCellMm {
 		return p
@@ -145,7 +148,8 @@ func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	for cell < largestCellMm && float64(2*cell) <= toleranceMm {
 		cell *= 2
 	}
-	// 50 m are 4,500 units of latitude. A cell's width is set for the whole degree of latitude that it lies in.
+	// 50 m of latitude are 4,500 units of 1e-7 degrees. All cells within one whole degree of latitude have the same
+	// width in longitude.
 	const smallestE7, degreeE7 = 4_500, 10_000_000
 	height := smallestE7 * cell / smallestCellMm
 	latitude := (math.Floor(float64(p.Position.LatE7)/degreeE7) + 0.5) * math.Pi / 180
