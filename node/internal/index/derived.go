@@ -46,7 +46,8 @@ func (x *Index) StartTime() (treaty.Time, error) {
 }
 
 // estimateStart estimates when the log began, from the ledger's summary of the quarter-hours in which pruned seals were
-// made. If that summary does not reach back to the first hourly count, it returns the time one hour before that count.
+// made. If that summary does not reach back to the first hourly count, it returns that count's time minus
+// treaty.PublishEvery.
 func (x *Index) estimateStart() (treaty.Time, error) {
 	var quarter treaty.Time
 	counts, err := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
