@@ -1,7 +1,8 @@
 package asterix
 
-// cat015 returns the items of INCS Target Reports, edition 1.2 of 1 May 2024. They come from independent
-// non-cooperative sensors: radars of any kind, passive radars and cameras.
+// cat015 returns the data items of category 015, INCS Target Reports, edition 1.2 of 1 May 2024. INCS stands for
+// independent non-cooperative sensors, which need no signal from the target: radars of any kind, passive radars and
+// cameras.
 func cat015() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),
@@ -21,7 +22,8 @@ func cat015() []item {
 			"600",
 			fixedItem("P84", "LATITUDE:32s LONGITUDE:32s"),    // units of 180/2^31 degree
 			fixedItem("HPR", "RSHPX:16 RSHPY:16 CORSHPXY:8s"), // units of 0.5 m
-			fixedItem("HPP", "SDHPX:16 SDHPY:16 COSDHPXY:8s"), // deviations in 0.25 m, correlation in 1/128
+			// standard deviations in units of 0.25 m, and their correlation in units of 1/128
+			fixedItem("HPP", "SDHPX:16 SDHPY:16 COSDHPXY:8s"),
 		),
 		compoundItem(
 			"601",

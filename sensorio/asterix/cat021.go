@@ -1,7 +1,7 @@
 package asterix
 
-// cat021 returns the items of ADS-B Target Reports, edition 2.6 of 21 December 2021, plus the validation state of
-// edition 2.7.
+// cat021 returns the data items of category 021, ADS-B Target Reports: the positions that aircraft broadcast. It
+// follows edition 2.6 of 21 December 2021, and adds the validation state (VALSTATE) of edition 2.7.
 func cat021() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),

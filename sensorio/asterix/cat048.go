@@ -1,7 +1,7 @@
 package asterix
 
-// cat034 returns the items of Monoradar Service Messages, edition 1.29 of 15 March 2021: north markers and a radar's
-// status.
+// cat034 returns the data items of category 034, Monoradar Service Messages, edition 1.29 of 15 March 2021. These
+// messages report a radar's status, and mark each time its antenna passes north.
 func cat034() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),
@@ -31,8 +31,8 @@ func cat034() []item {
 	}
 }
 
-// cat048 returns the items of Monoradar Target Reports, edition 1.32 of 1 July 2024: plots and local tracks of one
-// radar.
+// cat048 returns the data items of category 048, Monoradar Target Reports, edition 1.32 of 1 July 2024. These reports
+// hold the plots (single measurements of a target) and the tracks of one radar.
 func cat048() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),
@@ -46,7 +46,7 @@ func cat048() []item {
 				"POACT/EP POACT/VAL DTFXPR/EP DTFXPR/VAL DTFACT/EP DTFACT/VAL _ "+
 				"IRMXPR/EP IRMXPR/VAL IRMACT/EP IRMACT/VAL _:3",
 		),
-		fixedItem("040", "RHO:16 THETA:16"), // range in 1/256 NM, azimuth in 360/2^16 degree
+		fixedItem("040", "RHO:16 THETA:16"), // range in 1/256 nautical mile, azimuth in 360/2^16 degree
 		fixedItem("070", "V G L _ MODE3A:12"),
 		fixedItem("090", "V G FL:14s"),
 		compoundItem("130", fixedItem("SRL", ":8"), fixedItem("SRR", ":8"), fixedItem("SAM", ":8s"),

@@ -114,8 +114,8 @@ func flightPlanData() item {
 	)
 }
 
-// cat065 returns the items of SDPS Service Status Reports, edition 1.6 of 21 March 2023: the status of the system that
-// produces category 062.
+// cat065 returns the data items of category 065, SDPS Service Status Reports, edition 1.6 of 21 March 2023. They give
+// the status of the surveillance data processing system (SDPS) that produces the tracks of category 062.
 func cat065() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),

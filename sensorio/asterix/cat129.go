@@ -1,8 +1,11 @@
 package asterix
 
-// cat129 returns the items of UAS Identification Reports, edition 1.2 of 12 June 2019, in which drones identify
-// themselves. The specification gives I129/120 (risk levels) one octet in its table and three in its text, so the items
-// after it cannot be located. It is therefore omitted here, and a record that contains it is rejected.
+// cat129 returns the data items of category 129, UAS Identification Reports, edition 1.2 of 12 June 2019, in which
+// drones identify themselves.
+//
+// The specification contradicts itself on the size of item 120 (risk levels): one octet in its table, three in its
+// text. The items after item 120 could not be located, so this list omits it, and an ASTERIX record that contains it is
+// rejected.
 func cat129() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),

@@ -10,8 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// Source identifies the sender of a record by its system area code and system identification code (item 010). The codes
-// are not always unique in practice: if two senders share them, configure a separate input source for each.
+// Source identifies the sender of an ASTERIX record by its system area code (SAC) and system identification code (SIC),
+// which item 010 holds. The codes are not always unique in practice: if two senders share them, configure a separate
+// input for each sender.
 type Source struct{ SAC, SIC uint8 }
 
 // String returns the codes as "SAC/SIC".
@@ -20,8 +21,8 @@ func (s Source) String() string { return fmt.Sprintf("%d/%d", s.SAC, s.SIC) }
 // A Sensor describes a radar, tracker or direction finder. It holds the facts that ASTERIX does not transmit.
 type Sensor struct {
 	Source Source
-	// Unit selects one direction finder of a system by its number in I205/170. If nil, the entry covers every unit that
-	// has no entry of its own.
+	// Unit selects one of several direction finders that share a Source, by its number in item 170 of category 205. If
+	// Unit is nil, this Sensor applies to every direction finder that has no Sensor of its own.
 	Unit *uint8
 
 	ID         treaty.SensorID
@@ -37,16 +38,16 @@ type Sensor struct {
 	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the sensor's north, clockwise from true north. RangeBiasM
 	// is subtracted from each measured range.
 	NorthDeg, RangeBiasM float64
-	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default errors for reports that state none, such as all of
-	// category 048. If a needed default is 0, the report is rejected.
+	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default standard deviations for reports that state no error,
+	// which includes every report of category 048. A report is rejected if it needs a default that is 0.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
 	// ReachM is the range at which the sensor detects a small drone in any direction. If it is 0, the sensor does not
 	// count as watching the line for flights.
 	ReachM float64
 	// Confidence is the confidence of the sensor's detections. ASTERIX has no field for it.
 	Confidence treaty.PPM
-	// Class is the default class of targets. Classes maps the vendor-specific class numbers of I015/300 to event
-	// classes.
+	// Class is the default class of targets. Classes maps the vendor-specific class numbers, from item 300 of category
+	// 015, to Truceline's event classes.
 	Class   treaty.EventClass
 	Classes map[int64]treaty.EventClass
 	// Aircraft enables detections of targets that identify themselves by radio. They are skipped by default, because
@@ -85,7 +86,8 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// check returns the errors in the sensor's configuration. It builds a sample status to test the common fields.
+// check returns the errors in the sensor's configuration. To check the fields that are copied into every detection, it
+// builds a dummy status detection and validates that.
 func (s *Sensor) check() error {
 	d := s.detection()
 	d.Time.Value, d.Status = 1, &treaty.SensorStatus{System: "OK"}
@@ -168,7 +170,8 @@ func NewDecoder(c Config) (*Decoder, error) {
 	return d, nil
 }
 
-// source returns the record's SAC and SIC from item 010, which every category defines.
+// source returns the record's sender from item 010, which every category defines, and reports whether the item is
+// present.
 func (r *Record) source() (Source, bool) {
 	sac, _ := r.Get("010/SAC")
 	sic, ok := r.Get("010/SIC")

@@ -20,13 +20,15 @@ type cutter struct {
 	faults      faultTracker
 }
 
-// Cut returns a Cutter that yields one message for each data block of a stream, or for each record of a recording in
-// EUROCONTROL's FINAL format. An invalid length ends the input, because the next block cannot be located.
+// Cut returns a Cutter that yields one message for each ASTERIX data block of a stream. For a recording in
+// EUROCONTROL's file format named FINAL, it yields one message for each record of the file. An invalid length ends the
+// input, because the next block cannot be located.
 func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{r: bufio.NewReaderSize(r, maxMessage+1), faults: faultTracker{}}
 }
 
-// Next returns the next data block, or the payload of the next FINAL record.
+// Next returns the next data block or, for a recording in EUROCONTROL's FINAL file format, the data blocks of the
+// file's next record.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	p, err := c.next()
 	p.MediaType = c.faults.next(p.Bytes, "", nil)
@@ -36,7 +38,8 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 func (c *cutter) next() (sensorio.Piece, error) {
 	if c.read == 0 {
 		head, _ := c.r.Peek(blockHeaderSize)
-		// Peek further only if this may be a FINAL recording: on a live stream, Peek would block.
+		// Peek further only if this may be a recording in EUROCONTROL's FINAL file format: on a live stream, Peek would
+		// block.
 		if len(head) == blockHeaderSize && mayBeFinal(head) {
 			head, _ = c.r.Peek(int(head[0])<<8 | int(head[1]))
 		}
@@ -68,7 +71,8 @@ func (c *cutter) next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: b, Read: c.read}, nil
 }
 
-// Sniff reports whether a file begins with a valid data block of a supported category, or with a FINAL record.
+// Sniff reports whether a file begins with a valid data block of a supported category, or is a recording in
+// EUROCONTROL's FINAL file format.
 func Sniff(head []byte) bool {
 	if isFinal(head) {
 		return true

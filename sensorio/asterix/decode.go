@@ -66,7 +66,7 @@ func (d *Decoder) read(raw sensorio.Raw) (*report, error) {
 	return &p, errors.Join(errs...)
 }
 
-// A report holds the state of decoding one message: the current record, and the results so far.
+// A report holds the state of decoding one message: the current ASTERIX record, and the results so far.
 type report struct {
 	*Record
 	sensor *Sensor
@@ -77,7 +77,7 @@ type report struct {
 	out      []treaty.Detection
 	faults   map[Source]faults // each radar's faults, as of the current record
 	used     []*Record         // the records that yielded detections
-	skipped  []string          // the reasons why other records yielded none
+	skipped  []string          // the reasons why the other records yielded no detection
 	unused   []string          // codes and classes that the decoder does not interpret
 }
 
@@ -89,8 +89,9 @@ func (p *report) skip(why string) error {
 	return nil
 }
 
-// An interpreter converts the records of one category. timeItem names the item with the time of day, and is "" if the
-// category has several. read adds the record's detections, if any, to the report.
+// An interpreter converts the ASTERIX records of one category to detections. The field timeItem names the data item
+// that holds the time of day, and is "" if the category has several such items. The function read adds the current
+// record's detections, if any, to the report.
 type interpreter struct {
 	timeItem string
 	read     func(*report) error
@@ -155,7 +156,7 @@ func (p *report) add(err error) error {
 	if err := p.d.Check(); err != nil {
 		return fmt.Errorf(": %w", err)
 	}
-	if len(p.out) == MaxRecords { // a record can yield two detections, so Parse's limit is not enough
+	if len(p.out) == MaxRecords { // Parse limits only the records, and one record can yield two detections
 		return fmt.Errorf(": %w: more than %d detections in one message: send fewer", treaty.ErrTooLarge, MaxRecords)
 	}
 	p.out = append(p.out, p.d)
@@ -201,16 +202,17 @@ func (r *Record) anySet(names ...string) bool {
 	return false
 }
 
-// downgradeModeIf marks the detection with a mode other than REAL if the condition holds. REAL is the smallest mode, so
-// a report can never make a detection real.
+// downgradeModeIf marks the detection with the given mode, such as TEST, if the condition holds. It keeps the larger of
+// the two modes. REAL has the smallest value, so a report can never turn a detection into a REAL one.
 func (p *report) downgradeModeIf(is bool, mode treaty.Mode) {
 	if is {
 		p.d.Mode = max(p.d.Mode, mode)
 	}
 }
 
-// setTrackNumber sets the detection's track from the given item. It also derives the native ID from the track and the
-// time, so that a report that arrives over two links counts once.
+// setTrackNumber sets the detection's track from the given data item. It also derives NativeID, the key by which
+// duplicates are dropped, from the track number and the time. A report that arrives over two connections thus counts
+// once.
 func (p *report) setTrackNumber(item string) {
 	if n, ok := p.Get(item); ok {
 		p.d.SetTrack(strconv.FormatInt(n, 10))
@@ -241,8 +243,9 @@ func (p *report) azimuth(deg, sigma float64) (treaty.Angle, error) {
 	return p.angle(deg, sigma)
 }
 
-// addAzimuthOriginal records the azimuth as sent, unless it was measured from true north. datum names its reference; ""
-// means the sensor's north.
+// addAzimuthOriginal keeps the azimuth as the sensor sent it in the detection's Originals, for audits. It does nothing
+// if the azimuth was measured from true north. datum names the north from which it was measured; "" means the sensor's
+// north.
 func (p *report) addAzimuthOriginal(field string, deg float64, datum string) {
 	if datum == "" && p.sensor.NorthDeg != 0 {
 		datum = "north of the sensor"
@@ -252,8 +255,8 @@ func (p *report) addAzimuthOriginal(field string, deg float64, datum string) {
 	}
 }
 
-// addRadiusOriginal records the error radius, in metres, from which the covariance was derived. It ignores a radius of
-// 0.
+// addRadiusOriginal keeps the reported error radius, in metres, in the detection's Originals, so that an auditor can
+// check the covariance derived from it. It ignores a radius of 0.
 func (p *report) addRadiusOriginal(radius float64, statistic string) {
 	if radius > 0 {
 		p.d.AddOriginal(treaty.Original{

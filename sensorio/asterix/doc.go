@@ -11,7 +11,7 @@
 // (category 048, item 040). The record's FSPEC is the bitmap of the items that are present. An item consists of bit
 // fields, called elements, or of subfields. FX is the last bit of an octet, and announces another octet.
 //
-// An unknown item is an error that names category, item and offset, and does not affect other data blocks. Work and
-// memory are bounded by the message's length. Self-identifying targets are skipped by default, because an airliner
-// overhead must not count as a witness of a shot.
+// An unknown item causes an error that names the category, the item and the offset. It does not affect other data
+// blocks. Work and memory are bounded by the message's length. Targets that identify themselves by radio are skipped by
+// default, because an airliner overhead must not count as evidence of a shot.
 package asterix

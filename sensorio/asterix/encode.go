@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Encode encodes records as one data block of the given category. Each record's values must be in wire order, as
-// Record.Values lists them. Omitted elements and spare bits are 0. A repeated name starts the next group of a
-// repetitive item.
+// Encode encodes ASTERIX records as one data block of the given category. Each record's values must be in wire order,
+// as Record.Values lists them. Omitted bit fields and spare bits are written as 0. In an item that can repeat, a name
+// that occurs again starts the next repetition.
 func Encode(number uint8, records ...[]Value) ([]byte, error) {
 	c := categories()[number]
 	if c == nil {
@@ -36,7 +36,8 @@ func Encode(number uint8, records ...[]Value) ([]byte, error) {
 	return b, nil
 }
 
-// A writer encodes one record. It consumes values from the front of its list as it reaches their elements.
+// A writer encodes one ASTERIX record. It walks the category's layout in wire order, and removes each value from the
+// front of the list once that value is written.
 type writer struct {
 	values []Value
 	err    error
@@ -51,7 +52,8 @@ func (w *writer) nextBelongsTo(path string) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// items appends an FSPEC, followed by the items that have values.
+// items appends the bitmap of the items that are present (the FSPEC), followed by those items. An item is present if
+// the writer has values for it.
 func (w *writer) items(b []byte, slots []item, above string) []byte {
 	presence, body := []byte{0}, []byte(nil)
 	for i := range slots {
@@ -74,7 +76,7 @@ func (w *writer) items(b []byte, slots []item, above string) []byte {
 	return append(append(b, presence...), body...)
 }
 
-// item appends all groups of one item.
+// item appends one data item, with all its repetitions.
 func (w *writer) item(b []byte, it *item, path string) []byte {
 	begin, count := len(b), 0
 	if it.form == repetitive || it.form == explicit {
@@ -103,7 +105,7 @@ func (w *writer) item(b []byte, it *item, path string) []byte {
 	return b
 }
 
-// group encodes the next values as one group of an item.
+// group encodes the next values as one group of octets: a whole item, or one repetition of an item that repeats.
 func (w *writer) group(it *item) []byte {
 	g := make([]byte, it.octets)
 	used := 1

@@ -8,7 +8,8 @@ import (
 	"truceline/sensorio"
 )
 
-// faults is a set of the impairments that a radar reports in category 034. The raw log stores these values.
+// faults is a bit set of the impairments that a radar reports in its status messages (category 034). The numeric values
+// are stored in the raw log, so they must not change.
 type faults uint16
 
 const (
@@ -42,7 +43,7 @@ func (f faults) String() string {
 	return strings.Join(names, ", ")
 }
 
-// The message types of I034/000.
+// The types of a radar's service messages: the values of item 000 in category 034.
 const (
 	northMarker = 1 + iota
 	sectorCrossing
@@ -56,7 +57,7 @@ const (
 // faultElements lists, for each fault, the elements of category 034 that report it.
 var faultElements = []struct {
 	fault    faults
-	whenZero bool // the value 0 reports the fault; if false, any other value does
+	whenZero bool // if true, the value 0 reports the fault; if false, any other value reports it
 	elements []string
 }{
 	{inhibited, false, []string{"050/COM/NOGO"}},
@@ -94,11 +95,12 @@ func (r *Record) statedFaults() (reported, revoked faults) {
 	return reported, revoked &^ reported
 }
 
-// faultParameter is the format of a media type parameter that holds a radar's SAC, SIC and faults before a message. It
-// is stored with the message, so that the message can be decoded on its own.
+// faultParameter is the format of a media type parameter. It holds a radar's two identifying codes (SAC and SIC), and
+// the faults that the radar had before the message. The media type is stored with the message, so the message can be
+// decoded without the earlier ones.
 const faultParameter = "%d.%d=%d"
 
-// faultsIn returns the faults that a media type carries.
+// faultsIn returns each radar's faults, as the parameters of a media type list them in the format faultParameter.
 func faultsIn(mediaType string) map[Source]faults {
 	all := map[Source]faults{}
 	for _, parameter := range strings.Split(mediaType, "; ")[1:] {
@@ -113,7 +115,8 @@ func faultsIn(mediaType string) map[Source]faults {
 
 const (
 	ticksPerDay = 24 * 60 * 60 * 128
-	// faultLifeTicks is how long a fault persists after its last report, in 1/128 s: over two turns of a slow antenna.
+	// faultLifeTicks is how long a fault that can expire persists after its last report, in units of 1/128 s. Its 30 s
+	// are longer than two turns of a slow antenna.
 	faultLifeTicks = 30 * 128
 )
 
@@ -145,10 +148,11 @@ func (s *radarFaults) update(r *Record, now int64) {
 // A faultTracker tracks the faults of the radars in one stream. Radars without a fault have no entry.
 type faultTracker map[Source]radarFaults
 
-// next updates the tracker with a message. It returns the media type that carries the earlier faults of the message's
-// radars, or "" if they had none. It ignores records of radars for which peer is not authorized.
+// next updates the tracker with a message. It returns a media type whose parameters list the faults that the message's
+// radars had before it, or "" if they had none. It ignores a radar's records unless the given peer is authorized to
+// send for that radar.
 func (t faultTracker) next(message []byte, peer string, speaks Speakers) string {
-	// The decoder reports malformed records.
+	// Errors are ignored here, because the decoder reports malformed records later.
 	records, _ := Parse(message, func(category uint8) bool { return category != 34 && len(t) == 0 })
 	var seen []Source
 	parameters := ""
@@ -186,11 +190,12 @@ type Speakers func(peer string, radar Source) bool
 
 func (s Speakers) allow(peer string, radar Source) bool { return s == nil || s(peer, radar) }
 
-// Join returns a source that marks each message of s with the faults that its radars reported earlier, as Cut does for
-// a file.
+// Join wraps the live source s. In each message's media type it notes the faults that the sending radars reported
+// earlier, so that the message can be decoded on its own. Cut does the same for a file.
 func Join(s sensorio.Source) sensorio.Source { return JoinFrom(s, nil) }
 
-// JoinFrom is like Join, but only a radar's own peers can report or revoke its faults.
+// JoinFrom is like Join, but accepts a report of a radar's faults, or of their end, only from a peer that the function
+// speaks authorizes for that radar.
 func JoinFrom(s sensorio.Source, speaks Speakers) sensorio.Source {
 	tracker := faultTracker{}
 	return sensorio.RewriteRaw(s, func(r *sensorio.Raw) {

@@ -10,19 +10,22 @@ import (
 	"truceline/treaty"
 )
 
-// finalHead is the size of a record's header in the FINAL format, which EUROCONTROL's recorders write. The header holds
-// the record's length (two octets), an error code, the input board, the day of the recording, and the time of day in
-// 1/100 s (three octets). Data blocks and four octets of padding follow. The recorder's time is ignored, because each
-// report has its own.
+// finalHead is the size of a record's header in FINAL, the file format of EUROCONTROL's recorders. The name is
+// unrelated to the ledger's FINAL.
+//
+// The header holds the record's length (two octets), an error code, the input board, the day of the recording, and the
+// time of day in 1/100 s (three octets). Data blocks and four octets of padding follow. The recorder's time is ignored,
+// because each report has its own.
 const finalHead = 8
 
 var finalEnd = []byte{0xa5, 0xa5, 0xa5, 0xa5}
 
-// mayBeFinal reports whether head could begin a FINAL record. A data block begins with its category, which is at least
-// 15. A FINAL record begins with the high octet of its length, and recorded datagrams are shorter than 15*256 bytes.
+// mayBeFinal reports whether head could begin a file in EUROCONTROL's FINAL recording format rather than plain ASTERIX.
+// Plain ASTERIX begins with a category number, which is at least 15. A FINAL file begins with the high octet of a
+// length, which is below 15 because recorded datagrams are shorter than 15*256 bytes.
 func mayBeFinal(head []byte) bool { return len(head) > 0 && head[0] < 15 }
 
-// isFinal reports whether a file begins with a FINAL record.
+// isFinal reports whether head begins a file in EUROCONTROL's FINAL recording format.
 func isFinal(head []byte) bool {
 	if !mayBeFinal(head) || len(head) < finalHead+blockHeaderSize {
 		return false
@@ -39,7 +42,7 @@ func isFinal(head []byte) bool {
 	return bytes.Equal(head[end:n], finalEnd)
 }
 
-// nextFinalRecord returns the data blocks of the next FINAL record.
+// nextFinalRecord returns the data blocks in the next record of a file in EUROCONTROL's FINAL recording format.
 func (c *cutter) nextFinalRecord() (sensorio.Piece, error) {
 	head, err := c.r.Peek(finalHead)
 	if errors.Is(err, io.EOF) && len(head) == 0 {

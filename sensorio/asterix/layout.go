@@ -11,35 +11,37 @@ import (
 type form uint8
 
 const (
-	spare form = iota // an unused position in the FSPEC
+	spare form = iota // an unused position in the bitmap of present items (the FSPEC)
 	fixed             // a fixed number of octets
-	// extended items have octets of seven bits, each followed by FX. Octets that later editions add are skipped.
+	// An extended item has a variable number of octets. Each holds seven bits of data and an extension bit (FX), which
+	// announces another octet. Octets that later editions of the standard add are skipped.
 	extended
-	repetitive   // a count in one octet, then that many groups
-	repetitiveFX // groups that each end in an FX bit
-	explicit     // a length octet, then opaque data: the SP and RE fields
-	compound     // an FSPEC, then the subfields that it announces
+	repetitive   // a count in one octet, then that many repetitions of a group of octets
+	repetitiveFX // repetitions that each end in an extension bit (FX), which is set if another follows
+	explicit     // a length octet, then opaque data; used by the special purpose and reserved expansion fields
+	compound     // a bitmap of the subfields that are present (an FSPEC), then those subfields
 )
 
 // An item describes a data item, or a subfield of a compound item.
 type item struct {
-	name      string // such as 040, or HPP within 600
+	name      string // the standard's name, such as "040" for an item or "HPP" for a subfield
 	form      form
-	octets    int // the size of one group; for an extended item, the number of known octets
+	octets    int // the size of the item or of one repetition; for an extended item, the number of known octets
 	fields    []field
-	subfields []item // only for a compound item, in FSPEC order
+	subfields []item // only for a compound item, in wire order
 }
 
-// A field describes one element of an item: a bit field in a group of octets.
+// A field describes one bit field of a data item. The standard calls it an element.
 type field struct {
 	name     string // "" if it is the item's only element
-	path     string // such as 600/HPP/SDHPX
-	firstBit int    // the offset in bits from the start of the group
+	path     string // item, subfield and element, such as 600/HPP/SDHPX
+	firstBit int    // the offset in bits from the start of the item, or of one repetition
 	bits     int
 	signed   bool // two's complement
 }
 
-// A category describes the items that its records may hold, in the order of its user application profile (UAP).
+// A category describes one ASTERIX category (type of message). It lists the data items that its records may hold, in
+// wire order. The standard calls that list the user application profile (UAP).
 type category struct {
 	number  uint8
 	edition string
@@ -51,8 +53,8 @@ type category struct {
 type itemRef struct {
 	item     *item  // the top-level item
 	subfield *item  // nil if the path is not inside a compound item
-	field    *field // nil if the path does not name an element
-	whole    bool   // the path names an item or subfield, and possibly also its only element
+	field    *field // nil if the path does not name a single bit field
+	whole    bool   // the path names a whole item or subfield; field is also set if that has one unnamed bit field
 }
 
 // String returns the category's number in the standard's notation, such as 048.
@@ -80,7 +82,8 @@ var categories = sync.OnceValue(func() *[256]*category {
 	return all
 })
 
-// indexItem adds an item to byPath, with its elements and subfields. If part is not nil, it adds that subfield of top.
+// indexItem adds the data item top to byPath, with its bit fields and subfields. If part is not nil, it adds only part,
+// which is a subfield of top.
 func (c *category) indexItem(top, part *item, path string) {
 	it := top
 	if part != nil {
@@ -139,7 +142,8 @@ func fixedItem(name, text string) item        { return newItem(fixed, name, text
 func repetitiveItem(name, text string) item   { return newItem(repetitive, name, text, 0) }
 func repetitiveFXItem(name, text string) item { return newItem(repetitiveFX, name, text, 1) }
 
-// extendedItem returns an item of the extended form. An FX bit follows every seven bits, and text omits it.
+// extendedItem returns an item of the extended form, in which an extension bit (FX) follows every seven bits of data.
+// The layout in text lists only the data bits.
 func extendedItem(name, text string) item {
 	it, bits := parseGroup(name, text)
 	if it.form, it.octets = extended, bits/7; bits%7 != 0 {

@@ -13,12 +13,14 @@ const (
 	maxMessage = 1<<16 - 1
 	// MaxRecords bounds the records and the detections of one message. The raw log has the same limit on detections.
 	MaxRecords = 4096
-	// maxErrors bounds the syntax errors reported for one message, and separately its errors of interpretation.
+	// maxErrors bounds the errors reported for one message. It applies separately to errors of syntax and to errors of
+	// interpretation.
 	maxErrors       = 8
 	blockHeaderSize = 3 // one octet of category and two of length
 )
 
-// A Record is one record of a data block. It refers to the bytes from which it was parsed.
+// A Record is one ASTERIX record of a data block, such as a report of one target. It refers to the bytes from which it
+// was parsed.
 type Record struct {
 	category *category
 	offset   int // the record's byte offset in the message
@@ -93,8 +95,9 @@ func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 	return out, nil
 }
 
-// parseFSPEC parses the FSPEC at b[at:] and the items that it announces. It returns the offset after them and, if list
-// is true, the items. An error's text is a suffix for the name of the enclosing category or item.
+// parseFSPEC parses the bitmap of present items (the FSPEC) at b[at:], and the items that follow it. It returns the
+// offset after the last item and, if list is true, the items. The text of an error is written to be appended to the
+// name of the enclosing category or item.
 func parseFSPEC(slots []item, b []byte, at int, list bool) (out []itemData, end int, err error) {
 	begin, count := at, 0
 	for more := true; more; at++ {
@@ -110,7 +113,7 @@ func parseFSPEC(slots []item, b []byte, at int, list bool) (out []itemData, end 
 				"the record belongs to a later edition, or to another category", at)
 		}
 	}
-	if count == 0 && list { // only a record must have content: trackers send compound items without subfields
+	if count == 0 && list { // a record must not be empty, but a compound item may be: trackers send such items
 		return nil, 0, fmt.Errorf(": byte %d: nothing is in it", begin)
 	}
 	if !list {

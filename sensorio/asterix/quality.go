@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// applyWarnings applies the warning codes of I048/030, and reports whether the radar considers the plot a real target.
+// applyWarnings adjusts the detection's confidence and class by the radar's warning codes (item 030 of category 048).
+// It reports whether the radar considers the echo a real target.
 func (p *report) applyWarnings() bool {
 	item, ok := p.find("030")
 	if !ok {
@@ -18,9 +19,11 @@ func (p *report) applyWarnings() bool {
 	var classes []belief.Candidate
 	for _, code := range item.values(nil) {
 		switch code.Number {
-		case 1, 2, 4, 5, 10, 19, 20, 23: // reflection, side lobe, second time around, angel, phantom, birds, turbine
+		// False targets: reflection, side lobe, echo of an earlier pulse, atmospheric clutter ("angel"), phantom, birds
+		// and wind turbine.
+		case 1, 2, 4, 5, 10, 19, 20, 23:
 			return false
-		case 3, 7, 9: // split, fixed or low-quality plot
+		case 3, 7, 9: // a doubtful measurement: split in two, stationary or of low quality
 			p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
 		case 6:
 			classes = append(classes, belief.Candidate{Class: treaty.ClassVehicle, P: 1})
@@ -37,11 +40,12 @@ func (p *report) applyWarnings() bool {
 // The values of element SDS (surveillance data status) in I062/080.
 const cooperativeOnly, nonCooperativeOnly = 1, 2
 
-// recentAge is the greatest age of a recent update in I062/290, in quarter seconds: one turn of a slow antenna.
+// recentAge is the greatest age at which a sensor's update of a track counts as recent. It is in quarter seconds, like
+// the ages in item 290 of category 062, and equals one turn of a slow antenna.
 const recentAge = 15 * 4
 
-// hasTransponder reports whether the target of a track of category 062 replies to secondary radar. Such a track need
-// not have a Mode A code.
+// hasTransponder reports whether the target of a track (category 062) has a transponder that replies to secondary
+// radar. It checks several items, because such a track may lack the transponder's identity code (Mode A).
 func (r *Record) hasTransponder() bool {
 	if r.is("080/SDS", cooperativeOnly) || r.Has("060") || r.Has("380") || r.Has("390") {
 		return true
@@ -57,15 +61,15 @@ func (r *Record) hasTransponder() bool {
 		}
 	}
 	if r.anySet("080/SSR") && r.anySet("080/MDS") {
-		return false // any reply is old
+		return false // both flags state that the last transponder reply, if there was one, is old
 	}
 	const primaryPlot = 1
 	lastPlot, _ := r.Get("340/TYP/TYP")
 	return r.anySet("080/PSR") || lastPlot > primaryPlot || slices.ContainsFunc(replyItems, r.Has)
 }
 
-// replyItems are the items of category 062 that only a transponder can supply: the flight level, and codes of other
-// modes than A.
+// replyItems lists further items of category 062 that only a transponder can supply: the flight level, the data of the
+// military Modes 5 and 2, and the last measured identity code and altitude.
 var replyItems = []string{"136", "110", "120", "340/MDA", "340/MDC"}
 
 // broadcastOnly reports whether a track of category 062 follows the target's own position reports, without a recent
@@ -74,8 +78,9 @@ func (r *Record) broadcastOnly() bool {
 	if r.is("080/SDS", nonCooperativeOnly) {
 		return false
 	}
-	// A set flag in item 080 means that the last update by that kind of sensor is old. Trackers may leave the flag 0
-	// for a kind that they lack, so the update ages in item 290 take precedence.
+	// Item 080 has a flag for each kind of sensor, which is set if the last update from that kind is old. A tracker may
+	// also leave the flag at 0 for a kind of sensor that it lacks. The ages of the updates, in item 290, therefore take
+	// precedence.
 	const never = math.MaxInt32
 	broadcast, measured := int64(never), int64(never)
 	for _, kind := range []string{"ADS", "ES", "VDL", "UAT"} {
@@ -92,21 +97,25 @@ func (r *Record) broadcastOnly() bool {
 		return measured > broadcast+recentAge
 	}
 	primary := !r.anySet("080/PSR") && !r.is("080/SDS", cooperativeOnly)
-	secondary := r.anySet("080/SSR") != r.anySet("080/MDS") // if both flags are 0, the tracker may just not set them
+	// Secondary radar counts as recent only if exactly one of its two "old" flags is set. If both are 0, the tracker
+	// may simply never set them.
+	secondary := r.anySet("080/SSR") != r.anySet("080/MDS")
 	return r.is("080/ADS", 0) && !primary && !secondary && measured > recentAge
 }
 
-// failedValidation reports whether the ground station distrusts a report of category 021.
+// failedValidation reports whether the receiving ground station has marked an aircraft's own position report (ADS-B,
+// category 021) as suspect or invalid.
 func (r *Record) failedValidation() bool {
 	const suspect, failed = 1, 3
 	return r.is("040/CL", suspect) || r.anySet("040/LLC", "040/IPC", "040/NOGO", "040/CPR", "040/LDPJ", "040/RCF") ||
 		r.anySet("090/VALSTATE/EP") && r.is("090/VALSTATE/VAL", failed)
 }
 
-// surfaceEmitter reports whether an ADS-B emitter category is that of a vehicle or an obstacle.
+// surfaceEmitter reports whether an emitter category, the type that an ADS-B transmitter declares for itself, is that
+// of a vehicle or an obstacle.
 func surfaceEmitter(category int64) bool { return category >= 20 && category <= 24 }
 
-// is reports whether an element is present and has one of the values.
+// is reports whether the named bit field is present and has one of the given values.
 func (r *Record) is(name string, values ...int64) bool {
 	v, ok := r.Get(name)
 	return ok && slices.Contains(values, v)

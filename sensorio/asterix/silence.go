@@ -12,17 +12,19 @@ import (
 	"truceline/treaty"
 )
 
-// MediaSilence is the media type of a silence record, which states that a sender has timed out.
+// MediaSilence is the media type of a timeout message. A Watch creates such a message when a sender has fallen silent.
 const MediaSilence = "application/vnd.truceline.asterix-silence"
 
-// silenceFormat is the text of a silence record. A Watch writes the record when a sender times out. It passes through
-// the raw log like a message, and decodes to a status that the sensor is down. No ASTERIX message has this form.
-const silenceFormat = "%d/%d silent for %d until %d" // SAC, SIC, timeout in ns, Unix time in ns
+// silenceFormat is the text of the message that a Watch creates when a sender times out. The message is stored in the
+// raw log like any other, and decodes to a status that the sensor is down. No ASTERIX message has this form.
+const silenceFormat = "%d/%d silent for %d until %d" // the sender's two codes, timeout in ns, Unix time in ns
 
-// A Watch wraps a source, and inserts a silence record whenever a sender times out.
+// A Watch wraps a source of ASTERIX messages. Whenever a sender has been silent for too long, the Watch inserts a
+// timeout message, which decodes to a status that the sensor is down.
 type Watch struct {
 	sensorio.Source
-	// Speakers keeps another peer from hiding a radar's silence. Set it before the first Read.
+	// Speakers decides which peers may send for each radar. Only their messages restart the radar's timeout, so another
+	// peer cannot hide that the radar is silent. Set it before the first Read.
 	Speakers Speakers
 
 	timeout     time.Duration
@@ -30,15 +32,15 @@ type Watch struct {
 	lastReadEnd time.Time // when the last Read returned; zero if there was none since Connect
 }
 
-// A sender is the timeout state of one monitored SAC/SIC.
+// A sender is the timeout state of one monitored radar or other sender of ASTERIX.
 type sender struct {
 	from     Source
-	peer     string    // the peer that last sent its data
+	peer     string    // the peer that last delivered this sender's data
 	deadline time.Time // when the sender times out; zero if it already has
 }
 
-// NewWatch returns a Watch that reports each of the sensors once it has sent nothing through s for the duration
-// patience.
+// NewWatch returns a Watch over the source s. Each of the given sensors times out once it has sent nothing for the
+// duration patience.
 func NewWatch(s sensorio.Source, sensors []Sensor, patience time.Duration) *Watch {
 	w := &Watch{Source: s, timeout: patience}
 	for i := range sensors {
@@ -67,7 +69,8 @@ func (w *Watch) Measure(reg prometheus.Registerer, source string) error {
 	return nil
 }
 
-// Read returns the next message, or a silence record if a sender times out first.
+// Read returns the next message from the source. If a sender times out first, Read returns a message that reports the
+// timeout.
 func (w *Watch) Read(ctx context.Context) (raw sensorio.Raw, ack sensorio.Ack, err error) {
 	if !w.lastReadEnd.IsZero() { // time between two calls of Read does not count as silence
 		for i := range w.senders {
@@ -121,8 +124,8 @@ func (w *Watch) silenceRecord(s *sender) sensorio.Raw {
 	return sensorio.Raw{Peer: s.peer, MediaType: MediaSilence, Bytes: []byte(text)}
 }
 
-// decodeSilence converts a silence record to an ERROR status for each sensor of the sender. The time comes from this
-// node's clock.
+// decodeSilence converts a Watch's timeout message to an ERROR status for each sensor of the silent sender. The status
+// is dated by this node's clock, not by the sensor's.
 func (d *Decoder) decodeSilence(raw sensorio.Raw) (out []treaty.Detection, err error) {
 	var from Source
 	var patience, until int64
@@ -141,8 +144,8 @@ func (d *Decoder) decodeSilence(raw sensorio.Raw) (out []treaty.Detection, err e
 		p.d.Raw, p.d.TimeSource = treaty.HashOf(raw.Bytes), treaty.TimeUnknown
 		p.d.Time = treaty.TimeQuantity{Value: treaty.Time(until), SigmaNs: patience}
 		if raw.Recv != 0 {
-			// The deadline and the reception were read from the clock separately: never date the status after its
-			// reception.
+			// The deadline and the time of reception come from separate readings of the clock, so the deadline can be
+			// the later one. A status must never be dated after its reception.
 			p.d.Time.Value = min(p.d.Time.Value, raw.Recv)
 		}
 		if err := p.status(statusError); err != nil {

@@ -20,10 +20,11 @@ func (p *report) status(system string) error {
 	return p.add(nil)
 }
 
-// clock returns the clock state from the time source validity (TSV) in I034/050 or I065/040, or "" if it is absent.
+// clock returns the state of the sensor's clock from the record's flag for an invalid time source (TSV). It returns ""
+// if the record lacks the flag, which is in item 050 of category 034 and in item 040 of category 065.
 func (p *report) clock() string {
 	switch {
-	case p.Record == nil: // a silence record has no ASTERIX record
+	case p.Record == nil: // the status comes from a timeout, so there is no ASTERIX record
 	case p.anySet("050/COM/TSV", "040/TSV"):
 		return "UNLOCKED"
 	case p.Has("050/COM"), p.Has("040"):
@@ -32,8 +33,9 @@ func (p *report) clock() string {
 	return ""
 }
 
-// radarStatus interprets a record of category 034. It yields a status once per antenna turn, and whenever a fault is
-// reported or ends. Only item 050 can show that a radar is healthy.
+// radarStatus interprets a radar's service message (category 034). It yields a status once per antenna turn, and
+// whenever a fault is reported or ends. The status is OK only if the message includes the radar's system status (item
+// 050).
 func (p *report) radarStatus() error {
 	typ, ok := p.Get("000")
 	if !ok {
@@ -61,7 +63,8 @@ func (p *report) radarStatus() error {
 	return p.status(statusWarning)
 }
 
-// serviceStatuses maps each service status report code of I065/050 to a sensor status.
+// serviceStatuses maps each code in a tracking system's service status report (item 050 of category 065) to a sensor
+// status.
 var serviceStatuses = [...]string{
 	1: statusWarning, 2: statusOK, 3: statusError, 4: statusError, 5: statusError, 6: statusWarning, 7: statusGoodbye,
 	8: statusError,

@@ -24,7 +24,8 @@ func (p *report) plot() error {
 	if !measured || typ == none || p.anySet("170/GHO") || !p.applyWarnings() {
 		return p.skip("the radar did not detect the target in this turn, or marks it as false")
 	}
-	// A plot without a transponder reply still carries the codes from earlier turns, so check those items too.
+	// Even if no transponder replied in this antenna turn, the report still carries the transponder's code (item 070)
+	// and address (item 220) from earlier turns. So check those items too.
 	if (typ != primary || p.Has("070") || p.Has("220")) && !p.acceptCooperative(false) {
 		return p.skip(cooperativeTarget)
 	}
@@ -46,7 +47,8 @@ func (p *report) plot() error {
 // geoidSigmaM is the error from treating a height above sea level as a height above the ellipsoid.
 const geoidSigmaM = 50
 
-// setElevation derives a plot's elevation from the height that a 3D radar has measured (I048/110).
+// setElevation derives the target's elevation angle from the height that a 3D radar has measured (item 110 of category
+// 048).
 func (p *report) setElevation(r *treaty.RangeBearing) {
 	steps, measured := p.Get("110/3DH")
 	slant := float64(r.RangeMm) / 1000
@@ -98,7 +100,8 @@ func (p *report) setRangeBearing(r, rSigma, deg, sigma float64) error {
 	return nil
 }
 
-// incs interprets a record of category 015: a position with its covariance, a range and azimuth, or an azimuth alone.
+// incs interprets a report of an independent non-cooperative sensor (INCS, category 015), such as a radar or a camera.
+// The report holds a position with its covariance, a range and azimuth, or an azimuth alone.
 func (p *report) incs() error {
 	const end = 5
 	if typ, ok := p.Get("000/MT"); !ok || typ == end || p.anySet("170/CSTP") {
@@ -161,15 +164,15 @@ func (p *report) incs() error {
 	return p.add(err)
 }
 
-// classify sets the detection's class from the classes and percentages in I015/300. If the configuration maps no
-// classes, the sensor's default class remains.
+// classify sets the detection's class from the sensor's class numbers and their percentages (item 300 of category 015).
+// If the configuration maps no class numbers, the sensor's default class remains.
 func (p *report) classify() {
 	item, ok := p.find("300")
 	if !ok {
 		return
 	}
 	var candidates []belief.Candidate
-	for v := item.values(nil); len(v) > 1; v = v[2:] { // CLS and PRB
+	for v := item.values(nil); len(v) > 1; v = v[2:] { // each pair is a class number and its probability in percent
 		c, ok := p.sensor.Classes[v[0].Number]
 		if !ok {
 			p.unused = append(p.unused, fmt.Sprintf("I015/300 class %d (add it to classes)", v[0].Number))
@@ -232,18 +235,19 @@ func (p *report) track() error {
 		c, _ := p.Get("500/COV")
 		return p.add(p.setLocation(at, float64(x)/2, float64(y)/2, float64(c)*math.Abs(float64(c))/float64(x*y)))
 	}
-	const metres = 180. / (1 << 25) * 60 * 1852 // metres per unit of latitude in APW
+	const metres = 180. / (1 << 25) * 60 * 1852 // metres per unit of the latitude's error in subfield APW
 	lat, _ := p.Get("500/APW/LAT")
 	lon, _ := p.Get("500/APW/LON")
 	return p.add(p.setLocation(at, float64(lon)*metres*math.Cos(float64(at.LatE7)/1e7*math.Pi/180),
 		float64(lat)*metres, 0))
 }
 
-// nacpRadiiM maps the accuracy categories NACp 1 to 11 to the 95 % error radius of a position (ED-102A, table 2-71).
+// nacpRadiiM maps the position accuracy categories of ADS-B (NACp), 1 to 11, to the 95 % error radius in metres
+// (standard ED-102A, table 2-71).
 var nacpRadiiM = [...]float64{1: 18520, 7408, 3704, 1852, 926, 555.6, 185.2, 92.6, 30, 10, 3}
 
-// adsbTime returns the best time item in a record of category 021: the time of the position, else of its reception,
-// else of the report's transmission.
+// adsbTime returns the name of the best item for the time in an ADS-B report (category 021). It prefers the time at
+// which the position was valid, then the time at which it was received, and last the time at which the report was sent.
 func adsbTime(r *Record) string {
 	for _, item := range []string{"071", "073"} {
 		if r.Has(item) {
@@ -336,7 +340,8 @@ func (p *report) directionFinder() error {
 	return err
 }
 
-// setBearing sets the detection's bearing. Its origin is from if placed is true, and otherwise the sensor's position.
+// setBearing sets the detection's bearing. If placed is true, the bearing starts at the position given as from.
+// Otherwise it starts at the sensor's configured position.
 func (p *report) setBearing(from treaty.Position, placed bool) error {
 	if placed {
 		from.HAEmm = p.d.Pose.Position.HAEmm
@@ -348,8 +353,8 @@ func (p *report) setBearing(from treaty.Position, placed bool) error {
 		if n, ok = p.Get("080"); !ok {
 			return errors.New("/070 is missing, and so is 080: a bearing report needs one of them")
 		}
-		// Item 080 is measured from the north of the system's plane, which is true north only at the configured
-		// position. Correct for the convergence of the meridians.
+		// Item 080 is measured from the north of the system's flat map. That is true north only at the configured
+		// position, so correct for the angle between the meridians here and there.
 		here, centre := p.d.Pose.Position, p.sensor.Pose.Position
 		datum = "north of the system's plane"
 		deg = float64(n)/100 + float64(here.LonE7-centre.LonE7)/1e7*math.Sin(float64(here.LatE7)/1e7*math.Pi/180)

@@ -1,8 +1,8 @@
 package asterix
 
-// A Value is one element of a record. Name is its path within the category, such as 040/RHO or 600/HPP/SDHPX, or just
-// 140 for an item with a single element. Number is the unscaled value on the wire. A text is represented by its octets
-// as a big-endian number.
+// A Value is one bit field (element) of an ASTERIX record. Name is its path within the category, such as 040/RHO or
+// 600/HPP/SDHPX, or just 140 for an item with a single element. Number is the unscaled value on the wire. A text is
+// represented by its octets as a big-endian number.
 type Value struct {
 	Name   string
 	Number int64
@@ -36,7 +36,7 @@ func (r *Record) Get(name string) (n int64, ok bool) {
 	}
 	groups := c.groups()
 	if p.field.firstBit+p.field.bits > len(groups)*8 {
-		return 0, false // an extended item ends before the element, or a repetitive item is empty
+		return 0, false // the item is too short for this bit field: it lacks the extension octet, or has no repetitions
 	}
 	return p.field.number(groups), true
 }
@@ -90,7 +90,7 @@ func (c itemData) groups() []byte {
 	return c.bytes
 }
 
-// number extracts the element's value from the group b.
+// number extracts the bit field's value from b, the octets of its item or of one repetition.
 func (f *field) number(b []byte) int64 {
 	var v uint64
 	for at, left := f.firstBit, f.bits; left > 0; {
@@ -104,8 +104,8 @@ func (f *field) number(b []byte) int64 {
 	return int64(v)
 }
 
-// Values returns all elements of the record in wire order. The elements of a repetitive item appear once for each
-// group.
+// Values returns all bit fields of the record in wire order. The fields of an item that repeats appear once for each
+// repetition.
 func (r *Record) Values() (out []Value) {
 	for _, c := range r.items {
 		out = c.values(out)

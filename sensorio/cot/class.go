@@ -8,15 +8,18 @@ import (
 	"truceline/treaty"
 )
 
-// A kind is the interpretation of a CoT event type. A zero class means that the type is not evidence.
+// A kind is the class and modality that a type of Cursor on Target (CoT) event stands for. A zero class means that
+// events of this type are not evidence.
 type kind struct {
 	class    treaty.EventClass
 	modality treaty.Modality
 }
 
-// kinds maps branches of the CoT type tree (CoTtypes.xml, MITRE public release) to their interpretation. The longest
-// matching pattern wins. A type consists of case-sensitive atoms separated by hyphens, and * matches any one atom. The
-// decoder marks a weapon on the ground as NotFiring.
+// kinds maps patterns of CoT event types to their interpretation. A type, such as b-d-a, is a path in MITRE's public
+// type tree (CoTtypes.xml): case-sensitive parts, called atoms, separated by hyphens. In a pattern, * matches any one
+// atom. The longest matching pattern wins.
+//
+// A weapon seen on the ground is not evidence of fire, so the decoder marks its detection as NotFiring.
 var kinds = []struct {
 	pattern string
 	kind
@@ -60,8 +63,9 @@ var kinds = []struct {
 	{"a-*-A-C-H-q", kind{treaty.ClassUAV, 0}},
 }
 
-// kindOf returns the interpretation of a type, and reports whether the type is evidence. Chat and routes are not. Nor
-// are the sender's own forces (a-f, a-a: friend and assumed friend), because a patrol's position is no accusation.
+// kindOf returns the interpretation of a CoT event type, and reports whether such events are evidence. Chat messages
+// and routes are not evidence. Nor are reports of the sender's own forces (types a-f and a-a, friend and assumed
+// friend), because a patrol's position accuses nobody.
 func kindOf(typ string) (k kind, ok bool) {
 	atoms, best := strings.Split(typ, "-"), 0
 	if len(atoms) > 1 && atoms[0] == "a" && (atoms[1] == "f" || atoms[1] == "a") {
@@ -83,11 +87,12 @@ func kindOf(typ string) (k kind, ok bool) {
 	return k, k.class != 0
 }
 
-// modeOf returns the mode that an event claims in its opex, how, type and detail, or 0 if it claims none. ok is false
-// for an undefined opex, which must not be treated as real.
+// modeOf returns the mode, EXERCISE or SIMULATED, that a CoT event claims, or 0 if it claims none. It checks the
+// event's detail and its attributes "opex" (operation or exercise), "how" and "type". ok is false if opex has an
+// undefined value; such an event must not be treated as real.
 //
-// In types, x-... is the exercise branch, and the affiliations j and k (joker, faker) are roles in an exercise. The
-// atom s does not mean a simulation: a-s is suspect, and b-d-s is seismic.
+// Types that begin with x belong to exercises, and so do a-j and a-k (joker and faker, roles in an exercise). An s in a
+// type does not mean a simulation: a-s means suspect, and b-d-s means seismic.
 func modeOf(e *Event, f detailFields) (m treaty.Mode, ok bool) {
 	opex, _, _ := strings.Cut(e.Opex, "-")
 	switch opex {
@@ -110,17 +115,19 @@ func modeOf(e *Event, f detailFields) (m treaty.Mode, ok bool) {
 	return max(m, f.mode), true
 }
 
-// howIs reports whether the event's how attribute equals branch or lies below it.
+// howIs reports whether the event's attribute "how", which states how the position was obtained, equals branch or is a
+// subtype of it. For example, "h-t" is a subtype of "h".
 func (e *Event) howIs(branch string) bool { return strings.HasPrefix(e.How+"-", branch+"-") }
 
-// maxAhead is how far an event's start may follow its time before the event counts as a prediction. It allows for
-// rounding by the sender.
+// maxAhead is how far a CoT event's attribute "start" may lie after its attribute "time" (its creation). A later start
+// makes the event a prediction. The margin allows for rounding by the sender.
 const maxAhead = 2 * time.Second
 
 func (e *Event) predicted() bool { return e.howIs("m-p") || e.Start.Sub(e.Time) > maxAhead }
 
-// unobserved returns the reason why an event is not its sender's own observation, or "" if it is. endOfRound marks a
-// launch or impact from a weapon radar. These are always extrapolated, so predictions are accepted for them.
+// unobserved returns the reason why a CoT event is not its sender's own observation, or "" if it is one. endOfRound is
+// true for a projectile's launch or impact as reported by a weapon radar. The radar always extrapolates those points,
+// so they are accepted even if they are marked as predictions.
 func unobserved(e *Event, f detailFields, endOfRound bool) string {
 	switch {
 	case e.predicted() && !endOfRound:

@@ -36,8 +36,8 @@ func (c ClientConfig) Validate() error {
 	return joinConfigErrors(errs)
 }
 
-// A Client is a source that connects to a TAK server. Connect, Read and Close must be called from one goroutine. Send
-// is safe for concurrent use.
+// A Client is a source that receives Cursor on Target events from a Team Awareness Kit (TAK) server. Connect, Read and
+// Close must be called from one goroutine. Send is safe for concurrent use.
 type Client struct {
 	cfg ClientConfig
 	uid string // random, so that it is unique among the server's clients
@@ -94,7 +94,7 @@ func (c *Client) Connect(ctx context.Context) error {
 		for {
 			select {
 			case <-t.C:
-				_ = k.introduce(c.uid, c.cfg.Name) // the reading goroutine detects a broken stream
+				_ = k.introduce(c.uid, c.cfg.Name) // errors are ignored: the reading goroutine detects a broken stream
 				_ = k.ping()
 			case <-done:
 				return

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// A cutter splits a file into events, which are framed as on a TAK stream.
+// A cutter splits a file into CoT events. The file has the same framing as a network stream of the Team Awareness Kit
+// (TAK).
 type cutter struct {
 	r     *bufio.Reader
 	from  *countingReader
@@ -30,8 +31,8 @@ func (c *countingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Cut returns a Cutter that yields one message for each event in a saved TAK stream. It skips the protocol's control
-// messages. A file that holds a single datagram yields one event.
+// Cut returns a Cutter that yields one message for each CoT event in a saved network stream of the Team Awareness Kit
+// (TAK). It skips the protocol's control messages. A file that holds a single datagram yields one event.
 func Cut(r io.Reader) sensorio.Cutter {
 	from := &countingReader{Reader: r}
 	in := bufio.NewReader(from)

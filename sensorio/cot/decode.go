@@ -15,10 +15,11 @@ import (
 	"truceline/treaty"
 )
 
-// A Statistic is the meaning of a sender's ce (circular error). TAK does not define it, so ask the sender's operator.
+// A Statistic is the statistical meaning of the attribute "ce" (circular error) in a sender's positions. The protocol
+// does not define it, so ask the sender's operator.
 type Statistic string
 
-// The supported meanings of ce.
+// The supported meanings of a position's circular error.
 const (
 	OneSigma Statistic = "sigma1" // the standard deviation of each coordinate
 	CE90     Statistic = "ce90"   // the radius that contains 90 % of positions (MITRE's guide)
@@ -39,29 +40,32 @@ func (s Statistic) divisor() float64 {
 
 // A Station describes a sensor that is allowed to report. It holds the facts that CoT does not transmit.
 type Station struct {
-	// UID identifies the sensor. It must match the event's uid, or that of a parent link (<link relation="p-p">).
+	// UID identifies the sensor. A CoT event belongs to this station if the event's own uid equals UID, or if the event
+	// names UID as its producer in a parent link (<link relation="p-p">).
 	UID string
-	// Peer is the only Raw.Peer that may send the station's events. With TLS it is "tls:" and the SHA-256 of the
-	// client's certificate. If it is empty, any peer may, which is safe only for the operator's own files and networks.
+	// Peer is the only network peer (Raw.Peer) that may send the station's events. With TLS it is "tls:" and the
+	// SHA-256 of the client's certificate. If Peer is empty, any peer may send them, which is safe only for the
+	// operator's own files and networks.
 	Peer     string
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
 	Pose     treaty.Pose
 	CE       Statistic
 	// PlaceSigmaMm is the default sigma of positions without an error estimate. If it is 0, such positions are
-	// rejected, except for markers that a person placed on a map. Those never have an estimate, and get a sigma of 100
-	// m.
+	// rejected, except for markers that a person placed on a map. Markers never have an estimate, and then get a sigma
+	// of 100 m.
 	PlaceSigmaMm int64
 	SigmaNs      int64 // the 1-sigma error of the station's clock
 	TimeSource   treaty.TimeSource
 	Trust        treaty.Trust
 	// Confidence is the confidence of the station's detections. CoT has no field for it.
 	Confidence treaty.PPM
-	// Mode applies to events that claim no mode of their own.
+	// Mode is the mode, such as REAL or EXERCISE, of CoT events that claim no mode of their own.
 	Mode treaty.Mode
 }
 
-// A Decoder converts events to detections. Its result depends only on the message and the configured stations.
+// A Decoder converts Cursor on Target (CoT) events to detections. Its result depends only on the message and the
+// configured stations.
 type Decoder struct{ stations []Station }
 
 // NewDecoder returns a Decoder for the stations, and all errors in their configuration.
@@ -93,7 +97,8 @@ func NewDecoder(stations []Station) (*Decoder, error) {
 // Name returns the decoder's name and version.
 func (*Decoder) Name() string { return "cot/1" }
 
-// Decode converts one event to a detection. An event that is not evidence yields neither a detection nor an error.
+// Decode converts one CoT event to a detection. An event that is not evidence, such as a chat message, yields neither a
+// detection nor an error.
 func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	out, passed, err := d.read(r)
 	if err != nil || passed != "" {
@@ -108,7 +113,7 @@ func (d *Decoder) PassedOver(r sensorio.Raw) string {
 	return passed
 }
 
-// Unused names the parts of an event's detail that the decoder does not read.
+// Unused names the parts of a CoT event's <detail> element that the decoder does not read.
 func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	e, _ := Parse(r.Bytes) // Decode reports the errors
 	f, _ := parseDetail(e.Detail)
@@ -172,7 +177,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if !ok {
 		return out, "", malformed("opex %q: must begin with o, e or s; not treated as real", e.Opex)
 	}
-	out.Mode = max(out.Mode, mode) // REAL is the smallest mode, so an event cannot upgrade itself to REAL
+	out.Mode = max(out.Mode, mode) // REAL has the smallest value, so max never turns another mode into REAL
 	if belief.StanceOf(f.remarks) != belief.Plain {
 		belief.Doubt(&out)
 	}
@@ -182,7 +187,8 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()
 	}
 	switch atoms := strings.Split(e.Type, "-"); {
-	// A launch and its impact share a track if one links to the other, or both link to a third event.
+	// A projectile's launch and its impact get the same track ID if one of the two CoT events links to the other, or if
+	// both link to a third event.
 	case endOfRound:
 		out.SetTrack(cmp.Or(f.linked, e.UID))
 	case len(atoms) > 2 && e.UID != s.UID && (atoms[2] == "A" || atoms[2] == "G" && s.Modality == treaty.ModalityRadar):
@@ -225,12 +231,13 @@ func (s *Station) detection(at treaty.Time, c treaty.EventClass, m treaty.Modali
 	}
 }
 
-// nearM is the distance within which an event counts as located at its station. The error of the station's position is
-// added to it.
+// nearM is the distance in metres within which a CoT event counts as located at the station that sent it. Four sigma of
+// the station's own position are added to this distance.
 const nearM = 50
 
-// measure sets the detection's bearing if the event is located at its station and has a <sensor> with an azimuth.
-// Otherwise it sets the location: a <sensor> elsewhere belongs to the detected object, such as a drone's camera.
+// measure sets the detection's bearing or its location. If the CoT event is located at its station and has a <sensor>
+// element with an azimuth, that azimuth is the station's bearing to the target. Otherwise the event's position is the
+// target's location. A <sensor> far from the station belongs to the detected object, such as a drone's camera.
 func (s *Station) measure(out *treaty.Detection, e *Event, f detailFields) error {
 	at := treaty.Position{LatE7: e.Point.LatE7, LonE7: e.Point.LonE7, HAEmm: e.Point.HAEmm}
 	if f.sensor != nil {

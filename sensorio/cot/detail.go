@@ -13,9 +13,9 @@ import (
 // detailFields holds the parts of an event's <detail> that the decoder uses.
 type detailFields struct {
 	mode           treaty.Mode       // EXERCISE or SIMULATED if an element marks the event so, else 0
-	parents        []string          // uids of the parent links, <link relation="p-p">: the event's producers
-	linked         string            // uid of the first <link> that is not a parent link
-	productionTime string            // when a person placed the marker, from the first parent link
+	parents        []string          // the uids of the event's producers, from its parent links: <link relation="p-p">
+	linked         string            // the uid in the first <link> element that does not name a producer
+	productionTime string            // when a person placed the map marker, from the first producer's <link>
 	remarks        string            // the text of all <remarks>
 	sensor         *xml.StartElement // the last <sensor> that has an azimuth
 	unread         []string          // the names of the other top-level elements
@@ -24,8 +24,9 @@ type detailFields struct {
 // A sensorView is the direction and the field of view of a <sensor> element, in degrees.
 type sensorView struct{ azimuth, fov float64 }
 
-// parseDetail parses a detail within the size limits of an event. It checks only the syntax, because it runs for both
-// XML and protobuf events; the decoder validates the values that it uses.
+// parseDetail parses the content of a CoT event's <detail> element, within the same size limits as a whole event. It
+// checks only the syntax, because it runs for both XML and protobuf events. The decoder validates the values that it
+// uses.
 func parseDetail(detail string) (f detailFields, err error) {
 	p, err := newPullParser([]byte("<d>" + detail + "</d>"))
 	if err != nil {
@@ -92,7 +93,7 @@ func parseSensorView(x xml.StartElement) (s sensorView, err error) {
 	return s, nil
 }
 
-// hasAttribute reports whether a detail contains the element with the given attribute value.
+// hasAttribute reports whether the XML text detail contains the given element, with its attribute name set to value.
 func hasAttribute(detail, element, name, value string) bool {
 	p, err := newPullParser([]byte("<d>" + detail + "</d>"))
 	for err == nil {

@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// An Event is a CoT event: its type, times and position, and its detail as unparsed XML.
+// An Event is one Cursor on Target (CoT) message: its type, times and position, and its <detail> element as unparsed
+// XML.
 type Event struct {
 	UID, Type, How string
 	// Opex marks the event as o (operation), e (exercise) or s (simulation), optionally followed by -NAME.
@@ -19,7 +20,8 @@ type Event struct {
 	Detail string
 }
 
-// A Point is a WGS-84 position with its height above the ellipsoid. CoT does not define the statistic of its errors.
+// A Point is a WGS-84 position with its height above the ellipsoid and its errors. CoT does not define whether an error
+// is one sigma, a 90 % radius or another statistic.
 type Point struct {
 	LatE7, LonE7 int64
 	HAEmm        int64
@@ -31,7 +33,8 @@ const (
 	// MaxEvent bounds the encoded size of an event in bytes.
 	MaxEvent = 64 << 10
 	maxText  = 256 // bounds each attribute of an event, in bytes
-	// unknownThresholdM is the smallest value that means "unknown". TAK protobuf writes 999999, and XML 9999999.
+	// unknownThresholdM is the smallest height or error, in metres, that means "unknown". Senders write 999999 in
+	// protobuf, and 9999999 in XML.
 	unknownThresholdM = 999_999
 )
 
@@ -39,7 +42,8 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: CoT: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// Dropped reports whether the event deletes its uid ("drop track"), which it does by being stale at its start.
+// Dropped reports whether the event asks receivers to delete the object that its uid names ("drop track"). A sender
+// asks for that by setting the expiry time, Stale, no later than Start.
 func (e *Event) Dropped() bool { return e.Stale <= e.Start }
 
 // Check returns an error unless e has all fields that event.xsd requires, and all are in range.

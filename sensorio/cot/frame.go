@@ -13,11 +13,11 @@ import (
 	"truceline/treaty"
 )
 
-// ErrControl is returned for a TAK control message, which carries no event.
+// ErrControl is returned for a control message of the Team Awareness Kit (TAK) protocol, which carries no CoT event.
 var ErrControl = errors.New("a control message without an event")
 
-// takMagic begins a TAK protobuf message. On a stream, the length and the payload follow it. In a datagram, the
-// version, another takMagic and the payload follow.
+// takMagic is the first byte of a protobuf message in the Team Awareness Kit (TAK) protocol. On a stream, the length
+// and the payload follow it. In a datagram, the version, another takMagic and the payload follow.
 const takMagic = 0xbf
 
 var (
@@ -25,9 +25,9 @@ var (
 	utf8BOM  = []byte("\xef\xbb\xbf") // .NET clients write it before each event
 )
 
-// ReadFrame reads the next event from a stream, either as XML up to its end tag or as a protobuf frame. Like TAK
-// clients, it skips other bytes, because some servers write a newline or a zero byte after each event. After an error
-// the stream is unusable, because the next event cannot be located.
+// ReadFrame reads the next CoT event from a stream, either as XML up to its end tag or as a protobuf frame. It skips
+// any bytes between events, as other clients do, because some servers write a newline or a zero byte after each event.
+// After an error the stream is unusable, because the next event cannot be located.
 func ReadFrame(r *bufio.Reader) ([]byte, error) {
 	for {
 		c, err := r.ReadByte()
@@ -36,7 +36,8 @@ func ReadFrame(r *bufio.Reader) ([]byte, error) {
 		}
 		switch c {
 		case utf8BOM[0]:
-			// Skip a byte-order mark, whose last byte equals takMagic.
+			// Skip a whole byte-order mark: its last byte equals takMagic, and would be mistaken for the start of a
+			// protobuf frame.
 			if next, _ := r.Peek(2); bytes.Equal(next, utf8BOM[1:]) {
 				_, _ = r.Discard(2)
 			}
@@ -114,8 +115,8 @@ func Sniff(head []byte) bool {
 		bytes.HasPrefix(head, []byte("<?xml")) && bytes.Contains(head, []byte("<event"))
 }
 
-// isStreamFrame reports whether b is exactly one stream frame. A datagram is never mistaken for one: its version, 0 or
-// 1, would be the length, and no message is that short.
+// isStreamFrame reports whether b is exactly one length-prefixed protobuf message, as sent on a stream. A datagram is
+// never mistaken for such a frame: its version byte, 0 or 1, would be read as the length, and no message is that short.
 func isStreamFrame(b []byte) bool {
 	n, k := binary.Uvarint(b[1:])
 	return k > 0 && n == uint64(len(b)-1-k)

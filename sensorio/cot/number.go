@@ -15,7 +15,8 @@ func scaled(name string, v, scale float64) (int64, error) {
 	return int64(math.Round(v * scale)), nil
 }
 
-// set fills in p from the five numbers of a point, in degrees and metres, as both XML and protobuf give them.
+// set fills in p from the five numbers of a CoT point: latitude and longitude in degrees, and the height above the
+// ellipsoid, circular error and linear error in metres.
 func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 	if p.LatE7, err = scaled("lat", lat, 1e7); err != nil {
 		return err
@@ -40,7 +41,7 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 		if x.v < 0 {
 			return malformed("%s is negative", x.name)
 		}
-		if math.IsNaN(x.v) || x.v >= unknownThresholdM-0.001 { // unknown: TAK clients write NaN
+		if math.IsNaN(x.v) || x.v >= unknownThresholdM-0.001 { // the error is unknown; some clients write NaN for that
 			continue
 		}
 		*x.to = int64(math.Ceil(x.v * 1e3)) // round up, because 0 would mean unknown
@@ -48,7 +49,8 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 	return nil
 }
 
-// values returns the five numbers of p in degrees and metres, with the given value in place of unknown ones.
+// values returns p's latitude and longitude in degrees, and its height, circular error and linear error in metres. The
+// argument unknown replaces each value that p lacks.
 func (p Point) values(unknown float64) (lat, lon, hae, ce, le float64) {
 	metres := func(mm int64, known bool) float64 {
 		if !known {

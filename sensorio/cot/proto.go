@@ -70,7 +70,8 @@ func eachField(b []byte, do func(number int, kind byte, v uint64, chunk []byte) 
 	return nil
 }
 
-// ParseProto reads one TakMessage that carries an event. A TakControl alone is reported as ErrControl.
+// ParseProto parses the CoT event in one TakMessage, the protobuf envelope of the Team Awareness Kit (TAK) protocol. It
+// returns ErrControl if the message holds only control data and no event.
 func ParseProto(b []byte) (e Event, err error) {
 	if len(b) > MaxEvent {
 		return Event{}, fmt.Errorf("%w: a message of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxEvent)
@@ -97,7 +98,7 @@ func ParseProto(b []byte) (e Event, err error) {
 func parseCotEvent(b []byte) (e Event, err error) {
 	texts := map[int]*string{1: &e.Type, 2: &e.Access, 3: &e.QoS, 4: &e.Opex, 5: &e.UID, 9: &e.How}
 	times := map[int]*treaty.Time{6: &e.Time, 7: &e.Start, 8: &e.Stale}
-	var at [5]float64 // an omitted field is 0 in proto3, which is a valid coordinate
+	var at [5]float64 // proto3 omits fields that are 0, and 0 is a valid coordinate, so none is required
 	err = eachField(b, func(n int, kind byte, v uint64, c []byte) (err error) {
 		want := byte(lengthDelimited)
 		switch {

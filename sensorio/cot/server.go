@@ -37,7 +37,8 @@ func joinConfigErrors(all []error) error {
 	return errors.Join(all...)
 }
 
-// A Server is a source that accepts connections from TAK clients.
+// A Server is a source that receives Cursor on Target events from the Team Awareness Kit (TAK) clients that connect to
+// it.
 type Server struct {
 	cfg    ServerConfig
 	in     chan sensorio.Raw

@@ -15,16 +15,17 @@ import (
 )
 
 const (
-	// idleTimeout closes a stream that is silent. A Client pings four times within it.
+	// idleTimeout is how long a stream may be silent before it is closed. A Client sends four pings in that time.
 	idleTimeout  = 2 * time.Minute
 	writeTimeout = 10 * time.Second
 	// MediaType is the media type of a CoT event in any encoding.
 	MediaType = "application/cot"
 )
 
-// A link is a stream to another TAK system. It answers pings, and negotiates protobuf (TAK protocol 1): the server
-// offers it with t-x-takp-v, the client requests it with t-x-takp-q, and after the response t-x-takp-r both sides write
-// protobuf. A link always accepts both XML and protobuf.
+// A link is a connection to another Team Awareness Kit (TAK) system. It answers pings, and negotiates the switch from
+// XML to protobuf (TAK protocol 1) with three types of control event. The server offers protobuf (t-x-takp-v), the
+// client requests it (t-x-takp-q), and the server confirms (t-x-takp-r). From then on both sides write protobuf. A link
+// always accepts both encodings.
 type link struct {
 	conn   net.Conn
 	name   string // the peer's name, as in Raw.Peer
@@ -45,8 +46,8 @@ func (l *link) offerProto() error {
 	return l.send(controlEvent("t-x-takp-v", `<TakControl><TakProtocolSupport version="1"/></TakControl>`))
 }
 
-// introduce announces the client's identity, because some servers send nothing to unknown clients. It reports position
-// 0/0 with an unknown error, as TAK clients do when they have no fix.
+// introduce announces the client's identity, because some servers send nothing to unknown clients. It reports latitude
+// and longitude 0 with an unknown error, as other clients do when they have no satellite fix.
 func (l *link) introduce(uid, name string) error {
 	var callsign bytes.Buffer
 	_ = xml.EscapeText(&callsign, []byte(name)) // writing to a bytes.Buffer cannot fail
@@ -79,8 +80,8 @@ func (l *link) send(e *Event) error {
 
 func (l *link) switchToProto() { l.mu.Lock(); l.proto = true; l.mu.Unlock() }
 
-// read answers control messages, and calls do for every other event, until the stream ends. do blocks while the raw log
-// is slow, which throttles the sender.
+// read answers control messages, and calls the function do for every other CoT event, until the stream ends. That
+// function blocks while writes to the raw log are slow, which throttles the sender.
 func (l *link) read(do func(sensorio.Raw) error) error {
 	r := bufio.NewReaderSize(l.conn, 4096)
 	for {

@@ -28,7 +28,7 @@ const (
 type pullParser struct {
 	d               *xml.Decoder
 	depth, elements int
-	text            []byte // the character data before the token that next last returned
+	text            []byte // the character data that preceded the most recently returned token
 }
 
 func newPullParser(b []byte) (*pullParser, error) {
@@ -36,15 +36,15 @@ func newPullParser(b []byte) (*pullParser, error) {
 		return nil, fmt.Errorf("%w: an event of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxEvent)
 	}
 	d := xml.NewDecoder(bytes.NewReader(b))
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // toUTF8 has converted it
+	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // b is already UTF-8
 	return &pullParser{d: d}, nil
 }
 
 var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
 
-// toUTF8 converts an event from its declared encoding. It converts the whole event first, because ParseXML extracts the
-// detail by byte offsets. Valid UTF-8 is returned unchanged, since an editor may convert a file and keep the
-// declaration.
+// toUTF8 converts an event from its declared encoding to UTF-8. The whole event is converted before parsing, because
+// ParseXML extracts the <detail> element by byte offsets. Valid UTF-8 is returned unchanged whatever it declares, since
+// an editor may convert a file but keep its old declaration.
 func toUTF8(b []byte) ([]byte, error) {
 	if len(b) > MaxEvent || utf8.Valid(b) {
 		return b, nil

@@ -13,14 +13,15 @@ import (
 	"truceline/treaty"
 )
 
-// maxFlights bounds the cached mission segments, and separately the cached job definitions. A full cache is cleared,
-// which is harmless because platforms resend both within minutes.
+// maxFlights bounds the cached mission segments (a flight's date), and separately the cached job definitions (a radar
+// task's accuracy). A full cache is cleared, which is harmless because aircraft resend both within minutes.
 const maxFlights = 256
 
 // maxCachedSegment bounds a cached segment in bytes. Valid mission segments and job definitions are smaller.
 const maxCachedSegment = 128
 
-// A segmentCache holds the encoded bytes of each flight's latest mission segment and of each job's latest definition.
+// A segmentCache holds the segments that aircraft send only occasionally, in encoded form: each flight's latest mission
+// segment, which has the date, and each radar task's latest job definition, which has the accuracy.
 type segmentCache struct{ missions, jobs map[flightKey][]byte }
 
 type flightKey struct {
@@ -38,9 +39,11 @@ func cacheSegment(in *map[flightKey][]byte, f flightKey, segment []byte) {
 	(*in)[f] = bytes.Clone(segment)
 }
 
-// join prefixes a message with an extra packet that holds the cached mission segment and job definition, if its dwells
-// or statuses need them. It examines only the first packet. A malformed message is returned unchanged, for the decoder
-// to report.
+// join makes a message decodable on its own. Target reports (dwells) and statuses need a mission segment for their date
+// and a job definition for their accuracy. If the message lacks either, join prepends an extra packet with the cached
+// segment.
+//
+// It examines only the message's first packet. A malformed message is returned unchanged, for the decoder to report.
 func (m *segmentCache) join(message []byte) []byte {
 	n, err := packetSize(message)
 	if err != nil || n > len(message) {
@@ -49,7 +52,8 @@ func (m *segmentCache) join(message []byte) []byte {
 	f := flightKey{platform: [10]byte(message[14:24]), mission: binary.BigEndian.Uint32(message[24:])}
 	job := f
 	job.job = binary.BigEndian.Uint32(message[28:])
-	// hasMission and hasJob are set if the packet has its own such segment before the first dwell or status.
+	// needsContext is set once a segment with target reports or a status has been seen. hasMission and hasJob are set
+	// if the packet has a mission segment or a job definition of its own before that segment.
 	var needsContext, hasMission, hasJob bool
 	for w := (wire{b: message[headerSize:n]}); len(w.b) > 0; {
 		at := w.b
@@ -90,8 +94,9 @@ type cutter struct {
 	cache segmentCache
 }
 
-// Cut returns a Cutter that yields one message for each packet, prefixed with the mission segment and job definition
-// that it needs. An invalid header ends the input, because the next packet cannot be located.
+// Cut returns a Cutter that yields one message for each packet. So that each message decodes on its own, it is prefixed
+// with the earlier segments that give its date (mission segment) and accuracy (job definition). An invalid header ends
+// the input, because the next packet cannot be located.
 func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: bufio.NewReaderSize(r, 64<<10)} }
 
 // Next returns the next message.
@@ -117,8 +122,9 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: c.cache.join(b), Read: c.read}, nil
 }
 
-// Join returns a source that prefixes each packet of s with the mission segment and job definition that it lacks, as
-// Cut does for a file.
+// Join wraps the live source s so that each packet decodes on its own. It prefixes a packet with the earlier segments
+// that give its date (mission segment) and accuracy (job definition), if the packet lacks them. Cut does the same for a
+// file.
 func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, new(segmentCache).join) }
 
 // Sniff reports whether a file begins with a packet.

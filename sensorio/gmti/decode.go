@@ -10,13 +10,16 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of a STANAG 4607 packet, optionally preceded by a packet with the segments that it needs.
+// MediaType is the media type of a STANAG 4607 packet of ground radar reports. An extra packet may precede it, with the
+// earlier segments that give its date and accuracy.
 const MediaType = "application/vnd.nato.stanag-4607"
 
-// A Decoder converts packets to detections. Its result depends only on the message and these settings. The sensor ID is
-// "gmti:" and the platform's ID. The source's policy, not the decoder, decides which peers may use that ID.
+// A Decoder converts packets to detections. Its result depends only on the message and these settings. A detection's
+// sensor ID is "gmti:" followed by the ID of the platform, the aircraft that carries the radar. The source's policy,
+// not the decoder, decides which peers may use that ID.
 type Decoder struct {
-	// Mode applies to packets that are marked as real. A packet can change it only to a mode other than REAL.
+	// Mode is the mode, such as REAL or EXERCISE, of packets that are marked as real. A packet's own marking can
+	// override it, but never to REAL.
 	Mode  treaty.Mode
 	Trust treaty.Trust
 	// TimeSource and TimeSigma describe the platform's clock.
@@ -24,8 +27,9 @@ type Decoder struct {
 	TimeSigma  time.Duration
 	// Confidence is the probability that a reported target exists. The standard has no field for it.
 	Confidence treaty.PPM
-	// PoseSigmaM, SlantSigmaM and CrossSigmaDeg are the default errors of the platform's position, and of a target
-	// along and across the line of sight. They apply if neither the dwell nor the job definition states one.
+	// PoseSigmaM is the default sigma of the aircraft's position. SlantSigmaM and CrossSigmaDeg are the default sigmas
+	// of a target's position along and across the radar's line of sight. Each applies only if the radar's packets state
+	// no such error.
 	PoseSigmaM, SlantSigmaM, CrossSigmaDeg float64
 }
 
@@ -86,7 +90,8 @@ func (Decoder) Unused(r sensorio.Raw) []string {
 	return names
 }
 
-// Decode converts a message to detections. An invalid dwell, status or target does not discard the valid ones.
+// Decode converts a message to detections. If one target, status or radar observation (dwell) is invalid, Decode still
+// returns the detections of the valid ones, together with an error.
 func (c Decoder) Decode(r sensorio.Raw) (out []treaty.Detection, err error) {
 	var errs []error
 	var state missionState
@@ -126,7 +131,7 @@ func (c Decoder) packet(p *Packet, state *missionState, hash treaty.Hash) (out [
 			p.Platform)
 	}
 	base := c.base(&p.Header, hash)
-	base.Mode = max(base.Mode, mode) // REAL is the smallest mode, so a packet cannot upgrade itself to REAL
+	base.Mode = max(base.Mode, mode) // REAL has the smallest value, so max never turns another mode into REAL
 	var errs []error
 	for _, s := range p.Segments {
 		switch s := s.(type) {
@@ -190,8 +195,9 @@ func (c Decoder) pose(lat SA32, lon BA32, altitudeCm int32, sigmaCm uint32) *tre
 	}
 }
 
-// dwell returns a detection for each target of a dwell. The detections have no native ID, because the report index
-// (D32.1) is optional and restarts in each dwell. The intake recognizes duplicates by their content instead.
+// dwell returns a detection for each target of a dwell (one radar observation of an area). It leaves NativeID, the key
+// for dropping duplicates, empty: a target's index (field D32.1) is optional and restarts in each dwell. The sensor
+// intake recognizes duplicates by their content instead.
 func (c Decoder) dwell(
 	s *Dwell, job uint32, base treaty.Detection, state *missionState,
 ) (out []treaty.Detection, err error) {
@@ -219,8 +225,8 @@ func (c Decoder) dwell(
 		if d.Class = t.class(s.Mask); d.Class == 0 {
 			continue
 		}
-		// Scale the confidence by the class probability. VEHICLE covers most of the radar's classes, so it is scaled
-		// only if the probability is under 50 %.
+		// Scale the confidence by the probability that the radar's class is right. Most of the radar's classes map to
+		// VEHICLE, so the confidence of a VEHICLE is scaled only if that probability is under 50 %.
 		if s.Mask.Has(TargetClassPercent) && t.hasClass(s.Mask) &&
 			(d.Class != treaty.ClassVehicle || t.ClassPercent < 50) {
 			d.Confidence = treaty.PPM(int64(d.Confidence) * int64(min(t.ClassPercent, 100)) / 100)
@@ -237,7 +243,8 @@ func (c Decoder) dwell(
 	return out, errors.Join(errs...)
 }
 
-// Simulated reports whether the target is simulated, as shown by its class or by a truth tag.
+// Simulated reports whether the target is simulated: its class is one of the simulated classes, or the report names the
+// simulated object behind it.
 func (t *Target) Simulated() bool {
 	return t.Class >= 128 || t.TruthApplication != 0 || t.TruthEntity != 0
 }
@@ -247,10 +254,12 @@ func (t *Target) hasClass(m Mask) bool {
 	return m.Has(TargetClass) && t.Class&0x7f != 0 && t.Class&0x7f != 127
 }
 
-// class maps the target classification (D32.10) to an event class, or to 0 if the target is irrelevant. An unclassified
-// target becomes VEHICLE, which never counts as evidence of fire, whereas OTHER and UNDETERMINED could. A class that is
-// not a ground target is skipped however low its probability, because a helicopter mistaken for a vehicle would appear
-// to cross the line.
+// class maps the radar's classification of the target (field D32.10) to an event class, or to 0 if the target is to be
+// skipped.
+//
+// An unclassified target becomes VEHICLE, because that class never counts as evidence of fire, whereas OTHER and
+// UNDETERMINED could. A target that is not classified as a vehicle or person is skipped, however unsure the radar is: a
+// helicopter mistaken for a vehicle would appear to cross the line.
 func (t *Target) class(m Mask) treaty.EventClass {
 	if !m.Has(TargetClass) {
 		return treaty.ClassVehicle

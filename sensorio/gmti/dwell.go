@@ -1,32 +1,33 @@
 package gmti
 
-// A Mask is a dwell's existence mask (D1), with one bit for each field of the dwell and of its target reports. The
-// highest bit stands for field D2, and D32.1 follows D31.
+// A Mask states which fields are present in a Dwell and in its target reports, with one bit for each field. STANAG 4607
+// calls it the existence mask, and numbers the dwell's fields D2 to D31 and a target's fields D32.1 to D32.18. The bits
+// follow that order, starting with the highest.
 type Mask uint64
 
-// Groups of fields, which the standard sends together or not at all.
+// The bits of a Mask, in groups of fields that are sent together or not at all.
 const (
-	// Mandatory is the fields D2 to D9 and D24 to D27, which every dwell has.
+	// Mandatory has the bits of the fields that every Dwell must have: D2 to D9 and D24 to D27 in STANAG 4607.
 	Mandatory Mask = 0xff<<56 | 0xf<<38
 
-	ScaleFactors        Mask = 0b11 << 54   // D10, D11: needed for TargetDelta
-	SensorUncertainty   Mask = 0b111 << 51  // D12 to D14
-	SensorVelocity      Mask = 0b111 << 48  // D15 to D17
-	VelocityUncertainty Mask = 0b111 << 45  // D18 to D20
-	PlatformOrientation Mask = 0b111 << 42  // D21 to D23
-	SensorOrientation   Mask = 0b111 << 35  // D28 to D30
-	MinimumVelocity     Mask = 1 << 34      // D31
-	TargetIndex         Mask = 1 << 33      // D32.1
-	TargetPlace         Mask = 0b11 << 31   // D32.2, D32.3
-	TargetDelta         Mask = 0b11 << 29   // D32.4, D32.5
-	TargetHeight        Mask = 1 << 28      // D32.6
-	TargetVelocity      Mask = 0b11 << 26   // D32.7, D32.8
-	TargetSNR           Mask = 1 << 25      // D32.9
-	TargetClass         Mask = 1 << 24      // D32.10
-	TargetClassPercent  Mask = 1 << 23      // D32.11
-	TargetUncertainty   Mask = 0b1111 << 19 // D32.12 to D32.15
-	TargetTruthTag      Mask = 0b11 << 17   // D32.16, D32.17
-	TargetCrossSection  Mask = 1 << 16      // D32.18
+	ScaleFactors        Mask = 0b11 << 54   // STANAG 4607 fields D10 and D11, the units of TargetDelta
+	SensorUncertainty   Mask = 0b111 << 51  // STANAG 4607 fields D12 to D14
+	SensorVelocity      Mask = 0b111 << 48  // STANAG 4607 fields D15 to D17
+	VelocityUncertainty Mask = 0b111 << 45  // STANAG 4607 fields D18 to D20
+	PlatformOrientation Mask = 0b111 << 42  // STANAG 4607 fields D21 to D23
+	SensorOrientation   Mask = 0b111 << 35  // STANAG 4607 fields D28 to D30
+	MinimumVelocity     Mask = 1 << 34      // STANAG 4607 field D31
+	TargetIndex         Mask = 1 << 33      // STANAG 4607 field D32.1
+	TargetPlace         Mask = 0b11 << 31   // STANAG 4607 fields D32.2 and D32.3
+	TargetDelta         Mask = 0b11 << 29   // STANAG 4607 fields D32.4 and D32.5
+	TargetHeight        Mask = 1 << 28      // STANAG 4607 field D32.6
+	TargetVelocity      Mask = 0b11 << 26   // STANAG 4607 fields D32.7 and D32.8
+	TargetSNR           Mask = 1 << 25      // STANAG 4607 field D32.9
+	TargetClass         Mask = 1 << 24      // STANAG 4607 field D32.10
+	TargetClassPercent  Mask = 1 << 23      // STANAG 4607 field D32.11
+	TargetUncertainty   Mask = 0b1111 << 19 // STANAG 4607 fields D32.12 to D32.15
+	TargetTruthTag      Mask = 0b11 << 17   // STANAG 4607 fields D32.16 and D32.17
+	TargetCrossSection  Mask = 1 << 16      // STANAG 4607 field D32.18
 	firstOfDwell             = 63
 	firstOfTarget            = 33
 )
@@ -34,12 +35,12 @@ const (
 // Has reports whether all the given fields are present.
 func (m Mask) Has(fields Mask) bool { return m&fields == fields }
 
-// A Dwell is the result of one radar observation of an area (fields D2 to D31), with its target reports.
+// A Dwell is the result of one radar observation of an area, with its target reports (STANAG 4607 fields D2 to D31).
 type Dwell struct {
 	Mask           Mask
 	Revisit, Index uint16
-	Last           uint8  // 1 if this is the last dwell of the revisit
-	TimeMs         uint32 // the middle of the dwell, since midnight of the mission's reference day
+	Last           uint8  // 1 if this dwell completes a revisit: one scan of the radar's whole area
+	TimeMs         uint32 // the middle of the observation, in ms since midnight of the date in Mission
 	Lat            SA32   // the sensor's position
 	Lon            BA32
 	AltitudeCm     int32 // above the ellipsoid
@@ -57,7 +58,7 @@ type Dwell struct {
 	VerticalSigmaCmS uint16
 	Heading          BA16 // the platform's heading
 	Pitch, Roll      SA16
-	// The dwell area: its centre, and its half extents in range (in 1/128 km) and in angle.
+	// The observed area: its centre, and half its extent in range (in units of 1/128 km) and in angle.
 	CentreLat               SA32
 	CentreLon               BA32
 	RangeHalf               uint16
@@ -68,7 +69,7 @@ type Dwell struct {
 	Targets                 []Target
 }
 
-// A Target is a report of one moving target (fields D32.1 to D32.18).
+// A Target is a report of one moving target (STANAG 4607 fields D32.1 to D32.18).
 type Target struct {
 	Index uint16
 	// The position is either Lat and Lon, or DeltaLat and DeltaLon from the dwell's centre, according to Dwell.Mask.
@@ -76,8 +77,8 @@ type Target struct {
 	Lon                BA32
 	DeltaLat, DeltaLon int16
 	HeightM            int16 // above the ellipsoid
-	// VelocityCmS is the radial velocity, positive away from the sensor. WrapCmS is the Doppler wrap velocity:
-	// VelocityCmS is ambiguous by multiples of it.
+	// VelocityCmS is the radial velocity, positive away from the sensor. A Doppler radar measures it only modulo
+	// WrapCmS, so the true velocity may differ by a multiple of WrapCmS.
 	VelocityCmS  int16
 	WrapCmS      uint16
 	SNRdB        int8
@@ -97,8 +98,8 @@ type Target struct {
 // Type returns the segment type number.
 func (*Dwell) Type() uint8 { return 2 }
 
-// masked reads or writes those of the fields whose bit in m is set. The first field has bit number first, and each
-// later one the next lower bit.
+// masked reads or writes each of the given fields whose bit is set in m. The argument first is the number of the bit
+// for fields[0], and each later field has the next lower bit.
 func (w *wire) masked(m Mask, first int, fields ...any) {
 	for i, f := range fields {
 		if m>>(first-i)&1 == 1 {
@@ -132,7 +133,8 @@ func (d *Dwell) fields(w *wire) error {
 		return malformed("a dwell's targets have no place, or two (existence mask %016x)", uint64(d.Mask))
 	}
 	if !w.write {
-		// Each report has at least 4 bytes of position. Check the count against that before allocating.
+		// Each target report takes at least 4 bytes, for its position. Before allocating, check that the remaining
+		// bytes can hold that many reports.
 		if int(count) > len(w.b)/4 {
 			return malformed("a dwell of %d targets in %d bytes", count, len(w.b))
 		}
@@ -157,7 +159,8 @@ func (d *Dwell) Place(t *Target) (latE7, lonE7 int64) {
 	if d.Mask.Has(TargetPlace) {
 		return t.Lat.E7(), t.Lon.E7()
 	}
-	// Add the scaled deltas to the centre as binary angles, so that longitudes wrap around by integer overflow.
+	// Add the scaled deltas to the centre in the format's integer angles, in which 2^32 is a full turn of longitude.
+	// Longitudes then wrap around by integer overflow.
 	lat := int64(d.CentreLat) + int64(t.DeltaLat)*int64(d.LatScale)
 	lon := uint32(d.CentreLon) + uint32(int32(t.DeltaLon))*uint32(d.LonScale)
 	return shift32(min(max(lat, -1<<31), 1<<31) * 180e7), BA32(lon).E7()

@@ -7,16 +7,18 @@ import (
 	"truceline/treaty"
 )
 
-// groundSigmaM is the default sigma of a target's height. DTED level 1 terrain data is accurate to 30 m at 90 %
-// (MIL-PRF-89020B, 3.13), which is a sigma of 18 m.
+// groundSigmaM is the default sigma of a target's height. Standard military terrain data (DTED level 1) is accurate to
+// 30 m with 90 % probability (MIL-PRF-89020B, 3.13), which is a sigma of 18 m.
 const groundSigmaM = 18
 
 // maxSigmaM is the largest sigma of a usable position.
 const maxSigmaM = 10_000
 
 // locate returns a target's position and covariance. The covariance has three parts: the error along the line of sight,
-// the error across it, and the error of the platform's position. On the ground, the first is the slant range error
-// divided by the cosine of the grazing angle, combined with the height error times its tangent.
+// the error across it, and the error of the aircraft's position.
+//
+// The error along the line of sight is projected onto the ground. If g is the angle between that line and the ground,
+// the result combines the range error divided by cos(g) with the height error times tan(g).
 func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Pose) (*treaty.Location, error) {
 	lat, lon := s.Place(t)
 	at := treaty.Position{LatE7: lat, LonE7: lon}

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// MaxPacket bounds a packet in bytes. It holds 20,000 targets with every field, and leaves room within
-	// rawlog.MaxRaw for the segments that Cut and Join prepend.
+	// MaxPacket bounds a packet in bytes. A packet of this size holds 20,000 targets with every field. The limit is
+	// below rawlog.MaxRaw, to leave room for the earlier segments that Cut and Join prepend to a packet.
 	MaxPacket         = 1<<20 - 1024
 	maxSegments       = 1024
 	headerSize        = 32
@@ -19,21 +19,22 @@ const (
 // versions lists the supported values of the version field: editions 2, 3 and 4 (AEDP-4607 edition A).
 var versions = []string{"20", "21", "30", "31", "40", "41"}
 
-// A Header is a packet header: the fields P1 to P10, without the packet size.
+// A Header is a packet header, without the packet size. STANAG 4607 numbers its fields P1 to P10.
 type Header struct {
-	Version     string // P1: edition and version, such as "31"
-	Nationality string // P3: two letters
-	// Classification, System and Codes are the security markings (P4 to P6).
+	Version     string // the standard's edition and version, such as "31" (header field P1)
+	Nationality string // a country code of two letters (header field P3)
+	// Classification, System and Codes are the security markings (header fields P4 to P6).
 	Classification uint8
 	System         string
 	Codes          uint16
-	Exercise       Exercise // P7
-	Platform       string   // P8: a tail number, up to 10 characters
-	Mission        uint32   // P9
-	Job            uint32   // P10
+	Exercise       Exercise // header field P7
+	Platform       string   // the aircraft's tail number, up to 10 characters (header field P8)
+	Mission        uint32   // the flight's ID (header field P9)
+	Job            uint32   // the radar task's ID (header field P10)
 }
 
-// Exercise is the exercise indicator (P7). It distinguishes operations from exercises, and real from simulated data.
+// Exercise is the packet header's exercise indicator (field P7). It distinguishes operations from exercises, and real
+// from simulated data.
 type Exercise uint8
 
 // The values of the exercise indicator.

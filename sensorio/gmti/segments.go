@@ -6,7 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// A Mission is a mission segment (M1 to M7). It identifies a flight, and gives the reference day for all its times.
+// A Mission is a mission segment (STANAG 4607 fields M1 to M7). It identifies a flight, and gives the reference day:
+// the date from whose midnight all times of the flight are counted.
 type Mission struct {
 	Plan, FlightPlan string // 12 characters
 	PlatformType     uint8
@@ -34,8 +35,8 @@ func (m *Mission) Time(ms uint32) (treaty.Time, error) {
 	return treaty.TimeOf(day).Add(time.Duration(ms) * time.Millisecond), nil
 }
 
-// A JobDefinition describes a radar task and its nominal accuracy (J1 to J28). A value with all bits set means "not
-// stated".
+// A JobDefinition describes a radar task and its nominal accuracy (STANAG 4607 fields J1 to J28). A value with all bits
+// set means "not stated".
 type JobDefinition struct {
 	Job                 uint32
 	SensorType          uint8
@@ -43,12 +44,12 @@ type JobDefinition struct {
 	Filtering, Priority uint8
 	Area                [4]Corner
 	RadarMode           uint8
-	RevisitDs           uint16 // the revisit interval in units of 0.1 s
+	RevisitDs           uint16 // the time between two scans of the area, in units of 0.1 s
 	// Standard deviations of the sensor's position in dm, of its heading in degrees and of its speed in mm/s.
 	AlongDm, CrossDm, AltitudeDm uint16
 	TrackDeg                     uint8
 	SpeedMmS                     uint16
-	// Standard deviations of the measurements: slant range, cross range and radial velocity.
+	// Standard deviations of the measurements: along the line of sight, across it, and of the radial velocity.
 	SlantCm            uint16
 	CrossRange         BA16
 	VelocityCmS        uint16
@@ -78,7 +79,7 @@ func (j *JobDefinition) fields(w *wire) error {
 	return nil
 }
 
-// A FreeText is a text message between operators (F1 to F3).
+// A FreeText is a text message between operators (STANAG 4607 fields F1 to F3).
 type FreeText struct {
 	Originator, Recipient string // 10 characters
 	Text                  string
@@ -97,11 +98,11 @@ func (f *FreeText) fields(w *wire) error {
 	return nil
 }
 
-// A TestStatus is a Test and Status segment, which reports the radar's health (T1 to T6).
+// A TestStatus is a Test and Status segment, which reports the radar's health (STANAG 4607 fields T1 to T6).
 type TestStatus struct {
 	Job            uint32
 	Revisit, Dwell uint16
-	TimeMs         uint32 // as Dwell.TimeMs
+	TimeMs         uint32 // ms since midnight of the date in Mission
 	Hardware       uint8  // the failed components, as Fault bits
 	Limits         uint8  // exceeded limits: range 0x80, azimuth 0x40, elevation 0x20, temperature 0x10
 }
@@ -123,9 +124,9 @@ func (t *TestStatus) fields(w *wire) error {
 	return nil
 }
 
-// A PlatformLocation is the platform's position while its radar is not collecting data (L1 to L7).
+// A PlatformLocation is the aircraft's position while its radar is not collecting data (STANAG 4607 fields L1 to L7).
 type PlatformLocation struct {
-	TimeMs      uint32 // as Dwell.TimeMs
+	TimeMs      uint32 // ms since midnight of the date in Mission
 	Lat         SA32
 	Lon         BA32
 	AltitudeCm  int32 // above the ellipsoid

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// The standard's binary angles (AEDP-7 annex C). A signed angle (SA) spans half a turn in two's complement, and an
-// unsigned one (BA) spans a whole turn.
+// The standard's binary angles, which are integer fractions of a turn (AEDP-7 annex C). The range of a signed angle
+// (SA) is -90 to 90 degrees, in two's complement. The range of an unsigned angle (BA) is 0 to 360 degrees.
 type (
 	SA16 int16
 	BA16 uint16

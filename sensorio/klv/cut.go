@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// An itemCache holds the latest values of the items that a set may omit.
+// An itemCache holds the latest values of the metadata items that a camera need not repeat in every set (the metadata
+// of one video frame).
 type itemCache map[Tag]cachedItem
 
 type cachedItem struct {
@@ -23,7 +24,8 @@ type cachedItem struct {
 var (
 	// persistentTags are the items that are sent only occasionally, and stay valid until they change.
 	persistentTags = []Tag{OperationalMode, LeapSeconds, CorrectionOffset}
-	// onChangeTags are the items that stay valid for onChangeUs after they were sent (MISB ST 0107, report on change).
+	// onChangeTags are the items that a camera may omit while they are unchanged (MISB ST 0107, "report on change").
+	// Each stays valid for onChangeUs microseconds after it was sent.
 	onChangeTags = []Tag{
 		SensorLatitude, SensorLongitude, SensorAltitude, SensorHeight, SensorHeightHigh, Flags,
 		TargetLatitude, TargetLongitude, TargetElevation, TargetCE90, TargetLE90,
@@ -32,14 +34,15 @@ var (
 
 const onChangeUs = 30_000_000
 
-// join prefixes a set with an extra set that holds the cached items that it omits. A malformed set is returned
-// unchanged, for the decoder to report.
+// join makes a set (the metadata of one video frame) decodable on its own. If the set omits items whose cached values
+// are still valid, join prepends an extra set with those values. A malformed set is returned unchanged, for the decoder
+// to report.
 func (m itemCache) join(set []byte) []byte {
 	s, rest, err := Parse(set)
-	if err != nil || len(rest) > 0 { // a message of two sets has already been joined
+	if err != nil || len(rest) > 0 { // if a second set follows, the cached items have already been prepended
 		return set
 	}
-	// Longer items are malformed, and caching one would inflate every later message.
+	// An item longer than maxItemSize bytes is malformed, and caching it would inflate every later message.
 	const maxItemSize = 8
 	now := integer(s.Bytes(TimeStamp), false)
 	var before Set
@@ -59,10 +62,11 @@ func (m itemCache) join(set []byte) []byte {
 	return append(Append(nil, before), set...)
 }
 
-// Join returns a source that prefixes each set of s with the items that it omits, as Cut does for a file.
+// Join wraps the live source s so that each set (the metadata of one video frame) decodes on its own. It prefixes a set
+// with the earlier values of the items that the set omits. Cut does the same for a file.
 func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, itemCache{}.join) }
 
-// maxSkipped bounds the bytes that are skipped in search of the next set or transport packet.
+// maxSkipped bounds the bytes that are skipped in search of the next metadata set or MPEG transport packet.
 const maxSkipped = 1 << 20
 
 type cutter struct {
@@ -82,12 +86,13 @@ func (c *countingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Cut returns a Cutter that yields one message for each set in an MPEG transport stream or a plain KLV stream.
+// Cut returns a Cutter that yields one message for each set (the metadata of one video frame). The input is an MPEG
+// transport stream, or plain key-length-value (KLV) data.
 func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{file: &countingReader{Reader: r}, cache: itemCache{}}
 }
 
-// Next returns the next set.
+// Next returns the metadata set of the next video frame.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	if c.r == nil {
 		c.r = bufio.NewReaderSize(c.file, 64<<10)
@@ -124,5 +129,5 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: c.cache.join(b), Read: c.file.n}, nil
 }
 
-// Sniff reports whether a file begins with a set or with packets of a transport stream.
+// Sniff reports whether a file begins with a KLV metadata set or with packets of an MPEG transport stream.
 func Sniff(head []byte) bool { return bytes.HasPrefix(head, universalKey) || isTransport(head) }

@@ -12,13 +12,16 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of a local set, optionally preceded by a set with the items that it omits.
+// MediaType is the media type of a set: the metadata of one frame of a drone's video (MISB ST 0601). An extra set may
+// precede it, with the earlier values of the items that it omits.
 const MediaType = "application/vnd.misb.st0601"
 
-// A Decoder converts the sets of one camera to detections. Its result depends only on the message and these settings.
+// A Decoder converts the metadata of one drone camera's video to detections. Its result depends only on the message and
+// these settings.
 type Decoder struct {
 	Sensor treaty.SensorID
-	// Mode applies to sets without an operational mode. A set can change it only to a mode other than REAL.
+	// Mode is the mode, such as REAL or EXERCISE, of metadata that states no operational mode. The metadata can
+	// override it, but never to REAL.
 	Mode  treaty.Mode
 	Trust treaty.Trust
 	// TimeSource and TimeSigma describe the platform's clock.
@@ -33,8 +36,9 @@ type Decoder struct {
 	GeoidM float64
 }
 
-// A set arrives with every video frame. To thin them, all statuses within one statusEvery share a native ID, as do all
-// targets within one targetEvery. The intake drops the repeats.
+// Metadata arrives with every video frame, which is far too often. So equal statuses within one period of statusEvery
+// get the same NativeID, as do all targets within one period of targetEvery. The sensor intake drops detections that
+// repeat a NativeID.
 const (
 	statusEvery = 10 * time.Second
 	targetEvery = time.Second
@@ -86,7 +90,8 @@ func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// Decode converts the last set of a message to detections. The set before it, if any, supplies the items that it omits.
+// Decode converts a message's last set (the metadata of one video frame) to detections. If another set precedes it,
+// that earlier set supplies the items that the last one omits.
 func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	var before Set
 	for b := r.Bytes; ; {
@@ -125,7 +130,7 @@ func (c Decoder) detections(s, before Set, hash treaty.Hash) ([]treaty.Detection
 	}
 	here, ok := s.position(SensorLatitude, SensorLongitude)
 	if !ok {
-		return nil, nil // the set has no camera position, as between two fixes
+		return nil, nil // the metadata has no camera position, as happens between two satellite fixes
 	}
 	d := c.base(at, hash)
 	if late != 0 {
@@ -171,7 +176,7 @@ func (c Decoder) detections(s, before Set, hash treaty.Hash) ([]treaty.Detection
 		mm := int64(math.Ceil(sigma * 1000))
 		t.Position.HAEmm += int64(c.GeoidM * 1000)
 		d.Location = &treaty.Location{Position: t.Position, Covariance: treaty.Covariance{EE: mm * mm, NN: mm * mm}}
-		// No item classifies the target. VEHICLE stands for an object that is present but has not fired.
+		// The metadata does not classify the target. VEHICLE stands for an object that is present but has not fired.
 		d.NativeID, d.Class = intervalID("target", at, targetEvery), treaty.ClassVehicle
 		if flags&ImageInvalid != 0 {
 			d.Confidence = min(d.Confidence, belief.Doubtful)
@@ -190,7 +195,7 @@ func intervalID(what string, at treaty.Time, every time.Duration) string {
 	return what + "@" + (at - at%treaty.Time(every)).String()
 }
 
-// seaLevel names the datum of most heights in ST 0601: mean sea level.
+// seaLevel names mean sea level, from which most heights in this format (MISB ST 0601) are measured.
 const seaLevel = "MSL"
 
 // time returns the set's time in UTC, and the correction that was added to its time stamp (item 2). The correction is
@@ -219,7 +224,7 @@ func (s Set) time(before Set) (at treaty.Time, late time.Duration, err error) {
 	return treaty.Time(us * 1000).Add(late), late, nil
 }
 
-// bytesOr returns the value of item t in s or, if s has none, in before.
+// bytesOr returns the value of item t in s. If s has none, it returns the value in the earlier set, before.
 func (s Set) bytesOr(before Set, t Tag) []byte {
 	if b := s.Bytes(t); b != nil {
 		return b
@@ -239,8 +244,8 @@ func (s Set) mode(before Set) treaty.Mode {
 	return treaty.ModeTest // maintenance, test, and any other value
 }
 
-// position returns the position in the items lat and lon. ok is false if either is absent or holds the standard's error
-// value.
+// position returns the position held by the items with the tags lat and lon. ok is false if either item is absent or
+// holds the standard's error value.
 func (s Set) position(lat, lon Tag) (p treaty.Position, ok bool) {
 	a, b := s.Bytes(lat), s.Bytes(lon)
 	if a == nil || b == nil || integer(a, true) == math.MinInt32 || integer(b, true) == math.MinInt32 {
@@ -249,7 +254,8 @@ func (s Set) position(lat, lon Tag) (p treaty.Position, ok bool) {
 	return treaty.Position{LatE7: e7(integer(a, true), 90e7), LonE7: e7(integer(b, true), 180e7)}, true
 }
 
-// e7 converts an angle to 1e-7 degree, rounded. The angle is given in steps, of which 2^31-1 make up span.
+// e7 converts an encoded angle to 1e-7 degree, rounded. The encoded value is steps, and its maximum, 2^31-1, stands for
+// the angle span.
 func e7(steps, span int64) int64 {
 	half := int64(math.MaxInt32 / 2)
 	if steps < 0 {

@@ -17,16 +17,18 @@ func isTransport(head []byte) bool {
 	return len(head) > packetSize && head[0] == syncByte && head[packetSize] == syncByte
 }
 
-// A demuxer extracts the first KLV stream from an MPEG transport stream (ISO/IEC 13818-1). ST 1402 carries KLV either
-// as private data registered as KLVA, or as synchronous metadata. The output includes the headers of access units,
-// which the cutter skips. The tables' CRCs are not checked, because each set has its own checksum.
+// A demuxer extracts the first stream of key-length-value (KLV) metadata from an MPEG transport stream (ISO/IEC
+// 13818-1). MISB ST 1402 allows two forms: private data with the format identifier "KLVA", and synchronous metadata.
+//
+// The output may include MPEG headers between the metadata sets, which the cutter skips. The CRCs of the stream's
+// tables are not checked, because each set has its own checksum.
 type demuxer struct {
 	r *bufio.Reader
-	// tables holds the incomplete section of each table, by packet identifier (PID). PID 0 lists the programs, and each
-	// program's table lists its streams.
+	// tables holds the bytes received so far of each MPEG table, by packet identifier (PID). The table with PID 0 lists
+	// the programs, and each program's table lists that program's streams.
 	tables     map[uint16][]byte
-	klvPID     uint16 // 0 until a program map table has named the KLV stream
-	continuity byte   // the last KLV packet's continuity counter, with bit 0x80 set
+	klvPID     uint16 // the packet identifier of the KLV stream; 0 until a program's table has named it
+	continuity byte   // the last KLV packet's continuity counter, with bit 0x80 set to tell it from the initial 0
 	out        []byte
 }
 
@@ -42,7 +44,7 @@ func (t *demuxer) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// packet processes the next transport packet (2.4.3.2).
+// packet processes the next MPEG transport packet (ISO/IEC 13818-1, 2.4.3.2).
 func (t *demuxer) packet() error {
 	for junk := 0; ; junk++ {
 		b, err := t.r.Peek(1)
@@ -68,7 +70,7 @@ func (t *demuxer) packet() error {
 	if b[1]&0x80 != 0 || b[3]&0x10 == 0 { // the packet is marked as corrupt, or has no payload
 		return nil
 	}
-	if b[3]&0x20 != 0 { // an adaptation field comes first
+	if b[3]&0x20 != 0 { // skip the optional adaptation field, which precedes the payload
 		if int(data[0]) >= len(data) {
 			return nil
 		}
@@ -83,7 +85,9 @@ func (t *demuxer) packet() error {
 		return nil
 	}
 	t.continuity = count
-	if starts { // skip the PES header (2.4.3.6), whose byte 8 is its remaining length
+	// Skip the header of the packetized elementary stream (ISO/IEC 13818-1, 2.4.3.6). Its byte 8 holds its remaining
+	// length.
+	if starts {
 		if len(data) < 9 || len(data) < 9+int(data[8]) {
 			return nil
 		}
@@ -93,7 +97,8 @@ func (t *demuxer) packet() error {
 	return nil
 }
 
-// section accumulates the section of a table, and parses it once it is complete.
+// section accumulates one section (a self-contained part) of an MPEG table across packets, and parses the section once
+// it is complete.
 func (t *demuxer) section(pid uint16, starts bool, data []byte) {
 	if starts {
 		if len(data) == 0 || int(data[0]) >= len(data) {
@@ -117,14 +122,14 @@ func (t *demuxer) section(pid uint16, starts bool, data []byte) {
 		return
 	}
 	switch body := s[8 : n-4]; s[0] {
-	case 0: // program association table (2.4.4.3): each program's number and PID
+	case 0: // program association table (ISO/IEC 13818-1, 2.4.4.3): each program's number and packet identifier
 		for ; len(body) >= 4; body = body[4:] {
 			p := binary.BigEndian.Uint16(body[2:]) & 0x1fff
 			if _, known := t.tables[p]; !known && binary.BigEndian.Uint16(body) != 0 && len(t.tables) < 64 {
 				t.tables[p] = nil
 			}
 		}
-	case 2: // program map table (2.4.4.8): descriptors, then each stream's entry
+	case 2: // program map table (ISO/IEC 13818-1, 2.4.4.8): descriptors, then an entry for each stream
 		skip := 4 + int(binary.BigEndian.Uint16(s[10:])&0x0fff)
 		if skip > len(body) {
 			return
@@ -142,9 +147,9 @@ func (t *demuxer) section(pid uint16, starts bool, data []byte) {
 	}
 }
 
-// isKLV reports whether a stream of this type and with these descriptors carries KLV (ST 1402, 7). That is metadata in
-// PES packets (type 0x15), or private data (type 6) with a registration descriptor (tag 5) of KLVA. Web video also uses
-// type 0x15 for timed ID3 tags, which are excluded.
+// isKLV reports whether an MPEG stream of the given type and with these descriptors carries key-length-value metadata
+// (MISB ST 1402, section 7). Two types can: metadata (0x15), and private data (6) whose registration descriptor (tag 5)
+// reads "KLVA". Web video also uses type 0x15 for ID3 tags, so streams marked as ID3 are excluded.
 func isKLV(kind byte, descriptors []byte) bool {
 	if kind == 0x15 {
 		return !bytes.Contains(descriptors, []byte("ID3 "))

@@ -9,11 +9,13 @@ import (
 	"truceline/treaty"
 )
 
-// universalKey is the universal label that begins every UAS Datalink Local Set (ST 0601, 6.2).
+// universalKey is the 16-byte key that begins every metadata set, the "UAS Datalink Local Set" of MISB ST 0601 (section
+// 6.2).
 var universalKey = []byte{0x06, 0x0e, 0x2b, 0x34, 0x02, 0x0b, 0x01, 0x01, 0x0e, 0x01, 0x03, 0x01, 0x01, 0, 0, 0}
 
 const (
-	// MaxSet bounds a set in bytes. The largest sets in use hold a few hundred moving targets (VMTI) in 20 KiB.
+	// MaxSet bounds the metadata of one video frame, in bytes. The largest sets in use list a few hundred moving
+	// targets in 20 KiB.
 	MaxSet   = 256 << 10
 	maxItems = 1024 // ST 0601.19 defines 142 items, and only a few may repeat
 )
@@ -24,7 +26,7 @@ type Item struct {
 	Value []byte
 }
 
-// Set is a local set, without its checksum.
+// Set is the metadata of one video frame, without its checksum. MISB ST 0601 calls it a local set.
 type Set []Item
 
 func malformed(format string, args ...any) error {
@@ -33,8 +35,8 @@ func malformed(format string, args ...any) error {
 
 var errTruncated = errors.New("cut off")
 
-// berLength parses a BER length (SMPTE ST 336). A first byte below 128 is the length itself; otherwise its low bits
-// count the bytes of the length, which follow.
+// berLength parses a length in the Basic Encoding Rules of ASN.1 (see SMPTE ST 336). A first byte below 128 is the
+// length itself. Otherwise the low bits of that byte give the number of bytes that follow and hold the length.
 func berLength(b []byte) (n int, rest []byte, err error) {
 	if len(b) == 0 {
 		return 0, nil, errTruncated
@@ -78,7 +80,7 @@ func checksum(b []byte) (sum uint16) {
 	return sum
 }
 
-// Parse reads the set that b begins with, and returns what follows it. Values point into b.
+// Parse parses the metadata set at the start of b, and also returns the bytes after it. The items' values point into b.
 func Parse(b []byte) (s Set, rest []byte, err error) {
 	if !bytes.HasPrefix(b, universalKey) {
 		return nil, nil, malformed("it does not begin with the key of a UAS Datalink Local Set")
@@ -114,8 +116,8 @@ func parseItems(value []byte) (s Set, err error) {
 	return s, nil
 }
 
-// amended returns s with the items of its amendments (item 101) in front, so that lookups find the corrected values
-// first.
+// amended returns s with the items of its post-flight corrections (amendments, item 101) in front, so that lookups find
+// the corrected values first.
 func (s Set) amended() (Set, error) {
 	var out Set
 	for _, it := range s {
@@ -133,7 +135,8 @@ func (s Set) amended() (Set, error) {
 	return append(out, s...), nil
 }
 
-// parseItem parses the item at the start of b: a tag in BER-OID (seven bits per byte), a length and a value.
+// parseItem parses the item at the start of b: a tag of variable length with seven bits per byte (BER-OID), a length
+// and a value.
 func parseItem(b []byte) (it Item, rest []byte, err error) {
 	for i, c := range b {
 		it.Tag = it.Tag<<7 | Tag(c&0x7f)

@@ -4,7 +4,7 @@ import (
 	"math"
 )
 
-// Tag is an item's number in ST 0601.
+// Tag is the number of a metadata item in the standard MISB ST 0601.
 type Tag uint32
 
 // The tags that this package knows. Angles are in degrees, and lengths in metres.
@@ -35,14 +35,14 @@ const (
 	TargetCE90       Tag = 45
 	TargetLE90       Tag = 46
 	Flags            Tag = 47
-	Security         Tag = 48 // a nested set, defined in ST 0102
+	Security         Tag = 48 // a nested set of security markings, defined in the standard MISB ST 0102
 	Version          Tag = 65
 	VMTI             Tag = 74 // video moving target indicator: a nested set, defined in ST 0903
 	SensorHeight     Tag = 75 // above the ellipsoid
 	OperationalMode  Tag = 77
-	Amendment        Tag = 101 // a nested set of post-flight corrections to this set (ST 1607)
-	CovarianceMatrix Tag = 102 // defined in ST 1010
-	SensorHeightHigh Tag = 104 // as SensorHeight, up to 40 km
+	Amendment        Tag = 101 // a nested set of post-flight corrections to this set (standard MISB ST 1607)
+	CovarianceMatrix Tag = 102 // defined in the standard MISB ST 1010
+	SensorHeightHigh Tag = 104 // above the ellipsoid like SensorHeight, but with a range of up to 40 km
 	LeapSeconds      Tag = 136 // added to TimeStamp to get UTC
 	CorrectionOffset Tag = 137 // a post-flight clock correction in microseconds, added to TimeStamp
 )
@@ -99,8 +99,9 @@ func (s Set) Number(t Tag) (v float64, ok bool) {
 	return f.low + float64(integer(b, false))*(f.high-f.low)/steps, true
 }
 
-// extendedHeight returns the sensor's height above the ellipsoid from item 104, in metres. The item has a variable
-// length and the encoding IMAPB(-900, 40000) of ST 1201, in which a set highest bit marks a special value.
+// extendedHeight returns the sensor's height above the ellipsoid from item 104, in metres. The item is an integer of
+// variable length that maps to the range -900 to 40,000 m (the encoding IMAPB of MISB ST 1201). If its highest bit is
+// set, it holds a special value instead of a height, and ok is false.
 func (s Set) extendedHeight() (m float64, ok bool) {
 	b := s.Bytes(SensorHeightHigh)
 	if len(b) < 2 || len(b) > 8 || b[0] >= 0x80 {

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of a METCM.
+// MediaType is the media type of a METCM, the artillery's weather message.
 const MediaType = "text/plain; profile=metcm"
 
 // A Decoder converts each message to a status of its weather station.
@@ -30,7 +30,8 @@ type Decoder struct {
 func (Decoder) Name() string { return "metcm/1" }
 
 const (
-	// placeSigmaMm is the sigma of a position that is rounded to 0.1 degree (11 km): the width / sqrt(12).
+	// placeSigmaMm is the sigma of a position that is rounded to 0.1 degree. The error is uniform over 11 km, so its
+	// sigma is 11 km / sqrt(12).
 	placeSigmaMm = 3_200_000
 	// timeSigma is the sigma of a time that is rounded to 0.1 hour.
 	timeSigma = 6 * time.Minute * 289 / 1000
@@ -55,7 +56,8 @@ func (d Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 		return nil, err
 	}
 	out := treaty.Detection{
-		// Weather has no modality of its own. An acoustic status would claim that the station listens for shots.
+		// There is no modality (kind of sensor) for weather, so the status counts as a human report. An acoustic status
+		// would wrongly claim that the station listens for shots.
 		Sensor: d.Sensor, Modality: treaty.ModalityHuman, Mode: d.Mode,
 		Time:       treaty.TimeQuantity{Value: m.validFrom(r.Recv), SigmaNs: int64(timeSigma)},
 		TimeSource: treaty.TimeManual, Pose: treaty.Pose{SigmaMm: placeSigmaMm},
@@ -101,7 +103,7 @@ func (z Zone) status() *treaty.SensorStatus {
 	return s
 }
 
-// addOriginals records in d the zone's values in their original units.
+// addOriginals keeps the zone's temperature and wind, in the units as sent, in d's Originals for audits.
 func (z Zone) addOriginals(d *treaty.Detection) {
 	d.AddOriginal(treaty.Original{
 		Field: "status.temp_c", Value: fmt.Sprintf("%v K", float64(z.TempK10)/10),

@@ -17,7 +17,7 @@ const Zones = 32
 // maxText bounds a message in bytes. It leaves ample room for white space around the header and the 32 zones.
 const maxText = 4 << 10
 
-// Message is one METCM.
+// Message is one METCM: an artillery weather message, with the wind, temperature and pressure in each layer of air.
 type Message struct {
 	// Octant is the octant of the globe: 0 to 3 north of the equator and 5 to 8 south of it, each counted westward from
 	// Greenwich. The value 9 means that Place is a code name.
@@ -36,9 +36,11 @@ type Message struct {
 
 // A Zone is the weather in one layer of air above the station.
 type Zone struct {
-	FromMils   int // the wind's origin, clockwise from true north: 10 to 6400 in steps of 10, or 0 if calm
+	// the direction from which the wind blows, clockwise from true north: 10 to 6400 mils (a full turn) in steps of 10,
+	// or 0 if calm
+	FromMils   int
 	Knots      int
-	TempK10    int // virtual temperature, tenths of a kelvin
+	TempK10    int // virtual temperature (adjusted for humidity), in tenths of a kelvin
 	PressureMb int
 }
 

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// A Receiver holds the configured identity and position of a Remote ID receiver.
+// A Receiver holds the configured identity and position of a receiver of Remote ID, the broadcast by which drones
+// identify themselves.
 type Receiver struct {
 	Sensor treaty.SensorID
 	Pose   treaty.Pose
@@ -22,7 +23,8 @@ type Receiver struct {
 type Decoder struct {
 	// Receivers lists the receivers that may report, keyed by the name in their messages.
 	Receivers map[string]Receiver
-	// PlaceSigmaMm is the default sigma of a position without an accuracy. An operator's position never has one.
+	// PlaceSigmaMm is the default sigma of a position that states no accuracy. The position of a drone's operator never
+	// states one.
 	PlaceSigmaMm int64
 	Mode         treaty.Mode
 	Trust        treaty.Trust
@@ -147,9 +149,10 @@ func (d Decoder) detections(h *reception, rec Receiver) (ds []treaty.Detection, 
 					Value: fmt.Sprintf("%v s", float64(m.TenthsAccuracy)/10), Statistic: "half width",
 				})
 			}
-			// A drone broadcasts every second, to every receiver. The intake drops repeats of a native ID, so this ID
-			// keeps one position per ten seconds. It includes the position to 0.01 degree, so that a transmitter that
-			// spoofs the name can suppress only detections within that cell.
+			// A drone broadcasts every second, to every receiver. The sensor intake drops detections that repeat a
+			// NativeID, so this ID, which changes every ten seconds, keeps one position per ten seconds. The ID also
+			// includes the position to 0.01 degree. A transmitter that spoofs a drone's name can thus suppress the
+			// drone's detections only within that small area.
 			x.NativeID = nativeID(fmt.Sprintf("%s@%d,%d@%d", name, m.LatE7/1e5, m.LonE7/1e5, at/1e10))
 			x.SetTrack(name)
 			ds = append(ds, x)
@@ -157,8 +160,8 @@ func (d Decoder) detections(h *reception, rec Receiver) (ds []treaty.Detection, 
 			if m.LatE7 == Unknown {
 				continue
 			}
-			// The operator's position is rebroadcast constantly. While it is unchanged, so is the native ID, and the
-			// intake drops the repeats.
+			// The operator's position is rebroadcast constantly. NativeID stays the same while that position does, so
+			// the sensor intake drops the repeats as duplicates.
 			x := d.detection(h, rec, treaty.ClassPerson, m.LatE7, m.LonE7, m.GeodeticDm, d.PlaceSigmaMm)
 			x.NativeID = nativeID(fmt.Sprintf("operator of %s@%d,%d", name, m.LatE7, m.LonE7))
 			if m.From == 0 {
@@ -170,9 +173,9 @@ func (d Decoder) detections(h *reception, rec Receiver) (ds []treaty.Detection, 
 	return ds, errors.Join(errs...)
 }
 
-// noteMode searches a broadcast text for a word that marks the flight as a test or an exercise, since F3411 has no
-// field for that. A match can only change the mode away from REAL, so a false match, such as a firm that tests roofs,
-// cannot cause a breach.
+// noteMode searches a broadcast text for a word that marks the flight as a test or an exercise, since Remote ID has no
+// field for that. A match can only change the mode away from REAL. So a false match, such as a flight described as a
+// "roof test", cannot cause a breach.
 func (h *reception) noteMode(text string) { h.mode = max(h.mode, sapient.ModeIn(text)) }
 
 // unauthenticatedConfidence is the confidence, in parts per million, of a broadcast that anyone could have forged.
@@ -189,7 +192,7 @@ func (d Decoder) detection(
 	return treaty.Detection{
 		Sensor: rec.Sensor, Modality: treaty.ModalityPassiveRF, Mode: max(d.Mode, h.mode),
 		Time: treaty.TimeQuantity{Value: h.at, SigmaNs: int64(time.Second)}, TimeSource: treaty.TimeUnknown,
-		// A smaller Trust is better, so max limits a broadcast to TrustNetwork.
+		// A smaller Trust value means more trust, so max ensures that a broadcast is trusted no more than TrustNetwork.
 		Pose: rec.Pose, Class: class, Confidence: unauthenticatedConfidence, Trust: max(d.Trust, treaty.TrustNetwork),
 		Location: &treaty.Location{
 			Position:   p,
@@ -198,14 +201,14 @@ func (d Decoder) detection(
 	}
 }
 
-// horizontalMm maps each horizontal accuracy class to its 95 % error radius. F3411 takes the classes from the NACp of
-// ADS-B (RTCA DO-260B). Class 0 means unknown.
+// horizontalMm maps each horizontal accuracy class to its 95 % error radius. Class 0 means unknown. Remote ID takes
+// these classes from ADS-B, the position broadcast of aircraft (NACp in RTCA DO-260B).
 var horizontalMm = [lastHorizontal + 1]int64{
 	0, 18_520_000, 7_408_000, 3_704_000, 1_852_000, 926_000, 555_600, 185_200, 92_600, 30_000, 10_000, 3_000, 1_000,
 }
 
-// sigmaMm returns the sigma of each coordinate, or unknown if the accuracy is not stated. The 95 % radius of a circular
-// normal distribution is sqrt(-2 ln 0.05) = 2.4477 sigma.
+// sigmaMm returns the sigma of each coordinate. If the message states no accuracy, it returns the argument unknown. The
+// 95 % radius of a circular normal distribution is sqrt(-2 ln 0.05) = 2.4477 sigma.
 func (m Location) sigmaMm(unknown int64) int64 {
 	if r := horizontalMm[m.Horizontal]; r > 0 {
 		return r * 10_000 / 24_477
@@ -216,11 +219,11 @@ func (m Location) sigmaMm(unknown int64) int64 {
 const (
 	// worstTenths is the default timestamp accuracy, in 0.1 s: the worst that the format can express.
 	worstTenths = 15
-	// maxClockOff is the greatest accepted difference between a timestamp and its reception. F3411 requires positions
-	// to be only seconds old.
+	// maxClockOff is the greatest accepted difference between a position's timestamp and its reception. The standard,
+	// ASTM F3411, requires positions to be only seconds old.
 	maxClockOff = time.Minute
-	// A timestamp is trusted if it is at most maxAhead after its reception, which allows for the receiver's clock
-	// error, and at most maxBehind before it, which allows for receivers that batch messages.
+	// A drone's timestamp is trusted if it lies at most maxAhead after its reception and at most maxBehind before it.
+	// maxAhead allows for an error of the receiver's clock, and maxBehind for receivers that batch messages.
 	maxAhead, maxBehind = 2 * time.Second, 10 * time.Second
 	// gpsAhead is GPS time minus UTC since 2017. Some autopilots send GPS time although the standard requires UTC.
 	gpsAhead = 18 * time.Second
@@ -228,7 +231,10 @@ const (
 
 // timestamp returns the time of a position and its sigma. The message gives only tenths of a second after the hour, so
 // timestamp picks the hour nearest to the reception. It treats the stated accuracy as the half width of a uniform
-// distribution. If the drone's clock is off, it returns the time of reception instead, and the clock's offset as ahead.
+// distribution.
+//
+// If the drone's clock is wrong, at is the time of reception instead, and the result ahead is the offset of the drone's
+// clock.
 func (m Location) timestamp(received treaty.Time) (at treaty.Time, sigma, ahead time.Duration, err error) {
 	if m.Tenths == Unknown {
 		return received, time.Second, 0, nil
@@ -256,10 +262,11 @@ func (m Location) timestamp(received treaty.Time) (at treaty.Time, sigma, ahead 
 	if tenths == 0 {
 		tenths = worstTenths
 	}
-	return at, time.Duration(tenths) * 57_735_027, 0, nil // 0.1 s / sqrt(3)
+	return at, time.Duration(tenths) * 57_735_027, 0, nil // ns per tenth of a second, divided by sqrt(3)
 }
 
-// printable returns id if it is printable ASCII, and otherwise its hexadecimal form. Session IDs are binary.
+// printable returns id if it is printable ASCII, and otherwise its hexadecimal form. Some drones broadcast a binary
+// session ID instead of a serial number.
 func printable(id string) string {
 	for i := range len(id) {
 		if id[i] < ' ' || id[i] > '~' {

@@ -1,7 +1,7 @@
-// Package remoteid reads and writes broadcast Remote ID (ASTM F3411-22a and EN 4709-002): messages of 25 bytes, alone
-// or in a pack. docs/integrators/formats.md has the input forms and the interpretation, and dronescout.go the form of
-// DroneScout receivers.
+// Package remoteid reads and writes Remote ID, the broadcast by which drones identify themselves (ASTM F3411-22a and EN
+// 4709-002). Messages have 25 bytes, and are sent alone or several in a pack. docs/integrators/formats.md describes the
+// input formats and their interpretation. dronescout.go describes the format of DroneScout receivers.
 //
-// Reserved values and the standard's "unknown" both decode as unknown. Forms that carry only decoded fields are not
-// read, because they lose accuracies. Authentication pages are read and written, but not verified.
+// Reserved values and the standard's "unknown" both decode as unknown. Receiver formats that carry only decoded fields
+// are not supported, because they omit the accuracies. Authentication pages are read and written, but not verified.
 package remoteid

@@ -25,8 +25,9 @@ type droneScout struct {
 	} `json:"data"`
 }
 
-// The byte offsets of the parts of UASdata. At uasValid begins one byte for each part, which is 1 if the part is valid.
-// Their order is: two Basic IDs, Location, 16 authentication pages, Self ID, System, Operator ID.
+// The byte offsets of the parts of UASdata, the memory dump that a DroneScout receiver sends. An array of validity
+// flags begins at uasValid, with one byte for each part, which is 1 if the part is valid. The flags are in this order:
+// two Basic IDs, Location, 16 authentication pages, Self ID, System, Operator ID.
 const (
 	uasBasicID, uasBasicID2, uasLocation, uasSelfID, uasSystem, uasOperatorID, uasValid = 0, 32, 64, 776, 808, 864, 892
 	uasSize                                                                             = uasValid + 22
@@ -54,12 +55,13 @@ func readDroneScout(b []byte) (h reception, err error) {
 	return h, nil
 }
 
-// uasData is a memory dump of the struct ODID_UAS_Data.
+// uasData is a memory dump of ODID_UAS_Data, the C struct in which the reference library keeps a drone's messages.
 type uasData []byte
 
 func (b uasData) valid(part int) bool { return b[uasValid+part] == 1 }
 
-// code returns the enumeration at offset at, or 0 (undeclared) if it exceeds last.
+// code returns the enumeration value at the given offset. It returns 0 (undeclared) if the value exceeds last, the
+// highest defined one.
 func (b uasData) code(at int, last byte) byte {
 	return definedOrZero(byte(min(le32(b[at:]), 0xFF)), last)
 }

@@ -28,15 +28,16 @@ const (
 type Location struct {
 	Status   Status
 	TrackDeg int32 // 0 to 359, clockwise from true north
-	// SpeedCmS is the ground speed, in steps of 25 up to 6,375 and of 75 above that; 25,425 means that speed or more.
-	// ClimbCmS is the vertical speed, in steps of 50 within ±6,200.
+	// SpeedCmS is the ground speed in cm/s. Its resolution is 25 cm/s up to 6,375 cm/s, and 75 cm/s above that. The
+	// maximum, 25,425, means that speed or more. ClimbCmS is the vertical speed, in steps of 50 cm/s within ±6,200.
 	SpeedCmS, ClimbCmS int32
 	LatE7, LonE7       int32 // either both are Unknown or neither is
-	// The heights, in decimetres and multiples of 5. PressureDm is the pressure altitude, and GeodeticDm the height
+	// The heights are in decimetres, in steps of 5. PressureDm is the pressure altitude, and GeodeticDm the height
 	// above the ellipsoid. HeightDm is above the ground if AboveGround is set, and otherwise above the take-off point.
 	PressureDm, GeodeticDm, HeightDm int32
 	AboveGround                      bool
-	// The standard's accuracy classes, where 0 means unknown. horizontalMm has the radii for Horizontal.
+	// The accuracy classes of the position, the height, the pressure altitude and the speed. Class 0 means unknown. The
+	// table horizontalMm gives the error radius for each class of Horizontal.
 	Horizontal, Vertical, Pressure, Speed byte
 	// Tenths is the time in tenths of a second after the full UTC hour. TenthsAccuracy is its accuracy in the same
 	// unit, or 0 if unknown.
@@ -48,12 +49,13 @@ const (
 
 	maxTenths = 36_000
 	noTenths  = 0xFFFF
-	// The wire values for "unknown": speed 255 in coarse steps, a climb of 63 m/s, and a track of 361 degrees.
+	// The encoded values that mean "unknown". Read as numbers, they would be the highest speed, a climb of 63 m/s, and
+	// a direction of 361 degrees.
 	noSpeed          = 0xFF
 	noClimb          = 126
 	noTrack          = 181
 	maxClimb         = 124
-	maxFineSpeed     = 255 * 25 // the highest speed in fine steps, cm/s
+	maxFineSpeed     = 255 * 25 // the highest speed, in cm/s, that is encoded in steps of 25 cm/s
 	maxSpeed         = maxFineSpeed + 254*75
 	altitudeOffsetDm = 10_000 // encoded altitudes count from -1,000 m, which itself means unknown
 )
@@ -186,11 +188,11 @@ type System struct {
 	From         byte  // the position's source: 0 take-off point, 1 live, 2 fixed, 3 unknown
 	Region       byte  // the classification scheme of Category and Class: 0 undeclared, 1 European Union
 	LatE7, LonE7 int32 // the operator's position; either both are Unknown or neither is
-	Count        int32 // the number of aircraft in the group
-	RadiusM      int32 // the radius of the group's area, in steps of 10
-	CeilingDm    int32 // the top of the group's area above the ellipsoid; FloorDm is its bottom
+	Count        int32 // the number of aircraft that fly together as a group
+	RadiusM      int32 // the radius of the area in which the group of aircraft flies, in steps of 10 m
+	CeilingDm    int32 // the top of the flight area, above the ellipsoid; FloorDm is its bottom
 	FloorDm      int32
-	Category     byte // 1 open, 2 specific, 3 certified
+	Category     byte // the EU category of the flight: 1 open, 2 specific, 3 certified
 	Class        byte // 1 to 7 stand for the EU classes C0 to C6
 	GeodeticDm   int32
 	Seconds      uint32 // the time since 2019-01-01, or 0 if unknown

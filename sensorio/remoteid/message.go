@@ -12,9 +12,10 @@ import (
 const (
 	// Size is the size of one message in bytes.
 	Size = 25
-	// MaxPack bounds the messages of one pack.
+	// MaxPack bounds the number of messages in a pack, which sends several messages in one broadcast.
 	MaxPack = 9
-	// version is the protocol version that Append writes, that of F3411-22a. Drafts and F3411-19 used 0 and 1.
+	// version is the protocol version that Append writes, which is that of the standard ASTM F3411-22a. Drafts used 0,
+	// and the edition F3411-19 used 1.
 	version = 2
 	// appCode is the first byte of a Bluetooth or Wi-Fi payload. A message counter follows it.
 	appCode = 0x0D
@@ -61,14 +62,14 @@ func AppendPack(to []byte, ms []Message) ([]byte, error) {
 	return out, nil
 }
 
-// maxMessages bounds the messages from one transmitter at a time. It allows for one of each type, a second Basic ID and
-// 16 authentication pages.
+// maxMessages bounds the number of messages that one transmitter may send at a time. It allows for one message of each
+// type, a second Basic ID message, and 16 pages of authentication data.
 const maxMessages = 24
 
-// Parse parses a message pack or a sequence of messages, optionally preceded by the carrier's application code and
-// counter. It returns the valid messages together with the errors of the rest.
+// Parse parses a message pack or a sequence of messages. The two bytes that begin a Bluetooth or Wi-Fi payload, appCode
+// and a counter, may come first. Parse returns the valid messages together with the errors of the rest.
 func Parse(b []byte) (ms []Message, err error) {
-	if len(b) > 2 && b[0] == appCode { // unambiguous: as a message header, this would be a Basic ID of version 13
+	if len(b) > 2 && b[0] == appCode { // no message begins with this byte, which would mean protocol version 13
 		b = b[2:]
 	}
 	if len(b) > 0 && b[0]>>4 == typePack {
@@ -119,7 +120,8 @@ func parse(b *[Size]byte) (Message, error) {
 	return nil, fmt.Errorf("its type %d is reserved", b[0]>>4)
 }
 
-// definedOrZero returns v, or 0 if v exceeds last. In each of the standard's enumerations, 0 means none or undeclared.
+// definedOrZero returns v, or 0 if v exceeds last, the highest defined value of its enumeration. In each of the
+// standard's enumerations, 0 means none or undeclared.
 func definedOrZero(v, last byte) byte {
 	if v > last {
 		return 0
@@ -144,9 +146,9 @@ type IDType byte
 // The kinds of identifier. Values from 5 are reserved.
 const (
 	IDNone         IDType = iota
-	IDSerial              // ANSI/CTA-2063-A
+	IDSerial              // a serial number in the format ANSI/CTA-2063-A
 	IDRegistration        // issued by a civil aviation authority
-	IDUTM                 // a UUID
+	IDUTM                 // a UUID from an unmanned traffic management (UTM) service
 	IDSession             // a binary session ID, whose first byte gives its scheme
 )
 
@@ -171,7 +173,9 @@ func (m BasicID) put(b *[Size]byte) (byte, error) {
 
 // AuthPage is one page of authentication data.
 type AuthPage struct {
-	Type byte // 1 UAS ID, 2 operator ID, 3 message set signature, 4 by the network, 5 specific; 10 to 15 private
+	// Type is the kind of authentication: a signature of the drone's ID (1), of the operator's ID (2) or of the message
+	// set (3), authentication by the network (4), a specific method (5), or private use (10 to 15).
+	Type byte
 	Page byte // 0 to 15
 	// Last, Length and Seconds exist only on page 0. They are the last page's number, the total bytes of data on all
 	// pages, and the time since 2019-01-01.

@@ -18,8 +18,8 @@ import (
 const MediaType = "application/json; profile=remote-id"
 
 const (
-	// maxLine bounds a receiver's message in bytes. A DroneScout object takes under 2 KiB, and a message may hold
-	// several.
+	// maxLine bounds a receiver's message in bytes. One JSON object from a DroneScout receiver takes under 2 KiB, and a
+	// message may hold several objects.
 	maxLine = 16 << 10
 	// maxReceptions bounds the JSON objects in one message.
 	maxReceptions = 16
