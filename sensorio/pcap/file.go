@@ -22,7 +22,7 @@ const (
 type Frame struct {
 	Number int         // the packet's number in the file, from 1
 	Time   treaty.Time // 0 if the file gives no time
-	Link   int         // LINKTYPE, www.tcpdump.org/linktypes.html
+	Link   int         // the link-layer type: see www.tcpdump.org/linktypes.html
 	Bytes  []byte      // valid until the next frame is read
 	Whole  int         // the packet's original length, which exceeds len(Bytes) if it was truncated
 }
@@ -91,7 +91,7 @@ func openFrames(r io.Reader) (*frameReader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: the file header is cut off", treaty.ErrMalformed)
 	}
-	f.interfaces[0].link = int(f.order.Uint32(h[20:]) & 0xffff) // the upper bits describe the frame check sequence
+	f.interfaces[0].link = int(f.order.Uint32(h[20:]) & 0xffff) // the upper bits describe the link layer's checksum
 	return &f, nil
 }
 
@@ -132,7 +132,8 @@ func (f *frameReader) malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: after packet %d: %s", treaty.ErrMalformed, f.packets, fmt.Sprintf(format, args...))
 }
 
-// packet counts a packet and returns its Frame. units is the timestamp in the units of interface i.
+// packet counts a packet and returns its Frame. The argument units is the packet's timestamp, in the resolution of the
+// capture interface i.
 func (f *frameReader) packet(i captureInterface, units uint64, whole uint32, b []byte) Frame {
 	f.packets++
 	return Frame{Number: f.packets, Time: i.time(units), Link: i.link, Bytes: b, Whole: int(whole)}

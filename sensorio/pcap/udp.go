@@ -31,7 +31,8 @@ var (
 	// ErrFragment is returned for an IP fragment of a datagram.
 	ErrFragment = fmt.Errorf("%w: a fragment of a datagram: fragments are not reassembled; "+
 		"let the sensor send smaller ones", treaty.ErrMalformed)
-	// ErrCut is returned for a packet that the capture's snapshot length has truncated.
+	// ErrCut is returned for a packet that was truncated because it exceeded the capture's size limit (snapshot
+	// length).
 	ErrCut = fmt.Errorf("%w: it was cut off when it was captured: capture whole packets (tcpdump -s 0)",
 		treaty.ErrMalformed)
 
@@ -195,11 +196,11 @@ func skipExtensionHeaders(next byte, b []byte) ([]byte, error) {
 		switch next {
 		case 17:
 			return b, nil
-		case 0, 43, 60: // hop by hop, routing, destination
+		case 0, 43, 60: // the extension headers for hop-by-hop options, routing and destination options
 			if len(b) >= 8 {
 				size = 8 + 8*int(b[1])
 			}
-		case 44: // fragment header; an atomic fragment is a whole datagram (RFC 6946)
+		case 44: // fragment header; a first fragment with no more to follow is a whole datagram (RFC 6946)
 			if size = 8; len(b) >= 8 && binary.BigEndian.Uint16(b[2:])&^6 != 0 {
 				if b[0] != 17 {
 					return nil, errNotUDP

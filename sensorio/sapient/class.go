@@ -14,11 +14,12 @@ import (
 
 const (
 	maxClasses = 64 // bounds the classifications of a report, and the sub-classes of a class
-	maxLevels  = 8  // the standard's taxonomy has three levels
+	maxLevels  = 8  // bounds the nesting of sub-classes; the standard's own taxonomy has three levels
 	maxKey     = 1024
 )
 
-// A taxon is a classification or a sub-class, with its own sub-classes.
+// A taxon is one entry in a sensor's tree of classes: a top-level classification or a sub-class, with its own
+// sub-classes.
 type taxon struct {
 	name       string
 	confidence *float64
@@ -74,8 +75,8 @@ func (d *DetectionReport) classification(r *reader, v value) {
 	d.Classes, d.taxa = append(d.Classes, c), append(d.taxa, t)
 }
 
-// stated returns the confidence of t or, if it has none, the sum for its sub-classes. ok is false if none of them
-// states a confidence.
+// stated returns the confidence that the sensor gave for t or, if it gave none, the sum of the confidences of t's
+// sub-classes. ok is false if neither t nor any sub-class has a confidence.
 func (t taxon) stated() (p float64, ok bool) {
 	if t.confidence != nil {
 		return *t.confidence, true
@@ -87,7 +88,8 @@ func (t taxon) stated() (p float64, ok bool) {
 	return min(p, 1), ok
 }
 
-// probabilities returns the probability of each sibling. If none states one, each gets the parent's probability.
+// probabilities returns the probability of each of the given classes, which share a parent class. If the sensor gave no
+// probability for any of them, each gets the parent's probability.
 func probabilities(siblings []taxon, parent float64) []float64 {
 	ps, anyStated := make([]float64, len(siblings)), false
 	for i, t := range siblings {
@@ -106,7 +108,8 @@ func (t taxon) key(prefix string) string {
 	return key[:min(len(key), maxKey)]
 }
 
-// classOf returns the configured class of a key in any letter case, or 0. The exact spelling takes precedence.
+// classOf returns the event class that Node.Classes configures for key, or 0 if there is none. It ignores letter case,
+// but prefers an exact match.
 func (n *Node) classOf(key string) treaty.EventClass {
 	if class, ok := n.Classes[key]; ok {
 		return class
@@ -132,8 +135,9 @@ func (n *Node) candidates(taxa []taxon) (out []belief.Candidate) {
 	return out
 }
 
-// distribute divides the probability p of a taxon among its sub-classes, and leaves the rest to the taxon itself. A
-// taxon that is not configured inherits the class of its parent.
+// distribute divides the probability p of the sensor's class t among its sub-classes, and leaves the remainder to t
+// itself. It returns each share with its event class. A class that the configuration does not list inherits the event
+// class of its parent.
 func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p float64) (out []belief.Candidate) {
 	key := t.key(prefix)
 	class := cmp.Or(n.classOf(key), inherited)
@@ -142,7 +146,7 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 		sum += share
 	}
 	for i, share := range shares {
-		if sum > p { // the sensor's probabilities are conditional on t, so scale them to sum to p
+		if sum > p { // the shares exceed p, so they must be conditional on t: scale them to sum to p
 			share = share / sum * p
 		}
 		out = append(out, n.distribute(t.subs[i], key+"/", class, share)...)
@@ -150,7 +154,8 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 	return append(out, belief.Candidate{Class: class, P: max(0, p-sum)})
 }
 
-// unknownClasses appends to names a description of each class that is not configured, itself or through a parent.
+// unknownClasses appends to names a description of each reported class for which the configuration lists neither the
+// class itself nor any of its parents.
 func (n *Node) unknownClasses(names []string, taxa []taxon, prefix string, inherits bool) []string {
 	for _, t := range taxa {
 		key := t.key(prefix)

@@ -12,13 +12,13 @@ import (
 // maxRepeated bounds the elements of a repeated field, such as reasons, modes or status entries.
 const maxRepeated = 256
 
-// A RegistrationAck accepts or rejects a node's registration.
+// A RegistrationAck accepts or rejects the registration of a SAPIENT node, such as a sensor.
 type RegistrationAck struct {
 	Accepted bool
 	Reasons  []string
 }
 
-// TaskControl is Task.control.
+// TaskControl is the command that a Task gives: its protobuf field "control".
 type TaskControl int
 
 // The commands that a Task can give.
@@ -35,7 +35,7 @@ type Task struct {
 	Request string // command.request
 }
 
-// TaskStatus is TaskAck.task_status.
+// TaskStatus is the state of a task: the protobuf field "task_status" of a TaskAck.
 type TaskStatus int
 
 // The states of a task.
@@ -46,7 +46,7 @@ const (
 	TaskFailed    TaskStatus = 4
 )
 
-// A TaskAck reports the status of a task. A node may send several for one task.
+// A TaskAck reports the status of a task. A sensor may send several TaskAcks for one task.
 type TaskAck struct {
 	ID      string
 	Status  TaskStatus
@@ -56,7 +56,7 @@ type TaskAck struct {
 // An Alert holds the fields of an Alert message that this package uses.
 type Alert struct{ ID, Description string }
 
-// AlertStatus is AlertAck.alert_ack_status.
+// AlertStatus is the answer to an alert: the protobuf field "alert_ack_status" of an AlertAck.
 type AlertStatus int
 
 // The answers to an alert.
@@ -88,7 +88,7 @@ func (e *Error) String() string {
 	return fmt.Sprintf("%.500q", e.Messages)
 }
 
-// texts appends one element of a repeated string field to the slice at to.
+// texts parses one element of a repeated string field, and appends it to *to.
 func (r *reader) texts(v value, field string, to *[]string) {
 	if v.typ != protowire.BytesType || len(*to) == maxRepeated {
 		r.bad(field, "must be at most %d texts", maxRepeated)
@@ -257,7 +257,8 @@ func (m *Message) parseContent() (err error) {
 	return err
 }
 
-// Mode returns the mode other than REAL that the message declares, or 0 if it declares none. It searches
+// Mode returns the mode, such as TEST or EXERCISE, that the message declares. It returns 0 if the message declares
+// none, and never returns REAL. SAPIENT has no field for the mode, so Mode searches these text fields for keywords:
 // additional_information, a status report's mode, a registration's config_data, and a detection's object_info and
 // state.
 func (m *Message) Mode() treaty.Mode {

@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// A Region is a LocationOrRangeBearing message: either a cone from the node, or the corners of an area.
+// A Region is an area that a sensor observes or cannot see: either a cone from the sensor, or the corners of a polygon.
+// Its protobuf message is LocationOrRangeBearing.
 type Region struct {
 	Cone    *Cone      `json:",omitempty"`
 	Corners []Location `json:",omitempty"`
@@ -24,7 +25,8 @@ type Cone struct {
 	System, Datum          int
 }
 
-// Limits on the regions of one report. They are generous, because a fusion node reports the regions of all its sensors.
+// Limits on the regions of one status report. They are generous, because a SAPIENT node that combines several sensors
+// reports the regions of all of them.
 const (
 	maxRegions = 32
 	maxCorners = 64
@@ -101,8 +103,8 @@ func parseCorners(b []byte) (out []Location, err error) {
 	return out, r.err()
 }
 
-// parseStatusEntry parses one entry of the repeated field status. It reads only whether the entry is a warning or an
-// error, and whether the node is not detecting.
+// parseStatusEntry parses one entry of a status report's repeated field named "status". It reads only whether the entry
+// is a warning or an error, and whether it states that the sensor is not detecting.
 func (s *StatusReport) parseStatusEntry(r *reader, v value) {
 	if s.notes++; v.typ != protowire.BytesType || s.notes > maxRepeated {
 		r.bad("status", "must be at most %d messages", maxRepeated)
@@ -121,9 +123,11 @@ func (s *StatusReport) parseStatusEntry(r *reader, v value) {
 	r.errs = append(r.errs, in.errs...)
 }
 
-// setCoverage stores the node's coverage, less its obscuration, in the status to. It sets RangeM if the node covers
-// every direction, and Sectors otherwise. Outside that coverage, a lack of detections is not evidence of quiet. A
-// report without coverage leaves the status unchanged, and empty coverage makes it ERROR.
+// setCoverage stores in *to the area that the sensor observes, minus its blind regions. Outside that area, a lack of
+// detections is not evidence of quiet. It sets RangeM if the sensor covers every direction, and Sectors otherwise.
+//
+// If the report s lists no coverage, *to is unchanged. If it lists coverage but no direction remains covered, the
+// status becomes ERROR.
 func (n *Node) setCoverage(to *treaty.SensorStatus, s *StatusReport) error {
 	cover, err1 := n.shapes(s.Coverage, false)
 	hidden, err2 := n.shapes(s.Obscuration, true)
@@ -157,8 +161,9 @@ func (n *Node) setCoverage(to *treaty.SensorStatus, s *StatusReport) error {
 
 const fullCircleDeg = 360
 
-// sectors groups the covered directions into sectors, each with its smallest range. Adjacent directions share a sector
-// if their ranges are within 20 %. That tolerance is raised until the number of sectors fits in a status.
+// sectors groups the covered directions into sectors, and gives each sector the smallest range of its directions.
+// Adjacent directions share a sector if their ranges are within 20 %. That tolerance is raised until there are at most
+// treaty.MaxSectors sectors.
 func sectors(rangeM *[fullCircleDeg]float64) (out []treaty.Sector) {
 	const urad = math.Pi / 180 * 1e6
 	// least returns the range that is covered between deg and the next degree.
@@ -188,21 +193,22 @@ func sectors(rangeM *[fullCircleDeg]float64) (out []treaty.Sector) {
 		if len(out) <= treaty.MaxSectors {
 			return out
 		}
-		if maxRatio > maxDistanceM { // gaps separate too many sectors to merge: keep the widest
+		if maxRatio > maxDistanceM { // uncovered gaps keep too many sectors apart for any tolerance: keep the widest
 			slices.SortStableFunc(out, func(a, b treaty.Sector) int { return cmp.Compare(b.WidthUrad, a.WidthUrad) })
 			return out[:treaty.MaxSectors]
 		}
 	}
 }
 
-// A shape is a cone or a polygon relative to the node, in metres and in degrees from true north.
+// A shape is a cone or a polygon relative to the sensor, in metres and in degrees from true north.
 type shape struct {
 	azimuthDeg, halfWidthDeg, rangeM float64      // a cone's centre line, half width and range
 	corners                          [][2]float64 // a polygon's corners, as east and north
 }
 
-// shapes converts regions to shapes relative to the node. hidden is true for obscuration. Missing fields of a cone are
-// read pessimistically: as less coverage, or as more obscuration.
+// shapes converts regions to shapes relative to the sensor. hidden is true if the regions are blind regions, and false
+// if they are coverage. A cone's missing fields are read pessimistically: they make coverage smaller, and a blind
+// region larger.
 func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 	lat0, lon0 := n.Pose.Position.Degrees()
 	for _, r := range rs {
@@ -227,7 +233,8 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 			}
 			if c.Extent != nil && c.Azimuth != nil || c.Extent != nil && *c.Extent >= 360 {
 				if s.halfWidthDeg = min(180, math.Abs(*c.Extent)/2); hidden {
-					// assume the worse case, that the extent is in radians
+					// If the cone's other angles are in radians, its extent may be too. For a blind region, assume that
+					// wider reading.
 					s.halfWidthDeg = min(180, s.halfWidthDeg*toDeg)
 				}
 			}
@@ -256,8 +263,8 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 	return out, nil
 }
 
-// castRay follows a ray from the node at azimuth deg. in reports whether the ray starts inside the shape. edge is the
-// distance to its first crossing of the border, or +Inf if there is none.
+// castRay follows a ray from the sensor at azimuth deg. The first result reports whether the ray starts inside the
+// shape. The second is the distance at which the ray first crosses the shape's border, or +Inf if it never does.
 func (s *shape) castRay(deg float64) (in bool, edge float64) {
 	if s.corners == nil {
 		if off := math.Abs(math.Mod(deg-s.azimuthDeg+900, 360) - 180); off > s.halfWidthDeg {
@@ -269,7 +276,8 @@ func (s *shape) castRay(deg float64) (in bool, edge float64) {
 	edge = math.Inf(1)
 	for i, a := range s.corners {
 		b := s.corners[(i+1)%len(s.corners)]
-		// Rotate the edge so that y runs along the ray. It crosses the ray's line if x changes its sign.
+		// Rotate the polygon's edge from a to b so that the y axis runs along the ray. The edge crosses the ray's line
+		// if the x values of its two ends differ in sign.
 		ax, bx := a[0]*cos-a[1]*sin, b[0]*cos-b[1]*sin
 		ay, by := a[0]*sin+a[1]*cos, b[0]*sin+b[1]*cos
 		if (ax > 0) == (bx > 0) {

@@ -9,18 +9,19 @@ import (
 	"truceline/treaty"
 )
 
-// Said holds a node's declarations: the facts from its registration and latest status report that also apply to its
-// other messages. They are stored in each message's media type, so that every stored message decodes on its own, always
-// to the same result.
+// Said holds a SAPIENT sensor's declarations: the mode, latency, map zone and position from its registration and latest
+// status report. These facts also apply to the sensor's other messages. They are stored as parameters in each message's
+// media type, so that every stored message decodes on its own, always to the same result.
 type Said struct {
-	registered, status treaty.Mode   // the non-REAL mode declared by each kind of message, or 0
+	registered, status treaty.Mode   // the mode, such as TEST, that the registration and the last status declared, or 0
 	latency            time.Duration // the longest delay between a measurement and its report
-	zone               string        // the UTM zone, for positions and grid north
-	place              []byte        // the encoded node_location
-	media              string
+	// the zone of the UTM map grid, for grid positions and for azimuths from grid north
+	zone  string
+	place []byte // the sensor's own position: the protobuf field node_location, still encoded
+	media string
 }
 
-// Note updates the declarations from a message of the node.
+// Note updates s from the sensor's message m, if that is a registration or a status report.
 func (s *Said) Note(m *Message) {
 	switch {
 	case m.Registration != nil:
@@ -45,10 +46,11 @@ func (s *Said) Note(m *Message) {
 	}
 }
 
-// MediaType returns the media type for the node's next message, with the declarations as parameters.
+// MediaType returns the media type for the sensor's next message. Its parameters hold the mode, latency, map zone and
+// position that the sensor has declared so far.
 func (s *Said) MediaType() string { return cmp.Or(s.media, MediaType) }
 
-// The media type parameters that carry a node's declarations, and the media type of a silence record.
+// The media type parameters that carry the facts in Said, and the media type of a timeout message.
 const (
 	modeParameter    = "; mode="
 	latencyParameter = "; latency="
@@ -58,7 +60,8 @@ const (
 	MediaSilence = "application/vnd.truceline.sapient-silence"
 )
 
-// MediaTypeIn returns the media type for the messages of a node that has declared mode m, or no mode if m is 0.
+// MediaTypeIn returns the media type for the messages of a sensor that has declared the mode m, such as TEST. If m is
+// 0, the media type has no parameter for the mode.
 func MediaTypeIn(m treaty.Mode) string {
 	if m == 0 {
 		return MediaType
@@ -66,7 +69,7 @@ func MediaTypeIn(m treaty.Mode) string {
 	return MediaType + modeParameter + m.String()
 }
 
-// parseMediaType returns the declarations in a media type's parameters.
+// parseMediaType returns the sensor's mode, latency, map zone and position from the parameters of a media type.
 func parseMediaType(mediaType string) (s Said) {
 	parameters, ok := strings.CutPrefix(mediaType, MediaType)
 	if !ok || parameters == "" {
@@ -82,7 +85,7 @@ func parseMediaType(mediaType string) (s Said) {
 				}
 			}
 		case "latency":
-			s.latency, _ = time.ParseDuration(value) // Note wrote the value, so it is valid
+			s.latency, _ = time.ParseDuration(value) // the method Said.Note wrote the value, so it is valid
 		case "zone":
 			s.zone = value
 		case "place":

@@ -13,41 +13,45 @@ import (
 // MediaType is the media type of a SapientMessage without its length prefix.
 const MediaType = "application/x-protobuf; messageType=sapient_msg.bsi_flex_335_v2_0.SapientMessage"
 
-// A Node describes a SAPIENT sensor node. It holds the facts that reports lack, which the operator takes from the
-// node's registration and site survey.
+// A Node describes a sensor, which SAPIENT calls a node. It holds the facts that the sensor's reports lack. The
+// operator takes them from the sensor's registration message and from a survey of its site.
 type Node struct {
 	Sensor     treaty.SensorID
 	Modality   treaty.Modality
-	Mode       treaty.Mode // required: SAPIENT has no exercise flag
+	Mode       treaty.Mode // such as REAL or EXERCISE; required, because SAPIENT has no flag for exercises
 	Trust      treaty.Trust
 	TimeSource treaty.TimeSource
-	// TimeSigmaNs is the 1-sigma error of the node's clock, ns.
+	// TimeSigmaNs is the 1-sigma error of the sensor's clock.
 	TimeSigmaNs int64
 	Pose        treaty.Pose
-	// DeclinationDeg is the magnetic declination at the node, positive to the east. If it is nil, azimuths from
+	// DeclinationDeg is the magnetic declination at the sensor, positive to the east. If it is nil, azimuths from
 	// magnetic north are rejected.
 	DeclinationDeg *float64
 	// HeadingDeg is the platform's heading from true north. If it is nil, azimuths relative to the platform are
 	// rejected.
 	HeadingDeg *float64
-	// GeoidM is the geoid's height above the ellipsoid at the node. If it is nil, heights above the geoid are rejected.
+	// GeoidM is the height of the geoid (mean sea level) above the ellipsoid at the sensor. If it is nil, heights above
+	// the geoid are rejected.
 	GeoidM *float64
-	// SigmaPerError is the factor that converts a reported error to one sigma. It is 1 if the registration's
-	// GeometricError.type is "Standard Deviation". It is required, because BSI Flex 335 defines no statistic.
+	// SigmaPerError is the factor that converts a reported error to one sigma. It is 1 if the sensor's registration
+	// gives GeometricError.type as "Standard Deviation". The factor is required, because the SAPIENT standard does not
+	// define the statistical meaning of an error.
 	SigmaPerError float64
 	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default errors for reports that state none. If a needed
 	// default is 0, the report is rejected.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
 	// Confidence is the default for reports without detection_confidence.
 	Confidence treaty.PPM
-	// Classes maps the node's taxonomy to event classes. A key is a classification.type, optionally with sub-classes as
-	// in "Air vehicle/UAV fixed wing", in any letter case. Unlisted types become UNDETERMINED.
+	// Classes maps the sensor's class names to event classes. A key is the value of the field classification.type,
+	// optionally followed by sub-classes as in "Air vehicle/UAV fixed wing". Letter case is ignored. Unlisted types
+	// become UNDETERMINED.
 	Classes map[string]treaty.EventClass
 
-	zone string // the UTM zone from the node's registration
+	zone string // the zone of the UTM map grid, from the sensor's registration
 }
 
-// Check returns the errors in the node's configuration. It builds a sample status to test the common fields.
+// Check returns the errors in the sensor's configuration. To check the fields that are copied into every detection, it
+// builds a dummy status detection and validates that.
 func (n *Node) Check() error {
 	_, d, err := Decoder{map[string]Node{"": *n}}.base("", sensorio.Raw{})
 	if err != nil {
@@ -73,9 +77,9 @@ func (n *Node) Check() error {
 	return errors.Join(errs...)
 }
 
-// A Decoder converts SapientMessages to detections. Nodes is keyed by node_id in lower case. Only detection and status
-// reports yield detections. Messages of unlisted nodes are skipped without an error, because a middleware forwards the
-// messages of all its nodes.
+// A Decoder converts SAPIENT messages to detections. Nodes holds the configured sensors, keyed by node_id in lower
+// case. Only detection and status reports yield detections. Messages of other sensors are skipped without an error,
+// because a middleware (a SAPIENT message broker) forwards the messages of all its sensors.
 type Decoder struct{ Nodes map[string]Node }
 
 // Name returns the decoder's name and version.
@@ -117,14 +121,16 @@ func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 			d.Status.System = "WARNING"
 		}
 		if s.NotDetecting && s.System < 3 {
-			d.Status.System = "ERROR" // even if the node is healthy, its lack of detections proves nothing
+			// the sensor may be healthy, but it is not detecting, so its silence proves nothing
+			d.Status.System = "ERROR"
 		}
 		if err := n.setCoverage(d.Status, s); err != nil { // the rest of the status is still valid
 			partialErr = errors.Join(partialErr, fmt.Errorf("%w: coverage: %w", treaty.ErrMalformed, err))
 		}
 	} else if err := n.report(&d, m.Detection); err != nil {
 		return nil, fmt.Errorf("%w: %w", treaty.ErrMalformed, err)
-		// The report's delay is uniform between 0 and the latency, so its root mean square is latency/sqrt(3).
+		// If the report is valid, add the sensor's latency to the error of its time. The delay is uniform between 0 and
+		// the latency, so its root mean square is latency/sqrt(3).
 	} else if said.latency > 0 {
 		d.Time.SigmaNs = int64(math.Ceil(math.Hypot(float64(d.Time.SigmaNs), float64(said.latency)/math.Sqrt(3))))
 	}
@@ -161,8 +167,8 @@ func (c Decoder) skipReason(m *Message, b []byte) string {
 	return ""
 }
 
-// applyDeclarations updates the node's UTM zone and position from its earlier declarations. A position in the status s,
-// which may be nil, takes precedence.
+// applyDeclarations updates the sensor's UTM map zone and position from the values that it declared in earlier
+// messages. If the current status report s is not nil and has a position, that position takes precedence.
 func (n *Node) applyDeclarations(said *Said, s *StatusReport) (err error) {
 	n.zone = said.zone
 	var at *Location
@@ -180,7 +186,8 @@ func (n *Node) applyDeclarations(said *Said, s *StatusReport) (err error) {
 	return nil
 }
 
-// base returns a copy of a node's configuration, and a detection with the fields that all its detections share.
+// base returns a copy of a sensor's configuration, and a detection with the fields that all detections of that sensor
+// share.
 func (c Decoder) base(node string, raw sensorio.Raw) (*Node, treaty.Detection, error) {
 	n, ok := c.Nodes[node]
 	if !ok {
@@ -194,8 +201,8 @@ func (c Decoder) base(node string, raw sensorio.Raw) (*Node, treaty.Detection, e
 	}, nil
 }
 
-// silence converts a silence record to an ERROR status. The time comes from this process's clock, and its sigma is the
-// sensor's status interval.
+// silence converts a timeout message (a Silence) to an ERROR status. The status is dated by this process's clock, and
+// the sigma of that time is the interval between the sensor's status reports.
 func (c Decoder) silence(raw sensorio.Raw) ([]treaty.Detection, error) {
 	s, err := ParseSilence(raw.Bytes)
 	if err != nil {
@@ -283,7 +290,8 @@ func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {
 	return err
 }
 
-// northOffsetDeg returns the angle that converts an azimuth in the given datum to an azimuth from true north.
+// northOffsetDeg returns the angle to add to an azimuth so that it is measured from true north. datum is the azimuth's
+// reference: 1 true north, 2 magnetic north, 3 grid north, 4 the platform's heading.
 func (n *Node) northOffsetDeg(datum int) (float64, error) {
 	switch {
 	case datum == 1:
@@ -303,9 +311,11 @@ func (n *Node) northOffsetDeg(datum int) (float64, error) {
 		"heading (4), or let it send TRUE", datum)
 }
 
-// Convergence returns the angle by which UTM grid north lies east of true north, in degrees. It uses the position's
-// standard zone, ignoring the exceptions for Norway and Svalbard. The formula is the spherical atan(tan(lon - lon0)
-// sin(lat)) of Snyder 1987, p. 64, which is within 0.001 degree of the ellipsoid's inside a zone.
+// Convergence returns the angle by which the north of the UTM map grid lies east of true north, in degrees. It uses the
+// position's standard zone, ignoring the exceptions for Norway and Svalbard.
+//
+// The formula, atan(tan(lon - lon0) sin(lat)), assumes a sphere (Snyder 1987, p. 64). Inside a zone it differs from the
+// exact value for the ellipsoid by at most 0.001 degree.
 func Convergence(lat, lon float64) float64 { return zoneOf(lat, lon).convergence(lat, lon) }
 
 func (z zone) convergence(lat, lon float64) float64 {
@@ -321,8 +331,9 @@ func (n *Node) angle(name string, deg float64, sent *float64, toDeg float64) (a 
 	return a, err
 }
 
-// sigma returns the sigma of the named measurement, multiplied by perUnit and rounded. It is the error that was sent,
-// times unit and SigmaPerError, or the default standIn if sent is nil.
+// sigma returns the standard deviation of the named measurement as an integer. If the sensor sent an error, that error
+// is converted to degrees or metres by the factor unit, and to one sigma by SigmaPerError. Otherwise the default
+// standIn is used. The factor perUnit then converts to the result's unit, such as millimetres.
 func (n *Node) sigma(name string, sent *float64, unit, standIn, perUnit float64) (int64, error) {
 	s := standIn
 	if sent != nil {

@@ -4,9 +4,10 @@
 // node: a sensor (edge node), or a fusion node that receives sensors' reports.
 //
 // Lengths are bounded before allocation. A missing mandatory field, an unknown enumeration, a duplicate field or a
-// number that is not finite is an error. Unknown fields are ignored. A north, zone or datum that cannot be converted is
-// rejected.
+// number that is not finite is an error. Unknown fields are ignored. A report is rejected if its reference for north,
+// its map zone or its height datum cannot be converted.
 //
-// mode.go decides whether a message is REAL, and errs towards TEST because a wrongful breach is worse than a missed
-// one. declarations.go attaches a node's UTM zone, latency and position to each of its messages.
+// mode.go decides whether a message is REAL. In doubt it chooses a mode such as TEST, because a wrongful breach is
+// worse than a missed one. declarations.go attaches a node's UTM map zone, latency and position to each of its
+// messages.
 package sapient

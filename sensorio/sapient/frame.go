@@ -10,10 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// MaxMessage bounds a message in bytes. It equals the limit of Apex, the reference middleware.
+// MaxMessage bounds a message in bytes. It equals the limit of Apex, SAPIENT's reference message broker.
 const MaxMessage = 1 << 20
 
-// ReadFrame reads one length-prefixed message (clause 4.2). It returns io.EOF if the stream ends between messages.
+// ReadFrame reads one length-prefixed message (BSI Flex 335, clause 4.2). It returns io.EOF if the stream ends between
+// messages.
 func ReadFrame(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -41,8 +42,8 @@ func ReadFrame(r io.Reader) ([]byte, error) {
 }
 
 const (
-	// maxTrackedNodes bounds the nodes whose declarations a cutter remembers. A full table is cleared, and refills as
-	// the nodes repeat them.
+	// maxTrackedNodes bounds the sensors for which a cutter remembers the declared mode, latency, map zone and
+	// position. A full table is cleared, and refills as the sensors declare these facts again.
 	maxTrackedNodes = 1024
 	// maxMalformed is the number of consecutive malformed messages after which a file is rejected as another format.
 	maxMalformed = 1000
@@ -60,7 +61,8 @@ type cutter struct {
 // input, because the next message cannot be located.
 func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: r, said: map[string]*Said{}} }
 
-// Next returns the next message, with its node's earlier declarations in the media type.
+// Next returns the next message. The parameters of its media type hold the facts that its sensor has declared so far,
+// such as the mode and the position.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	b, err := ReadFrame(c.r)
 	if err != nil {

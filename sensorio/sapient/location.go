@@ -9,12 +9,13 @@ import (
 	"truceline/treaty"
 )
 
-// maxDistanceM bounds the distance of a reported position from its node. A larger distance indicates swapped x and y,
-// degrees confused with radians, or a wrong UTM zone. Published sample data has such mistakes.
+// maxDistanceM bounds the distance between a reported position and the sensor. A larger distance indicates swapped x
+// and y, degrees confused with radians, or a wrong zone of the UTM map grid. Published sample data has such mistakes.
 const maxDistanceM = 1_000_000
 
-// degrees converts a Location to latitude and longitude. east and north are the metres per unit of x_error and y_error.
-// It treats the axes of a UTM grid as east and north, from which they differ by at most 3 degrees.
+// degrees converts a Location to latitude and longitude. The results east and north are the factors that convert the
+// location's x_error and y_error to metres. The axes of a UTM map grid are treated as east and north, from which they
+// differ by at most 3 degrees.
 func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 	lat, lon, east, north = *p.Y, *p.X, 1, 1
 	switch p.System {
@@ -23,8 +24,8 @@ func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 		if p.System == 2 {
 			toDeg = 180 / math.Pi
 		}
-		// BSI Flex 335 gives x_error and y_error no unit, so they are read in the unit of x and y. If a node means
-		// metres, the uncertainty is overestimated, which is the safe direction.
+		// The standard gives x_error and y_error no unit, so they are read in the unit of x and y, which here is an
+		// angle. If a sensor means metres, the uncertainty is overestimated, which is the safe direction.
 		lat, lon = lat*toDeg, lon*toDeg
 		north = 1852.0 * 60 * toDeg
 		east = north * math.Cos(lat*math.Pi/180)
@@ -36,9 +37,12 @@ func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 	return
 }
 
-// grid converts a UTM position to degrees. It uses the position's own zone, or else the zone of the node's
-// registration. If neither is known, it tries the node's zone and both neighbours, and returns the result nearest to
-// the node. A node at a zone's border may use either zone, and the wrong one is hundreds of kilometres off.
+// grid converts a position in the UTM map grid to degrees. It uses the zone that the position names, or else the zone
+// in the sensor's registration.
+//
+// If neither names a zone, grid tries the zone in which the sensor stands and both neighbours, and returns the result
+// nearest to the sensor. A sensor at the border of two zones may use either, and the wrong zone is hundreds of
+// kilometres off.
 func (n *Node) grid(p *Location) (lat, lon float64, err error) {
 	if named := cmp.Or(p.Zone, n.zone); named != "" {
 		z, err := parseZone(named)
@@ -63,15 +67,16 @@ func (n *Node) grid(p *Location) (lat, lon float64, err error) {
 	return lat, lon, nil
 }
 
-// gnssSigmaM is the assumed sigma of the position that a node reports for itself: that of a satellite receiver. The
-// node's own error estimate is ignored, because BSI Flex 335 does not define its unit.
+// gnssSigmaM is the assumed sigma of the position that a sensor reports for itself, and is typical of a satellite
+// receiver. The sensor's own error estimate is ignored, because the standard does not define its unit.
 const gnssSigmaM = 10
 
-// move updates the node's pose to its reported position, if that differs from the configured one by more than three
-// sigma. Otherwise it keeps the configured position, because a survey is more accurate than a receiver.
+// move sets the sensor's pose to the position that it reports for itself, if that differs from the configured position
+// by more than three sigma. Otherwise it keeps the configured position, because a survey is more accurate than the
+// sensor's satellite receiver.
 func (n *Node) move(reported *Location) error {
 	if *reported.X == 0 && *reported.Y == 0 {
-		return nil // a receiver without a fix reports 0/0
+		return nil // a satellite receiver without a fix reports latitude and longitude 0
 	}
 	p := *reported
 	p.XError, p.YError = nil, nil

@@ -27,12 +27,12 @@ const (
 
 // A Message is a parsed SapientMessage. The numbers in the fields' comments are protobuf field numbers.
 type Message struct {
-	Time              treaty.Time // timestamp (1): the time of the content, not of its sending
-	Node, Destination string      // node_id (2) and destination_id (3): UUIDs of version 4
+	Time              treaty.Time // timestamp (field 1): the time of the content, not of its sending
+	Node, Destination string      // node_id (field 2) and destination_id (field 3): UUIDs of version 4
 	Kind              Kind
 	Body              []byte
-	Info              string // additional_information (13)
-	// Kind selects the one of these fields that is set.
+	Info              string // additional_information (field 13)
+	// Only one of the following fields is set, and Kind tells which.
 	Registration    *Registration
 	RegistrationAck *RegistrationAck
 	Status          *StatusReport
@@ -44,22 +44,23 @@ type Message struct {
 	Error           *Error
 }
 
-// A DetectionReport holds the fields of that message that this package uses. Exactly one of RangeBearing and Location
-// is set.
+// A DetectionReport is a sensor's report of one object. It holds only the protobuf fields that this package uses.
+// Exactly one of RangeBearing and Location is set.
 type DetectionReport struct {
-	ReportID, ObjectID string // fields 1 and 2: ULIDs
+	ReportID, ObjectID string // protobuf fields 1 and 2: ULIDs (unique identifiers that sort by time)
 	State              string `json:",omitempty"` // field 4: a special case, such as "object lost"
 	RangeBearing       *RangeBearing
 	Location           *Location
 	Confidence         *float64         // field 7: from 0 to 1
-	Said               treaty.Mode      // the mode declared in object_info (field 10), or 0
+	Said               treaty.Mode      // the mode, such as TEST, declared in object_info (field 10), or 0
 	Classes            []Classification // field 11
-	taxa               []taxon          // Classes with all their sub-classes
+	taxa               []taxon          // the same classifications as Classes, each with its whole tree of sub-classes
 	notes              int
-	prediction         []byte // field 9, unparsed: used only for a weapon radar's launch
+	// prediction_location (field 9), unparsed: used only for the impact point in a weapon radar's report of a launch
+	prediction []byte
 }
 
-// A Classification is a DetectionReportClassification message.
+// A Classification is one class that a sensor assigns to an object (protobuf message DetectionReportClassification).
 type Classification struct {
 	Type       string
 	Confidence *float64
@@ -67,8 +68,8 @@ type Classification struct {
 	SubClass string `json:",omitempty"`
 }
 
-// A RangeBearing holds a range and direction as sent: in the units that System selects, from the north that Datum
-// selects.
+// A RangeBearing holds a range and direction as the sensor sent them. System selects their units, and Datum selects the
+// north from which the azimuth is measured.
 type RangeBearing struct {
 	Elevation, Azimuth, Range                *float64
 	ElevationError, AzimuthError, RangeError *float64
@@ -79,10 +80,11 @@ type RangeBearing struct {
 type Location struct {
 	X, Y, Z, XError, YError, ZError *float64
 	System, Datum                   int
-	Zone                            string // utm_zone (9): the zone of X and Y, if it differs from the node's
+	Zone                            string // utm_zone (field 9): the map zone of X and Y, if not the sensor's own
 }
 
-// A StatusReport holds the fields of that message that this package uses.
+// A StatusReport is a SAPIENT node's periodic report of its health. It holds only the protobuf fields that this package
+// uses.
 type StatusReport struct {
 	ReportID string
 	System   int    // 1 OK, 2 warning, 3 error, 5 goodbye
@@ -92,11 +94,11 @@ type StatusReport struct {
 	Place *Location `json:",omitempty"`
 	// Coverage (field 12) lists the regions that the node observes, and Obscuration (field 10) its blind regions.
 	Coverage, Obscuration []Region `json:",omitempty"`
-	// NotDetecting is set if an entry of status (field 11) states that the node is not detecting.
+	// NotDetecting is set if the report's list of status entries (field 11) states that the sensor is not detecting.
 	NotDetecting bool `json:",omitempty"`
 
 	place    []byte // the encoded form of Place
-	impaired bool   // an entry of status (field 11) is a warning or an error
+	impaired bool   // the list of status entries (field 11) contains a warning or an error
 	notes    int
 }
 
@@ -202,7 +204,8 @@ func isUUID4(s string) bool {
 	return true
 }
 
-// isULID reports whether s matches the standard's pattern for a ULID, [0-7][0-9A-HJKMNP-TV-Z]{25}.
+// isULID reports whether s is a ULID, a unique identifier that sorts by time. It applies the standard's pattern,
+// [0-7][0-9A-HJKMNP-TV-Z]{25}.
 func isULID(s string) bool {
 	if len(s) != 26 || s[0] < '0' || s[0] > '7' {
 		return false

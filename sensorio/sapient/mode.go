@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// modeWords maps the words that mark a message as not real to their modes. BSI Flex 335 has no field for this, so the
-// words are searched for in a node's descriptive texts. A match can only change the mode away from REAL.
+// modeWords maps the words that mark a message as not real to their modes. SAPIENT has no field for the mode, so a
+// sensor's descriptive texts are searched for these words. A match can only change the mode away from REAL.
 var modeWords = map[string]treaty.Mode{
 	"exercise": treaty.ModeExercise, "exercises": treaty.ModeExercise, "training": treaty.ModeExercise,
 	"drill":     treaty.ModeExercise,
@@ -16,8 +16,8 @@ var modeWords = map[string]treaty.Mode{
 	"replay": treaty.ModeReplay, "playback": treaty.ModeReplay,
 }
 
-// ModeIn returns the mode of the first whole word in texts that names one, such as "test" or "exercise", in any letter
-// case. It returns 0 if there is none.
+// ModeIn searches the given texts for a whole word that names a mode, such as "test" or "exercise", in any letter case.
+// It returns the mode of the first such word, or 0 if there is none.
 func ModeIn(texts ...string) treaty.Mode {
 	for _, t := range texts {
 		if m := modeIn(t); m != 0 {
@@ -57,8 +57,9 @@ func modeIn[T string | []byte](text T) treaty.Mode {
 	return 0
 }
 
-// modeOfObjectInfo returns the mode that an object_info entry declares, or 0. If typ is "mode", the value names the
-// mode. Otherwise typ itself may name one, unless the value is a negation such as "false".
+// modeOfObjectInfo returns the mode that a key-value pair in a report's object_info declares, or 0. If the key typ is
+// "mode", the value names the mode. Otherwise the key itself may name a mode, as in simulated=true, unless the value is
+// a negation such as "false".
 func modeOfObjectInfo(typ, value []byte) treaty.Mode {
 	if bytes.EqualFold(typ, []byte("mode")) {
 		return modeIn(value)

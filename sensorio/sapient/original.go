@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// originals records in d the report's values as sent, if they use another datum than the detection or their errors are
-// not one sigma.
+// originals keeps the report's values, as the sensor sent them, in d's Originals for audits. It keeps only those that
+// needed conversion: values with another reference for north, height or position, and errors that are not one sigma.
 func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	statistic := ""
 	if n.SigmaPerError != 1 {
@@ -52,7 +52,8 @@ func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	if l.Datum == 2 {
 		add("location.hae_m", l.Z, "m", "geoid", "")
 	}
-	// A node may have meant metres for errors that are read as degrees. The originals then explain the huge ellipse.
+	// Errors are read in the unit of the coordinates, although a sensor that sends degrees may have meant metres. Keep
+	// the errors as sent, so that an auditor can explain the huge error ellipse.
 	if unit := [...]string{1: "deg", 2: "rad", 5: "m"}[l.System]; unit != "m" || statistic != "" {
 		add("location.cov_ee_m2", l.XError, unit, "", statistic)
 		if l.XError == nil || l.YError == nil || *l.XError != *l.YError {

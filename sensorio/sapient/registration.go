@@ -6,18 +6,20 @@ import (
 	"time"
 )
 
-// A Registration holds the fields of that message that this package uses.
+// A Registration is the message in which a SAPIENT node describes itself when it connects. It holds only the protobuf
+// fields that this package uses.
 type Registration struct {
 	Types      []int         // the node_type of each node_definition (field 1)
-	ICD        string        // icd_version (field 2)
-	Name       string        // field 3
+	ICD        string        // icd_version (field 2): the version of the standard that the node implements
+	Name       string        // protobuf field 3
 	Interval   time.Duration // the time between status reports, from status_definition (field 6)
-	Statistics []string      // the geometric_error.type of each detection_definition in field 7
-	// Latency is the largest maximum_latency of any mode_definition (field 7). The current mode is not used, because
-	// the status report that announces a mode may arrive late.
+	Statistics []string      // the meaning of each declared error, such as "Standard Deviation" (field 7)
+	// Latency is the longest delay between a measurement and its report, over all the sensor's operating modes
+	// (maximum_latency in field 7). The latency of the current mode is not used, because the status report that
+	// announces a change of mode may arrive late.
 	Latency time.Duration
-	// Zone is a UTM zone such as 30N. It comes from the first detection_definition that has one, or else from the
-	// definition of the node's own position.
+	// Zone is a zone of the UTM map grid, such as 30N. It is the first zone that the sensor declares for its
+	// detections, or else the zone that it declares for its own position.
 	Zone   string
 	Config []string // all texts of config_data (field 10), in order
 }
@@ -77,7 +79,8 @@ func (p *Registration) statusDefinition(b []byte, zone *string) error {
 	return r.err()
 }
 
-// duration parses a Duration message, which must lie between least and one day.
+// duration parses a Duration message into *to. The duration must be no shorter than the argument least, and no longer
+// than one day.
 func (r *reader) duration(v value, field string, least time.Duration, to *time.Duration) {
 	r.message(v, field, func(b []byte) error {
 		in := reader{name: field}
@@ -105,8 +108,8 @@ func (r *reader) duration(v value, field string, least time.Duration, to *time.D
 	})
 }
 
-// zone parses the UTM zone of a LocationType. An invalid zone is ignored, because nodes that do not use UTM write
-// arbitrary text there.
+// zone parses the zone of the UTM map grid from a LocationType message. An invalid zone is ignored, because sensors
+// that do not use UTM write arbitrary text there.
 func (r *reader) zone(v value, field string, to *string) {
 	r.message(v, field, func(b []byte) error {
 		in, text := reader{name: field}, ""
@@ -122,7 +125,8 @@ func (r *reader) zone(v value, field string, to *string) {
 	})
 }
 
-// modeDefinition parses a mode_definition for its latency, its UTM zone and the statistic of its errors.
+// modeDefinition parses the definition of one of the sensor's operating modes. It reads the latency, the UTM map zone,
+// and the statistical meaning of the reported errors.
 func (p *Registration) modeDefinition(r *reader, b []byte) {
 	definitions := 0
 	r.each(b, func(v value) {

@@ -8,7 +8,9 @@ import (
 	"truceline/sensorio/internal/belief"
 )
 
-const maxLocationSize = 256 // in bytes; node_location is stored with every message of its node
+// maxLocationSize bounds a sensor's encoded position (node_location) in bytes. It is small, because a copy of the
+// position is stored with every message of that sensor.
+const maxLocationSize = 256
 
 func parseDetection(b []byte) (*DetectionReport, error) {
 	d := new(DetectionReport)

@@ -7,11 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// A Silence is a record that a node has timed out. The session writes it, it passes through the raw log like a message,
-// and it decodes to a status that the sensor is down. No SAPIENT message has this form.
+// A Silence is a message stating that a SAPIENT sensor has timed out. Package session creates it. It is stored in the
+// raw log like a sensor's message, and decodes to a status that the sensor is down. No SAPIENT message has this form.
 type Silence struct {
 	Node string
-	// Last is when the node was last heard, or when the session began to wait for it. At is when it timed out.
+	// Last is when the sensor's last message arrived or, if none has, when the session began to wait for one. At is
+	// when the sensor timed out.
 	Last, At treaty.Time
 	// Interval is the node's declared time between status reports.
 	Interval time.Duration
@@ -19,7 +20,7 @@ type Silence struct {
 
 const silenceForm = "node %s last %d at %d interval %d"
 
-// String returns the record as it is stored in the raw log, with times in nanoseconds.
+// String returns the text that is stored in the raw log, with times in nanoseconds.
 func (s Silence) String() string {
 	return fmt.Sprintf(silenceForm, s.Node, int64(s.Last), int64(s.At), int64(s.Interval))
 }

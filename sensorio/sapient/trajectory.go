@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// isEndOfRound reports whether p is a weapon radar's position report of the given class, which is launch or impact.
+// isEndOfRound reports whether p is a weapon radar's report of one end of a projectile's flight. The argument class
+// selects the end: launch or impact.
 func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 	if n.Modality != treaty.ModalityWeaponRadar || p.Location == nil {
 		return false
@@ -18,15 +19,15 @@ func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 	return d.Class == class
 }
 
-// predictsImpact reports whether a report is a weapon radar's prediction of where a round will land.
+// predictsImpact reports whether a report is a weapon radar's prediction of where a projectile will land.
 func (n *Node) predictsImpact(p *DetectionReport) bool {
 	state := strings.ToLower(p.State)
 	return (strings.Contains(state, "predict") || strings.Contains(state, "extrapolat")) &&
 		belief.StanceOf(state) != belief.Retracted && n.isEndOfRound(p, treaty.ClassImpact)
 }
 
-// setTrajectory replaces d's location with a trajectory if p is a predicted impact, or a launch with a
-// prediction_location.
+// setTrajectory replaces d's location with a projectile's trajectory in two cases: the report p is a predicted impact,
+// or p is a launch that also predicts its impact point (prediction_location).
 func (n *Node) setTrajectory(d *treaty.Detection, p *DetectionReport) error {
 	var ends treaty.Trajectory
 	switch {

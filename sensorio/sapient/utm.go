@@ -21,8 +21,9 @@ func zoneOf(lat, lon float64) zone {
 	return zone{number: min(max(n, 0), 59) + 1, south: lat < 0}
 }
 
-// parseZone parses a utm_zone: a number and the hemisphere N or S, as in "30N". Latitude bands are not accepted,
-// because band S lies in the northern hemisphere and would be ambiguous.
+// parseZone parses a zone of the UTM map grid: a number and the hemisphere N or S, as in "30N". The other common
+// notation, with a letter for the latitude band, is not accepted. Its band S lies in the northern hemisphere, so "S"
+// would be ambiguous.
 func parseZone(s string) (z zone, err error) {
 	half := strings.ToUpper(s[max(0, len(s)-1):])
 	if n, err := fmt.Sscanf(s[:max(0, len(s)-1)], "%d", &z.number); n != 1 || err != nil || z.number < 1 || z.number > 60 ||
@@ -33,8 +34,9 @@ func parseZone(s string) (z zone, err error) {
 	return z, nil
 }
 
-// The coefficients of Krueger's series (1912) for WGS 84, up to the fourth power of the third flattening (Karney 2011,
-// eqs. 14, 36). They are accurate to a micrometre within a zone. dConf converts conformal to geodetic latitude.
+// The coefficients of Krueger's series (1912), which converts UTM grid coordinates to latitude and longitude on the WGS
+// 84 ellipsoid (Karney 2011, eqs. 14, 36). They include terms up to the fourth power of utmN, and are accurate to a
+// micrometre within a zone. dConf holds the coefficients of the last step, from conformal to geodetic latitude.
 var (
 	utmA = 6378137 / (1 + utmN) * (1 + utmN*utmN/4 + utmN*utmN*utmN*utmN/64)
 	beta = [...]float64{
@@ -51,7 +53,7 @@ var (
 	}
 )
 
-// utmN is the third flattening of WGS 84, f / (2 - f).
+// utmN is the "third flattening" of the WGS 84 ellipsoid: f / (2 - f), where f is its ordinary flattening.
 const utmN = 1 / 298.257223563 / (2 - 1/298.257223563)
 
 // toLatLon converts an easting and a northing in the zone to degrees. It rejects values outside the grid.

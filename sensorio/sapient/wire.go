@@ -11,8 +11,8 @@ import (
 )
 
 // A reader parses the fields of one protobuf message, and collects the errors. It rejects a known singular field that
-// appears twice, although protobuf lets the last one win, so that two parsers cannot read different reports from the
-// same bytes.
+// appears twice, although protobuf would let the last occurrence win. This ensures that two parsers cannot read
+// different reports from the same bytes.
 type reader struct {
 	name string
 	seen uint64 // bit n is set once field n has been read
@@ -31,8 +31,8 @@ func (r *reader) bad(field, format string, args ...any) {
 	r.errs = append(r.errs, fmt.Errorf("%s.%s %s", r.name, field, fmt.Sprintf(format, args...)))
 }
 
-// maxFieldErrors is the number of errors after which parsing stops. A hostile message could have one in every two
-// bytes.
+// maxFieldErrors is the number of errors after which parsing stops. A hostile message could otherwise cause an error
+// for every two bytes.
 const maxFieldErrors = 16
 
 // each calls visit for every field of b. It stops at an invalid tag or a protobuf group.
@@ -111,7 +111,8 @@ func (r *reader) finite(f float64, field string, to **float64) {
 	*to = &f
 }
 
-// enum parses an enumeration whose highest value is most. The caller must reject 0 and any unassigned values.
+// enum parses an enumeration value into *to. The argument most is the highest valid value. The caller must reject 0 and
+// any unassigned values.
 func (r *reader) enum(v value, field string, most uint64, to *int) {
 	if !r.once(v, field, protowire.VarintType) {
 		return

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// ICD is the interface control document version that our registration declares.
+// ICD is the version of the SAPIENT standard (the interface control document) that our registration declares.
 const ICD = "BSI Flex 335 v2.0"
 
 // writer builds one protobuf message.
@@ -55,8 +55,8 @@ func (w *writer) flag(n protowire.Number, v bool) {
 	w.number(n, bit)
 }
 
-// Append appends m to the slice to, without a length prefix. It encodes only the fields that a fusion node sends. For
-// detection reports and alerts it copies Body.
+// Append appends the encoding of m to the slice to, without a length prefix. It encodes only the fields that Truceline
+// sends as a receiver of reports. For detection reports and alerts it copies m.Body unchanged.
 func Append(to []byte, m *Message) []byte {
 	w := writer(to)
 	w.message(1, func(w *writer) {
@@ -111,8 +111,8 @@ func (m *Message) fill(w *writer) {
 	}
 }
 
-// fill encodes the registration of a fusion node that reports no detections and accepts no tasks. It writes the fields
-// that BSI Flex 335 v2 makes mandatory, with minimal content.
+// fill encodes Truceline's own registration as a fusion node (a receiver of reports) that reports no detections and
+// accepts no tasks. It writes the fields that the standard, BSI Flex 335 v2, makes mandatory, with minimal content.
 func (p *Registration) fill(w *writer) {
 	const (
 		seconds, permanent, area = 4, 1, 1
@@ -145,14 +145,15 @@ func (p *Registration) fill(w *writer) {
 	})
 }
 
-// DefaultMode is the only operating mode of our fusion node.
+// DefaultMode is the only operating mode that Truceline declares in its own SAPIENT registration.
 const DefaultMode = "Default"
 
-// crockford is the alphabet of a ULID.
+// crockford is Crockford's base-32 alphabet, in which the function ULID writes identifiers.
 const crockford = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
-// ULID returns an identifier made from a time and a hash of a name, such as our node_id, and a counter. It uses no
-// random bits, so that a session's outputs are deterministic.
+// ULID returns a unique identifier that sorts by time, in the ULID format that SAPIENT requires. It consists of the
+// given time and a hash over a name, such as our node_id, and a counter. It uses no random bits, so that a session's
+// outputs are deterministic.
 func ULID(at treaty.Time, of string, count uint64) string {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64([]byte(of), count))
 	var b [16]byte
@@ -167,7 +168,8 @@ func ULID(at treaty.Time, of string, count uint64) string {
 	return string(out[:])
 }
 
-// OwnRegistration returns the registration that our fusion node sends to a middleware.
+// OwnRegistration returns the registration that Truceline sends to a middleware (a SAPIENT message broker). It declares
+// Truceline a fusion node: a receiver of sensors' reports.
 func OwnRegistration(name string, interval time.Duration) *Registration {
 	const fusionNode = 20
 	return &Registration{

@@ -20,19 +20,20 @@ type page struct {
 	Value []json.RawMessage `json:"value"`
 }
 
-// pageBegins matches the start of a page: an object whose first nested value is a list named "value".
+// pageBegins matches the start of a page, a service's response to a query: a JSON object whose first nested value is a
+// list named "value".
 var pageBegins = regexp.MustCompile(`^\s*\{[^{}\[\]]*"value"\s*:\s*\[`)
 
 const headBytes = 4096
 
 func isPage(text []byte) bool { return pageBegins.Match(text[:min(len(text), headBytes)]) }
 
-// Cut returns a Cutter that yields one message for each Observation in a recording. The recording holds one Observation
-// per line, a sequence of pretty-printed Observations, or a page.
+// Cut returns a Cutter that yields one message for each Observation (one measurement) in a recording. The recording
+// holds one Observation per line, a sequence of pretty-printed Observations, or a service's response to a query.
 func Cut(r io.Reader) sensorio.Cutter {
 	br := bufio.NewReaderSize(textio.NewReader(r), headBytes)
-	// Detect the layout from the first read alone, because waiting for more could block forever. A read error recurs
-	// later.
+	// Detect the layout from the first read alone, because waiting for more could block forever. A read error is
+	// ignored here, because later reads return it again.
 	_, _ = br.Peek(1)
 	head, _ := br.Peek(br.Buffered())
 	line, next, _ := bytes.Cut(bytes.TrimLeft(head, " \t\r\n"), []byte{'\n'})
@@ -45,7 +46,8 @@ func Cut(r io.Reader) sensorio.Cutter {
 	return c
 }
 
-// A limitedReader fails with ErrTooLarge once it has read left bytes. The cutter resets left for each JSON value.
+// A limitedReader reads at most the number of bytes in its field left, and then fails with ErrTooLarge. The cutter
+// resets that allowance for each JSON value.
 type limitedReader struct {
 	r    io.Reader
 	left int
@@ -60,18 +62,21 @@ func (a *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// A valueCutter reads Observations from a page, or from a sequence of JSON values that span several lines.
+// A valueCutter reads Observations from a page (a service's response to a query), or from a sequence of JSON values
+// that span several lines.
 type valueCutter struct {
 	in *limitedReader
 	d  *json.Decoder
-	// For a page, beforeList is set until its list of Observations has been opened, and inList afterwards.
+	// For a page (a response to a query), beforeList is true until the opening bracket of its list of Observations has
+	// been read. From then on inList is true.
 	beforeList, inList bool
-	next               string // the page's @iot.nextLink
+	next               string // the URL of the response's next page (@iot.nextLink)
 	done               bool
 }
 
-// Next returns the next Observation. If the page's link names a Datastream, Next wraps the Observation in a page of
-// one, to preserve that link.
+// Next returns the next Observation. In a service's response, the URL of the next page may be the only mention of the
+// Datastream (the series of measurements). If that URL names a Datastream, Next preserves it by wrapping the
+// Observation in a response of its own.
 func (c *valueCutter) Next() (sensorio.Piece, error) {
 	var o json.RawMessage
 	var err error
@@ -111,7 +116,7 @@ func (c *valueCutter) value() (o json.RawMessage, err error) {
 	return o, err
 }
 
-// openPage consumes a page up to its first Observation.
+// openPage consumes a service's response up to its first Observation.
 func (c *valueCutter) openPage() error {
 	c.beforeList, c.inList = false, true
 	if _, err := c.d.Token(); err != nil {

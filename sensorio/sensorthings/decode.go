@@ -20,8 +20,9 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of an Observation. For an Observation that was posted over HTTP, the parameter stream
-// holds the address of the Datastream in the request's path, which may be empty.
+// MediaType is the media type of an Observation, one measurement in the OGC SensorThings API. An Observation that was
+// posted over HTTP also gets the media type parameter "stream". It holds the part of the request's path that names the
+// series of measurements, such as Datastreams(7), and is empty if the path names none.
 const (
 	MediaType       = "application/json; profile=sensorthings"
 	streamParameter = "; stream="
@@ -29,17 +30,20 @@ const (
 
 func postedTo(stream string) string { return MediaType + streamParameter + stream }
 
-// MaxObservation bounds an Observation in bytes. One with its Datastream and feature expanded takes about 4 KiB.
+// MaxObservation bounds an Observation in bytes. An Observation that embeds the full descriptions of its series
+// (Datastream) and of its place takes about 4 KiB.
 const MaxObservation = 64 << 10
 
 // A Decoder converts Observations to detections. Its result depends only on the message and this configuration.
 type Decoder struct {
-	// Streams lists the Datastreams that may report, keyed by their address, such as Datastreams(7).
+	// Streams lists the Datastreams (series of measurements) that may report. Each is keyed by its address in the API,
+	// such as Datastreams(7).
 	Streams map[string]Stream
-	// Features maps the ID of a FeatureOfInterest to its position, for Observations that do not embed the feature.
+	// Features maps the ID of a FeatureOfInterest (the observed place) to its position. It is used for Observations
+	// that give only the ID.
 	Features map[string]treaty.Position
-	// Unnamed is the address assumed for Observations that name no Datastream, as in a saved page. If it is empty, they
-	// are rejected.
+	// Unnamed is the address of the Datastream to assume for Observations that name none, as in a saved response to a
+	// query. If Unnamed is empty, such Observations are rejected.
 	Unnamed string
 	Mode    treaty.Mode
 	Trust   treaty.Trust
@@ -87,17 +91,19 @@ func (d Decoder) Check() error {
 	return errors.Join(errs...)
 }
 
-// An entity is a Datastream or FeatureOfInterest to which an Observation refers, either by ID or expanded in full.
+// An entity is an object to which an Observation refers: its Datastream (series of measurements) or its
+// FeatureOfInterest (observed place). The Observation gives either its ID alone or the whole object.
 type entity struct {
 	ID      json.RawMessage `json:"@iot.id"`
 	Link    string          `json:"@iot.selfLink"`
 	Feature json.RawMessage `json:"feature"` // only in a FeatureOfInterest
 	Unit    unit            `json:"unitOfMeasurement"`
-	Units   []unit          `json:"unitOfMeasurements"` // only in a MultiDatastream, one for each result
+	// only in a MultiDatastream, whose Observations have several results: one unit for each
+	Units []unit `json:"unitOfMeasurements"`
 }
 
-// observation holds the fields of an Observation (OGC 18-088, table 15) that the decoder uses. Raw fields are parsed
-// only for the streams that need them.
+// observation holds the fields of an Observation (standard OGC 18-088, table 15) that the decoder uses. The fields of
+// type json.RawMessage are parsed only if the stream's configuration needs them.
 type observation struct {
 	ID              json.RawMessage            `json:"@iot.id"`
 	Phenomenon      string                     `json:"phenomenonTime"`
@@ -112,7 +118,8 @@ type observation struct {
 	Feature         entity                     `json:"FeatureOfInterest"`
 }
 
-// idOf returns an entity's ID without quotes, as an address contains it, or "" if there is none.
+// idOf returns a JSON ID without its quotes, as it appears in an address such as Datastreams(7). It returns "" if there
+// is no ID.
 func idOf(raw json.RawMessage) string {
 	if string(raw) == "null" {
 		return ""
@@ -120,8 +127,8 @@ func idOf(raw json.RawMessage) string {
 	return strings.Trim(string(raw), `"`)
 }
 
-// Decode converts an Observation, or a page of them, to detections. An Observation whose result denies its event yields
-// none.
+// Decode converts an Observation, or a service's response with a list of them, to detections. An Observation yields no
+// detection if its result states that nothing was detected.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	text, err := textio.Decode(r.Bytes, "")
 	if err != nil {
@@ -145,7 +152,8 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// decodeObservation converts one Observation. link is the @iot.nextLink of its page, if any.
+// decodeObservation converts one Observation to detections. If the Observation came in a response to a query, link is
+// the URL of that response's next page, which may name the Datastream.
 func (d Decoder) decodeObservation(text []byte, r *sensorio.Raw, link string) ([]treaty.Detection, error) {
 	if len(text) > MaxObservation {
 		return nil, fmt.Errorf("%w: an Observation of over %d bytes", treaty.ErrTooLarge, MaxObservation)
@@ -187,7 +195,7 @@ func (d Decoder) detection(
 		return x, false, fmt.Errorf("%w: no stream %q in the configuration", sensorio.ErrIdentity, name)
 	}
 	x = s.newDetection()
-	// REAL is the smallest mode, so an Observation cannot upgrade itself to REAL.
+	// REAL has the smallest value of all modes, so max never turns another mode into REAL.
 	x.Mode, x.Trust, x.Raw = max(d.Mode, o.mode()), d.Trust, treaty.HashOf(r.Bytes)
 	if id := idOf(o.ID); id != "" {
 		if x.NativeID = "Observations(" + id + ")"; len(x.NativeID) > treaty.MaxName {
@@ -199,7 +207,7 @@ func (d Decoder) detection(
 		field, at = "resultTime", o.ResultTime
 	}
 	if at == "" && strings.Contains(r.MediaType, streamParameter) {
-		x.Time.Value = r.Recv // a posted Observation defaults to its time of reception (18-088, table 15)
+		x.Time.Value = r.Recv // a posted Observation defaults to its time of reception (OGC 18-088, table 15)
 	} else if x.Time, err = parseTime(at, x.Time.SigmaNs); err != nil {
 		return x, false, fmt.Errorf("%s: %w", field, err)
 	}
@@ -230,8 +238,9 @@ func (d Decoder) detection(
 	return x, happened, err
 }
 
-// stream returns the address of the Observation's Datastream, or "" if nothing names one. It returns an error if the
-// topic, the path, the links and the IDs do not all agree.
+// stream returns the address of the Observation's series of measurements, such as Datastreams(7), or "" if nothing
+// names one. The address can appear in the MQTT topic, the HTTP path, or the Observation's links and IDs. It is an
+// error if those disagree.
 func (o *observation) stream(r *sensorio.Raw, page string) (name string, err error) {
 	path, _ := url.QueryUnescape(r.Peer) // over MQTT, the peer is the topic
 	_, posted, _ := strings.Cut(r.MediaType, streamParameter)
@@ -257,8 +266,9 @@ func (o *observation) stream(r *sensorio.Raw, page string) (name string, err err
 	return name, nil
 }
 
-// parseTime parses an instant or an interval, for which it returns the midpoint and a wider sigma. A missing time is an
-// error. The time of reception is no substitute, because pages are saved and brokers retain old Observations.
+// parseTime parses an instant or an interval. For an interval it returns the midpoint, with a sigma that reflects the
+// interval's length. A missing time is an error. The time of reception is no substitute, because an Observation may
+// come from a saved response, or may be an old one that an MQTT broker has retained.
 func parseTime(s string, sigmaNs int64) (t treaty.TimeQuantity, err error) {
 	t.SigmaNs = sigmaNs
 	if s == "" {
@@ -292,8 +302,8 @@ type geometry struct {
 	CRS         *geojson.CRS    `json:"crs"`
 }
 
-// place returns the position of a FeatureOfInterest: from its embedded feature, or else from the configuration by its
-// ID.
+// place returns the position of a FeatureOfInterest (the observed place). It uses the GeoJSON that the Observation
+// embeds, or else looks up the place's ID in the configuration.
 func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	if e.Feature == nil {
 		p, ok := d.Features[idOf(e.ID)]
@@ -334,8 +344,8 @@ func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	return p, p.Check()
 }
 
-// results stores an Observation's result, or each element of it, in x. happened is false if the result denies the
-// event.
+// results stores an Observation's result, or each element of a list of results, in x. happened is false if a result
+// states that nothing was detected.
 func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened bool, err error) {
 	items := []json.RawMessage{raw}
 	if bytes.HasPrefix(raw, []byte{'['}) {

@@ -1,9 +1,10 @@
-// Package sensorthings reads Observations of the OGC SensorThings API 1.1. docs/integrators/formats.md has the
-// interpretation.
+// Package sensorthings reads Observations, the single measurements of the OGC SensorThings API 1.1.
+// docs/integrators/formats.md has the interpretation.
 //
 //	{"phenomenonTime":"2026-11-22T22:10:00Z","result":21.4,"Datastream":{"@iot.id":7}}
 //
-// A file holds one Observation on each line, or a service's response {"value":[...]}. The configuration describes each
-// Datastream by its address, such as Datastreams(7). The address may appear in the Observation, its links, the topic or
-// the path, and all must agree. The package never follows links over the network.
+// A file holds one Observation on each line, or a service's response {"value":[...]}. Each Observation belongs to a
+// Datastream (a series of measurements), which the configuration names by its address, such as Datastreams(7). The
+// address may appear in the Observation, its links, the MQTT topic or the path, and all must agree. The package never
+// follows links over the network.
 package sensorthings

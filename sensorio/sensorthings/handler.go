@@ -14,9 +14,11 @@ import (
 type handler struct{ in *sensorio.Intake }
 
 // Handler returns an HTTP handler that imitates the Observations endpoint of a SensorThings service, so that a sensor
-// can post to a push source. The route must define {id}, the source, and {path}, the part after the API version:
-// Observations or Datastreams(7)/Observations. The handler replies 201 only after the Observation is synced. An invalid
-// Observation is not stored, and the reply gives the reason. Queries and all other requests are refused.
+// can post its measurements to this node. The route must define two wildcards. {id} names the configured source that
+// receives the measurements. {path} is the part after the API version: Observations or Datastreams(7)/Observations.
+//
+// The handler replies 201 only after the Observation is synced to disk. An invalid Observation is not stored, and the
+// reply gives the reason. Queries and all other requests are refused.
 func Handler(in *sensorio.Intake) http.Handler { return handler{in} }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -64,7 +66,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	// Clients read the new entity's ID from the Location header (18-088, 10.2).
+	// Clients read the new Observation's ID from the Location header (standard OGC 18-088, section 10.2).
 	w.Header().Set("Location", "/v1/sources/"+r.PathValue("id")+"/v1.1/Observations('"+treaty.HashOf(body).String()+
 		"')")
 	w.WriteHeader(http.StatusCreated)

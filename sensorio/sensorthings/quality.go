@@ -31,7 +31,8 @@ func (o *observation) doubted() bool {
 	return belief.StanceOf(text) != belief.Plain
 }
 
-// forecast reports whether resultTime precedes the phenomenon's time by more than rounding can explain.
+// forecast reports whether the Observation is a forecast: its result was produced (resultTime) before the time that it
+// describes, by more than rounding can explain.
 func (o *observation) forecast(at treaty.TimeQuantity) bool {
 	var made treaty.Time
 	if made.UnmarshalText([]byte(o.ResultTime)) != nil {
@@ -41,13 +42,15 @@ func (o *observation) forecast(at treaty.TimeQuantity) bool {
 }
 
 var (
-	// affirming lists the results which mean that the event occurred, and denying those which mean that it did not.
+	// affirming lists the results that mean that something was detected. denying lists the results that mean that
+	// nothing was.
 	affirming = strings.Fields("true yes on detected alarm event gunshot gunfire shot explosion blast bang fire smoke")
 	denying   = strings.Fields("false no off none")
 )
 
-// occurred returns the probability of the event according to a result. A number below 1 is read as a detector's score.
-// Texts other than the known words and the name of the stream's class are rejected, since they may deny the event.
+// occurred returns the probability that something was detected, according to an Observation's result. A number below 1
+// is read as a detector's score. A text must be one of the known words for yes or no, or the name of the given class.
+// Any other text is an error, because it might mean that nothing was detected.
 func occurred(result string, class treaty.EventClass) (float64, error) {
 	word := strings.ToLower(strings.Trim(result, `"`))
 	n, isDecimal := ndjson.Decimal(word, 6)

@@ -48,15 +48,16 @@ var quantities = map[Quantity]struct {
 	"level_db": {sound, 2, func(d *treaty.Detection, v, _ int64) { d.Arrival.AmplitudeMB = v }},
 	// confidence is from 0 to 1.
 	"confidence": {anyKind, 6, func(d *treaty.Detection, v, _ int64) { d.Confidence = treaty.PPM(v) }},
-	// event states whether a sound was detected, and place whether an object is at the FeatureOfInterest. For both,
-	// false and 0 mean no.
+	// The quantity "event" states whether a sound was detected. The quantity "place" states whether an object is at the
+	// Observation's place (its FeatureOfInterest). For both, false and 0 mean no.
 	"event": {sound, 0, nil},
 	"place": {place, 0, nil},
-	// other marks an element of a MultiDatastream that is ignored.
+	// The quantity "other" marks an element to ignore in an Observation that has several results.
 	"other": {anyKind, 0, nil},
 }
 
-// limits holds the valid range of each quantity, in units of its last decimal place.
+// limits holds the valid range of each quantity, scaled to an integer by the quantity's decimal places. For example,
+// temp_c has three places, so 70_000 means 70 degrees.
 var limits = map[Quantity][2]int64{
 	"wind_m_s": {0, 100_000}, "wind_km_h": {0, 360_000}, "wind_kn": {0, 194_000}, "confidence": {0, 1e6},
 	"level_db": {-10_000, 30_000},
@@ -65,13 +66,14 @@ var limits = map[Quantity][2]int64{
 }
 
 func angle(microDeg, sigmaUrad int64) *treaty.Angle {
-	// The factor is pi/180, accurate to a third of a microradian over a full turn.
+	// Multiply by pi/180 in fixed point. The factor's rounding error is a third of a microradian over a full turn.
 	return &treaty.Angle{Urad: (microDeg*17_453_293 + 5e8) / 1e9, SigmaUrad: sigmaUrad}
 }
 
-// A Stream is the configuration of one Datastream.
+// A Stream is the configuration of one Datastream: one sensor's series of measurements.
 type Stream struct {
-	// Results names the quantity of the result or, for a MultiDatastream, of each of its elements.
+	// Results names the quantity that each Observation measures. For a MultiDatastream, whose Observations hold a list
+	// of results, it names the quantity of each element.
 	Results []Quantity
 	// Detection is the template for the stream's detections. It sets Sensor, Modality (except for weather), TimeSource,
 	// Time.SigmaNs, Pose, Class and Confidence. The decoder fills in the rest.
@@ -135,14 +137,16 @@ func names() (out []string) {
 	return out
 }
 
-// newDetection returns the stream's template with an empty measurement of the kind that its results need.
+// newDetection returns a copy of the stream's template detection, with an empty measurement of the kind that the stream
+// reports: a weather status, a sound's arrival, a bearing or a location.
 func (s *Stream) newDetection() treaty.Detection {
 	d := s.Detection
 	for _, q := range s.Results {
 		switch quantities[q].kind {
 		case weather:
 			d.Status = &treaty.SensorStatus{System: "OK"}
-			// Weather has no modality of its own. An acoustic status would claim that the station listens for shots.
+			// There is no modality (kind of sensor) for weather, so the status counts as a human report. An acoustic
+			// status would wrongly claim that the station listens for shots.
 			d.Modality = treaty.ModalityHuman
 		case sound:
 			d.Arrival = &treaty.Arrival{Phase: treaty.PhaseUnknown}

@@ -6,15 +6,16 @@ import (
 	"strings"
 )
 
-// unit is a Datastream's unitOfMeasurement (18-088, table 9). Its fields are free text.
+// unit is the unitOfMeasurement that a series of measurements declares (standard OGC 18-088, table 9). Its fields are
+// free text.
 type unit struct {
 	Symbol     any `json:"symbol"`
 	Definition any `json:"definition"`
 	Name       any `json:"name"`
 }
 
-// units lists the accepted spellings of each quantity's unit, after normalizeUnit. They come from UCUM, QUDT and common
-// usage.
+// units lists the accepted spellings of each quantity's unit, in the form that normalizeUnit returns. They come from
+// common usage and from two standard vocabularies of units, UCUM and QUDT.
 var units = map[Quantity][]string{
 	"temp_c": {"degc", "c", "cel", "celsius", "degreecelsius", "degreescelsius", "degreecentigrade", "centigrade", "℃"},
 	"temp_k": {"k", "kelvin", "degreekelvin"},
@@ -55,8 +56,8 @@ func normalizeUnit(text string) string {
 	return strings.NewReplacer("°", "deg", "º", "deg", " ", "", "_", "", "[", "", "]", "").Replace(text)
 }
 
-// check returns an error if the Datastream's unit contradicts the configured quantity q. known lists additional
-// accepted spellings. A Datastream that states no unit passes.
+// check returns an error if u, the unit that the service declares, contradicts the configured quantity q. The argument
+// known lists additional accepted spellings. If the service declares no unit, the check passes.
 func (u unit) check(q Quantity, known []string) error {
 	if units[q] == nil {
 		return nil

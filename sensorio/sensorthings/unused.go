@@ -15,9 +15,9 @@ import (
 // PassedOver returns why a message has no detection.
 func (Decoder) PassedOver(sensorio.Raw) string { return "no result says that an event occurred" }
 
-// Unused names the parameters and qualities that the decoder does not understand.
+// Unused names an Observation's parameters, and its resultQuality, if the decoder does not understand them.
 func (Decoder) Unused(r sensorio.Raw) (names []string) {
-	var message struct { // one Observation, or a page
+	var message struct { // one Observation, or a service's response with a list of them
 		observation
 		Value []observation `json:"value"`
 	}

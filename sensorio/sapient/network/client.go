@@ -24,7 +24,8 @@ type ClientConfig struct {
 	// TLS holds the client certificate and the trusted authorities. If it is nil, Plaintext must be set.
 	TLS       *tls.Config
 	Plaintext bool
-	// Session holds our node_id and the known nodes behind the middleware.
+	// Session holds our own SAPIENT node_id, and lists the known sensors whose messages the middleware (the message
+	// broker) forwards.
 	Session session.ChildConfig
 	Log     *slog.Logger
 }
@@ -35,7 +36,8 @@ func (c ClientConfig) Validate() error {
 		c.Session.Self, c.Session.Interval)
 }
 
-// validateConfig checks our node_id and status interval, and joins any errors with the connection's errors in all.
+// validateConfig checks our own node_id and status interval. It returns any errors joined with those in the argument
+// all, which come from checking the connection's settings.
 func validateConfig(all []error, self string, interval time.Duration) error {
 	if !sapient.IsNodeID(self) {
 		all = append(all, fmt.Errorf("node_id %q: our own must be a UUID of version 4 in lower case", self))
@@ -49,15 +51,16 @@ func validateConfig(all []error, self string, interval time.Duration) error {
 	return errors.Join(all...)
 }
 
-// A Client is a fusion node that connects to a middleware. Connect, Read and Close must be called from one goroutine.
-// The intake calls Connect again, with backoff, if the connection is lost or the middleware rejects the registration.
+// A Client receives sensors' reports from a middleware (a SAPIENT message broker), at which it registers as a fusion
+// node (a receiver of reports). Connect, Read and Close must be called from one goroutine. If the connection is lost or
+// the middleware rejects the registration, the sensor intake calls Connect again, with backoff.
 type Client struct {
 	cfg   ClientConfig
 	child *session.Child // guarded by x.mu
 	x     *exchange
 
 	link *link
-	done chan struct{} // closed by Close, to unblock the goroutines that wait for Read
+	done chan struct{} // closed by Close, to unblock the goroutines that wait to hand a message to Read
 	lost chan struct{} // closed when the link has ended
 	work sync.WaitGroup
 }

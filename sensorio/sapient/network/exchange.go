@@ -15,7 +15,8 @@ import (
 
 const (
 	tickInterval = time.Second
-	// stallThreshold is how long a link may be blocked by the raw log before the nodes' timeouts are suspended.
+	// stallThreshold is how long a connection may wait for the raw log to accept a message. After that the sensors'
+	// timeouts are suspended, because their messages may be waiting unread.
 	stallThreshold = 2 * time.Second
 )
 
@@ -29,7 +30,8 @@ type machine interface {
 	Tick(now treaty.Time) []session.Output
 }
 
-// An exchange feeds network events to a machine, and performs its outputs. The machine's state outlives connections.
+// An exchange connects a session's state machine to the network. It passes connections and messages to the machine, and
+// performs the actions that the machine returns. The machine's state outlives connections.
 type exchange struct {
 	in         chan message // messages for Read; unbuffered, to throttle the senders
 	log        *slog.Logger
@@ -40,7 +42,7 @@ type exchange struct {
 	machine  machine
 	links    map[session.Link]*link
 	next     session.Link
-	waiting  map[session.Link]treaty.Time // the links that the raw log blocks, and since when
+	waiting  map[session.Link]treaty.Time // when each blocked connection began to wait for the raw log
 	lastTick treaty.Time
 }
 
@@ -62,7 +64,8 @@ func newExchange(m machine, log *slog.Logger) *exchange {
 
 func now() treaty.Time { return treaty.TimeOf(time.Now()) }
 
-// open registers a link, and returns the machine's outputs. ok is false if maxLinks links are already open.
+// open registers a connection, and returns the actions that the session's state machine requests. ok is false if
+// maxLinks connections are already open.
 func (x *exchange) open(k *link, maxLinks int) (ok bool, outs []session.Output) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -76,7 +79,7 @@ func (x *exchange) open(k *link, maxLinks int) (ok bool, outs []session.Output) 
 	return true, x.machine.Open(k.id, k.peer, now())
 }
 
-// lost removes a link that has ended, and returns the machine's outputs.
+// lost removes a connection that has ended, and returns the actions that the session's state machine requests.
 func (x *exchange) lost(k *link) []session.Output {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -101,8 +104,8 @@ func (x *exchange) run(k *link, done <-chan struct{}) {
 	_ = x.perform(outs, done)
 }
 
-// perform executes the outputs in order. It blocks while the raw log is slow, and returns an error only if done is
-// closed.
+// perform executes the actions that the session's state machine has returned, in order. It blocks while writes to the
+// raw log are slow, and returns an error only if the channel done is closed.
 func (x *exchange) perform(outs []session.Output, done <-chan struct{}) error {
 	for _, o := range outs {
 		x.counts.event(o.Event)
@@ -120,7 +123,8 @@ func (x *exchange) perform(outs []session.Output, done <-chan struct{}) error {
 	return nil
 }
 
-// deliver passes the message in o.Keep to Read. The replies in o are sent when the intake acknowledges the message.
+// deliver hands the message in o.Keep to the caller of Read, which stores it. The replies in o are sent only when that
+// caller acknowledges that the message is stored.
 func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 	k := o.Keep
 	m := message{
@@ -134,7 +138,7 @@ func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 			outs := x.machine.Unkept(k.Link)
 			x.mu.Unlock()
 			for _, o := range outs {
-				x.post(o) // these outputs have no message to store
+				x.post(o) // these outputs only close the connection, so nothing must be stored first
 			}
 			return nil
 		},
@@ -160,8 +164,8 @@ func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 	}
 }
 
-// post queues the replies of o, and closes its link if requested. It must not block, because it runs on the goroutine
-// that writes the raw log.
+// post queues the replies in o for sending, and closes a connection if o requests that. It must not block, because it
+// runs on the goroutine that writes the raw log.
 func (x *exchange) post(o session.Output) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -194,8 +198,9 @@ func (x *exchange) runTicker(done <-chan struct{}) {
 	}
 }
 
-// tick advances the machine's time. It first restarts the nodes' timeouts if this process was paused, the clock has
-// jumped or the raw log blocks a link, because the nodes' messages may then be waiting unread.
+// tick advances the time of the session's state machine. It first restarts the sensors' timeouts if this process was
+// paused, if the clock has jumped, or if a connection is waiting for the raw log. In those cases the sensors' messages
+// may be waiting unread.
 func (x *exchange) tick(at treaty.Time) []session.Output {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -211,7 +216,7 @@ func (x *exchange) tick(at treaty.Time) []session.Output {
 	return x.machine.Tick(at)
 }
 
-// read returns the next message for the intake. It returns ErrNotConnected if lost is nil or closed.
+// read returns the next message to store. It returns ErrNotConnected if the channel lost is nil or closed.
 func (x *exchange) read(ctx context.Context, lost <-chan struct{}) (sensorio.Raw, sensorio.Ack, error) {
 	if lost == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected

@@ -6,7 +6,8 @@ import (
 	"truceline/sensorio/sapient/session"
 )
 
-// metrics holds the SAPIENT-specific metrics of one source. The intake has the metrics that all sources share.
+// metrics holds the SAPIENT-specific metrics of one source. The metrics that all sources share belong to
+// sensorio.Intake.
 type metrics struct {
 	links  prometheus.Gauge
 	events *prometheus.CounterVec

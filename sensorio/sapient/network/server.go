@@ -26,7 +26,7 @@ type ServerConfig struct {
 	TLS *tls.Config
 	// MaxClients bounds the number of simultaneous connections. The default is 64.
 	MaxClients int
-	// Session holds our node_id and the nodes that may register.
+	// Session holds our own SAPIENT node_id, and lists the sensors that may register.
 	Session session.FusionConfig
 	Log     *slog.Logger
 }
@@ -36,8 +36,8 @@ func (c ServerConfig) Validate() error {
 	return validateConfig(tlslink.CheckServer(c.Addr, c.TLS, c.MaxClients), c.Session.Self, c.Session.Interval)
 }
 
-// A Server is a fusion node that accepts connections from edge nodes. Connect, Read and Close must be called from one
-// goroutine. Order is safe for concurrent use.
+// A Server accepts connections from SAPIENT sensors and receives their reports. The standard calls this role a fusion
+// node. Connect, Read and Close must be called from one goroutine. The method Order is safe for concurrent use.
 type Server struct {
 	cfg    ServerConfig
 	fusion *session.Fusion // guarded by x.mu
@@ -93,7 +93,8 @@ func (s *Server) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return s.x.read(ctx, s.server.Lost())
 }
 
-// Order sends a task to a node, and returns the task's ID. The node's TaskAck appears in the raw log under that ID.
+// Order sends a task to the sensor with the given node_id, and returns the task's ID. The sensor's reply, a TaskAck
+// with that ID, is later stored in the raw log.
 func (s *Server) Order(node string, t sapient.Task) (taskID string, err error) {
 	s.x.mu.Lock()
 	id, outs, err := s.fusion.Order(node, t, now())

@@ -13,21 +13,24 @@ import (
 
 // ChildConfig configures a Child.
 type ChildConfig struct {
-	// Self is our node_id, and Name is the name that the middleware displays for us.
+	// Self is our own SAPIENT node_id. Name is the name under which the middleware (the message broker) displays us.
 	Self, Name string
-	// Interval is the time between our status reports. It is also the interval expected of a node until it registers.
+	// Interval is the time between our own status reports. A sensor is expected to report at the same interval until
+	// its registration declares another.
 	Interval time.Duration
-	// Nodes lists the known nodes behind the middleware, in the form of FusionConfig.Nodes.
+	// Nodes lists the known sensors whose messages the middleware forwards. It maps each lower-case node_id to the peer
+	// that is authorized to send for it. "" allows any peer.
 	Nodes map[string]string
 }
 
-// A Child is the state machine of a fusion node that connects to a middleware, registers there, and receives the
-// messages of the nodes behind it. It is not safe for concurrent use.
+// A Child is the state machine of a client that connects to a middleware (a SAPIENT message broker). It registers there
+// as a fusion node (a receiver of reports), and receives the messages of the middleware's sensors. It is not safe for
+// concurrent use.
 //
-// A Child does not wait for those nodes to register, because the middleware may have admitted them before this
-// connection. It also accepts messages before its own registration is acknowledged, because some ports of the
-// middleware Apex never acknowledge it; but it sends no status until then. Messages of unconfigured nodes are stored
-// too, and the decoder skips them.
+// A Child does not wait for the sensors to register, because they may have done so before this connection began. It
+// also accepts messages before its own registration is acknowledged, because some ports of Apex, the reference
+// middleware, never send that acknowledgement. It sends no status reports until it has been acknowledged. Messages of
+// unconfigured sensors are stored too, and the decoder skips them.
 type Child struct {
 	cfg   ChildConfig
 	ids   []string
@@ -35,7 +38,7 @@ type Child struct {
 	link  Link
 	peer  string
 	phase phase
-	since treaty.Time // when we registered or, once admitted, last sent our status
+	since treaty.Time // when we sent our registration or, once that was accepted, our last status report
 	errs  int
 	count uint64
 }
@@ -49,7 +52,7 @@ const (
 	admitted
 )
 
-// NewChild returns a Child that has no link yet.
+// NewChild returns a Child that has no connection yet.
 func NewChild(cfg ChildConfig, now treaty.Time) *Child {
 	c := &Child{cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}}
 	for _, id := range c.ids {
@@ -67,7 +70,7 @@ func (c *Child) Open(l Link, peer string, now treaty.Time) []Output {
 	})}}}
 }
 
-// Lost records that a link has ended.
+// Lost records that the connection l has ended.
 func (c *Child) Lost(l Link, _ treaty.Time) []Output {
 	if l == c.link {
 		c.link, c.phase = 0, closed
@@ -75,7 +78,7 @@ func (c *Child) Lost(l Link, _ treaty.Time) []Output {
 	return nil
 }
 
-// Unkept closes link l after one of its messages could not be stored.
+// Unkept returns the action that closes the connection l. Call it if a message from l could not be stored.
 func (c *Child) Unkept(l Link) []Output {
 	if l == 0 {
 		return nil
@@ -83,15 +86,15 @@ func (c *Child) Unkept(l Link) []Output {
 	return []Output{{Close: l, Note: "a message could not be kept: the link is closed"}}
 }
 
-// Receive handles one message from the middleware.
+// Receive handles one message from the middleware (the SAPIENT message broker).
 func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 	if l != c.link || c.phase == closed {
 		return nil
 	}
 	m, err := sapient.Parse(b)
 	if from := sapient.Sender(b); err != nil && from != "" && c.nodes[from] == nil {
-		// The malformed message is from an unconfigured node. Store it, but do not reply or count it against the
-		// middleware.
+		// The malformed message is from an unconfigured sensor. Store it, but do not reply, and do not count it towards
+		// the errors that close the connection to the middleware.
 		return []Output{{Keep: &Keep{Link: l, Peer: c.peer, MediaType: sapient.MediaType, Bytes: b}}}
 	}
 	if err != nil {
@@ -116,10 +119,10 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 		}
 		return []Output{out}
 	case sapient.KindTaskAck, sapient.KindAlertAck:
-		return nil // addressed to other nodes: a Child sends no tasks or alerts
+		return nil // these replies are meant for other SAPIENT nodes, because a Child sends no tasks or alerts
 	}
 	n := c.nodes[m.Node]
-	if n == nil { // the middleware itself, or an unconfigured node
+	if n == nil { // the sender is the middleware (the message broker) itself, or an unconfigured sensor
 		n = new(node)
 	}
 	if n.peer != "" && n.peer != c.peer {
@@ -208,8 +211,8 @@ func (c *Child) Goodbye(now treaty.Time) []Output {
 	return []Output{out}
 }
 
-// Hold restarts every node's timeout. Call it if the raw log or this process has stalled, or the clock has jumped: the
-// nodes' messages may then be waiting unread, and the nodes must not count as silent.
+// Hold restarts every sensor's timeout. Call it if the raw log or this process has stalled, or if the clock has jumped.
+// The sensors' messages may then be waiting unread, so the sensors must not count as silent.
 func (c *Child) Hold(now treaty.Time) {
 	for _, n := range c.nodes {
 		n.hold(now)

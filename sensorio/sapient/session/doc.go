@@ -1,5 +1,6 @@
 // Package session implements the exchange of SAPIENT messages (BSI Flex 335 v2, clauses 4.4 to 4.9 and 6.2) as a pure
-// state machine. Fusion is the role that edge nodes connect to, and Child the role that connects to a middleware.
+// state machine. A node here is a SAPIENT node, usually a sensor (edge node). Fusion is the server to which sensors
+// connect. Child is the client that connects to a middleware (a message broker).
 //
 //	edge node                      Fusion                     raw log
 //	   | Registration ------------->|  known, from its peer? ---->|
@@ -12,7 +13,8 @@
 //	   | (three missed intervals)   | silence record ------------>|  status: the sensor is down
 //	   | StatusReport GOODBYE ----->|---------------------------->|
 //
-// The caller must store Output.Keep before it sends Output.Send. A node is accepted only from its bound peer, and only
-// after its registration. An unexpected message gets an Error, and an Error is never answered. The state is bounded by
-// the configured nodes, the links and MaxTasks.
+// The caller must store the message in Output.Keep before it sends the replies in Output.Send. A sensor's messages are
+// accepted only from the peer that is configured for it, and only after its registration. An unexpected message is
+// answered with an Error, and an Error is never answered. Memory is bounded by the numbers of configured sensors and
+// open connections, and by MaxTasks.
 package session

@@ -13,18 +13,21 @@ import (
 
 // FusionConfig configures a Fusion.
 type FusionConfig struct {
-	// Self is our node_id.
+	// Self is our own SAPIENT node_id.
 	Self string
-	// Nodes maps the lower-case node_id of each node that may register to its authorized peer. "" allows any peer.
+	// Nodes lists the sensors that may register. It maps each lower-case node_id to the peer that is authorized to send
+	// for it. "" allows any peer.
 	Nodes map[string]string
-	// Interval is the time expected between a node's status reports until its registration declares one.
+	// Interval is the time expected between a sensor's status reports, until the sensor's registration declares its own
+	// interval.
 	Interval time.Duration
 }
 
-// A Fusion is the state machine of a fusion node to which edge nodes connect. It is not safe for concurrent use.
+// A Fusion is the state machine of a server to which SAPIENT sensors connect and report. The standard calls this role a
+// fusion node. It is not safe for concurrent use.
 type Fusion struct {
 	cfg   FusionConfig
-	ids   []string // the keys of nodes, sorted
+	ids   []string // the keys of the map nodes, sorted
 	nodes map[string]*node
 	links map[Link]*linkState
 	tasks map[string]*pendingTask
@@ -35,18 +38,18 @@ type Fusion struct {
 type linkState struct {
 	peer   string
 	since  treaty.Time
-	used   bool // a node has registered or resumed on this link
+	used   bool // a sensor has registered on this connection, or has continued an earlier registration on it
 	errors int
 }
 
-// A pendingTask is a task that a node has not finished yet.
+// A pendingTask is a task that a sensor has been given and has not finished yet.
 type pendingTask struct {
 	node     string
 	accepted bool
 	deadline treaty.Time // the task is dropped if the node has not answered by then
 }
 
-// NewFusion returns a Fusion whose timeouts for the configured nodes start at now.
+// NewFusion returns a Fusion. Each configured sensor's timeout starts to run at the time now.
 func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 	f := &Fusion{
 		cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}, links: map[Link]*linkState{},
@@ -75,10 +78,13 @@ func (f *Fusion) Lost(l Link, now treaty.Time) []Output {
 	return nil
 }
 
-// Unkept closes link l after one of its messages could not be stored. The link's nodes must register again and resend.
+// Unkept returns the action that closes the connection l. Call it if a message from l could not be stored. The sensors
+// on that connection must then register again and resend.
 func (f *Fusion) Unkept(l Link) []Output {
 	if l == 0 {
-		return nil // a silence record has no link; after a restart the timeout begins again
+		// The message was our own report of a timeout, which has no connection to close. After a restart the timeout
+		// begins again.
+		return nil
 	}
 	for _, id := range f.ids {
 		if n := f.nodes[id]; n.link == l {
@@ -114,8 +120,8 @@ func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 	return f.accept(l, d, n, &m, b, now)
 }
 
-// resume reports whether the node is registered, and if so binds it to link l. A registration survives the loss of its
-// link for the duration Away.
+// resume reports whether the sensor n is registered, and if so assigns it to the connection l. After a sensor loses its
+// connection, its registration stays valid for the period that the constant Away sets.
 func (f *Fusion) resume(n *node, l Link, d *linkState, now treaty.Time) bool {
 	if !n.registered || n.link == 0 && now.Sub(n.lostAt) > Away {
 		return false
@@ -222,7 +228,8 @@ func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []b
 	return []Output{out}
 }
 
-// rejectTask returns the reply to a task addressed to us. This fusion node accepts no tasks.
+// rejectTask returns the reply to a task that is addressed to us. Truceline only records reports, so it rejects every
+// task.
 func rejectTask(t *sapient.Task) *sapient.TaskAck {
 	return &sapient.TaskAck{
 		ID: t.ID, Status: sapient.TaskRejected,
@@ -254,7 +261,8 @@ func (f *Fusion) refuse(l Link, d *linkState, m *sapient.Message, b []byte, now 
 	return out
 }
 
-// countError counts an error on link l. The returned output closes the link once there are MaxErrors in a row.
+// countError counts an error on the connection l. After MaxErrors errors in a row, the returned Output tells the caller
+// to close the connection.
 func (f *Fusion) countError(l Link, d *linkState) (out Output) {
 	if d.errors++; d.errors >= MaxErrors {
 		out.Close = l
@@ -262,7 +270,8 @@ func (f *Fusion) countError(l Link, d *linkState) (out Output) {
 	return out
 }
 
-// Order sends task t to node id, and returns the task's ID. The node answers later with a TaskAck.
+// Order sends the task t to the sensor whose node_id is id, and returns the task's ID. The sensor answers later with a
+// TaskAck.
 func (f *Fusion) Order(id string, t sapient.Task, now treaty.Time) (taskID string, outs []Output, err error) {
 	n := f.nodes[id]
 	switch {
@@ -279,8 +288,8 @@ func (f *Fusion) Order(id string, t sapient.Task, now treaty.Time) (taskID strin
 	})}}}, nil
 }
 
-// Hold restarts every node's timeout. Call it if the raw log or this process has stalled, or the clock has jumped: the
-// nodes' messages may then be waiting unread, and the nodes must not count as silent.
+// Hold restarts every sensor's timeout. Call it if the raw log or this process has stalled, or if the clock has jumped.
+// The sensors' messages may then be waiting unread, so the sensors must not count as silent.
 func (f *Fusion) Hold(now treaty.Time) {
 	for _, n := range f.nodes {
 		n.hold(now)

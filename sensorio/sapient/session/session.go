@@ -9,28 +9,31 @@ import (
 	"truceline/treaty"
 )
 
-// The standard's timeouts (clause 6.2), and this package's limits.
+// The timeouts of the SAPIENT standard (BSI Flex 335, clause 6.2), and this package's limits.
 const (
-	// Patience is the timeout for a registration, in either direction, and for the first answer to a task.
+	// Patience is how long we wait for a new peer to register, for the answer to our own registration, and for the
+	// first answer to a task.
 	Patience = 30 * time.Second
-	// Away is how long a node may be disconnected and still resume without a new registration.
+	// Away is how long a sensor may be disconnected and still resume without a new registration.
 	Away = 2 * time.Minute
-	// Missed is the number of status intervals without a message after which a node counts as silent.
+	// Missed is the number of status intervals that may pass without a message before a sensor counts as silent.
 	Missed = 3
 	// MaxTasks bounds the number of unfinished tasks.
 	MaxTasks = 256
 	// MaxErrors is the number of consecutive rejected messages after which a link is closed.
 	MaxErrors = 32
-	// maxPacket bounds the bytes of the offending message that an Error quotes. maxErrorText bounds each of its texts.
+	// maxPacket bounds how many bytes of the offending message an Error reply quotes. maxErrorText bounds each of the
+	// reply's explanations, in bytes.
 	maxPacket, maxErrorText = 4096, 512
 )
 
-// A Link identifies a connection. It is unique within the process, and never 0.
+// A Link identifies a connection. It is unique among the connections of one Fusion or Child, and is never 0.
 type Link uint64
 
-// An Output lists actions for the caller to perform in this order: store Keep, send Send, close Close.
+// An Output lists actions that the caller must perform in this order: store the message in Keep, send the messages in
+// Send, and close the connection named by Close.
 type Output struct {
-	// Keep, if not nil, must be synced to the raw log before Send is sent.
+	// Keep, if not nil, is a message that must be synced to the raw log before the messages in Send are sent.
 	Keep *Keep
 	Send []Letter
 	// Close, if not 0, is the link to close after sending.
@@ -43,7 +46,7 @@ type Output struct {
 
 // A Keep is a message to store in the raw log.
 type Keep struct {
-	Link      Link // 0 for a silence record, which the session itself creates
+	Link      Link // the connection that delivered the message; 0 for a timeout message that the session created
 	Peer      string
 	MediaType string
 	Bytes     []byte
@@ -85,17 +88,19 @@ type node struct {
 	peer     string // the only peer that may send for the node; empty for any
 	lastPeer string // the peer that sent the node's last message
 	state    state
-	// registered is set from an accepted registration until a GOODBYE or a failure to store a message.
+	// registered is true from the acceptance of the sensor's registration until the sensor sends a GOODBYE status, or
+	// until one of its messages cannot be stored.
 	registered bool
 	link       Link
 	interval   time.Duration
 	lastHeard  treaty.Time // the time of the last message, or the start of the session
-	heldAt     treaty.Time // when Hold last restarted the timeout
+	heldAt     treaty.Time // when the method hold last restarted the sensor's timeout
 	lostAt     treaty.Time // when the node's link ended; meaningful only while link is 0
 	said       sapient.Said
 }
 
-// heard updates the node's liveness and declarations after it has sent m.
+// heard records that the sensor has sent m. It marks the sensor as up, or as gone after a GOODBYE status, and notes the
+// facts that m declares, such as the sensor's mode and position.
 func (n *node) heard(m *sapient.Message, now treaty.Time) {
 	n.lastHeard = max(n.lastHeard, now)
 	n.state = up
@@ -106,14 +111,15 @@ func (n *node) heard(m *sapient.Message, now treaty.Time) {
 	}
 }
 
-// keep returns the raw log entry for the node's message b, with the node's declarations in its media type.
+// keep returns the raw log entry for the sensor's message b. The entry's media type carries the facts that the sensor
+// has declared so far, such as its mode and position.
 func (n *node) keep(l Link, peer string, b []byte) *Keep {
 	n.lastPeer = peer
 	return &Keep{Link: l, Peer: peer, MediaType: n.said.MediaType(), Bytes: b}
 }
 
-// overdue reports whether the node has just timed out. If so, it marks the node silent, and returns the output that
-// stores a silence record.
+// overdue reports whether the sensor has just timed out. If so, it marks the sensor as silent, and returns an Output
+// that stores a timeout message (sapient.Silence) in the raw log.
 func (n *node) overdue(id string, now treaty.Time) (out Output, due bool) {
 	wait := Missed * n.interval
 	if n.state == expected {
@@ -130,7 +136,7 @@ func (n *node) overdue(id string, now treaty.Time) (out Output, due bool) {
 	}, true
 }
 
-// hold restarts the node's timeout. It also clamps lastHeard, in case the clock was set back.
+// hold restarts the sensor's timeout. It also limits lastHeard to the present, in case the clock was set back.
 func (n *node) hold(now treaty.Time) { n.heldAt, n.lastHeard = now, min(n.lastHeard, now) }
 
 // errorTexts returns the first lines of err, truncated to fit an Error message.
