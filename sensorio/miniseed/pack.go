@@ -33,16 +33,20 @@ func packFixed(b []byte, e Encoding, s Samples, little bool) (int, error) {
 	return n, nil
 }
 
-// A wordLayout is one way to divide a 32-bit Steim word: count differences of width bits each. code is the layout's
-// two-bit code in the frame's first word. If hasDnib is set (Steim 2 only), the word's own two highest bits hold dnib,
-// the decode nibble that selects among layouts with the same code.
+// A wordLayout is one way in which Steim compression packs differences between samples into a 32-bit word. The word
+// holds count differences, each of width bits. code is the layout's two-bit code, which is stored in the first word of
+// the frame.
+//
+// In Steim 2 several layouts share a code. For those, hasDnib is set, and the word's own two highest bits hold dnib
+// ("decode nibble"), which tells the layouts apart.
 type wordLayout struct {
 	count, width int
 	code, dnib   uint32
 	hasDnib      bool
 }
 
-// The word layouts of Steim 1 and Steim 2, densest first. They match unpackSteim1 and unpackSteim2.
+// The ways in which Steim 1 and Steim 2 compression pack differences into a word, densest first. They match
+// unpackSteim1 and unpackSteim2.
 var (
 	steim1Layouts = []wordLayout{{4, 8, 1, 0, false}, {2, 16, 2, 0, false}, {1, 32, 3, 0, false}}
 	steim2Layouts = []wordLayout{
@@ -56,7 +60,8 @@ var (
 	}
 )
 
-// packSteim writes as many samples as fit into the frames of b, and returns the numbers of samples and bytes written.
+// packSteim compresses as many samples as fit into b, as Steim frames of differences. It returns the numbers of samples
+// and bytes written.
 func packSteim(b []byte, x []int32, e Encoding, little bool) (samples, size int, err error) {
 	divisions := steim1Layouts
 	if e == Steim2 {
@@ -111,7 +116,8 @@ func difference(x []int32, i int) int32 {
 	return x[i] - x[i-1]
 }
 
-// densestLayout returns the densest layout that can hold the differences from sample i on.
+// densestLayout returns the layout that packs the most differences into one word, starting at sample i. The result is
+// false if no layout can hold the next difference.
 func densestLayout(x []int32, i int, divisions []wordLayout) (wordLayout, bool) {
 next:
 	for _, d := range divisions {

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// A Reader reads consecutive records from a stream, and holds one record in memory at a time.
+// A Reader reads consecutive miniSEED records from a stream, and holds one record in memory at a time.
 type Reader struct {
 	r         *bufio.Reader
 	offset    int64 // the number of bytes consumed
@@ -28,8 +28,9 @@ func (e *RecordError) Error() string { return fmt.Sprintf("at byte %d: %v", e.At
 // Unwrap returns the underlying error.
 func (e *RecordError) Unwrap() error { return e.Err }
 
-// maxWasted bounds the bytes examined in failed parses, in addition to twice the bytes consumed. Otherwise a file of
-// headers that each announce a long record would cost a megabyte of work for every header.
+// maxWasted limits the work spent on invalid data. A Reader gives up once its failed parses have examined more than
+// maxWasted bytes plus twice the bytes consumed. Otherwise a file of headers that each announce a long record would
+// cost a megabyte of work for every header.
 const maxWasted = 64 << 20
 
 // NewReader returns a Reader that reads from r.
@@ -60,7 +61,7 @@ func (r *Reader) Next() (Record, error) {
 		rec, perr := Parse(b)
 		switch {
 		case perr == nil:
-			// Discard keeps the bytes in the buffer until the next Peek.
+			// rec points into the reader's buffer. Skipping leaves those bytes in place until the next Peek.
 			return rec, r.skip(rec.Length)
 		case !errors.Is(perr, ErrShort):
 		case err != nil && !errors.Is(err, io.EOF):

@@ -15,7 +15,8 @@ const MaxRecord = 1 << 20
 // An Encoding is the format of a record's samples. Both versions of miniSEED use the same numbers.
 type Encoding uint8
 
-// The encodings of SEED blockette 1000 and of miniSEED 3. A Text record holds a digitiser's log instead of samples.
+// The encodings of samples, numbered as in the record's header. Steim1 and Steim2 are compressed as differences. A Text
+// record holds a digitiser's log instead of samples.
 const (
 	Text    Encoding = 0
 	Int16   Encoding = 1
@@ -81,7 +82,8 @@ type Header struct {
 	Encoding Encoding
 
 	// TimeQuestionable and ClockLocked are the standard's flags of those names. TimingQuality is a vendor-specific
-	// percentage (blockette 1001, FDSN.Time.Quality), or NoQuality.
+	// percentage, or NoQuality. Version 2 stores it in an optional header block (blockette 1001), and version 3 in the
+	// extra header FDSN.Time.Quality.
 	TimeQuestionable bool
 	ClockLocked      bool
 	TimingQuality    int8
@@ -89,13 +91,13 @@ type Header struct {
 	// Quality ('D', 'R', 'Q' or 'M') and Sequence (0 to 999,999) exist only in version 2.
 	Quality  byte
 	Sequence uint32
-	// Publication and Extra exist only in version 3. Publication is the publication version. Extra is the unparsed JSON
-	// object of the extra headers, or nil.
+	// Publication and Extra exist only in version 3. Publication is the revision number that a data centre gives the
+	// data. Extra is the unparsed JSON object of the extra headers, or nil.
 	Publication uint8
 	Extra       json.RawMessage
 }
 
-// A Record is a header with its packed samples. It refers to the bytes from which it was parsed.
+// A Record is one miniSEED record: a header with its packed samples. It refers to the bytes from which it was parsed.
 type Record struct {
 	Header
 	Length int // the size of the whole record in bytes
@@ -123,7 +125,7 @@ func (h *Header) At(i int) treaty.Time {
 // Next returns the time at which the following record begins if there is no gap.
 func (h *Header) Next() treaty.Time { return h.At(h.Samples) }
 
-// Samples holds the samples of one record: exactly one of the slices is in use, by the record's encoding.
+// Samples holds the samples of one record. Exactly one of the slices is in use, depending on the record's encoding.
 type Samples struct {
 	Ints    []int32   // Int16, Int32, Steim1, Steim2
 	Floats  []float32 // Float32

@@ -2,8 +2,9 @@ package miniseed
 
 import "strings"
 
-// SourceID names a channel (FDSN Source Identifiers 1.0): FDSN:NET_STA_LOC_B_S_SS, where band, source and subsource are
-// the three letters of a SEED channel such as BHZ.
+// SourceID names a channel of a seismic station (standard: FDSN Source Identifiers 1.0). Its text form is
+// FDSN:NET_STA_LOC_B_S_SS, with the six fields in order. Band, Source and Subsource are the three letters of a
+// traditional channel code such as BHZ.
 type SourceID struct {
 	Network, Station, Location string
 	Band, Source, Subsource    string

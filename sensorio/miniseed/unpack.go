@@ -37,15 +37,16 @@ func unpackFixed(s *Samples, b []byte, e Encoding, n int, little bool) {
 	}
 }
 
-// A Steim payload is a sequence of frames (SEED manual, appendix B). A frame has 16 words of 4 bytes. Its first word
-// holds 16 two-bit codes, which give the layout of each word. Words 1 and 2 of the first frame hold the first and the
-// last sample. All other words hold differences between consecutive samples.
+// Steim compression stores the differences between consecutive samples in a sequence of frames (SEED manual, appendix
+// B). A frame has 16 words of 4 bytes. Word 0 holds 16 two-bit codes, which give the layout of each word. Words 1 and 2
+// of the first frame hold the first and the last sample. All other words hold differences.
 const (
 	frameSize  = 64
 	frameWords = 16
 )
 
-// steimCapacity returns the most samples that n bytes can hold, with perWord differences in each word.
+// steimCapacity returns the most samples that n bytes of Steim-compressed data can hold, if each 32-bit word holds
+// perWord differences between samples.
 func steimCapacity(n, perWord int) int {
 	frames := n / frameSize
 	if frames == 0 {
@@ -54,7 +55,8 @@ func steimCapacity(n, perWord int) int {
 	return (frames*(frameWords-1) - 2) * perWord
 }
 
-// unpackSteim appends n samples from the Steim frames in b to dst.
+// unpackSteim decompresses n samples from b, which holds Steim frames of differences between samples, and appends them
+// to dst.
 func unpackSteim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32, error) {
 	if n == 0 {
 		return dst, nil
@@ -94,7 +96,9 @@ func unpackSteim(dst []int32, b []byte, n int, little bool, e Encoding) ([]int32
 			if k == 0 {
 				return dst[:base], malformed("frame %d, word %d: no such division of a word", f, w)
 			}
-			if done == 0 { // the first difference refers to the previous record, so cancel it
+			// The first difference is relative to the previous record. Start x so that adding that difference gives the
+			// stated first sample.
+			if done == 0 {
 				x = first - d[0]
 			}
 			for i := 0; i < k && done < n; i++ {
@@ -117,9 +121,11 @@ func word(b []byte, little bool) uint32 {
 	return binary.BigEndian.Uint32(b)
 }
 
-// swapLittleEndian converts a Steim word between little-endian and big-endian order of its differences. In words of
-// 8-bit differences, and of 16-bit ones in Steim 1, little-endian writers keep the differences in time order and swap
-// only the bytes within each. The function is its own inverse.
+// swapLittleEndian reorders the differences in a Steim-compressed word that was read as a little-endian number, so that
+// the earliest is in the highest bits. The function is its own inverse.
+//
+// Only words of 8-bit differences, and of 16-bit differences in Steim 1, need this. For those, little-endian writers
+// keep the differences in time order, and swap only the bytes within each difference.
 func swapLittleEndian(v, code uint32, e Encoding) uint32 {
 	switch {
 	case code == 1:
@@ -130,8 +136,8 @@ func swapLittleEndian(v, code uint32, e Encoding) uint32 {
 	return v
 }
 
-// unpackSteim1 stores the differences of word w in d, and returns their number. Code 1 means four differences of 8
-// bits, code 2 two of 16 bits, and code 3 one of 32 bits.
+// unpackSteim1 stores in d the differences between samples that the compressed word w holds, and returns their number.
+// Code 1 means four differences of 8 bits, code 2 means two of 16 bits, and code 3 means one of 32 bits.
 func unpackSteim1(d *[7]int32, code, w uint32) int {
 	switch code {
 	case 1:

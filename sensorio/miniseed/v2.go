@@ -18,8 +18,8 @@ var ErrBlank = errors.New("a blank miniSEED record")
 
 const (
 	header2 = 48
-	// maxBlockettes bounds the chain of blockettes (optional header blocks), and so the work on an invalid record. Real
-	// data records have at most five.
+	// maxBlockettes bounds a record's chain of blockettes (optional header blocks), which limits the work spent on an
+	// invalid record. Real data records have at most five.
 	maxBlockettes = 32
 	minLength2    = 7  // 2^7 = 128 bytes
 	maxLength2    = 16 // 2^16 = 65,536 bytes
@@ -31,10 +31,10 @@ const (
 	dqSpikes         = 0x04
 	dqGlitches       = 0x08
 	dqTimeQuestion   = 0x80
-	tick             = 100 * time.Microsecond // unit of BTIME fractions and of the time correction
+	tick             = 100 * time.Microsecond // the unit of the start time's fraction and of the time correction
 	firstYear        = 1900
 	lastYear         = 2199
-	blocketteHead    = 4 // a blockette's type, and the offset of the next blockette
+	blocketteHead    = 4 // the bytes that begin each optional header block: its type and the next one's offset
 	blockette100Len  = 12
 	blockette1000Len = 8
 	blockette1001Len = 8
@@ -67,7 +67,7 @@ func parse2(b []byte) (Record, error) {
 	}
 	order := binary.ByteOrder(binary.BigEndian)
 	if y := order.Uint16(b[20:]); y < firstYear || y > lastYear {
-		order = binary.LittleEndian // the byte order is not stated, but the year is plausible in only one
+		order = binary.LittleEndian // the header states no byte order, but its year is plausible in only one order
 	}
 	if err := r.fixed2(b, order); err != nil {
 		return Record{}, err
@@ -108,8 +108,9 @@ func (r *Record) fixed2(b []byte, order binary.ByteOrder) error {
 	return nil
 }
 
-// body2 parses the chain of blockettes, and locates the payload. It follows the chain and ignores the header's count of
-// blockettes, which some digitisers write wrongly in otherwise valid records.
+// body2 parses a version 2 record's chain of blockettes (optional header blocks), and locates the payload. It follows
+// the chain's offsets rather than the header's count of blockettes, which some digitisers write wrongly in otherwise
+// valid records.
 func (r *Record) body2(b []byte, order binary.ByteOrder) (Record, error) {
 	begin, at := int(order.Uint16(b[44:])), int(order.Uint16(b[46:]))
 	end, count := header2, 0
@@ -152,8 +153,8 @@ func (r *Record) body2(b []byte, order binary.ByteOrder) (Record, error) {
 	return *r, r.checkPayload(len(r.payload))
 }
 
-// blockette parses the blockette at the start of b, and returns its length. For an unknown type it returns only the
-// length of the blockette's header.
+// blockette parses the blockette (optional header block) at the start of b, and returns its length. For an unknown type
+// it returns only the length of the blockette's own header.
 func (r *Record) blockette(b []byte, order binary.ByteOrder) (int, error) {
 	kind, n := order.Uint16(b), 0
 	switch kind {
@@ -163,7 +164,7 @@ func (r *Record) blockette(b []byte, order binary.ByteOrder) (int, error) {
 		n = blockette1000Len
 	case 1001:
 		n = blockette1001Len
-	default: // the length is unknown, but the header gives the offset of the next blockette
+	default: // the length of an unknown type is not needed: its first bytes give the offset of the next block
 		return blocketteHead, nil
 	}
 	if len(b) < n {
@@ -216,7 +217,8 @@ func calendarTime(year, day int, hour, minute, second uint8) (treaty.Time, error
 	return treaty.TimeOf(t), nil
 }
 
-// seedRate returns the sample rate for SEED's rate factor and multiplier (fields 10 and 11 of the fixed header).
+// seedRate returns the sample rate that a version 2 header encodes as two integers, a factor and a multiplier (fields
+// 10 and 11). A negative integer stands for a division.
 func seedRate(factor, multiplier int16) float64 {
 	f, m := float64(factor), float64(multiplier)
 	switch {

@@ -29,7 +29,7 @@ func crc3(b []byte) uint32 {
 }
 
 // parse3 parses a version 3 record (FDSN miniSEED 3, "Record layout and fields"). All numbers are little-endian, except
-// in Steim frames.
+// in Steim-compressed samples.
 func parse3(b []byte) (Record, error) {
 	if len(b) < header3 {
 		return Record{}, ErrShort

@@ -14,7 +14,7 @@ type Format2 struct {
 	// Length is the record length in bytes, a power of 2 from 128 to 65,536. The default is 512, which SeedLink version
 	// 3 requires.
 	Length int
-	// LittleEndian selects little-endian numbers and frames, which are uncommon.
+	// LittleEndian writes the header and the samples in little-endian byte order, which is uncommon.
 	LittleEndian bool
 }
 
@@ -40,7 +40,7 @@ func (f Format2) Append2(dst []byte, h Header, s Samples) ([]byte, int, error) {
 	b := dst[at:]
 	begin := 64
 	factor, multiplier, exact := h.seedFactors()
-	if !exact { // make room for blockette 100, which holds the exact rate
+	if !exact { // make room for the optional header block (blockette 100) that holds the exact rate
 		begin = 128
 	}
 	if begin >= length {
@@ -72,9 +72,11 @@ func (f Format2) maxPayload(e Encoding) int {
 	return 65_535 * e.width()
 }
 
-// putHeader writes the fixed header and the blockettes. Blockette 1000 is at offset 48. Blockette 1001 is at 56 if
-// there is a timing quality, or if the start is not a multiple of 100 us; an unknown quality is then written as 0 %.
-// Blockette 100 is at 64 unless the rate is exact without it.
+// putHeader writes the fixed header and up to three blockettes (further header blocks):
+//   - Blockette 1000, with the encoding and the record length, is always at offset 48.
+//   - Blockette 1001 is at offset 56 if there is a timing quality, or if the start is not a multiple of 100 us. An
+//     unknown quality is then written as 0 %.
+//   - Blockette 100, with the sample rate, is at offset 64 unless the fixed header holds the rate exactly.
 func (f Format2) putHeader(b []byte, order binary.ByteOrder, h Header, exp int, exact bool) {
 	copy(b, fmt.Sprintf("%06d%c ", h.Sequence, h.Quality))
 	copy(b[8:], fmt.Sprintf("%-5s%-2s%3s%-2s", h.Source.Station, h.Source.Location, h.Source.Channel(),
@@ -98,7 +100,7 @@ func (f Format2) putHeader(b []byte, order binary.ByteOrder, h Header, exp int, 
 	if !f.LittleEndian {
 		b[53] = 1
 	}
-	last := 50 // where the offset of the next blockette goes
+	last := 50 // the position of the field that will point to the next header block
 	if h.TimingQuality != NoQuality || micro%100 != 0 {
 		b[39]++
 		order.PutUint16(b[last:], 56)
@@ -144,7 +146,8 @@ func (h *Header) checkYear() error {
 	return nil
 }
 
-// seedFactors returns SEED's factor and multiplier for the rate, and reports whether they represent it exactly.
+// seedFactors returns the two integers, a factor and a multiplier, in which a version 2 header stores the sample rate.
+// It reports whether they represent the rate exactly.
 func (h *Header) seedFactors() (factor, multiplier int16, exact bool) {
 	if h.Rate == 0 {
 		return 0, 0, true
@@ -158,9 +161,9 @@ func (h *Header) seedFactors() (factor, multiplier int16, exact bool) {
 	return int16(max(1, min(math.Round(h.Rate), math.MaxInt16))), 1, false
 }
 
-// Append3 appends one version 3 record with at most room bytes of samples, and returns the number of samples in it. It
-// ignores h.Samples, h.Version, h.Quality and h.Sequence. The timing quality comes only from h.Extra, and the rate is
-// written as given.
+// Append3 appends one version 3 record, and returns the number of samples in it. The argument room limits the size of
+// the encoded samples in bytes. Append3 ignores h.Samples, h.Version, h.Quality and h.Sequence. The timing quality
+// comes only from h.Extra, and the rate is written as given.
 func Append3(dst []byte, h Header, s Samples, room int) ([]byte, int, error) {
 	if err := h.Source.Check(); err != nil {
 		return dst, 0, err

@@ -1,5 +1,6 @@
 // Package sac reads evenly sampled seismograms in the SAC (Seismic Analysis Code) format, versions 6 and 7, in either
-// byte order. Memory is bounded by the file's length. Spectra and the header's events and picks are not read.
+// byte order. Memory is bounded by the file's length. The package does not read spectra, nor the seismic events and
+// arrival times that a header can describe.
 package sac
 
 import (

@@ -11,13 +11,15 @@ import (
 	"truceline/internal/durable"
 )
 
-// A Book is a file that holds, for each station, the sequence number of the last record that is durably stored. It is
-// saved only periodically, so after a crash the server resends a few records.
+// A Book is a file that holds, for each seismic station, the sequence number of the last miniSEED record that is
+// durably stored. A new connection resumes from there. The file is saved only periodically, so after a crash the server
+// resends a few records.
 type Book struct {
 	path string
 
-	mu      sync.Mutex
-	last    map[string]uint64 // keyed by "3 NET_STA" or "4 NET_STA": each protocol version has its own numbers
+	mu sync.Mutex
+	// keyed by protocol version and station, such as "4 NET_STA": each version has its own sequence numbers
+	last    map[string]uint64
 	unsaved int
 	saved   time.Time
 }
@@ -28,7 +30,7 @@ const (
 	maxBook     = 1 << 20
 )
 
-// OpenBook reads the book at path. A missing file yields an empty book.
+// OpenBook reads the file of sequence numbers at path. A missing file yields an empty Book.
 func OpenBook(path string) (*Book, error) {
 	b := &Book{path: path, last: map[string]uint64{}}
 	text, err := durable.ReadFile(path, maxBook)
@@ -54,7 +56,8 @@ func (b *Book) get(key string) (uint64, bool) {
 	return seq, ok
 }
 
-// set records that all records up to seq are stored. It saves the book after saveRecords updates or saveEvery.
+// set notes that a station's miniSEED records are stored up to the sequence number seq. It writes the file once
+// saveRecords updates are unsaved, or once the period saveEvery has passed since the last write.
 func (b *Book) set(key string, seq uint64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -22,11 +22,11 @@ type Station struct {
 	Select []Selector
 }
 
-// ID returns the station's identifier in the form of version 4, NET_STA.
+// ID returns the station's identifier as SeedLink version 4 writes it: the network and station codes, joined by "_".
 func (s Station) ID() string { return s.Network + "_" + s.Code }
 
-// A Selector is a pattern of channels. Channel has three characters, of which '?' matches any. Location is a location
-// code, "*" for any location, or "" for the empty one.
+// A Selector is a pattern that matches channels of a station. Channel has three characters, and '?' matches any
+// character. Location is a location code, "*" for any location, or "" for the empty location code.
 type Selector struct{ Location, Channel string }
 
 // Config configures the connection to one SeedLink server.
@@ -42,7 +42,8 @@ type Config struct {
 	// From is the start time for stations without a saved sequence number. If it is 0, they start with the next new
 	// record. Servers typically hold hours to days of data.
 	From treaty.Time
-	// Book holds the sequence numbers. It is required, and must not be shared with another server.
+	// Book is the file of sequence numbers from which each station resumes. It is required, and must not be shared with
+	// another server.
 	Book *Book
 	// Timeout is how long the server may be silent; the default is 2 minutes. A keepalive is sent after half of it. The
 	// handshake may take Timeout plus 5 seconds for each station.
@@ -106,7 +107,8 @@ func isCode(s string, most int) bool {
 	return len(s) >= 1 && len(s) <= most
 }
 
-// formatV3 returns the selector in the syntax of version 3: LLCCC, or CCC for the empty location.
+// formatV3 returns the selector in the syntax of SeedLink version 3: the location code, if any, followed by the channel
+// code, as in 00BHZ.
 func (s Selector) formatV3() string {
 	if s.Location == "*" {
 		return "??" + s.Channel
@@ -114,7 +116,8 @@ func (s Selector) formatV3() string {
 	return s.Location + s.Channel
 }
 
-// formatV4 returns the selector in the syntax of version 4: LOC_B_S_SS.
+// formatV4 returns the selector in the syntax of SeedLink version 4: the location code and the three letters of the
+// channel code, separated by "_", as in 00_B_H_Z.
 func (s Selector) formatV4() string {
 	return fmt.Sprintf("%s_%c_%c_%c", s.Location, s.Channel[0], s.Channel[1], s.Channel[2])
 }

@@ -65,8 +65,8 @@ func (h handshaker) ask(format string, args ...any) error {
 	return nil
 }
 
-// hello negotiates the protocol version. It returns want or, if want is 0, the highest version that the server
-// supports.
+// hello negotiates the protocol version and returns it. The argument want is the required version, or 0 for the highest
+// version that the server supports.
 func (h handshaker) hello(want int) (int, error) {
 	if err := h.send("HELLO"); err != nil {
 		return 0, err
@@ -102,8 +102,9 @@ func (h handshaker) hello(want int) (int, error) {
 	return 4, nil
 }
 
-// requestStation requests a station's data. If have is true, it asks to start at sequence number last, not after it.
-// Servers differ in whether they include the named record, and a duplicate is better than a loss.
+// requestStation requests a station's data. If the flag have is true, the argument last is a sequence number at which
+// to resume. The request names that number itself, not the next one: servers differ in whether they include the named
+// record, and a duplicate is better than a loss.
 func (h handshaker) requestStation(version int, s Station, last uint64, have bool, from treaty.Time) error {
 	if version == 3 {
 		return h.requestStationV3(s, last, have, from)
@@ -123,8 +124,8 @@ func (h handshaker) requestStation(version int, s Station, last uint64, have boo
 	return h.ask("DATA")
 }
 
-// selectChannels sends SELECT for each selector of the current station. It tolerates refusals unless all selectors are
-// refused, in which case the server would send every channel.
+// selectChannels sends SELECT for each selector of the current station. It tolerates refusals of single selectors. It
+// returns an error if all are refused, because the server would then send every channel.
 func (h handshaker) selectChannels(list []Selector, text func(Selector) string) error {
 	var errs []error
 	for _, x := range list {

@@ -7,18 +7,18 @@ import (
 	"truceline/sensorio"
 )
 
-// key returns a station's key in the book.
+// key returns the key under which a station's sequence number is saved: the protocol version and the station's ID.
 func (s *Source) key(station string) string { return fmt.Sprintf("%d %s", s.version, station) }
 
 // A resumePoint is the sequence number at which a station's stream resumes.
 type resumePoint struct {
 	seq    uint64
 	known  bool
-	stored bool // record seq itself was already delivered, so a repeat of it can be skipped
+	stored bool // the record numbered seq was already delivered, so it can be skipped if the server repeats it
 }
 
-// resume returns the point at which a station's stream resumes. In order of preference, that is the last record that
-// Read returned, the last one in the book, or the first one that failed to be stored.
+// resume returns the sequence number at which a station's stream resumes. It prefers that of the last miniSEED record
+// that Read returned, then the number saved in the Book, and last that of the first record that could not be stored.
 func (s *Source) resume(station string) resumePoint {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -50,7 +50,8 @@ func (s *Source) trackRecord(p packet) sensorio.Ack {
 	return func(_ context.Context, err error) error { return s.acknowledge(key, number, round, err) }
 }
 
-// acknowledge handles the Ack of a station's record. It advances the book only over an unbroken run of stored records.
+// acknowledge handles the Ack of one of a station's miniSEED records. It advances the station's saved sequence number
+// only as far as all earlier records are stored too.
 func (s *Source) acknowledge(key string, number, round int, err error) error {
 	s.mu.Lock()
 	if round != s.generation {
@@ -88,8 +89,9 @@ func (s *Source) checkInFlight() error {
 	return s.storeErr
 }
 
-// rewindAfterLoss prepares a new connection. If a record could not be stored, it discards the queues, so that the
-// streams resume from the book instead of from the last record returned.
+// rewindAfterLoss prepares for a new connection. If a miniSEED record could not be stored, it forgets all
+// unacknowledged records. Each station then resumes from its saved sequence number, instead of from the last record
+// that Read returned, so the server resends the lost record.
 func (s *Source) rewindAfterLoss() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -15,9 +15,9 @@ import (
 
 // A packet is one SeedLink packet from the server.
 type packet struct {
-	station string // NET_STA
+	station string // the network and station codes, joined by "_"
 	seq     uint64
-	record  []byte // nil if the payload is not a miniSEED record, as in a reply to INFO
+	record  []byte // nil if the payload is not a miniSEED record, as in a reply to the command INFO
 }
 
 const (
@@ -53,8 +53,8 @@ func readPacket(r *bufio.Reader) (packet, error) {
 	return packet{}, fmt.Errorf("%w: a packet begins with %q, not SL or SE", treaty.ErrMalformed, b)
 }
 
-// readPacket3 reads a version 3 packet: "SL", a sequence number of six hexadecimal digits, and a record of 512 bytes.
-// In a reply to INFO, "INFO" and two more characters replace the number.
+// readPacket3 reads a version 3 packet: "SL", a sequence number of six hexadecimal digits, and a miniSEED record of 512
+// bytes. In a reply to the command INFO, the text "INFO" and two more characters replace the number.
 func readPacket3(r *bufio.Reader) (packet, error) {
 	b := make([]byte, header3+record3)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -99,7 +99,8 @@ func readPacket4(r *bufio.Reader) (packet, error) {
 			return packet{}, err
 		}
 	}
-	// Truncate a record that is too large for the raw log. The decoder reports it, and the stream stays in sync.
+	// Discard the part of a record that exceeds the raw log's size limit, so that the next packet can be located. The
+	// decoder reports the truncated record.
 	_, err := io.CopyN(io.Discard, r, length-keep)
 	return p, err
 }

@@ -20,21 +20,24 @@ type Source struct {
 	stations map[string]bool
 
 	// These fields belong to the goroutine that calls Connect, Read and Close.
-	conn      net.Conn
-	r         *bufio.Reader
-	version   int
-	mayRepeat map[string]bool // stations whose next record may repeat the one at their resume point
+	conn    net.Conn
+	r       *bufio.Reader
+	version int
+	// the stations whose next record may be a duplicate, because their stream has just resumed
+	mayRepeat map[string]bool
 
 	mu            sync.Mutex
-	queues        map[string]*stationQueue // keyed like the book
+	queues        map[string]*stationQueue // keyed by protocol version and station, as the method key returns
 	firstUnstored map[string]uint64        // each station's first record that failed to be stored
 	storeErr      error                    // set if a record could not be stored, which forces a resend
-	// generation is incremented at each rewind, which invalidates the outstanding Acks.
+	// generation is incremented whenever rewindAfterLoss forgets the unacknowledged records. Acks from an earlier
+	// generation are then ignored.
 	generation int
 	inFlight   int
 }
 
-// A stationQueue holds one station's records that Read has returned but the book does not cover yet, in order.
+// A stationQueue holds one station's miniSEED records in order, from when Read returns them until they and all earlier
+// ones are stored.
 type stationQueue struct {
 	last    uint64 // the sequence number of the last record returned
 	unacked []record
@@ -46,7 +49,8 @@ type record struct {
 	done bool
 }
 
-// maxInFlight bounds the unacknowledged records. It is well above the 1,000 that the intake's queue holds.
+// maxInFlight bounds the miniSEED records that have been read but not yet stored. It is well above the 1,000 messages
+// that the queue of sensorio.Intake holds.
 const maxInFlight = 10_000
 
 // New returns a Source that is not connected yet.
@@ -127,8 +131,8 @@ func (s *Source) handshake() (err error) {
 	return h.send("END")
 }
 
-// closeOnCancel closes the connection when ctx is done, which unblocks any I/O on it. The returned function cancels
-// that.
+// closeOnCancel closes the connection when ctx is done, which unblocks any I/O on it. Call the returned function to
+// stop watching ctx.
 func (s *Source) closeOnCancel(ctx context.Context) func() bool {
 	conn := s.conn
 	return context.AfterFunc(ctx, func() { _ = conn.Close() })
@@ -149,8 +153,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 	raw := sensorio.Raw{Peer: s.cfg.Address, MediaType: MediaType, Bytes: p.record}
 	if !s.stations[p.station] {
-		// The station was not requested, or its codes are unreadable. Pass the record to the decoder, but do not track
-		// it in the book.
+		// The station was not requested, or its codes are unreadable. Pass the record to the decoder, but do not save
+		// its sequence number.
 		return raw, nil, nil
 	}
 	return raw, s.trackRecord(p), nil
@@ -178,11 +182,12 @@ func (s *Source) next(ctx context.Context) (packet, error) {
 	}
 }
 
-// packet reads one packet. If the server is silent for half of the timeout, packet sends one keepalive (INFO ID).
+// packet reads one packet. If the server is silent for half of the timeout, the method sends the command INFO ID once,
+// as a keepalive.
 func (s *Source) packet(ctx context.Context) (packet, error) {
 	defer s.closeOnCancel(ctx)()
 	for asked := false; ; asked = true {
-		_ = s.conn.SetDeadline(time.Now().Add(s.cfg.Timeout / 2)) // if the connection is closed, Peek fails too
+		_ = s.conn.SetDeadline(time.Now().Add(s.cfg.Timeout / 2)) // on a closed connection Peek reports the error
 		_, err := s.r.Peek(1)
 		switch {
 		case err == nil:
@@ -201,7 +206,7 @@ func (s *Source) packet(ctx context.Context) (packet, error) {
 	}
 }
 
-// Close closes the connection and saves the book.
+// Close closes the connection and saves the stations' sequence numbers to disk.
 func (s *Source) Close() error {
 	s.disconnect()
 	return s.cfg.Book.Save()

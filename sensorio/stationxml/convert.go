@@ -49,8 +49,8 @@ func (d *document) inventory() (*Inventory, error) {
 	return inv, nil
 }
 
-// maxProblems bounds the invalid channels that an Inventory lists. maxFatalProblems bounds those in the error for a
-// document without any valid channel.
+// maxProblems bounds the invalid channels that an Inventory lists. If a document has no valid channel at all,
+// maxFatalProblems bounds the problems that the returned error lists.
 const (
 	maxProblems      = 100
 	maxFatalProblems = 10
@@ -104,8 +104,8 @@ func (c *channel) channel(network, station string) (out Channel, err error) {
 	return out, out.check()
 }
 
-// fixed returns the number as a multiple of unit. It rejects a unit attribute other than in, and a datum other than WGS
-// 84.
+// fixed returns the number as an integer multiple of unit. It returns an error if the XML element declares a unit other
+// than the one that the argument "in" names, or a geodetic datum other than WGS 84.
 func (n *number) fixed(name string, unit *big.Rat, in string) (int64, error) {
 	if n.Unit != "" && !strings.EqualFold(n.Unit, in) {
 		return 0, malformed("%s in %.20q: the standard has %s", name, n.Unit, in)
@@ -183,8 +183,8 @@ func (inv *Inventory) document() (*document, error) {
 	return d, nil
 }
 
-// lastOrAppend returns the last element of list if it satisfies is. Otherwise it appends a zero element and returns
-// that.
+// lastOrAppend returns the last element of list if the predicate accepts that element. Otherwise it appends a zero
+// element and returns the new element.
 func lastOrAppend[T any](list *[]T, is func(*T) bool) *T {
 	if n := len(*list); n == 0 || !is(&(*list)[n-1]) {
 		var fresh T

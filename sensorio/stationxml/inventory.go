@@ -17,14 +17,16 @@ type Inventory struct {
 	Source   string
 	Created  treaty.Time
 	Channels []Channel
-	// Problems has an error for each channel or epoch of the document that was omitted as invalid.
+	// Problems has an error for each of the document's channel entries that was omitted as invalid.
 	Problems []error
 }
 
-// A Channel is one epoch of a channel: its metadata during a period in which they do not change.
+// A Channel describes one channel of a station during one epoch: a period in which the channel's position and other
+// metadata do not change.
 type Channel struct {
 	ID miniseed.SourceID
-	// Begin and End bound the epoch. An End of 0 means that it is open-ended.
+	// Begin and End bound the period in which this description is valid. An End of 0 means that the period is
+	// open-ended.
 	Begin, End treaty.Time
 	// LatE7 and LonE7 are in 1e-7 degree (WGS-84). ElevationMm is the sensor's own height above sea level, and DepthMm
 	// its depth below the ground.
@@ -51,7 +53,7 @@ const (
 	maxText     = 1024
 )
 
-// Find returns the epoch of a channel that contains the time at, and reports whether there is one.
+// Find returns the description of a channel that is valid at the given time, and reports whether there is one.
 func (inv *Inventory) Find(id miniseed.SourceID, at treaty.Time) (Channel, bool) {
 	for _, c := range inv.Epochs(id) {
 		if at >= c.Begin && (c.End == 0 || at < c.End) {
@@ -61,7 +63,7 @@ func (inv *Inventory) Find(id miniseed.SourceID, at treaty.Time) (Channel, bool)
 	return Channel{}, false
 }
 
-// Epochs returns all epochs of a channel, sorted by time.
+// Epochs returns all descriptions of a channel, one for each period of unchanged metadata, sorted by time.
 func (inv *Inventory) Epochs(id miniseed.SourceID) []Channel {
 	first, _ := slices.BinarySearchFunc(inv.Channels, id, func(c Channel, id miniseed.SourceID) int {
 		return compareID(c.ID, id)
@@ -73,8 +75,8 @@ func (inv *Inventory) Epochs(id miniseed.SourceID) []Channel {
 	return inv.Channels[first:n:n]
 }
 
-// Pose returns the sensor's position. undulationMm is the geoid's height above the ellipsoid there. sigmaMm is the
-// default for a position without a stated error.
+// Pose returns the sensor's position. undulationMm is the height of sea level (the geoid) above the WGS 84 ellipsoid at
+// the sensor. sigmaMm is the default for a position without a stated error.
 func (c Channel) Pose(undulationMm, sigmaMm int64) treaty.Pose {
 	if c.SigmaMm > 0 {
 		sigmaMm = c.SigmaMm
@@ -85,12 +87,14 @@ func (c Channel) Pose(undulationMm, sigmaMm int64) treaty.Pose {
 	}
 }
 
-// Height returns the inventory's elevation above sea level, as the original of the height that Pose computes.
+// Height returns the elevation above sea level as the document states it. Pose converts that value to a height above
+// the ellipsoid, and a detection keeps this original for audits.
 func (c Channel) Height() treaty.Original {
 	return treaty.Original{Field: "hae_m", Value: fmt.Sprintf("%v m", float64(c.ElevationMm)/1000), Datum: "MSL"}
 }
 
-// Pascals returns the sound pressure of one count, or 0 unless the channel's sensitivity converts Pa to counts.
+// Pascals returns the sound pressure, in pascals, that one count (one step of the digitiser's output) stands for. It
+// returns 0 unless the channel's sensitivity is in counts per pascal.
 func (c Channel) Pascals() float64 {
 	s := c.Sensitivity
 	if s == nil || !strings.EqualFold(s.Input, "Pa") || !strings.HasPrefix(strings.ToLower(s.Output), "count") {
@@ -140,14 +144,14 @@ func (c *Channel) check() error {
 	return nil
 }
 
-// sortAndDropOverlaps sorts the channels, and removes all epochs that overlap, because the sensor's position is
-// ambiguous during them. It returns an error for each overlap.
+// sortAndDropOverlaps sorts the channels. It removes all descriptions of a channel whose periods overlap, because the
+// sensor's position is ambiguous during them. It returns an error for each overlap.
 func (inv *Inventory) sortAndDropOverlaps() (errs []error) {
 	slices.SortStableFunc(inv.Channels, func(a, b Channel) int {
 		return cmp.Or(compareID(a.ID, b.ID), cmp.Compare(a.Begin, b.Begin))
 	})
 	overlaps := make([]bool, len(inv.Channels))
-	last := 0 // the index of the earlier epoch that ends latest
+	last := 0 // of the channel's entries before i, the index of the one whose period ends last
 	for i := 1; i < len(inv.Channels); i++ {
 		a, b := &inv.Channels[last], &inv.Channels[i]
 		if a.ID == b.ID && (a.End == 0 || a.End > b.Begin) {

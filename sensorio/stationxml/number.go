@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// numberPattern matches an xsd:double of reasonable size. It bounds the exponent, which big.Rat would otherwise expand.
+// numberPattern matches an XML floating-point number (xsd:double) of reasonable size. It bounds the exponent, because
+// big.Rat would expand a large one into a huge integer.
 var numberPattern = regexp.MustCompile(`^[+-]?[0-9]{1,20}(\.[0-9]{0,30})?([eE][+-]?[0-9]{1,2})?$`)
 
 // fixed parses text and returns it as a multiple of unit, rounded half away from zero.
@@ -36,7 +37,7 @@ var (
 	microradian = big.NewRat(57295779513082, 1e18)
 )
 
-// text formats v multiples of unit as a decimal of at most 12 places. It is the inverse of fixed.
+// text formats the value v times unit as a decimal of at most 12 places. It is the inverse of the function fixed.
 func text(v int64, unit *big.Rat) string {
 	s := new(big.Rat).Mul(new(big.Rat).SetInt64(v), unit).FloatString(12)
 	return strings.TrimRight(strings.TrimRight(s, "0"), ".")
@@ -45,8 +46,9 @@ func text(v int64, unit *big.Rat) string {
 // layouts lists the accepted forms of xsd:dateTime. A time without a zone is UTC, as the standard specifies.
 var layouts = []string{"2006-01-02T15:04:05.999999999Z07:00", "2006-01-02T15:04:05.999999999", "2006-01-02"}
 
-// Epochs are unbounded outside these years. Documents write years such as 2599 or 9999 for "until further notice", and
-// no record is older than 1970.
+// A channel's period is unbounded if it starts before firstYear, or ends in the year openEnded or later. Documents
+// write years such as 2599 or 9999 for "until further notice", and no recording that Truceline handles is older than
+// 1970.
 const (
 	firstYear = 1970
 	openEnded = 2200

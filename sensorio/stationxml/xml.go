@@ -85,7 +85,8 @@ type tokenFilter struct {
 	xml.TokenReader
 	depth int
 	skip  int // the depth of the foreign element being skipped, or 0
-	// parts counts the networks, stations and channels. They are limited because each takes more memory than its text.
+	// parts counts the networks, stations and channels. Their number is limited, because each takes more memory once
+	// parsed than it does as XML text.
 	parts int
 }
 
@@ -150,8 +151,8 @@ func decode(r io.Reader, maxBytes int64) (*Inventory, error) {
 	return d.inventory()
 }
 
-// A tagLimiter bounds the length of each tag. encoding/xml allocates all attributes of a tag, at many times their text
-// size, before tokenFilter can inspect it.
+// A tagLimiter bounds the length of each XML tag. The limit must apply to the raw bytes: encoding/xml allocates all
+// attributes of a tag, at many times the size of their text, before tokenFilter can inspect the tag.
 type tagLimiter struct {
 	io.Reader
 	inside int // bytes since the last <, 0 outside of a tag

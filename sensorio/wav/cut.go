@@ -28,24 +28,27 @@ type Config struct {
 	Now func() treaty.Time
 	// Sensors has one sensor for each channel, in order.
 	Sensors []picker.Sensor
-	// Guest is a template for the channels that Sensors lacks, for a file that is only inspected. A number is appended
-	// to its ID.
+	// Guest, if not nil, is a template for the sensors of channels beyond those that Sensors lists. It serves to
+	// inspect a file whose microphones are not configured. Each copy has a number appended to its ID.
 	Guest *picker.Sensor
-	// Before and After are the durations of audio that are stored before and after each pulse. The defaults of 0.1 s
-	// and 0.4 s suffice to hear a shot and its echo, and to pick them again. Each message is delayed by After.
+	// Before and After are the durations of audio that are stored before and after each pulse (an impulsive sound). The
+	// defaults of 0.1 s and 0.4 s suffice to hear a shot and its echo, and to measure their arrival times again. Each
+	// message is delayed by After, while that audio is collected.
 	Before, After time.Duration
 }
 
-// The limits of Before and After. At 16 kHz and 16 bits, the longest excerpt still fits in one message.
+// The limits of Config.Before and Config.After. At 16 kHz and 16 bits, the longest audio excerpt still fits in one
+// message.
 const (
 	minExcerpt = 100 * time.Millisecond
 	maxExcerpt = 10 * time.Second
-	// maxLiveAfter bounds After for live audio. A detection that is sealed after other nations could have revealed
-	// theirs is not independent evidence.
+	// maxLiveAfter bounds Config.After for live audio, because each detection is delayed by that long. A detection that
+	// is sealed after other nations could have revealed theirs is not independent evidence.
 	maxLiveAfter = time.Second
 )
 
-// CheckAround returns an error if Before or After is out of range. The limit on After is stricter for live audio.
+// CheckAround returns an error if c.Before or c.After, the durations of audio kept around a sound, is out of range. The
+// limit on c.After is stricter for live audio.
 func (c *Config) CheckAround(live bool) error {
 	var errs []error
 	for _, a := range []struct {
@@ -89,26 +92,29 @@ func (c Config) validate(channels int) ([]picker.Sensor, error) {
 	return sensors, nil
 }
 
-// Cut returns a Cutter that finds pulses and microphone outages in audio. It yields each as a message for Decoder, with
-// an excerpt of the audio. The messages are deterministic for a recording, but not for live audio.
+// Cut returns a Cutter that finds pulses (impulsive sounds, such as shots) and microphone outages in audio. It yields
+// each as a message for Decoder, with an excerpt of the audio. The messages are deterministic for a recording, but not
+// for live audio.
 func Cut(r io.Reader, cfg Config) sensorio.Cutter {
 	cfg.Before, cfg.After = cmp.Or(cfg.Before, 100*time.Millisecond), cmp.Or(cfg.After, 400*time.Millisecond)
 	return &cutter{cfg: cfg, from: r}
 }
 
 type cutter struct {
-	cfg           Config
-	from          io.Reader
-	pulses        *Pulses // nil before the first Next
-	sensors       []picker.Sensor
-	live          *liveClock
-	buffer        buffer
-	pending       []pendingDetection
-	dead          []deadRun     // indexed by channel
-	statusPeriod  []treaty.Time // for each channel, the period of its last heartbeat status
+	cfg     Config
+	from    io.Reader
+	pulses  *Pulses // nil before the first Next
+	sensors []picker.Sensor
+	live    *liveClock
+	buffer  buffer
+	pending []pendingDetection
+	dead    []deadRun // indexed by channel
+	// statusPeriod holds, for each channel, the number of the time slot in which it last reported an OK status. There
+	// is at most one such status in each slot.
+	statusPeriod  []treaty.Time
 	out           []sensorio.Piece
 	err           error
-	startOriginal treaty.Original // the local time from which the start was converted, if any
+	startOriginal treaty.Original // the file name's local time, kept for audits if the start was converted from it
 }
 
 // A pendingDetection is a detection that waits for the rest of its audio excerpt.
@@ -182,7 +188,9 @@ func (c *cutter) block() {
 			if k.Time = c.live.date(k.Time); k.Time == 0 {
 				return
 			}
-			k.Cell = k.Time // a restarted stream would align its cells differently, so use the exact time
+			// Cell, which identifies the sound, is normally its time rounded down to a grid. A restarted live stream
+			// would align that grid differently, so use the exact time.
+			k.Cell = k.Time
 		}
 		c.pending = append(c.pending, pendingDetection{ch, at, c.sensors[ch].Detection(k, treaty.Hash{})})
 	})
@@ -237,8 +245,9 @@ func (c *cutter) emitHeartbeat(ch int) {
 	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.buffer.next * int64(c.buffer.frameSize())})
 }
 
-// reportOmitted reports the gap g, in which a triggered recorder stored no audio, on every channel. The first n pending
-// detections precede the gap. They are emitted at once, so that their excerpts do not include audio from after it.
+// reportOmitted reports the gap g on every channel. During that gap the recorder stored no audio, because it is
+// triggered only by loud sounds. The first n pending detections precede the gap. They are emitted at once, so that
+// their excerpts do not include audio from after the gap.
 func (c *cutter) reportOmitted(n int, g treaty.Gap) {
 	for _, w := range c.pending[:n] {
 		c.emit(w)
@@ -250,11 +259,13 @@ func (c *cutter) reportOmitted(n int, g treaty.Gap) {
 	}
 }
 
-// OpenGapCause is the cause of a microphone outage that is still in progress. It is signed: do not reword it.
+// OpenGapCause is the text that a gap detection gives as its cause while the microphone's outage is still in progress.
+// The text becomes part of signed evidence, so do not reword it.
 const OpenGapCause = "samples stand still, or are no numbers"
 
-// trackDeadRun reports a gap when a channel's outage begins and another when it ends, but none for the blocks in
-// between. lost is the number of unusable samples in the current block, which starts at from.
+// trackDeadRun reports one gap when a channel's outage begins and another when it ends, but none for the blocks of
+// samples in between. The argument lost is the number of unusable samples in the current block, and from is that
+// block's start time.
 func (c *cutter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
 	until := c.pulses.time(c.pulses.done)
 	was := &c.dead[ch]
@@ -310,26 +321,30 @@ func (c *cutter) emit(w pendingDetection) {
 	c.out = append(c.out, sensorio.Piece{Bytes: b, Read: c.buffer.next * int64(c.buffer.frameSize())})
 }
 
-// A liveClock dates the samples of a live stream by their arrival. No sample arrives before it was taken, so the
-// smallest delay among the recent blocks is the best estimate of the stream's offset. The sensor's clock sigma must
-// cover the latency that remains. After a stream loses samples, its times are too early until liveBlocks more blocks
-// have arrived.
+// A liveClock dates the samples of a live stream by their arrival. For each block of samples it measures a delay: the
+// arrival time minus the time obtained by counting samples. No sample arrives before it was taken, so the smallest
+// recent delay is the best correction to the counted time.
+//
+// The sensor's clock sigma must cover the latency that remains. After a stream loses samples, its times are too early
+// until liveBlocks more blocks have arrived.
 type liveClock struct {
 	now    func() treaty.Time
 	start  treaty.Time
-	delays [liveBlocks]treaty.Time // each block's arrival time minus its time by sample count
+	delays [liveBlocks]treaty.Time // each block's arrival time minus its time as counted from the sample rate
 	blocks int
 }
 
 const (
-	// liveBlocks is the number of recent blocks whose delays are compared: 22 s at 12 kHz.
+	// liveBlocks is the number of recent blocks of samples among which a liveClock takes the smallest delay. At 12 kHz
+	// they span 22 s.
 	liveBlocks = 64
-	// liveSettle is the number of blocks to read before reporting anything. The data that a pipe had buffered when it
-	// was opened is older than its arrival suggests.
+	// liveSettle is the number of blocks of live audio to read before reporting anything. The first blocks cannot be
+	// dated by their arrival, because they may have waited in the pipe's buffer before it was opened.
 	liveSettle = 16
 )
 
-// observe records the arrival of a block. end is the block's end time by sample count.
+// observe records the arrival of a block of samples. The argument end is the block's end time, as counted from the
+// sample rate.
 func (l *liveClock) observe(end treaty.Time) {
 	l.delays[l.blocks%liveBlocks] = l.now() - end
 	l.blocks++
@@ -339,7 +354,8 @@ func (l *liveClock) shift() treaty.Time {
 	return slices.Min(l.delays[:min(l.blocks, liveBlocks)])
 }
 
-// date converts a time by sample count to clock time. It returns 0 during the first liveSettle blocks.
+// date converts a time that was counted from the sample rate to clock time. It returns 0 during the first liveSettle
+// blocks.
 func (l *liveClock) date(t treaty.Time) treaty.Time {
 	if l.blocks < liveSettle {
 		return 0
@@ -348,13 +364,13 @@ func (l *liveClock) date(t treaty.Time) treaty.Time {
 }
 
 const (
-	// maxPickLatency is an upper bound on the delay between an onset and the picker's report of it.
+	// maxPickLatency is an upper bound on the delay between the start of a sound and its detection by package picker.
 	maxPickLatency = 100 * time.Millisecond
 	// maxSound bounds an excerpt in bytes, so that its base64 form fits in one message of the raw log.
 	maxSound = 700 << 10
 )
 
-// A frameBuffer holds the most recent frames of a recording in their original encoding.
+// A buffer holds the most recent frames (one sample of each channel) of a recording, in their original encoding.
 type buffer struct {
 	Format
 	b    []byte

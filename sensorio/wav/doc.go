@@ -1,10 +1,10 @@
-// Package wav reads WAV (RIFF and RF64) and raw PCM, with the time of each sample, and finds pulses with package
-// picker. docs/integrators/formats.md has the interpretation. StartOf finds a recording's start time.
+// Package wav reads WAV (RIFF and RF64) and raw PCM audio, with the time of each sample. It uses package picker to find
+// pulses: impulsive sounds such as shots. docs/integrators/formats.md has the interpretation. StartOf finds a
+// recording's start time.
 //
-// A frame is one sample of each channel, and a pulse is an impulsive sound such as a shot. A picker needs earlier
-// samples, and a decoder must be stateless. So pulses are picked before the raw log, which stores each with an excerpt
-// of the audio around it.
+// Finding a pulse requires the earlier samples, but a decoder must be stateless. So pulses are found before anything is
+// stored, and the raw log stores each pulse with an excerpt of the audio around it.
 //
-// Memory is bounded whatever the header claims. A truncated file yields its samples and then an error. Samples are
-// fractions of full scale.
+// A frame is one sample of each channel. Samples are fractions of full scale. Memory is bounded whatever the header
+// claims. A truncated file yields its samples and then an error.
 package wav

@@ -14,8 +14,8 @@ import (
 var (
 	// A date and time as recorders write them in file names: 20260512_081500, 2026-05-12T08-15-00.250.
 	timeInName = regexp.MustCompile(`(?:^|\D)(\d{4})-?(\d\d)-?(\d\d)[T_ -]?(\d\d)[-:]?(\d\d)[-:]?(\d\d)(?:[.,](\d{1,9}))?(?:\D|$)`)
-	// A time on the 12-hour clock: 2026-05-12 8.15.00 PM, 20260512_081500pm. AM followed by a digit is a recorder's
-	// name.
+	// A time on the 12-hour clock: 2026-05-12 8.15.00 PM, 20260512_081500pm. "AM" followed by a digit does not match,
+	// because that is a recorder's name.
 	twelveHours = regexp.MustCompile(
 		`(?i)(\d{4}-?\d\d-?\d\d)(?:[T_ -]| at )?(\d\d?)[-:._]?(\d\d)[-:._]?(\d\d(?:[.,]\d{1,9})?)[ _\x{a0}\x{202f}-]?([AP])\.?M([^a-z\d]|$)`)
 	// Three digits after the time, as in 20260512_081500_250.
@@ -70,9 +70,11 @@ func stampInName(name string) (s stamp, ok bool, err error) {
 	return s, true, err
 }
 
-// TimeInName returns the time in a file name, which recorders set to the time of the first sample. A UTC offset in the
-// name takes precedence. Otherwise offset gives local time minus UTC, and it is an error if offset is nil. ok is false
-// if the name contains no time.
+// TimeInName returns the time in a file name, which recorders set to the time of the first sample. ok is false if the
+// name contains no time.
+//
+// If the name states a UTC offset, that is used. Otherwise the argument offset must give local time minus UTC, and it
+// is an error if that argument is nil.
 func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err error) {
 	s, ok, err := stampInName(name)
 	if !ok || err != nil {
@@ -86,8 +88,9 @@ func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err
 	return t, true, err
 }
 
-// localTimeOriginal returns the file name as the original of a detection's time, if the name gives start in a local
-// time other than UTC. That is the case if the two differ by a valid UTC offset. Otherwise it returns the zero value.
+// localTimeOriginal returns the file name as an Original, for audits, if the recording's start was converted from a
+// local time in that name. It assumes so if the name's time differs from start by a valid UTC offset other than 0.
+// Otherwise it returns the zero value.
 func localTimeOriginal(name string, start treaty.Time) treaty.Original {
 	s, _, ok := localTime(name)
 	apart := s.local.Sub(start.Std())

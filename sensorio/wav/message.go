@@ -13,8 +13,8 @@ import (
 // MediaType is the media type of this package's messages: a detection with an audio excerpt.
 const MediaType = "application/json; profile=sound"
 
-// A message is one pulse, gap or status. It holds the detection in canonical NDJSON, and a playable WAV excerpt of its
-// channel.
+// A message is one impulsive sound, gap or status, as stored in the raw log. It holds the detection in Truceline's
+// canonical JSON form (package ndjson), and a playable WAV excerpt of the detection's channel.
 type message struct {
 	Detection json.RawMessage `json:"detection"`
 	Sound     []byte          `json:"sound"`

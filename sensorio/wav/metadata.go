@@ -19,16 +19,20 @@ const (
 
 // Patterns for the start time that recorders write into a file's metadata.
 var (
-	// AudioMoth's comment in the LIST chunk: Recorded at 08:15:00.250 12/05/2026 (UTC+2) by AudioMoth ...
+	// The comment that AudioMoth recorders write in the LIST chunk: Recorded at 08:15:00.250 12/05/2026 (UTC+2) by
+	// AudioMoth ...
 	recordedAt = regexp.MustCompile(`Recorded at (\d\d:\d\d:\d\d)(?:\.(\d+))? (\d\d/\d\d/\d{4}) \(UTC([^)]{0,12})\)`)
-	// The timestamp of GUANO metadata in the guan chunk, or of Wildlife Acoustics in the wamd chunk.
+	// The timestamp in the "guan" chunk (GUANO, a metadata format of wildlife recorders), or in the "wamd" chunk of
+	// recorders from Wildlife Acoustics.
 	guanoTimestamp = regexp.MustCompile(`(?s)(?:Timestamp: *|\x05\x00....)(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?([ -~]{0,16})`)
-	// The creation date (ICRD) in the LIST chunk. Editors write one too, so it counts only if it has a UTC offset.
+	// The creation date (ICRD) in the LIST chunk. Sound editors also write that date, so it is accepted only if it has
+	// a UTC offset.
 	created = regexp.MustCompile(`(?s)ICRD....(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?( ?(?:[Z+-]|UTC|GMT)[ -~]{0,12})`)
 	// The UTC offset that may follow a time.
 	trailingOffset = regexp.MustCompile(`^ ?\(?(?:UTC|GMT|Z|(?:UTC|GMT)?([+-])(\d\d?)(?::?(\d\d))?(?::00)?)(?:[ ),;]|$)`)
 	mayBeOffset    = regexp.MustCompile(`^ ?\(?(?:[+-]|UTC|GMT)`)
-	// EBU Tech 3285 allows a hyphen, underscore, colon, space or full stop between the numbers of a date or time.
+	// The Broadcast Wave standard (EBU Tech 3285) allows a hyphen, underscore, colon, space or full stop between the
+	// numbers of a date or time.
 	separators = regexp.MustCompile(`[-_: .]`)
 )
 
@@ -79,9 +83,9 @@ func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 	return timecode(broadcast, rate)
 }
 
-// timecode returns the time of the first sample from a bext chunk (EBU Tech 3285), whose TimeReference counts samples
-// since midnight. It accepts the chunk only if TimeReference agrees with the origination time. Otherwise an editor
-// wrote it, with the time of export and an offset into its project.
+// timecode returns the time of the first sample from a Broadcast Wave chunk ("bext", EBU Tech 3285). The chunk has an
+// origination time in whole seconds, and a TimeReference that counts samples since midnight. It is accepted only if the
+// two agree. If they disagree, a sound editor wrote them as the time of export and a position in its project.
 func timecode(b []byte, rate int64) (s stamp, ok bool) {
 	const date, samples, end = 320, 338, 346
 	if len(b) < end || rate == 0 || !s.set("20060102150405", separators.ReplaceAllString(string(b[date:samples]), ""), "") {

@@ -13,17 +13,19 @@ import (
 // blockFrames is the number of frames that are read and processed at a time.
 const blockFrames = 4096
 
-// Pulses finds the pulses in all channels of a Reader, block by block.
+// Pulses finds the impulsive sounds, such as shots, in all channels of a Reader. It processes one block of samples at a
+// time.
 type Pulses struct {
 	r       *Reader
 	start   treaty.Time
 	done    int64 // the number of frames processed
 	pickers []*picker.Picker
-	cell    treaty.Time // the width of the time cells to which picks are assigned
+	cell    treaty.Time // a sound's time is rounded down to a multiple of this, to identify the sound
 	block   [][]float64
 	joints  []picker.Joint // each channel's unusable samples in the last block
-	// A triggered recording last omitted audio before lastOmissionFrame. omittedTotal is the omitted time including
-	// that omission, and omittedBefore excluding it.
+	// A triggered recorder omits quiet audio from its file. lastOmissionFrame is the first frame after the latest
+	// omission. omittedTotal is the duration of all omissions so far, and omittedBefore is the same without the latest
+	// one.
 	lastOmissionFrame           int64
 	omittedTotal, omittedBefore treaty.Time
 }
@@ -45,7 +47,8 @@ func NewPulses(r *Reader, start treaty.Time, cfg picker.Config) (*Pulses, error)
 	return p, nil
 }
 
-// time returns the time of a frame, including any omitted audio before it. The method frame is its inverse.
+// time returns the time of a frame. It accounts for any quiet audio that the recorder omitted before that frame. The
+// method frame is its inverse.
 func (p *Pulses) time(frame int64) treaty.Time { return p.addOmitted(p.start + p.duration(frame)) }
 
 func (p *Pulses) frame(at treaty.Time) int64 {
@@ -62,7 +65,8 @@ func (p *Pulses) duration(frames int64) treaty.Time {
 	return treaty.Time(frames/rate*1e9 + frames%rate*1e9/rate)
 }
 
-// addOmitted adds the omitted audio before at to a time that was computed by counting frames.
+// addOmitted corrects a time that was computed by counting frames. It adds the duration of the quiet audio that the
+// recorder omitted before that time.
 func (p *Pulses) addOmitted(at treaty.Time) treaty.Time {
 	if at < p.start+p.duration(p.lastOmissionFrame) {
 		return at + p.omittedBefore
@@ -70,9 +74,11 @@ func (p *Pulses) addOmitted(at treaty.Time) treaty.Time {
 	return at + p.omittedTotal
 }
 
-// Next processes the next block, and calls emit for each pulse whose onset is now known, ordered by channel and then by
-// time. It returns io.EOF at the end. Pulses that were emitted before an error remain valid. The pickers keep their
-// noise estimates across omitted audio; after a reset they would miss the sound that triggered the recorder.
+// Next processes the next block of samples, and calls emit for each impulsive sound whose start is now known, ordered
+// by channel and then by time. It returns io.EOF at the end. Sounds that were emitted before an error remain valid.
+//
+// If the recorder omitted quiet audio, the detectors keep their noise estimates across the omission. If they were
+// reset, they would miss the sound that made the recorder resume.
 func (p *Pulses) Next(emit func(channel int, k picker.Pick)) error {
 	n, err := p.r.Read(p.block)
 	if p.r.omittedFrames > 0 {

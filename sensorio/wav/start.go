@@ -14,13 +14,14 @@ type stamp struct {
 	local  time.Time      // the wall-clock time, represented as if it were UTC
 	unit   time.Duration  // the resolution of local
 	offset *time.Duration // the UTC offset, or nil if none is stated
-	// byAudioMoth is set for an AudioMoth, which starts exactly on the second unless it states milliseconds.
+	// byAudioMoth is set if the recorder is an AudioMoth. That model starts exactly on a full second, unless it states
+	// milliseconds.
 	byAudioMoth bool
-	// number is the three digits after the time in a name, or -1. An AudioMoth writes milliseconds there, and other
-	// recorders the recording's number.
+	// number is the three-digit number that follows the time in a file name, or -1 if there is none. AudioMoth
+	// recorders write milliseconds there, and other recorders write the recording's serial number.
 	number int
-	// timeReference is the first sample's time in a bext chunk, set only if it disagrees with the origination time in
-	// local.
+	// timeReference is the first sample's time according to the sample count in a Broadcast Wave ("bext") chunk. It is
+	// set only if it disagrees with the same chunk's origination time, which the field local then holds.
 	timeReference time.Time
 	err           error // set if the stated offset is unreadable
 }
@@ -79,7 +80,7 @@ func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok
 	return Start{utc, s.unit / 2}, true, err
 }
 
-// utc converts the stamp to UTC, using its own offset or else zone.
+// utc converts the stamp to UTC. It uses the stamp's own UTC offset or, if the stamp has none, the given time zone.
 func (s stamp) utc(name string, zone localtime.Zone) (treaty.Time, error) {
 	if s.offset != nil {
 		zone = localtime.Fixed(*s.offset)
@@ -96,14 +97,16 @@ func (s stamp) utc(name string, zone localtime.Zone) (treaty.Time, error) {
 	return treaty.TimeOf(s.local.Add(-offset)), nil
 }
 
-// mergeStamps combines the stamp n from a file's name with the stamp c from its metadata. It keeps the finer time, and
-// the offset that either states. The two must agree, except that they may differ by a multiple of 15 minutes if exactly
-// one states an offset.
+// mergeStamps combines the start time n from a file's name with the start time c from its metadata. It keeps the time
+// with the finer resolution, and the UTC offset that either states.
+//
+// It returns an error unless the two times agree. If exactly one of them states an offset, they may be in different
+// time zones, so they may then differ by a multiple of 15 minutes.
 func mergeStamps(name string, n, c stamp) (stamp, error) {
 	if c.byAudioMoth && c.unit == time.Second && n.number >= 0 {
 		n.local, n.unit = n.local.Add(time.Duration(n.number)*time.Millisecond), time.Millisecond
 	}
-	var shift time.Duration // converts the name's local time to the metadata's
+	var shift time.Duration // the amount to add to the name's local time to get the metadata's local time
 	if n.offset != nil && c.offset != nil {
 		shift = *c.offset - *n.offset
 	}

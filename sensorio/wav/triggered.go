@@ -11,25 +11,28 @@ import (
 )
 
 const (
-	// omittedBlockSize is the unit, in bytes, in which an AudioMoth's triggered recording omits quiet audio. A marker
-	// block of the same size replaces each omitted run.
+	// omittedBlockSize is the unit, in bytes, in which an AudioMoth recorder omits quiet audio from a triggered
+	// recording. One marker block of the same size replaces each run of omitted blocks.
 	omittedBlockSize = 512
-	// markerDigits is the number of samples at the start of a marker that encode the number of omitted blocks. They are
-	// binary digits, lowest first, with 1 for a one and -1 for a zero.
+	// markerDigits is the number of samples at the start of a marker block that encode how many blocks of audio were
+	// omitted. Each sample is one binary digit, lowest first, with 1 for a one and -1 for a zero.
 	markerDigits = 32
-	// maxOmitted bounds one omitted run. It exceeds a recorder's longest recording period.
+	// maxOmitted bounds the duration of quiet audio that a file may omit at one place. It exceeds a recorder's longest
+	// recording period.
 	maxOmitted = 24 * time.Hour
 )
 
-// AudioMoth marks a triggered recording with a T after the time in its name, and states the trigger in its comment.
-// Only such files are searched for markers, because a fade to digital silence can look like one.
+// In a triggered recording, an AudioMoth recorder replaces quiet audio with marker blocks. It writes a T after the time
+// in such a file's name, and states the trigger in the file's comment. Only these files are searched for markers,
+// because a fade to digital silence can look like a marker.
 var (
 	triggeredName    = regexp.MustCompile(`(?i)(?:_\d{6}(?:_\d{3})?|^\d{6}|^[\dA-F]{8})T[._ (]`)
 	triggeredComment = regexp.MustCompile(`Amplitude threshold was|Frequency trigger`)
 )
 
-// enableTriggered makes Read recognize markers, and report the omitted audio in omittedFrames. It is unsuitable for
-// live audio, because it reads ahead.
+// enableTriggered makes Read recognize the marker blocks with which a triggered recorder replaces quiet audio. Read
+// then reports the amount of omitted audio in omittedFrames. This is unsuitable for live audio, because it requires
+// reading ahead.
 func (r *Reader) enableTriggered() {
 	if r.Channels == 1 && r.Encoding == Int16 && !r.BigEndian {
 		r.ahead = bufio.NewReaderSize(r.r, 1<<14)
@@ -37,8 +40,8 @@ func (r *Reader) enableTriggered() {
 	}
 }
 
-// skipMarkers consumes any markers at the current position, and sets omittedFrames. It returns the number of bytes, at
-// most want, that can be read before the next marker.
+// skipMarkers consumes any markers of omitted audio at the current position, and sets omittedFrames. It returns the
+// number of bytes that can be read before the next marker, up to the limit want.
 func (r *Reader) skipMarkers(want int64) (int64, error) {
 	r.omittedFrames = 0
 	for {
@@ -67,8 +70,9 @@ func (r *Reader) skipMarkers(want int64) (int64, error) {
 	}
 }
 
-// findMarker returns the offset of the first marker in b, or -1, and the number of blocks that it replaces. It tries
-// every sample, because an editor that rewrites the header can shift a marker off its block boundary.
+// findMarker searches b for the first marker of omitted audio. It returns the marker's offset, or -1 if there is none,
+// and the number of audio blocks that the marker replaces. It tries every sample, because a sound editor that rewrites
+// the header can shift a marker off its block boundary.
 func findMarker(b []byte) (at int, blocks int64) {
 	digits := 0 // the number of consecutive samples of 1 or -1 so far
 	for i := 0; i+1 < len(b); i += 2 {
@@ -84,7 +88,8 @@ func findMarker(b []byte) (at int, blocks int64) {
 						blocks |= 1 << k
 					}
 				}
-				if blocks != 0 && blocks != 1<<markerDigits-1 { // all-equal digits are the tail of a fade, not a marker
+				// If the samples are all 1 or all -1, they are the end of a fade to silence, not a marker.
+				if blocks != 0 && blocks != 1<<markerDigits-1 {
 					return at, blocks
 				}
 				blocks = 0

@@ -31,7 +31,7 @@ var (
 
 // offsetInName returns the UTC offset that a file name states, or nil if it states none. rest is the part of the name
 // after its time. An ambiguous offset is an error, because a mistake of one hour could attribute a shot to the wrong
-// battery.
+// artillery unit.
 func offsetInName(name, rest string) (*time.Duration, error) {
 	if m := offsetAfterTime.FindStringSubmatch(rest); m != nil {
 		if d := offsetOf(m[1], m[2], m[3]); d != nil {

@@ -73,11 +73,13 @@ type Reader struct {
 	left int64 // the remaining bytes of samples, or -1 to read until EOF
 	torn bool  // tolerate an incomplete last frame
 	buf  []byte
-	// For a triggered recording, ahead buffers r so that markers can be found, and omittedFrames is the number of
-	// frames that the recorder omitted before the frames of the last Read.
+	// These fields serve a triggered recording, in which markers replace quiet audio. The field named ahead buffers r,
+	// so that the markers can be found. omittedFrames is the number of frames that the recorder omitted just before the
+	// frames of the last Read.
 	ahead         *bufio.Reader
 	omittedFrames int64
-	// hasTrigger is set if a comment before the samples states a trigger.
+	// hasTrigger is set if a comment in the header states that the recorder was triggered by sound, and so omitted
+	// quiet audio.
 	hasTrigger bool
 }
 
@@ -102,7 +104,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if id != "RIFF" && id != "RF64" || string(head[8:]) != "WAVE" {
 		return nil, malformed("it begins with %q and %q, not RIFF or RF64 and WAVE", id, head[8:])
 	}
-	out, data := &Reader{r: r}, int64(-1) // data is the samples' size from the ds64 chunk, or -1
+	out, data := &Reader{r: r}, int64(-1) // data is the samples' 64-bit size from an RF64 file's ds64 chunk, or -1
 	at := int64(len(head))
 	for skipped, chunks := int64(0), 0; ; chunks++ {
 		if chunks == maxChunks {
@@ -152,16 +154,19 @@ func NewReader(r io.Reader) (*Reader, error) {
 	}
 }
 
-// isPlaceholderSize reports whether a size is one that writers put in a header until they know the real one: 0, or
-// nearly the maximum of 31 or 32 bits. It remains there if the writer used a pipe (ffmpeg, sox, arecord) or lost power.
+// isPlaceholderSize reports whether a size is a placeholder that writers put in a header until they know the real size:
+// 0, or nearly the maximum of 31 or 32 bits. The placeholder stays in the file if the writer wrote to a pipe (ffmpeg,
+// sox, arecord) or lost power.
 func isPlaceholderSize(size int64) bool {
 	const about = 8192
 	return size == 0 || size >= 1<<32-about && size < 1<<32 || size >= 1<<31-about && size <= 1<<31
 }
 
-// begin validates the sizes at the start of the data chunk, and sets the number of bytes to read. n is the size in the
-// chunk's header, and data the size from ds64. size is the RIFF size, which excludes the first 8 bytes, and at is the
-// current file offset.
+// begin validates the sizes at the start of the data chunk, and sets the number of bytes to read. Its arguments are:
+//   - n, the size in the data chunk's header;
+//   - data, the 64-bit size of the samples from an RF64 file's ds64 chunk;
+//   - size, the file's size as its RIFF header states it, which excludes the first 8 bytes;
+//   - at, the current offset in the file.
 func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 	if r.Rate == 0 {
 		return malformed("samples before any format")
@@ -190,7 +195,8 @@ func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 	return nil
 }
 
-// parseDS64 parses the ds64 chunk of an RF64 file: the 64-bit sizes of the file and of its samples.
+// parseDS64 parses the ds64 chunk of an RF64 file, the 64-bit variant of WAV. The chunk holds the sizes of the file and
+// of its samples.
 func parseDS64(b []byte) (size, data int64, err error) {
 	if len(b) < 28 {
 		return 0, 0, malformed("chunk ds64 of %d bytes, at least 28", len(b))
@@ -202,10 +208,12 @@ func parseDS64(b []byte) (size, data int64, err error) {
 	return int64(s), int64(d), nil
 }
 
-// extensible is the common suffix of the subformat GUIDs, whose first two bytes are a format tag (Microsoft, mmreg.h).
+// extensible is the suffix that all GUIDs of sample formats share in an extensible format chunk. A GUID's first two
+// bytes hold the ordinary WAV format tag (Microsoft, mmreg.h).
 const extensible = "\x00\x00\x00\x00\x10\x00\x80\x00\x00\xaa\x00\x38\x9b\x71"
 
-// format parses a format chunk: WAVEFORMATEX, or WAVEFORMATEXTENSIBLE if all bits of a sample are valid.
+// format parses a format chunk of the type WAVEFORMATEX or WAVEFORMATEXTENSIBLE. It rejects the latter if the samples
+// have padding bits.
 func format(b []byte) (Format, error) {
 	if len(b) < 16 {
 		return Format{}, malformed("a format of %d bytes, at least 16", len(b))
@@ -286,7 +294,8 @@ func (r *Reader) Read(dst [][]float64) (int, error) {
 // last returns the encoded frames of the last Read. The next Read overwrites them.
 func (r *Reader) last(frames int64) []byte { return r.buf[:frames*int64(r.frameSize())] }
 
-// unpack turns whole frames into fractions of full scale.
+// unpack decodes the whole frames in b into dst, with one slice for each channel and samples as fractions of full
+// scale.
 func (r *Reader) unpack(dst [][]float64, b []byte) {
 	order := binary.ByteOrder(binary.LittleEndian)
 	if r.BigEndian {

@@ -11,24 +11,24 @@ import (
 	"truceline/treaty"
 )
 
-// A heldRecord is a record whose acknowledgement is being delayed.
+// A heldRecord is a miniSEED record whose acknowledgement to its source is being delayed.
 type heldRecord struct {
 	ack   sensorio.Ack
 	end   treaty.Time
 	order int // the record's index in order of arrival, across all channels
 }
 
-// A lane holds the unacknowledged records of one channel, or of all elements of an array.
+// A lane holds the unacknowledged miniSEED records of one channel, or of all channels of an array.
 type lane struct {
 	queue    []heldRecord
 	end      treaty.Time // the end time of the latest record
-	lookback treaty.Time // a record is needed until the channel has advanced this far past it
+	lookback treaty.Time // a record is still needed until the channel's data extends this far beyond it
 	unstored int         // the number of detections that are not stored yet
 }
 
-// An ackQueue delays the acknowledgement of records until the pickers no longer need them. While a lane has a detection
-// that is not stored, none of its records is acknowledged, because after a crash the picker would need them to find
-// that detection again.
+// An ackQueue delays the acknowledgement of miniSEED records until the pickers (the detectors of wave arrivals) no
+// longer need them. While a channel has a detection that is not stored yet, none of its records is acknowledged. After
+// a crash, the picker would need those records to find that detection again.
 type ackQueue struct {
 	mu         sync.Mutex
 	lanes      map[miniseed.SourceID]*lane
@@ -37,9 +37,10 @@ type ackQueue struct {
 	storeErr   error // set if a detection could not be stored
 }
 
-// A held record is released once maxBehind later records have arrived; this is checked every sweepEvery records.
-// Otherwise a channel that has stopped would hold its last records forever, and block its station's sequence number. A
-// crash just after such a release may lose that channel's last onset.
+// An unacknowledged miniSEED record is acknowledged anyway once maxBehind later records, of any channel, have arrived.
+// This is checked every sweepEvery records. Otherwise a channel that has stopped would hold its last records forever,
+// and its station's saved sequence number could never advance. A crash just after such a forced acknowledgement may
+// lose that channel's last wave arrival.
 const (
 	maxBehind  = 4096
 	sweepEvery = 256
@@ -47,7 +48,7 @@ const (
 
 var errResend = errors.New("the picker has restarted and needs the record again")
 
-// restart rejects all held records, so that their source resends them.
+// restart gives all unacknowledged miniSEED records a negative acknowledgement, so that their source resends them.
 func (h *ackQueue) restart(ctx context.Context) {
 	h.mu.Lock()
 	lanes := h.lanes
@@ -70,8 +71,8 @@ func (h *ackQueue) failed() error {
 	return h.storeErr
 }
 
-// add holds a record in lane id, and acknowledges the records that are no longer needed. onsets is the number of
-// detections that the record has produced.
+// add queues a miniSEED record's Ack under the channel id, and acknowledges the earlier records that are no longer
+// needed. onsets is the number of detections that the record has produced.
 func (h *ackQueue) add(
 	ctx context.Context, id miniseed.SourceID, end, lookback treaty.Time, onsets int, ack sensorio.Ack,
 ) error {
@@ -92,7 +93,8 @@ func (h *ackQueue) add(
 	return acknowledge(ctx, acks)
 }
 
-// onsetAck returns the Ack for one detection of lane id. Calling it may release the lane's records.
+// onsetAck returns the Ack for one detection of the channel id. Once all of the channel's detections are stored, that
+// Ack also acknowledges the channel's miniSEED records that are no longer needed.
 func (h *ackQueue) onsetAck(id miniseed.SourceID) sensorio.Ack {
 	h.mu.Lock()
 	round := h.generation
@@ -116,8 +118,8 @@ func (h *ackQueue) onsetAck(id miniseed.SourceID) sensorio.Ack {
 	}
 }
 
-// releaseUnneeded removes the records that the picker no longer needs from a lane, and returns their Acks. h.mu must be
-// held.
+// releaseUnneeded removes from l the miniSEED records that are too old to affect any further detection, and returns
+// their Acks. h.mu must be held.
 func (h *ackQueue) releaseUnneeded(l *lane) (acks []sensorio.Ack) {
 	for l.unstored == 0 && h.storeErr == nil && len(l.queue) > 0 && l.queue[0].end+l.lookback <= l.end {
 		acks = append(acks, l.take())
@@ -125,8 +127,8 @@ func (h *ackQueue) releaseUnneeded(l *lane) (acks []sensorio.Ack) {
 	return acks
 }
 
-// releaseStale removes the records that are more than maxBehind records old from all lanes without unstored detections,
-// and returns their Acks. h.mu must be held.
+// releaseStale removes each miniSEED record after which more than maxBehind others have arrived, and returns their
+// Acks. It skips channels that have a detection that is not stored yet. h.mu must be held.
 func (h *ackQueue) releaseStale() (acks []sensorio.Ack) {
 	for _, l := range h.lanes {
 		for l.unstored == 0 && h.storeErr == nil && len(l.queue) > 0 && l.queue[0].order < h.added-maxBehind {
@@ -136,7 +138,7 @@ func (h *ackQueue) releaseStale() (acks []sensorio.Ack) {
 	return acks
 }
 
-// take removes the lane's oldest record, and returns its Ack.
+// take removes the oldest miniSEED record from the queue, and returns its Ack.
 func (l *lane) take() sensorio.Ack {
 	ack := l.queue[0].ack
 	l.queue = l.queue[1:]

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// An Array is a group of channels that acts as one sensor. Onsets are picked on the first element, and all elements
-// together give the back azimuth.
+// An Array is a group of channels, its elements, that acts as one sensor. Wave arrivals are detected on the first
+// element. The delays between all elements give the back azimuth: the direction from which the wave came.
 type Array struct {
 	// Channel describes the array as a whole. Its sensor's position is that of the first element.
 	Channel
@@ -31,9 +31,10 @@ const (
 	// minTraceVelocityMps is the lowest plausible speed of a wave along the ground: sound in the coldest air against a
 	// storm. A slower signal is wind noise.
 	minTraceVelocityMps = 220
-	// elementTimeout is how long an onset waits for the records of the other elements, measured in record time.
+	// elementTimeout is how long a wave arrival on an array's first element waits for the data of the other elements.
+	// It is measured by the data's timestamps, not by the clock.
 	elementTimeout = 2 * time.Minute
-	// maxSpan bounds the correlation window, in samples.
+	// maxSpan bounds the number of samples over which an array's elements are cross-correlated.
 	maxSpan = 1 << 14
 )
 
@@ -48,7 +49,8 @@ func (a Array) maxLag() time.Duration {
 	return time.Duration(far / minTraceVelocityMps * 1e9)
 }
 
-// span returns the length of the correlation window: the picker's window, plus maxLag on each side.
+// span returns the duration over which the elements are cross-correlated. It is the interval that the detector examines
+// around a wave's arrival, plus maxLag on each side.
 func (a Array) span() time.Duration { return a.Picker.Before + a.Picker.After + 2*a.maxLag() }
 
 // samples converts d to a number of samples, rounded up.
@@ -76,25 +78,28 @@ func (a Array) Validate() error {
 	return errors.Join(errs...)
 }
 
-// arrayState holds an array's buffered samples and pending onsets.
+// arrayState holds an array's buffered samples, and the wave arrivals that still wait for the data of its other
+// elements.
 type arrayState struct {
 	Array
-	first   *stream // the element on which onsets are picked
+	first   *stream // the element on which wave arrivals are detected
 	traces  []trace
 	pending []pendingOnset
 	newest  treaty.Time
 }
 
-// A pendingOnset is a pick that is not yet a detection. An array's onsets wait in this form for the other elements.
+// A pendingOnset is a wave's arrival that the picker has found, but that is not a detection yet. In an array, it stays
+// in this form until the other elements' data has arrived.
 type pendingOnset struct {
 	pick          picker.Pick
 	sensor        picker.Sensor
-	previousOnset treaty.Time // the time of the channel's previous onset, or 0
+	previousOnset treaty.Time // the time of the previous wave arrival on this channel, or 0
 
-	calibration, glitches bool // the onset lies in a record with that flag
+	calibration, glitches bool // the arrival lies in a miniSEED record that has the flag of this name
 }
 
-// onsetOf converts a pick to a detection. It applies the station's delays and the flags of the pick's records.
+// onsetOf converts a wave's arrival to a detection, and corrects its time by the station's delays. An arrival in data
+// flagged as a calibration is marked as a TEST. One in data flagged for glitches gets a lower confidence.
 func (c Channel) onsetOf(w pendingOnset) treaty.Detection {
 	d := w.sensor.Detection(w.pick, treaty.Hash{})
 	c.Delays.Correct(&d, w.previousOnset)
@@ -115,8 +120,8 @@ type trace struct {
 	x     []float64
 }
 
-// push appends the samples x, which start at the time at, and retains only the last keep samples. A gap restarts the
-// trace.
+// push appends the samples x, which start at the given time. The argument keep is the number of most recent samples to
+// retain. After a gap in the data, the trace starts afresh.
 func (t *trace) push(at treaty.Time, x []float64, rate float64, keep int) {
 	next := t.start + treaty.Time(math.Round(float64(len(t.x))/rate*1e9))
 	if off := float64(at-next) / 1e9 * rate; len(t.x) == 0 || off > 0.5 || off < -0.5-float64(len(x)) {
@@ -136,8 +141,8 @@ func (t *trace) end(rate float64) treaty.Time {
 	return t.start + treaty.Time(math.Round(float64(len(t.x))/rate*1e9))
 }
 
-// window returns n samples starting at the one nearest to from, and that sample's time. It reports whether all are
-// buffered.
+// window returns n consecutive samples, starting with the sample nearest to the time from, and the time of that first
+// sample. It reports whether all n are buffered.
 func (t *trace) window(from treaty.Time, n int, rate float64) ([]float64, treaty.Time, bool) {
 	i := int(math.Round(float64(from-t.start) / 1e9 * rate))
 	if i < 0 || i+n > len(t.x) {
@@ -152,8 +157,9 @@ func (l *arrayState) push(i int, at treaty.Time, x []float64) {
 	l.newest = max(l.newest, l.traces[i].end(l.Picker.Rate))
 }
 
-// ready removes and returns the pending onsets whose windows are complete on all elements, or that have timed out. It
-// adds a back azimuth where it can. If end is true, it returns all pending onsets.
+// ready removes the pending wave arrivals for which all elements have delivered enough data, or which have timed out,
+// and returns them as detections. Where possible it adds the direction from which the wave came. If end is true, it
+// returns all pending arrivals.
 func (l *arrayState) ready(end bool) (out []treaty.Detection) {
 	rest := l.pending[:0]
 	for _, w := range l.pending {
@@ -174,7 +180,8 @@ func (l *arrayState) ready(end bool) (out []treaty.Detection) {
 	return out
 }
 
-// direction returns the back azimuth of the wave in the correlation window that starts at from.
+// direction returns the direction from which a wave came (its back azimuth). It cross-correlates the elements' samples
+// over the interval that starts at the time from.
 func (l *arrayState) direction(from treaty.Time) (*treaty.Angle, error) {
 	rate, n := l.Picker.Rate, l.samples(l.span())
 	var waves [][]float64

@@ -17,14 +17,15 @@ const (
 	unlocked = "UNLOCKED"
 )
 
-// clock is the state of a digitiser's clock, as inferred from a channel's records.
+// clock is the state of a digitiser's clock, as inferred from the headers of a channel's miniSEED records.
 type clock struct {
 	state       string // "" while unknown
-	sawLockFlag bool   // a record has set ClockLocked, so the flag's absence is meaningful
+	sawLockFlag bool   // an earlier record had the flag ClockLocked, so a record without it means a lost lock
 }
 
-// next returns the clock's state after a record with header h. Many digitisers never set the lock flag, and the timing
-// quality is vendor-specific. So only its extremes are used: 100 means locked, and below 50 means not locked.
+// next returns the clock's state after a miniSEED record with header h. Many digitisers never set the flag for a locked
+// clock, so the timing quality is used too. That percentage is vendor-specific, so only its extremes count: 100 means
+// locked, and below 50 means not locked.
 func (c *clock) next(h *miniseed.Header) string {
 	c.sawLockFlag = c.sawLockFlag || h.ClockLocked
 	switch q := h.TimingQuality; {
@@ -56,8 +57,9 @@ func (st *stream) updateClock(rec *miniseed.Record, sensor *picker.Sensor) (d tr
 	return d, true
 }
 
-// indexReporters lists each sensor's picked streams, sorted by channel name. Only the first valid one reports the
-// sensor's status: the channels of a digitiser share its clock, but their records show a change at different times.
+// indexReporters lists, for each sensor, the streams on which wave arrivals are detected, sorted by channel name. Of
+// the streams that are valid at a given time, only the first reports the sensor's status. The channels of a digitiser
+// share its clock, but their data shows a change at different times, so their statuses would conflict.
 func (s *Source) indexReporters() {
 	s.reporters = map[treaty.SensorID][]*stream{}
 	for _, all := range s.streams {

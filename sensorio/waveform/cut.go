@@ -53,7 +53,7 @@ func (c *countingReader) Read(b []byte) (int, error) {
 // maxListedChannels bounds the unconfigured channels that an error lists.
 const maxListedChannels = 20
 
-// Next returns the next onset, gap, or record that cannot be used.
+// Next returns the next message: a wave arrival, a gap, a status, or a miniSEED record that cannot be used.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	for {
 		raw, ack, err := c.s.Read(context.Background())

@@ -16,28 +16,29 @@ type Delay struct {
 	Sigma time.Duration `yaml:"sigma"`
 }
 
-// Delays holds a seismic station's corrections for P and S waves. They account for the ground below the station and
-// along the path from the monitored region. Package blast estimates them.
+// Delays holds a seismic station's corrections to the arrival times of P waves (compression) and the slower S waves
+// (shear). They account for the ground below the station and along the path from the monitored region. Package blast
+// estimates them.
 type Delays struct {
 	P Delay `yaml:"p"`
 	S Delay `yaml:"s"`
 }
 
 const (
-	// maxSMinusP is the longest time between a P wave and its S wave. It corresponds to 250 km, the greatest distance
-	// that attribution uses.
+	// maxSMinusP is the longest time between the arrivals of one blast's P wave and its slower S wave. It corresponds
+	// to 250 km, the greatest distance that attribution uses.
 	maxSMinusP = 30 * time.Second
-	// Rock that is 10 % slower than the accord assumes delays an S wave by 7 s over 250 km, so 10 s is a generous
-	// limit.
+	// These limit a station's correction and its sigma. If the rock carries waves 10 % more slowly than the accord
+	// assumes, an S wave arrives 7 s late after 250 km. So 10 s is a generous limit.
 	maxDelay, maxDelaySigma = 10 * time.Second, time.Second
 )
 
-// Correct subtracts the station's delay from the time of an onset's detection, and keeps the recorded time as an
-// original. before is the recorded time of the channel's previous onset, or 0 if there was none.
+// Correct subtracts the station's delay from the time of a wave's arrival, and keeps the recorded time in d's
+// Originals. The argument before is the recorded time of the channel's previous arrival, or 0 if there was none.
 //
-// A picker cannot tell P waves from S waves, so an onset soon after another counts as an S wave. If the earlier onset
-// was noise, both the P and the S wave get the S delay. If the S delay is unknown, both get the P delay. In either case
-// the S-P time, which gives the distance, stays as recorded.
+// The detector cannot tell P waves from the slower S waves, so an arrival soon after another counts as an S wave. If
+// the earlier arrival was noise, both the P and the S wave get the S delay. If the S delay is unknown, both get the P
+// delay. In either case the time between the two waves, which gives the distance, stays as recorded.
 func (s Delays) Correct(d *treaty.Detection, before treaty.Time) {
 	by := s.P
 	if s.S.Sigma > 0 && before != 0 && d.Time.Value.Sub(before) <= maxSMinusP {
@@ -54,7 +55,7 @@ func (s Delays) Correct(d *treaty.Detection, before treaty.Time) {
 	d.Time.SigmaNs = int64(math.Ceil(math.Hypot(float64(d.Time.SigmaNs), float64(by.Sigma))))
 }
 
-// Recorded returns the time of an onset in the recording, before any correction by Correct.
+// Recorded returns the time of a wave's arrival as it was recorded, before any correction by Delays.Correct.
 func Recorded(d *treaty.Detection) treaty.Time {
 	for _, o := range d.Originals {
 		if t, err := time.Parse(time.RFC3339, o.Value); o.Field == "time" && err == nil {

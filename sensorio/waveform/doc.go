@@ -1,11 +1,15 @@
-// Package waveform finds onsets, the arrival times of seismic and acoustic waves, in miniSEED records.
+// Package waveform finds onsets, the arrival times of seismic and acoustic waves, in miniSEED records (blocks of
+// samples).
 //
-// A picker needs earlier samples, and a decoder must be stateless. So onsets are picked before the raw log, which
-// stores each with the records around it. A record is acknowledged only when its onsets are stored and the picker no
-// longer needs it. After a crash the server therefore resends enough, and an onset that is found twice has the same
-// native ID.
+// The detector of onsets, called a picker, needs earlier samples, but a decoder must be stateless. So onsets are found
+// before anything is stored, and the raw log stores each onset with the records around it. A record is acknowledged
+// only when its onsets are stored and the picker no longer needs it. After a crash the server therefore resends all
+// records that are still needed. An onset that is found again has the same NativeID, and is dropped as a duplicate.
 //
-// Missing and dead samples become gaps. Unreadable records, and those of unknown channels, become dead letters. An
-// array counts as one sensor: its first element is picked, and all elements give the back azimuth. A record's position
-// comes from the inventory's epoch, the period of constant metadata, that contains the record's time.
+// Missing, constant and non-finite samples are reported as gaps. Unreadable records, and those of unknown channels,
+// become dead letters. An array counts as one sensor: onsets are found on its first element, and all elements together
+// give the direction of the wave.
+//
+// Sensors' positions come from the inventory, a StationXML file. It describes each channel in epochs (periods of
+// unchanged metadata), and each record uses the epoch that contains its time.
 package waveform

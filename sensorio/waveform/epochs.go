@@ -15,9 +15,12 @@ import (
 	"truceline/treaty"
 )
 
-// Config reads the inventory and returns a Source's configuration, complete except for Records. A relative path is
-// resolved against dir. The result covers all epochs, so that each record gets the position valid at its time. at is
-// the node's start time: Channels, and each sensor's first Array, hold the epoch valid then.
+// Config reads the StationXML inventory and returns a Source's configuration, complete except for the field Records. A
+// relative path is resolved against dir.
+//
+// The result covers every epoch (period of unchanged metadata) of each channel, so that old data gets the position that
+// was valid at its time. The argument at is the node's start time. The epochs valid at that time go into cfg.Channels,
+// and come first among each sensor's entries in cfg.Arrays.
 func (o *Options) Config(dir string, mode treaty.Mode, trust treaty.Trust, at treaty.Time) (cfg Config, err error) {
 	path := o.Inventory
 	if !filepath.IsAbs(path) {
@@ -57,7 +60,7 @@ func (o *Options) Config(dir string, mode treaty.Mode, trust treaty.Trust, at tr
 	return cfg, errors.Join(errs...)
 }
 
-// A builder combines the options and the inventory into Channels and Arrays.
+// A builder combines the options and the StationXML inventory into Channels and Arrays.
 type builder struct {
 	*Options
 	inv   *stationxml.Inventory
@@ -66,7 +69,8 @@ type builder struct {
 	at    treaty.Time
 }
 
-// epochs returns the inventory's epochs of the named channel. It is an error if there are none.
+// epochs returns the inventory's descriptions of the named channel, one for each epoch (period of unchanged metadata).
+// It is an error if there are none.
 func (b builder) epochs(name string) (all []stationxml.Channel, id miniseed.SourceID, err error) {
 	if id, err = miniseed.ParseSourceID(name); err != nil {
 		return nil, id, err
@@ -81,13 +85,14 @@ func (b builder) epochs(name string) (all []stationxml.Channel, id miniseed.Sour
 	return nil, id, err
 }
 
-// channel returns a Channel for each distinct epoch of l's channel, starting with the one valid at the node's start.
+// channel returns a Channel for each distinct epoch (period of unchanged metadata) of the channel that l names. The
+// epoch that is valid when the node starts comes first.
 func (b builder) channel(l Listen) (out []Channel, id miniseed.SourceID, err error) {
 	all, id, err := b.epochs(l.Channel)
 	for _, where := range all {
 		ch := b.channelInEpoch(l, where)
 		if n := len(out); n > 0 && out[n-1].Until == ch.From && out[n-1].same(ch) {
-			out[n-1].Until = ch.Until // merge epochs that differ only in metadata that is not used
+			out[n-1].Until = ch.Until // merge consecutive periods that differ only in metadata that is not used here
 			continue
 		}
 		out = append(out, ch)
@@ -99,7 +104,8 @@ func (b builder) channel(l Listen) (out []Channel, id miniseed.SourceID, err err
 	return out, id, err
 }
 
-// delaysAt returns the channel's delays if its pose is p, and none otherwise: delays are valid only for one site.
+// delaysAt returns the channel's corrections to arrival times if its sensor stands at p, and zero corrections
+// otherwise. The corrections are valid only for one site.
 func (c Channel) delaysAt(p treaty.Pose) Delays {
 	if c.Sensor.Pose != p {
 		return Delays{}
@@ -107,7 +113,8 @@ func (c Channel) delaysAt(p treaty.Pose) Delays {
 	return c.Delays
 }
 
-// channelInEpoch returns the Channel for l during the epoch where.
+// channelInEpoch returns the Channel for the configured sensor l during one epoch (period of unchanged metadata). The
+// argument where is the inventory's entry for that epoch.
 func (b builder) channelInEpoch(l Listen, where stationxml.Channel) Channel {
 	k := kinds[l.As]
 	return Channel{
@@ -128,8 +135,8 @@ func (c Channel) same(d Channel) bool {
 	return c == d
 }
 
-// currentFirst returns all with the element valid at the time at moved to the front. If none is valid, it moves the
-// last one.
+// currentFirst returns a copy of the slice in which the element that is valid at the given time comes first. If no
+// element is valid then, the last one comes first.
 func currentFirst[T any](all []T, at treaty.Time, channel func(T) Channel) []T {
 	for i, x := range all {
 		if c := channel(x); c.validAt(at) || i == len(all)-1 {
@@ -139,7 +146,8 @@ func currentFirst[T any](all []T, at treaty.Time, channel func(T) Channel) []T {
 	return nil
 }
 
-// array returns an Array for each period in which all elements of l have an epoch and none of them changes.
+// array returns an Array for each period during which the inventory describes all channels of l, and none of those
+// descriptions changes.
 func (b builder) array(l Listen) (out []Array, err error) {
 	var changes []treaty.Time
 	for _, name := range l.Channels {
@@ -207,8 +215,9 @@ func (b builder) arrayAt(l Listen, at treaty.Time) (a Array, err error) {
 	return a, nil
 }
 
-// eastNorth returns the offset from one channel to another in metres, using the WGS-84 radii of curvature at the first.
-// The approximation suits arrays, which span a few kilometres at most.
+// eastNorth returns the offset from one channel's sensor to another's, in metres east and north. It treats the ground
+// as flat, with the scale of the WGS-84 ellipsoid at the first sensor. The approximation suits arrays, which span a few
+// kilometres at most.
 func eastNorth(from, to stationxml.Channel) picker.Element {
 	lat := float64(from.LatE7) / 1e7 * math.Pi / 180
 	s := 1 - wgs84.Ecc2*math.Sin(lat)*math.Sin(lat)

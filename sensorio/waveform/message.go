@@ -12,23 +12,24 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of this package's messages: a detection with the records around it.
+// MediaType is the media type of this package's messages: a detection with the miniSEED records (blocks of samples)
+// around it.
 const MediaType = "application/json; profile=waveform"
 
-// A message is one onset, gap or status, as it is stored in the raw log.
+// A message is one wave arrival, gap or status, as it is stored in the raw log.
 type message struct {
-	// Detection is the detection in canonical NDJSON.
+	// Detection is the detection in Truceline's canonical JSON form (package ndjson).
 	Detection json.RawMessage `json:"detection"`
 	// Records holds the miniSEED records around the detection as evidence, oldest first.
 	Records [][]byte `json:"records"`
 }
 
-// maxEvidence bounds the records of one message in bytes: 128 records of 512 bytes. In base64 they stay far below the
-// raw log's limit.
+// maxEvidence bounds the total size of the miniSEED records in one message, in bytes. It allows 128 records of 512
+// bytes, which even in base64 stay far below the raw log's limit for a message.
 const maxEvidence = 64 << 10
 
-// Decoder decodes this package's messages. For a bare miniSEED record it returns an error that explains why the record
-// was not picked.
+// Decoder decodes this package's messages. A Source passes on a miniSEED record that it cannot use unchanged, and for
+// such a record the Decoder returns an error that gives the reason.
 type Decoder struct{}
 
 // Name returns the decoder's name and version.
@@ -56,7 +57,8 @@ func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{d}, nil
 }
 
-// strayRecordError returns the reason why a record was not picked: it is invalid, or its channel is not configured.
+// strayRecordError returns the reason why a Source could not use the miniSEED record b: the record is invalid, or its
+// channel is not configured.
 func strayRecordError(b []byte) error {
 	r, err := miniseed.Parse(b)
 	if err != nil {

@@ -37,22 +37,25 @@ type Options struct {
 type Clock struct {
 	Source treaty.TimeSource `yaml:"source"`
 	Sigma  time.Duration     `yaml:"sigma"`
-	// Questionable is the sigma for records whose time is flagged as questionable. The default is one second.
+	// Questionable is the sigma of the time for data that the digitiser flags as having a questionable time. The
+	// default is one second.
 	Questionable time.Duration `yaml:"questionable"`
 }
 
-// Listen configures one sensor: a single channel, or the channels of an array, of which the first is picked.
+// Listen configures one sensor: a single channel, or the channels of an array. In an array, wave arrivals are detected
+// on the first channel.
 type Listen struct {
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	As       string          `yaml:"as"` // seismic, infrasound or acoustic
 	Channel  string          `yaml:"channel"`
 	Channels []string        `yaml:"channels"`
-	// Delays holds a seismic station's corrections, as truceline sensor delay estimates them. They apply only at the
-	// station's current position.
+	// Delays holds a seismic station's corrections to its arrival times, as the command "truceline sensor delay"
+	// estimates them. They apply only at the station's current position.
 	Delays Delays `yaml:"delays"`
 }
 
-// kinds maps each value of Listen.As to its detection fields and picker settings.
+// kinds maps each kind of sensor that Listen.As can name to the fields of its detections and the settings of its
+// detector.
 var kinds = map[string]struct {
 	modality treaty.Modality
 	phase    treaty.Phase

@@ -16,15 +16,17 @@ import (
 	"truceline/treaty"
 )
 
-// A Channel configures the processing of one channel during one epoch.
+// A Channel configures the processing of one channel during one epoch: a period in which the sensor's position and
+// other metadata do not change.
 type Channel struct {
 	Sensor picker.Sensor
 	Picker picker.Config
 	// Questionable is the clock's sigma for records whose time is flagged as questionable. The default is one second.
 	Questionable time.Duration
-	// Delays holds the station corrections that are subtracted from the times of onsets.
+	// Delays holds the station's corrections, which are subtracted from the arrival times of waves.
 	Delays Delays
-	// Height is the original of the height in Sensor.Pose, if that was converted from another datum.
+	// Height is the sensor's height as the inventory states it, if the height in Sensor.Pose was converted from another
+	// reference such as sea level. Detections keep it for audits.
 	Height treaty.Original
 	// From and Until bound the start times of the records to which this configuration applies. 0 means unbounded.
 	From, Until treaty.Time
@@ -41,23 +43,25 @@ func (c Channel) overlaps(d Channel) bool {
 type Config struct {
 	// Records is the source of the miniSEED records.
 	Records sensorio.Source
-	// Channels lists the channels that are monitored individually, in their current epoch.
+	// Channels lists the channels that are monitored individually, each with the configuration that is valid now.
 	Channels map[miniseed.SourceID]Channel
-	// Moved lists the other epochs of those Channels whose sensor was moved or replaced.
+	// Moved lists the configurations that were or will be valid at other times, for each channel in Channels whose
+	// sensor was moved or replaced.
 	Moved map[miniseed.SourceID][]Channel
-	// Arrays lists the arrays, each of which is one sensor. An array whose elements were moved has one entry for each
-	// period.
+	// Arrays lists the arrays, each of which is one sensor. If an array's elements were moved, it has one entry for
+	// each period between moves.
 	Arrays []Array
 	// Problems lists the entries of the inventory that are invalid.
 	Problems []error
 }
 
-// all returns every epoch of a channel.
+// all returns a channel's configurations for all periods, starting with the current one.
 func (c Config) all(id miniseed.SourceID) []Channel {
 	return append([]Channel{c.Channels[id]}, c.Moved[id]...)
 }
 
-// Hears sets each sensor's HearsM, the range at which it detects a howitzer, to the result of reach.
+// Hears sets each sensor's HearsM, the range at which the sensor detects a howitzer. The function reach returns that
+// range for a sensor's ID.
 func (c *Config) Hears(reach func(treaty.SensorID) int64) {
 	for id, ch := range c.Channels {
 		ch.Sensor.HearsM = reach(ch.Sensor.ID)
@@ -118,25 +122,29 @@ func (c Channel) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Source is a sensorio.Source of onsets.
+// Source is a sensorio.Source that reads miniSEED records, and yields the wave arrivals (onsets) that it detects in
+// them.
 type Source struct {
-	cfg           Config
-	streams       map[miniseed.SourceID][]*stream // one stream for each epoch of a channel
-	reporters     map[treaty.SensorID][]*stream   // the first valid stream reports the sensor's status
+	cfg     Config
+	streams map[miniseed.SourceID][]*stream // for each channel, one stream for each period of unchanged metadata
+	// reporters lists each sensor's streams. The first stream that is valid at a given time reports the sensor's
+	// status.
+	reporters     map[treaty.SensorID][]*stream
 	arrays        []*arrayState
 	samples       miniseed.Samples
 	floats        []float64
 	out           []queuedMessage // the messages that Read has not returned yet
 	newDetections int             // the number of detections from the current record
 	ended         bool            // cfg.Records has no more records
-	// until holds the end time of each channel's records before this connection. If the new records begin later, the
-	// server has lost data, and the difference is a gap.
+	// until holds the end time of each channel's data from earlier connections. If the data of the new connection
+	// begins later, the server has lost samples, and the interval between is reported as a gap.
 	until map[miniseed.SourceID]treaty.Time
 
 	acks ackQueue
 }
 
-// A queuedMessage is a message for Read, with the lane whose records are held until the message is stored.
+// A queuedMessage is a message that Read will return. The field lane names the channel whose miniSEED records stay
+// unacknowledged until the message is stored.
 type queuedMessage struct {
 	raw  sensorio.Raw
 	lane miniseed.SourceID
@@ -150,7 +158,8 @@ func New(cfg Config) (*Source, error) {
 	return &Source{cfg: cfg}, nil
 }
 
-// Connect connects the source of records, and restarts all pickers. The records that they need are resent.
+// Connect connects the source of miniSEED records, and restarts the detection of wave arrivals. The source resends the
+// unacknowledged records, which the restarted detectors need.
 func (s *Source) Connect(ctx context.Context) error {
 	if s.ended {
 		return sensorio.ErrEnd
@@ -166,8 +175,8 @@ func (s *Source) Connect(ctx context.Context) error {
 // Close closes the source of records.
 func (s *Source) Close() error { return s.cfg.Records.Close() }
 
-// Read returns the next onset, gap or status. It also passes on records that are invalid or not configured, which
-// become dead letters.
+// Read returns the next wave arrival, gap or status. It also passes on miniSEED records that are invalid or whose
+// channel is not configured, which become dead letters.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	for {
 		if err := s.acks.failed(); err != nil {
@@ -201,7 +210,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// end marks the input as finished, and emits the arrays' onsets that still wait for records.
+// end marks the input as finished, and emits the wave arrivals that still wait for the data of an array's other
+// elements.
 func (s *Source) end() {
 	s.ended = true
 	for _, l := range s.arrays {
@@ -211,12 +221,12 @@ func (s *Source) end() {
 	}
 }
 
-// rateTolerance is the allowed relative difference between a record's sample rate and the picker's. Digitisers drift by
-// a few parts per million.
+// rateTolerance is the allowed relative difference between a miniSEED record's sample rate and the configured rate.
+// Digitisers drift by a few parts per million.
 const rateTolerance = 1e-4
 
-// parse parses a record, decodes its samples into s.samples, and returns its stream. The stream is nil if the record is
-// invalid or not configured.
+// parse parses a miniSEED record, decodes its samples into s.samples, and returns the record with the stream of its
+// channel. The stream is nil if the record is invalid or its channel is not configured.
 func (s *Source) parse(b []byte) (miniseed.Record, *stream) {
 	rec, err := miniseed.Parse(b)
 	if err != nil || rec.Length != len(b) || rec.Decode(&s.samples) != nil {
@@ -230,7 +240,8 @@ func (s *Source) parse(b []byte) (miniseed.Record, *stream) {
 	return rec, nil
 }
 
-// pick feeds a record to its stream, and queues the resulting onsets, gaps and statuses in s.out.
+// pick runs a miniSEED record through its channel's detector, and queues the resulting wave arrivals, gaps and statuses
+// in s.out.
 func (s *Source) pick(st *stream, rec miniseed.Record, raw sensorio.Raw) {
 	st.evidence.keep(evidenceRecord{raw.Bytes, rec.Next()}, rec.Start-st.lookback())
 	sensor := st.Sensor
@@ -288,7 +299,8 @@ func (s *Source) pick(st *stream, rec miniseed.Record, raw sensorio.Raw) {
 	}
 }
 
-// emit queues a message with the detection d and the stream's recent records. from is the record that produced d.
+// emit queues a message with the detection d and the stream's recent miniSEED records. The argument from is the record
+// that produced d.
 func (s *Source) emit(st *stream, d treaty.Detection, from sensorio.Raw) {
 	d.AddOriginal(st.Height)
 	line, err := ndjson.Encode(&d)
@@ -298,7 +310,7 @@ func (s *Source) emit(st *stream, d treaty.Detection, from sensorio.Raw) {
 	}
 	m := message{Detection: line}
 	for _, k := range st.evidence.recent {
-		// A heartbeat status needs no records as evidence.
+		// A routine OK status, which has no clock state, needs no miniSEED records as evidence.
 		if len(k.record) <= maxEvidence && (d.Status == nil || d.Status.Clock != "") {
 			m.Records = append(m.Records, k.record)
 		}

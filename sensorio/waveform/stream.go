@@ -8,26 +8,29 @@ import (
 	"truceline/treaty"
 )
 
-// A stream is the processing state of one channel in one epoch.
+// A stream is the processing state of one channel during one period of unchanged metadata (an epoch).
 type stream struct {
 	Channel
-	lane         miniseed.SourceID // the key in the ackQueue: the channel's ID, or its array's first element's
-	picker       *picker.Picker    // nil for an array's elements other than the first
-	evidence     *evidence         // shared by the elements of an array
+	// lane is the key under which the ackQueue holds this stream's unacknowledged data. It is the channel's ID or, in
+	// an array, the ID of the first element.
+	lane         miniseed.SourceID
+	picker       *picker.Picker // detects wave arrivals; in an array, nil for all elements but the first
+	evidence     *evidence      // shared by the elements of an array
 	dead         deadRun
 	end          treaty.Time // the end time of the latest record, or 0
 	clock        clock
-	statusPeriod treaty.Time // the period of the last heartbeat status
-	onset        treaty.Time // the uncorrected time of the latest onset, or 0
-	// calibrationEnd and glitchesEnd are the end times of the latest records with those flags. An onset in such a
-	// record may be picked only when a later record arrives.
+	statusPeriod treaty.Time // the number of the time slot in which the last routine OK status was sent
+	onset        treaty.Time // the uncorrected time of the latest wave arrival, or 0
+	// calibrationEnd and glitchesEnd are the end times of the latest miniSEED records flagged as a calibration and as
+	// having glitches. They must be remembered, because a wave arrival in such a record may be detected only when a
+	// later record is processed.
 	calibrationEnd, glitchesEnd treaty.Time
 
 	array *arrayState // nil if the channel is not part of an array
 	index int         // the channel's index among the array's elements
 }
 
-// evidence holds a stream's most recent records, which are stored with each detection.
+// evidence holds a stream's most recent miniSEED records, which are stored with each detection.
 type evidence struct {
 	recent []evidenceRecord
 	size   int // the total size of recent, in bytes
@@ -44,7 +47,7 @@ type deadRun struct {
 	lost int
 }
 
-// begin creates fresh streams and pickers for all channels and arrays.
+// begin creates fresh streams and pickers (detectors of wave arrivals) for all channels and arrays.
 func (s *Source) begin() error {
 	if s.until == nil {
 		s.until = map[miniseed.SourceID]treaty.Time{}
@@ -92,8 +95,8 @@ func (s *Source) lastEnd(id miniseed.SourceID) (end treaty.Time) {
 	return end
 }
 
-// lookback returns how much earlier data the stream needs. A picker that restarts that far back finds the same onsets
-// at the same times.
+// lookback returns the duration of earlier data that the stream needs. A detector that restarts that far back finds the
+// same wave arrivals at the same times.
 func (st *stream) lookback() treaty.Time {
 	d := st.Picker.Long + st.Picker.Before + st.Picker.After + st.Picker.Dead
 	if st.Delays.S.Sigma > 0 {
@@ -105,7 +108,8 @@ func (st *stream) lookback() treaty.Time {
 	return treaty.Time(d)
 }
 
-// keep adds a record to the evidence. It drops the records that end before from, and the oldest beyond maxEvidence.
+// keep adds a miniSEED record to the evidence. It drops the records that end before the time from, and then the oldest
+// ones until the total size is at most maxEvidence bytes.
 func (e *evidence) keep(k evidenceRecord, from treaty.Time) {
 	e.recent, e.size = append(e.recent, k), e.size+len(k.record)
 	for len(e.recent) > 1 && (e.recent[0].end < from || e.size > maxEvidence) {
@@ -114,8 +118,8 @@ func (e *evidence) keep(k evidenceRecord, from treaty.Time) {
 	}
 }
 
-// gaps returns the gaps that a record reveals: missing samples before it, and the start or end of a run of unusable
-// samples. The records within such a run yield no further gaps.
+// gaps returns the gaps that a miniSEED record reveals: missing samples before the record, and the start or end of a
+// run of unusable samples. The records within such a run yield no further gaps.
 func (st *stream) gaps(rec miniseed.Record, joint picker.Joint) (out []treaty.Gap) {
 	add := func(begin, end treaty.Time, lost int, cause string) {
 		out = append(out, treaty.Gap{Begin: begin, End: end, Lost: uint64(lost), Cause: cause})
