@@ -68,8 +68,9 @@ func (j *Judge) Associate(ev []Evidence) []Event { return j.Prepare(ev).Associat
 // as a fraction of the smaller set. At 0.5 or more, the incident is about e.
 func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(e.Members, cites) }
 
-// StillThere reports whether e is a repeated sighting of the breach whose assessment is was. That is so if e shows the
-// same parked weapon at any later time, or the same act so soon that a search would merge the two sightings.
+// StillThere reports whether e is a repeated sighting of a known breach. `was` is the assessment of that breach. The
+// sighting is a repeat if it shows the same parked weapon at any later time, or the same act so soon afterwards that a
+// search would merge the two sightings.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
 	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.toInternal(), was)
 }
@@ -88,13 +89,15 @@ func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty
 	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.toInternal(), docket)
 }
 
-// admitted returns the evidence sorted. It omits each detection about a place where its nation is not a watcher.
+// admitted sorts and filters the evidence. It omits a detection if its nation is not a watcher at the place that the
+// detection concerns.
 func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
 	return j.judge.Admitted(event.Sort(internalEvidence(ev)))
 }
 
-// Ask applies the accord's rules to hypothetical conduct at an exact position. It returns the charges, and an
-// explanation of them in words. It replaces did.Places and did.Region by the map's values at that position.
+// Ask applies the accord's rules to a hypothetical act, described by `did`, at an exact position. It returns the
+// resulting charges, and an explanation of them in words. It ignores `did.Places` and `did.Region`, and derives both
+// from the position and the accord's map.
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	return j.judge.Ask(at, did, docket)
 }

@@ -32,8 +32,9 @@ func (p *Prepared) Next(ev []Evidence) *Prepared {
 // Associate is like Judge.Associate for the prepared evidence.
 func (p *Prepared) Associate() []Event { return p.AssociateAgain(nil, 0) }
 
-// AssociateAgain is an incremental Associate, which reuses the events that newer evidence cannot affect. last is the
-// result of the previous search. That search must have had all evidence dated before the time since.
+// AssociateAgain is an incremental Associate, which reuses the events that newer evidence cannot affect. `last` is the
+// result of the previous search, and `since` is the time at which the newer evidence begins. The previous search must
+// have had all evidence dated before that time.
 func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 	events, _ := p.Search(last, since)
 	return events
@@ -101,8 +102,8 @@ type Context struct {
 	Omitted []Evidence
 }
 
-// Examine is like Assess, with the further inputs in c. awaitsLanding reports whether the finding depends on whether
-// the projectile's impact is heard, which can take until LandingWait after the event.
+// Examine is like Assess, with the further inputs in c. awaitsLanding is true if the finding depends on whether
+// microphones hear the projectile's impact. That sound can arrive up to LandingWait after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
 	inner := judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,

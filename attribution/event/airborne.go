@@ -46,8 +46,8 @@ func SelfReported(d *treaty.Detection) bool {
 	return d.SelfReported() || d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel
 }
 
-// WatchesAir reports whether a detection comes from a sensor that can track flying objects, and is a status message or
-// a report of lost input.
+// WatchesAir reports whether a detection is a status message or a report of lost input from a sensor that can track
+// flying objects.
 func WatchesAir(d *treaty.Detection) bool {
 	return (d.Status != nil || d.Gap != nil) &&
 		(d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityCamera ||

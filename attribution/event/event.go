@@ -95,8 +95,8 @@ func Refs(ev []Evidence) []treaty.Ref {
 	return slices.Compact(out)
 }
 
-// Match returns the overlap between an event's detections (members) and the detections that an incident cites, as a
-// fraction of the smaller set. An overlap of one half or more means that the incident is about that event.
+// Match returns the number of an event's detections that an incident cites, as a fraction of the smaller of the two
+// sets. A result of one half or more means that the incident is about that event.
 func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 	shared := 0
 	for _, r := range members {

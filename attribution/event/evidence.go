@@ -101,9 +101,10 @@ func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 }
 
 // IsWitness reports whether a detection is admissible as evidence of a shot. The position of an aircraft, a vehicle or
-// a person is not admissible, because it does not show that a weapon nearby fired. Drones also broadcast their
-// positions unsigned, so a cheap transmitter could otherwise fake support for a finding from one more nation and type
-// of sensor. Packages sight and flight judge such detections separately.
+// a person is not admissible, because it does not show that a weapon nearby fired. There is a second reason for drones:
+// they broadcast their positions unsigned. If such a broadcast counted, anybody with a cheap transmitter could make one
+// more nation and one more type of sensor seem to support a finding. Packages sight and flight judge such positions
+// separately.
 func IsWitness(a *treaty.Accord, d *treaty.Detection) bool {
 	if d.NotFiring {
 		return false

@@ -14,8 +14,8 @@ const (
 )
 
 // Resilience returns e, the number of nations that may lie about an event, at a place for which the accord names no
-// watchers. near is the number of nations with a sensor in range. e is never below the accord's minimum. If near
-// exceeds twice the ledger's fault bound f, e is also at least f.
+// watchers. `near` is the number of nations with a sensor in range of the place. The result is never below the accord's
+// minimum. If more than 2f nations have a sensor in range, the result is also at least f, the ledger's fault bound.
 func Resilience(a *treaty.Accord, near int) int {
 	e := treaty.Resilience(near)
 	if f := treaty.Faulty(len(a.Members)); near > int(2*f) {

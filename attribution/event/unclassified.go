@@ -13,8 +13,9 @@ func Unclassified(d *treaty.Detection) bool {
 // audio passes through a 150 Hz high-pass filter.
 const filteredPeriodUs = 8000
 
-// Signature returns d's arrival if its period and level describe the source. For an unclassified sound with a short
-// period it returns a zero Arrival, because that period may be an artefact of a high-pass filter.
+// Signature returns d.Arrival, for a caller that uses the sound's period and level to identify its source. For an
+// unclassified sound with a short period it returns a zero Arrival instead, because that period may be an artefact of a
+// high-pass filter.
 func Signature(d *treaty.Detection) *treaty.Arrival {
 	if Unclassified(d) && d.Arrival.PeriodUs < filteredPeriodUs {
 		return new(treaty.Arrival)

@@ -1,5 +1,6 @@
-// Package num provides elementary functions that return the same bits on every processor. Those of package math may use
-// assembly or fused multiply-add. These use only +, -, *, / and Sqrt, and round every product before adding it.
+// Package num provides elementary functions that return the same bits on every processor. The functions of package math
+// do not, because they may use assembly or fused multiply-add. This package uses only +, -, *, / and Sqrt, and rounds
+// every product before adding it.
 package num
 
 import "math"

@@ -9,7 +9,7 @@ import (
 // information is the Fisher information matrix of a fit's measurements and priors. Its unknowns are the state vector
 // and the nations' clock offsets.
 type information struct {
-	h          [maxPackedLen]float64 // packed lower triangle; the method factor overwrites it with the Cholesky factor
+	h          [maxPackedLen]float64 // packed lower triangle; `factor` overwrites it with the Cholesky factor
 	dim        int
 	clockIndex []int // by nation: the row of its clock offset, or 0 if it has none
 }
@@ -74,8 +74,8 @@ func (s *scene) estimateCovariance(f *fit) bool {
 		return false
 	}
 	f.misfit, f.noiseScale = 1, 1
-	// If the fit has acoustic arrivals, only they determine the noise. The large sigmas of bearings and other sight
-	// lines would make the acoustic noise seem too small.
+	// If the fit has acoustic arrivals, the noise is estimated from them alone. Bearings, radar tracks and the like
+	// have large stated errors, so including them would make the acoustic noise seem too small.
 	dof, sum, cost := len(f.picks)-3, 0.0, f.cost-f.sightCost
 	if len(f.picks) == 0 {
 		dof, sum, cost = f.sightResiduals-3, f.sightCost, f.cost
@@ -87,14 +87,17 @@ func (s *scene) estimateCovariance(f *fit) bool {
 		f.misfit = sum / float64(dof)
 		f.noiseScale = (scaleDof + cost) / (scaleDof + float64(dof))
 	}
-	if len(f.picks) == 0 { // bearings that cross in one point by chance must not shrink their stated errors
+	// Without acoustic arrivals, never scale the stated errors down. Bearings may cross in one point by chance, so
+	// small residuals do not prove that they are precise.
+	if len(f.picks) == 0 {
 		f.noiseScale = max(1, f.noiseScale)
 	}
 	f.broadening = num.Mul(max(1, f.misfit), 1+2/float64(max(1, dof))) / f.noiseScale
 	return m.covariance(f)
 }
 
-// covariance sets f.cov to the inverse information times f.noiseScale. It reports whether all variances are positive.
+// covariance sets f.cov to the inverse of the information matrix, multiplied by f.noiseScale. It reports whether all
+// variances are positive.
 func (m *information) covariance(f *fit) bool {
 	for a, c := range covAxes {
 		var e [maxDim]float64
@@ -110,31 +113,34 @@ func (m *information) covariance(f *fit) bool {
 	return f.ok
 }
 
-// scaleDof is the weight of the stated sigmas against the observed residuals, in degrees of freedom. The noise variance
-// is the stated variance times a scale factor, whose prior is a scaled inverse chi-squared distribution around 1
-// (Gelman et al., Bayesian Data Analysis, 2.6). So a few residuals change the factor little, and many determine it.
-// scaleDof was chosen on the data that testnet/accuracy uses to check the error ellipses, so that check is not
+// scaleDof says how many degrees of freedom of observed residuals weigh as much as the errors that the sensors state. A
+// fit estimates its noise variance as the stated variance times a scale factor. The prior of that factor is a scaled
+// inverse chi-squared distribution around 1 (Gelman et al., Bayesian Data Analysis, 2.6). So the factor stays near 1 if
+// there are few residuals, and follows the residuals if there are many.
+//
+// The value was chosen on the same data that testnet/accuracy uses to check the error ellipses, so that check is not
 // independent.
 const scaleDof = 2
 
-// fullWeight is a multiplier of the Tukey outlier cutoff so large that every measurement gets full weight, as in plain
-// least squares. For arrivals within the normal cutoff, plain least squares and Tukey's estimator differ in efficiency
-// by 5 % (Beaton and Tukey 1974).
+// fullWeight disables outlier rejection when it is passed as the multiplier of the Tukey cutoff. The cutoff is then so
+// large that every measurement gets full weight, as in plain least squares. If a fit has no outliers, this changes
+// little: the two estimators differ in efficiency by 5 % (Beaton and Tukey 1974).
 const fullWeight = 1e3
 
-// restorePriorVariance recomputes f.cov so that f.noiseScale does not apply to the priors of atmosphere, height and
-// clocks. Small residuals show that each sensor's own noise is small, but say nothing about errors that the sensors
-// share.
+// restorePriorVariance recomputes f.cov so that f.noiseScale scales only the errors of the measurements, and not the
+// prior variances of atmosphere, height and clocks. Small residuals show that each sensor's own noise is small, but say
+// nothing about errors that the sensors share.
 func (s *scene) restorePriorVariance(f *fit) {
 	if m := (information{}); m.factor(s, f, f.noiseScale) {
 		m.covariance(f)
 	}
 }
 
-// widenForFalseArrival widens f.cov for the possibility that any one of its arrivals is a false alarm. A false arrival
-// with high leverage shifts the position without leaving a large residual. The posterior is therefore a mixture of f
-// and its leave-one-out fits, weighted by their odds, and the covariance is the mixture's second moment around f. With
-// manyArrivals or more, no single arrival has enough leverage to matter.
+// widenForFalseArrival widens f.cov for the possibility that one of f's arrivals is a false alarm. A fit to few
+// arrivals can move towards a false arrival so far that no large residual reveals it. So f is refitted without each
+// arrival in turn. The new covariance is the spread of f and of all those fits around f's position, with each fit
+// weighted by its odds. A fit with at least manyArrivals arrivals is not widened, because no single arrival can move it
+// much.
 func (s *scene) widenForFalseArrival(c *cluster, f *fit) {
 	fullScore, _ := s.score(c, f)
 	s.restorePriorVariance(f)

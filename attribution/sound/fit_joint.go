@@ -12,7 +12,8 @@ import (
 const maxFitSights = 8
 
 // agreeingSights returns the sight lines (bearings, radar tracks and the like) that agree with the location m, at most
-// maxFitSights per nation. It sets each line's InFit to the number of returned lines from the same nation.
+// maxFitSights per nation. `impact` is true if m is an impact and not a launch. In each returned line, the field InFit
+// is set to the number of returned lines from the same nation.
 func (s *scene) agreeingSights(m *mode, impact bool) (out []sight.Line) {
 	perNation := make([]int, len(s.nations))
 	for i := range s.sights {
@@ -28,9 +29,10 @@ func (s *scene) agreeingSights(m *mode, impact bool) (out []sight.Line) {
 	return out
 }
 
-// fitJointly refits each alternative location of an event to both its arrivals and the sight lines (bearings, radar
-// tracks and the like) that agree with it, and updates cost. Each sight line that agrees only with other locations adds
-// the cost of an outlier. In this way a single bearing can decide between a location and its mirror image.
+// fitJointly refits each alternative location of an event, using both its arrivals and the sight lines (bearings, radar
+// tracks and the like) that agree with the location. It updates cost[i], the sum of squared residuals of fits[i]. A
+// sight line that agrees only with other locations is counted as an outlier, which raises the cost. In this way a
+// single bearing can decide between a location and its mirror image.
 func (s *scene) fitJointly(fits []fit, cost []float64, impact bool) {
 	if len(s.sights) == 0 || s.query.arrivalsOnly {
 		return

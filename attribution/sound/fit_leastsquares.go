@@ -28,24 +28,26 @@ type fit struct {
 	heightSigmaM   float64
 	picks          []int // indices into scene.picks: at most one per sensor, in sensor order
 	sights         []sight.Line
-	residualsS     []float64     // for each arrival: observed minus predicted time
-	sigmasS        []float64     // for each arrival: standard deviation of its residual
-	cost           float64       // weighted sum of the squared residuals of all measurements and priors
-	sightCost      float64       // the part of cost from sights (bearings, radar tracks and the like)
-	sightResiduals int           // number of residuals that the measurements in sights contribute
-	misfit         float64       // reduced chi-squared
-	noiseScale     float64       // estimated noise variance over the stated variance
-	broadening     float64       // factor on cov for the heavy tails of a fit with few arrivals
-	halfRange      float64       // fraction of a sensor's range at which detection probability halves
-	cov            [3][3]float64 // covariance of east, north and origin time
-	ok             bool
+	residualsS     []float64 // for each arrival: observed minus predicted time
+	sigmasS        []float64 // for each arrival: standard deviation of its residual
+	cost           float64   // weighted sum of the squared residuals of all measurements and priors
+	sightCost      float64   // the part of `cost` that is due to bearings, radar tracks and the like
+	sightResiduals int       // number of residuals from those non-acoustic measurements
+	misfit         float64   // reduced chi-squared
+	noiseScale     float64   // estimated noise variance over the stated variance
+	// broadening multiplies cov when the fit is scored. It allows for the heavy-tailed errors of a fit with few
+	// arrivals.
+	broadening float64
+	halfRange  float64       // fraction of a sensor's range at which detection probability halves
+	cov        [3][3]float64 // covariance of east, north and origin time
+	ok         bool
 }
 
 // predict returns the time of arrival at sn for the state v. If d is not nil, it receives the partial derivatives.
 func (s *scene) predict(v *[stateDim]float64, sn *sensor, d *[stateDim]float64) float64 {
 	dx, dy, dz := sn.at[0]-v[iEast], sn.at[1]-v[iNorth], sn.at[2]-v[iUp]
 	r := num.Norm3(dx, dy, dz)
-	if r < 1 { // faster than max, whose NaN handling would lie on the critical path
+	if r < 1 { // faster than the built-in max, which must also handle NaN
 		r = 1
 	}
 	ux, uy := dx/r, dy/r
@@ -102,8 +104,8 @@ func tukey(z float64) float64 {
 	return num.Sq(1 - num.Sq(z))
 }
 
-// associate assigns to f each sensor's arrival with the smallest residual, if that residual is within cut sigmas. set
-// lists the arrivals to choose from, as indices into s.picks, grouped by sensor.
+// associate selects the arrivals of f: from each sensor, the arrival with the smallest residual, if that residual is at
+// most `cut` sigmas. `set` lists the arrivals to choose from, as indices into s.picks, grouped by sensor.
 func (s *scene) associate(f *fit, set []int, cut float64) {
 	if n := len(set); cap(f.picks) < n {
 		f.picks, f.residualsS, f.sigmasS = make([]int, 0, n), make([]float64, 0, n), make([]float64, 0, n)
@@ -139,9 +141,9 @@ func (s *scene) associate(f *fit, set []int, cut float64) {
 }
 
 // tukeyCut is the outlier cutoff of Tukey's biweight, in sigmas, which gives 95 % efficiency for Gaussian noise.
-// lateCut is a tighter cutoff for late arrivals, because obstacles only ever delay a sound. A fit that leaves out some
-// nations to test a finding does not use lateCut: it has few arrivals to spare, and needs only the side of the line,
-// not the exact place.
+// lateCut is a tighter cutoff for arrivals that are later than predicted, because obstacles can delay a sound but never
+// advance it. lateCut does not apply when a finding is tested with some nations left out. Such a fit has few arrivals
+// to spare, and needs to find only the side of the contact line, not the exact place.
 const tukeyCut, lateCut = 4.685, 3.2
 
 // costWithoutLate returns the degrees of freedom and the sum of squared normalized residuals of the arrivals that are
@@ -157,8 +159,9 @@ func (f *fit) costWithoutLate() (dof int, sum float64) {
 	return dof, sum
 }
 
-// anneal runs graduated Gauss-Newton iterations: the Tukey cutoff starts at firstWidening times its final value and
-// shrinks, and each step associates the arrivals anew. It reports whether at least MinArrivals arrivals remain.
+// anneal fits f by Gauss-Newton iterations with a shrinking outlier cutoff. The Tukey cutoff starts at firstWidening
+// times its final value. Before each step, f's arrivals are selected anew from those in `set`. anneal reports whether
+// at least MinArrivals arrivals remain.
 func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool {
 	widening := firstWidening
 	shrink := num.Exp(-num.Log(firstWidening) / float64(max(1, steps-4)))
@@ -186,8 +189,9 @@ func (f *fit) converged(was *[stateDim]float64) bool {
 		math.Abs(f.state[iTime]-was[iTime]) < 1e-6
 }
 
-// normalEquations adds the weighted normal equations at f's current state to h (packed lower triangle) and g, and
-// returns the cost. widening multiplies the Tukey cutoff. It also updates f's residuals.
+// normalEquations adds the weighted normal equations at f's current state to the matrix h (a packed lower triangle) and
+// the right-hand side g. It updates f's residuals, and returns the weighted sum of squared residuals. The Tukey outlier
+// cutoff is multiplied by `widening`.
 func (s *scene) normalEquations(f *fit, widening float64, h *[packedLen]float64, g *[stateDim]float64) float64 {
 	cost := 0.0
 	var d [stateDim]float64

@@ -18,8 +18,9 @@ type mode struct {
 const maxModes = 4
 
 // modesOf returns the possible locations of an event with their probabilities, most probable first. Besides the event's
-// own fit, it tries fits that start at the mirror image across the sensors' axis and at two points on the major axis of
-// the error ellipse. It also includes e.rivals, the alternative locations that the search found.
+// own fit, it tries fits from three other starting points: the event's mirror image across the line along which the
+// sensors stand, and two points on the major axis of the error ellipse. It also includes e.rivals, the alternative
+// locations that the search found.
 func (s *scene) modesOf(e *found) []mode {
 	best := mode{weight: 1, state: e.fit.state, cov: e.fit.cov}
 	out := []mode{best}
@@ -97,8 +98,8 @@ func (s *scene) modesOf(e *found) []mode {
 	return out
 }
 
-// region returns the covariance of a whole mixture around its first mode. The 95 % ellipse also covers the other modes,
-// except those with a weight below 5 %.
+// region returns one covariance for all possible locations (modes) of an event, centred on the first location. Its 95 %
+// ellipse also covers the other locations, except those with a probability below 5 %.
 func region(modes []mode, arrivals int) [3][3]float64 {
 	const minWeight, chi2at95 = 0.05, 5.991
 	top := &modes[0]
@@ -128,10 +129,10 @@ func region(modes []mode, arrivals int) [3][3]float64 {
 	return sum
 }
 
-// regionScale returns the factor by which a covariance is inflated if a fit has few arrivals. Four or five arrivals
-// barely constrain the noise variance, so the position has a Student's t distribution with scaleDof+1 or scaleDof+2
-// degrees of freedom. The factor is the ratio of its 95 % ellipse to a Gaussian's. Six or more arrivals need no
-// inflation, because the stated sigmas are conservative.
+// regionScale returns the factor by which a covariance is inflated if a fit has few arrivals. Four or five arrivals say
+// little about the noise variance. The position error then follows a Student's t distribution, with scaleDof+1 or
+// scaleDof+2 degrees of freedom, and not a Gaussian. The factor enlarges the Gaussian's 95 % ellipse to that of the t
+// distribution. Six or more arrivals need no inflation, because the sensors' stated errors are conservative.
 func regionScale(arrivals int) float64 {
 	switch arrivals {
 	case 4:
@@ -164,8 +165,9 @@ func (s *scene) clippedCost(f *fit) float64 {
 	return sum + s.priorCost(f)
 }
 
-// modeStarts returns starting points for alternative modes: f's position reflected across the principal axis of its
-// sensors, and the two points four sigmas away along the major axis of its error ellipse.
+// modeStarts returns starting points for fits that look for other possible locations of f. The first is f's position
+// reflected across the principal axis of its sensors. The other two lie four sigmas to either side of f, along the
+// major axis of its error ellipse.
 func (s *scene) modeStarts(f *fit) [][2]float64 {
 	var mx, my float64
 	n := float64(len(f.picks))

@@ -12,23 +12,25 @@ import (
 // score returns the posterior log odds, in nats, that f's arrivals are one event rather than false alarms. It also
 // returns the rank, a variant of the score by which competing fits are compared, and sets f.halfRange.
 //
-// Each arrival adds the log-likelihood ratio log Pd - log(λ σ √(2π)) - z²/2, with detection probability Pd, false-alarm
-// rate λ and normalized residual z. An arrival adds less if its period is atypical or it is a likely echo. Each sensor
-// that covered the place, had no input gap and missed the event adds log(1-Pd). A nation adds at most NationCap, and
-// subtracts at most QuietCap. The loudness of the source is unknown, so the best of four detection ranges is used.
+// Each arrival adds the log-likelihood ratio log Pd - log(λ σ √(2π)) - z²/2. Here Pd is the detection probability, λ
+// the false-alarm rate, σ the standard deviation of the arrival's residual, and z that residual divided by σ. An
+// arrival adds less if its period is atypical or it is a likely echo. Each sensor that covered the place, had no input
+// gap and missed the event adds log(1-Pd). A nation adds at most NationCap, and subtracts at most QuietCap. The
+// loudness of the source is unknown, so the best of four detection ranges is used.
 //
-// The prior is the event rate times the volume of f's error ellipsoid, so the score does not depend on how much
-// evidence is searched at once. Deviations from the atmospheric priors are penalized (Laplace's approximation of the
-// marginal likelihood), because an unlikely wind can merge the arrivals of two shots.
+// The prior is the expected number of events within f's error ellipsoid in place and time. So the score does not depend
+// on how much evidence is searched at once. A fit that needs unlikely weather is penalized (Laplace's approximation of
+// the marginal likelihood), because an unlikely wind can merge the arrivals of two shots.
 //
-// Once every nation has reached NationCap, more arrivals only shrink the ellipsoid and lower the score. A fit to half
-// of an event's arrivals would then beat the fit to all. The rank therefore uses softCap instead of a hard cap: more
-// arrivals always help, but one nation with a flood of arrivals cannot outweigh two others.
+// The score cannot compare large fits. Once every nation has reached NationCap, further arrivals add nothing, but they
+// shrink the ellipsoid and so lower the prior. A fit to half of an event's arrivals would then beat the fit to all. The
+// rank therefore limits each nation by softCap, which keeps growing slowly. More arrivals always raise the rank, but
+// one nation with a flood of arrivals cannot outweigh two others.
 //
-// When the judge leaves out nations to test a finding, only two may remain. Twice NationCap barely outweighs the low
-// prior of a precise location. So in such a test, if f has manyArrivals or more, softCap also applies to the second
-// strongest nation's part of the score. It does not apply to the strongest, so that no nation can raise the score
-// alone.
+// When the judge leaves out nations to test a finding, only two nations may remain. Together they add at most twice
+// NationCap, which barely outweighs the low prior of a precise location. So in such a test, if f has at least
+// manyArrivals arrivals, the score limits the second strongest nation by softCap. The strongest nation keeps the hard
+// cap, so that no nation can raise the score alone.
 func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	p := s.p
 	used := s.sensorCounts() // by sensor: 1 + the index of its arrival in f.picks, or 0
@@ -55,11 +57,14 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	for k, i := range f.picks {
 		sn := &s.sensors[s.picks[i].sensor]
 		falseRate := sn.falseAlarmRate
-		if s.query.ownRoundOnly { // the rate includes the arrivals of other shots, which are not scored here
+		// The false-alarm rate was multiplied to allow for the arrivals of other shots from the same place. If those
+		// arrivals are not scored, undo that.
+		if s.query.ownRoundOnly {
 			falseRate /= float64(1 + s.overlaidRounds)
 		}
-		// If the event is real, this arrival is no false alarm, so a search for new events removes it from the
-		// false-alarm rate. A review of a known event is more conservative, and leaves it in.
+		// If the event is real, this arrival is not a false alarm. A search for new events therefore subtracts the
+		// arrival from the sensor's false-alarm rate. When a known event is located again, the rate stays unchanged,
+		// which is more conservative.
 		if !s.reviewing() {
 			falseRate = max(minFalseAlarmRate, falseRate-1/s.spanS)
 		}
@@ -116,11 +121,12 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	return score + prior, rank + prior
 }
 
-// manyArrivals is the number of arrivals that a fit needs so that no single arrival can determine its position.
+// manyArrivals is the number of arrivals from which a fit is so well constrained that no single arrival can determine
+// its position.
 const manyArrivals = int(2*MinArrivals) + 1
 
-// minProbability keeps a product of probabilities from underflowing. It never affects a score, because QuietCap sets a
-// far higher lower limit.
+// minProbability keeps a product of probabilities from underflowing. It never affects a score, because the score
+// already limits the logarithm of that product to -QuietCap, which is far higher.
 const minProbability = 1e-100
 
 // inputLost reports whether f's sound would have reached sn during a gap in its input. The sensor's silence is then no
@@ -136,7 +142,7 @@ func (s *scene) inputLost(sn *sensor, f *fit) bool {
 }
 
 // detectionProbability returns the probability that the sensor detects an event at distanceM. It is 0.9 nearby, and
-// 0.45 at halfRange times the sensor's detection range.
+// falls to 0.45 where the distance is the fraction halfRange of the sensor's detection range.
 func (sn *sensor) detectionProbability(distanceM, halfRange float64) float64 {
 	return 0.9 / (1 + num.Sq(num.Sq(distanceM/float64(halfRange*sn.reachM))))
 }

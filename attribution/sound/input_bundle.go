@@ -13,9 +13,9 @@ import (
 	"truceline/treaty"
 )
 
-// bundle is the evidence for one search for events, or for one review of a known event, grouped by microphone. It holds
-// all results that do not depend on which nations are left out. A review builds one bundle, and derives from it a scene
-// (the input of the fits) for each set of nations.
+// bundle is the evidence for one search for events, or for locating one known event again (a review), grouped by
+// microphone. It also holds all intermediate results that do not depend on which nations are left out. A review builds
+// one bundle, and derives from it a scene (the input of the fits) for each set of nations.
 type bundle struct {
 	*PreparedEvidence
 	watch          treaty.Watch    // the watchers at the event's place; zero in a search
@@ -28,8 +28,8 @@ type bundle struct {
 	votes          accumulator     // histogram buffer shared by all grid searches
 	sounds         []sound         // the acoustic arrivals, in the order of ev
 	// sightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices into
-	// ev. They are sorted by content hash. So the limit per nation always selects the same detections, whatever other
-	// evidence is present, and does not favour early ones.
+	// ev. Only a limited number of them per nation are used. They are sorted by content hash, so that this limit does
+	// not favour early detections, and selects the same ones whatever other evidence is present.
 	sightEvidence []int
 	flights       map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
 	land          *ground.Map           // the contact line and zones around the event; built on first use
@@ -53,10 +53,10 @@ type station struct {
 	clockSigmaS    float64 // prior standard deviation of its clock offset
 	arrivalCount   int
 	echoCount      int         // number of its arrivals that are likely echoes
-	lastOnset      treaty.Time // time of its latest arrival, ignoring repeats within sameOnsetS
+	lastOnset      treaty.Time // time of its latest arrival, not counting repeats within sameOnsetS of an onset
 	lastIsEcho     bool        // the arrival at lastOnset is a likely echo
 	maxSlackS      float64     // six times the largest timing sigma of its arrivals
-	positionVaries bool        // some arrivals report a position slightly different from the field at
+	positionVaries bool        // some arrivals report a position that differs slightly from `at`
 	gaps           []treaty.Gap
 
 	from, until treaty.Time // times of the first and last messages from this position
@@ -66,7 +66,7 @@ type station struct {
 	// sectors lists the directions that the microphone covers according to its latest status, or is nil for all
 	// directions. If there are sectors, statedRangeM is the longest of their ranges.
 	sectors   []treaty.Sector
-	distanceM float64 // distance to the event under review
+	distanceM float64 // distance to the event that is being located again, if any
 }
 
 // sameOnsetS is the interval in seconds within which two arrivals at one sensor count as the start of the same sound.
@@ -79,19 +79,19 @@ type sound struct {
 	likelyEcho  bool // arrived less than minIntervalS after the start of the station's previous sound
 }
 
-// relevantRanges is the distance from an event within which its review uses sensors, as a multiple of HearingRange. A
-// sensor too far away to hear the event may still confirm or rule out an alternative location that is nearer to the
-// sensor.
+// relevantRanges is the radius around a known event within which sensors are used to locate it again, as a multiple of
+// HearingRange. It exceeds 1 because the event may have an alternative location. A sensor too far away to hear the
+// event may be near enough to confirm or rule out that location.
 const relevantRanges = 2
 
-// nearMessage is a message with its sensor's distance from the event under review.
+// nearMessage is a message with its sensor's distance from the event that is being located again.
 type nearMessage struct {
 	*message
 	distanceM float64
 }
 
-// bundle groups the evidence by station (a microphone at one position). If the event about is not nil, bundle keeps
-// only the detections and weather reports near that event.
+// bundle groups the evidence by station (a microphone at one position). If an event is given, bundle keeps only the
+// detections and weather reports near that event.
 func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	b := &bundle{PreparedEvidence: m}
 	var f ground.Frame
@@ -159,8 +159,9 @@ func (b *bundle) allEvents() []event.Event {
 	return b.events
 }
 
-// addMessage adds an arrival or a status to its device's station, and creates a station if the device is new or has
-// moved. lastStation holds, by device, 1 + the index of its latest station.
+// addMessage adds an arrival or a status to the station (a microphone at one position) of the device that sent it. It
+// creates a station if the device is new or has moved. lastStation holds, by device, 1 + the index of its latest
+// station.
 func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	d := b.ev[w.ev].Detection
 	x := lastStation[w.device] - 1
@@ -208,7 +209,7 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 const maxGaps = 64
 
 // prepareSightEvidence sorts b.sightEvidence, and fits ballistic trajectories to at most sight.MaxFlights radar tracks
-// per nation. Tracks that begin soon after the event under review have priority.
+// per nation. If an event is given, the tracks that begin soon after it have priority.
 func (b *bundle) prepareSightEvidence(about *event.Event) {
 	ids := make(map[int]treaty.Hash, len(b.sightEvidence))
 	for _, i := range b.sightEvidence {

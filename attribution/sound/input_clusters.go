@@ -15,13 +15,15 @@ type cluster struct {
 	reachM   float64 // search radius: the longest detection range of its sensors
 	part     *area   // the area to search, if a large cluster was split into parts; otherwise nil
 	air      *air    // the local atmospheric prior; computed on first use
-	overlapM float64 // width of the strip at the end of this part that belongs to the next part
+	overlapM float64 // if the cluster was split into parts: the width by which this part overlaps the next
 }
 
 // clusters groups the sensors by their spacing, the distance to the third nearest neighbour. A dense urban array and a
-// sparse line of stations thus each get a grid of suitable scale. A group smaller than minArraySize hears the same guns
-// as the next group, and should join it. So in such a group, the sensors that report a detection range are grouped
-// again by the distance to their sixth nearest neighbour.
+// sparse line of stations thus each get a search grid of suitable scale.
+//
+// A group of fewer than minArraySize sensors cannot locate shots reliably, and should join the neighbouring group,
+// which hears the same guns. So the grouping is repeated with a larger spacing, the distance to the sixth nearest
+// neighbour, for those sensors of a small group that report a detection range.
 func (s *scene) clusters() []cluster {
 	if s.clusterCache != nil {
 		return s.clusterCache
@@ -65,9 +67,10 @@ func (s *scene) westToEast() (order []int, at []ground.Vec) {
 }
 
 // group returns the single-linkage clusters of the sensors. Two sensors are linked if their distance is at most five
-// times the smaller of their spacings.
+// times the smaller of their spacings. spacingM holds each sensor's spacing: the distance to one of its nearest
+// neighbours.
 func (s *scene) group(order []int, spacingM []float64, at []ground.Vec) []cluster {
-	place := make([]int, len(s.sensors)) // by sensor: its position in order
+	place := make([]int, len(s.sensors)) // by sensor: its index in the west-to-east list `order`
 	for x, i := range order {
 		place[i] = x
 	}
@@ -81,8 +84,8 @@ func (s *scene) group(order []int, spacingM []float64, at []ground.Vec) []cluste
 		free.remove(place[i])
 		for q := 0; q < len(c.sensors); q++ {
 			a := c.sensors[q]
-			// joins adds the sensor at position x to the cluster if it is close enough to sensor a. It reports whether
-			// the scan should continue, which it does until the east-west distance alone is too large.
+			// joins adds the sensor order[x] to the cluster if it is close enough to sensor a. It returns false, to end
+			// the scan, once the east-west distance between the two is too large by itself.
 			joins := func(x int) bool {
 				b := order[x]
 				if math.Abs(at[a][0]-at[b][0]) > float64(5*spacingM[a]) {
@@ -108,8 +111,8 @@ func (s *scene) group(order []int, spacingM []float64, at []ground.Vec) []cluste
 // ungrouped is the set of sensors that are not yet in a cluster, each identified by its position in west-to-east order.
 // It is a union-find structure, so a scan skips the removed positions in nearly constant time.
 type ungrouped struct {
-	// next and last are indexed by position + 1. A position that is still in the set links to itself. A removed
-	// position links eastwards in next, and westwards in last.
+	// `next` and `last` hold the union-find links, indexed by position + 1. A position that is still in the set links
+	// to itself. A removed position links eastwards in `next`, and westwards in `last`.
 	next, last []int
 }
 
@@ -125,10 +128,10 @@ func (l *ungrouped) has(x int) bool { return l.next[x+1] == x+1 }
 
 func (l *ungrouped) remove(x int) { l.next[x+1], l.last[x+1] = x+2, x }
 
-// after returns the first remaining position greater than x, or the number of sensors if there is none.
+// after returns the first position in the set that is greater than x, or the number of sensors if there is none.
 func (l *ungrouped) after(x int) int { return findRoot(l.next, x+2) - 1 }
 
-// before returns the last remaining position less than x, or -1 if there is none.
+// before returns the last position in the set that is less than x, or -1 if there is none.
 func (l *ungrouped) before(x int) int { return findRoot(l.last, x) - 1 }
 
 // findRoot follows the links from x to an entry that links to itself, and halves the path for later calls.
@@ -149,7 +152,8 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 	}
 	near := max(1000, float64(4*medianOfNations(byNation)))
 	far := near
-	// The review of a known event uses every sensor within hearing range, even if the nearer sensors are dense.
+	// When a known event is located again, every sensor within hearing range is used, however densely the sensors
+	// stand.
 	if s.reviewing() {
 		far = max(far, s.p.HearingRange)
 	}
@@ -183,8 +187,8 @@ func medianOfNations(byNation [][]float64) float64 {
 const minFalseAlarmRate = 1.0 / 600
 
 // maxEchoFactor limits the factor by which a sensor's false-alarm rate is raised just after an arrival. A second
-// arrival so soon is usually an echo, but may be a shot that follows unrelated noise. With six random sensors, values
-// from 4 to 8 locate most shots of the live-fire tests well.
+// arrival so soon is usually an echo. But it may be a real shot that happens to follow a noise, so it must still count
+// for something. Values from 4 to 8 locate most shots of the live-fire tests well from six randomly chosen sensors.
 const maxEchoFactor = 4
 
 func distance(a, b ground.Vec) float64 {

@@ -9,13 +9,13 @@ import (
 )
 
 // A patrol's microphone listens from several places. Each place becomes a separate station, with an input gap for the
-// time that the device was elsewhere. The search for events uses all stations. The review that leads to a finding uses
-// only each device's first station in the evidence. So a patrol counts for findings only some minutes after it has
-// stopped, when its earlier places are no longer in the evidence.
+// time that the device was elsewhere. The search for events uses all stations. But when an event is located again for a
+// finding, only each device's first station in the evidence is used. So a patrol counts for findings only some minutes
+// after it has stopped, when its earlier places are no longer in the evidence.
 
 const (
-	// A device has left its station if it is more than strayM plus straySigmas times its position error away. The
-	// margin is needed because the position fixes of a stationary receiver scatter.
+	// A device has left its station if its distance from the station exceeds strayM metres plus straySigmas times its
+	// position error. The margin is needed because the position fixes of a stationary receiver scatter.
 	strayM, straySigmas = 10, 4
 	// forever is a duration longer than any evidence spans.
 	forever = 876_000 * time.Hour
@@ -39,9 +39,9 @@ func (st *station) movedTo(d *treaty.Detection, x int, distanceM float64) statio
 	return next
 }
 
-// linkStations updates all stations (positions) of one device, from the latest, whose index is x, back to the first.
-// Each station gets the device's final statistics. It also gets input gaps for the times when the device was elsewhere,
-// so that its silence at those times does not count against an event.
+// linkStations completes all stations (positions) of one device. x is the index of the latest one. Each station gets
+// the device's final arrival count, timing errors and coverage. Each also gets input gaps for the times when the device
+// was elsewhere, so that the station's silence at those times does not count against an event.
 func (b *bundle) linkStations(x int, gaps []treaty.Gap) {
 	last := b.stations[x]
 	for gone := false; x >= 0; gone = true {

@@ -17,7 +17,7 @@ type indexedPlace struct {
 // placeIndex is a list of positions sorted along one axis, for range queries that avoid a scan of the whole front.
 type placeIndex struct {
 	axis   int            // the axis along which the positions spread most
-	places []indexedPlace // in ascending order along axis
+	places []indexedPlace // in ascending order along that axis
 }
 
 // newPlaceIndex returns an index of places. It sorts the slice in place, and retains it.
@@ -31,8 +31,8 @@ func newPlaceIndex(places []indexedPlace) placeIndex {
 	return placeIndex{axis, places}
 }
 
-// slab returns the places whose coordinate on the index's axis lies within the box b. The result includes all places in
-// b, and may include others.
+// slab returns the places that lie between the bounds of the box b on the index's sorting axis. The other two axes are
+// not tested, so the result includes all places in b, and may include others.
 func (x *placeIndex) slab(b *box) []indexedPlace {
 	from := sort.Search(len(x.places), func(i int) bool { return x.places[i].at[x.axis] >= b.lo[x.axis] })
 	rest := x.places[from:]

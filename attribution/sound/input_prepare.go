@@ -7,16 +7,16 @@ import (
 	"truceline/treaty"
 )
 
-// PreparedEvidence is sorted evidence with its indexes. The search for events and the later review of each event share
-// it. It is immutable.
+// PreparedEvidence is sorted evidence with its indexes. It serves both to search for events and to locate each event
+// again (see [Review]). It is immutable.
 type PreparedEvidence struct {
 	accord           *treaty.Accord
 	p                *Params
 	ev               []*event.Evidence // owned by the caller, and never modified
-	nation           []int             // for each element of ev, the index of its nation in nations
+	nation           []int             // for each element of ev, the index of its nation in `nations`
 	nations          []treaty.Nation
 	weather          []weatherReport // from the statuses of sensors of every modality
-	reports          placeIndex      // positions of the weather reports, with indices into weather
+	reports          placeIndex      // positions of the weather reports, with indices into `weather`
 	times            []arrivalTime   // times of all acoustic arrivals, ascending
 	messages         []message       // acoustic arrivals and statuses of working microphones, in the order of ev
 	allSightEvidence []int           // indices into ev of the bearings, radar tracks and other sight lines
@@ -46,10 +46,11 @@ type message struct {
 	at        ground.Vec
 }
 
-// Prepare indexes evidence for searches and reviews. ev must be in the order of event.Sort.
+// Prepare indexes evidence, so that events can be found and located in it. ev must be in the order of event.Sort.
 func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.PrepareAfter(nil, ev) }
 
-// PrepareAfter is like Prepare, but reuses the ballistic fits of radar tracks from earlier, which may be nil.
+// PrepareAfter is like Prepare, but reuses the trajectories that a previous call has fitted to radar tracks. `earlier`
+// is the result of that call, or nil.
 func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), finder: j}
 	var reports []indexedPlace
@@ -102,8 +103,9 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 	return m
 }
 
-// computeFlights fills flightCache with ballistic fits of radar tracks. It reuses the fits in earlier.flightCache, and
-// computes at most sight.MaxFlights new fits per nation, because each takes milliseconds.
+// computeFlights fills flightCache with ballistic fits of radar tracks. It reuses the fits of the previously prepared
+// evidence, which may be nil. It computes at most sight.MaxFlights new fits per nation, because each takes
+// milliseconds.
 func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
 	m.flightCache = map[*treaty.Detection]*sight.Flight{}
 	var known map[*treaty.Detection]*sight.Flight

@@ -17,8 +17,8 @@ const (
 // query configures the search of a scene: its goal, its thresholds, and the evidence that may count.
 type query struct {
 	goal goal
-	// acceptNats is the score at which a trial (a fitted candidate event) is accepted as an event. weakNats is the
-	// score at which a trial is kept, in case other shots from the same place support it.
+	// acceptNats is the score at which a fitted candidate is accepted as an event. A candidate that reaches only
+	// weakNats is kept, because other shots from the same place may later raise its score.
 	acceptNats, weakNats float64
 	// arrivalsOnly restricts the fit of the position to acoustic arrivals (see Review.ByEar).
 	arrivalsOnly bool
@@ -43,8 +43,10 @@ func (p *Params) reviewQuery() query {
 	return query{goal: locateEvent, acceptNats: p.LookScore, weakNats: p.LookScore}
 }
 
-// reviewing reports whether the scene uses the low threshold of reviewQuery, for locating a known event again. Such a
-// scene discards fits that score below the threshold, and counts an event's own arrivals in the false-alarm rates.
-// reviewing compares thresholds and not query.goal, because Shot.Proof raises the threshold of such a scene to score it
-// as a search would.
+// reviewing reports whether the scene serves to locate a known event again (a review), and not to search for unknown
+// events. A review has a single, low threshold, and discards all fits that score below it. It also counts an event's
+// own arrivals in the false-alarm rates.
+//
+// The test compares the thresholds and ignores query.goal. This lets [Shot.Proof] raise the threshold of a review's
+// scene, and so get the score that a search would give.
 func (s *scene) reviewing() bool { return s.query.weakNats >= s.query.acceptNats }

@@ -13,11 +13,11 @@ func (q *Review) Resilience(contributors int) int {
 	return q.watch.ResilienceOr(event.Resilience(q.accord, max(contributors, q.Earshot())))
 }
 
-// Watch returns the watchers at the event's place. They determine which nations' evidence the review uses.
+// Watch returns the watchers at the event's place. They determine which nations' evidence is used to locate the event.
 func (q *Review) Watch() treaty.Watch { return q.watch }
 
-// watchIn returns the watchers at the place of the event under review. In a search, which has no single place, it
-// returns the watchers with the highest fault bound e at any station in the area.
+// watchIn returns the watchers at the place of the bundle's event. A search for unknown events has no single place.
+// watchIn then looks up the watchers at each microphone in the area, and returns those with the highest fault bound e.
 func (b *bundle) watchIn(area box) treaty.Watch {
 	w := b.watch
 	if w.Named() || !b.finder.atlas.Watches.Any() {
@@ -34,9 +34,9 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 	return w
 }
 
-// resilienceAmong returns the local fault bound e at a position. near is the number of nations with a sensor in range
-// of it. The review of an event always uses that event's e, whichever nations it leaves out, because leaving out honest
-// nations does not reduce the number of liars.
+// resilienceAmong returns the local fault bound e at a position. `near` is the number of nations with a sensor in range
+// of the position. When a known event is located again, the result is always the e of that event, even if some nations
+// are left out. Leaving out honest nations does not reduce the number of liars.
 func (s *scene) resilienceAmong(near int, at treaty.Position) int {
 	b := s.bundle
 	if s.reviewing() {

@@ -19,7 +19,7 @@ type pick struct {
 	timeS      float64
 	sigmaS     float64
 	likelyEcho bool    // arrived just after another arrival at the same sensor
-	otherRound bool    // comes from another shot at the same place; timeS is shifted to match this shot
+	otherRound bool    // belongs to another shot from the same place; timeS has that shot's delay subtracted
 	segment    int     // index of its time segment; see cutSilences
 	logPeriod  float64 // log10 of its dominant period in microseconds; 0 if unknown
 }
@@ -31,7 +31,7 @@ type sensor struct {
 	ecef           ground.Vec
 	at             ground.Vec
 	picks          []int     // indices into scene.picks, in time order
-	times          []float64 // the times of picks, for binary search
+	times          []float64 // the times of those arrivals, for binary search
 	maxSigmaS      float64   // the largest standard deviation of its arrivals' times
 	reachM         float64   // the detection range that fits and scores assume
 	statedRangeM   float64   // detection range from its status; 0 if none
@@ -61,15 +61,15 @@ type scene struct {
 	base           treaty.Time // the time from which the scene's seconds count
 	nations        []treaty.Nation
 	sensors        []sensor
-	sensorOf       []int // by station: its index in sensors, or -1
+	sensorOf       []int // by index in bundle.stations: the index in `sensors`, or -1
 	picks          []pick
 	segments       int     // number of time segments; see cutSilences
 	spanS          float64 // total duration of the segments, at least 10 s
-	overlaidRounds int     // number of other shots from the same place whose arrivals are in picks
+	overlaidRounds int     // number of other shots from the same place whose arrivals are in `picks`
 	sights         []sight.Line
-	sightHeightM   float64 // mean height of the positions in sights above the frame's origin
+	sightHeightM   float64 // mean height of the positions in `sights` above the frame's origin
 	air            air
-	clusterCache   []cluster // cached result of clusters
+	clusterCache   []cluster // cached result of scene.clusters
 
 	// These fields are used only if query.goal is findEvents.
 	settled   []found    // events of the previous search that cannot change
@@ -81,7 +81,7 @@ type scene struct {
 
 // scratch holds the buffers that a scene's inner loops reuse. No result is kept in them between calls.
 type scratch struct {
-	relevant     []int        // the sensors that count in one call of score
+	relevant     []int        // the sensors that count in one call of scene.score
 	sensorCounts []int        // one counter per sensor, all zero between uses
 	votes        *accumulator // the histogram of a grid search
 }
@@ -95,10 +95,10 @@ type air struct {
 	windSigmaMps float64
 }
 
-// sceneOf returns the scene (the input of the fits) of the nations for which keep is true. If gate is nil, the scene is
-// for a search, and has all arrivals. Otherwise it is for the review of one event, and only the arrivals in gate may be
-// fitted. The other arrivals then count only towards false-alarm rates, and a device that moved is used only at its
-// first position.
+// sceneOf returns the scene (the input of the fits) of the nations for which keep[i] is true. If `gate` is nil, the
+// scene is for a search for unknown events, and has all arrivals. Otherwise it is for locating one known event again,
+// and `gate` lists the only arrivals that may be fitted. The other arrivals then count only towards false-alarm rates,
+// and a device that moved is used only at its first position.
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{votes: &b.votes}}
 	if gate != nil {
@@ -160,7 +160,8 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)
 		pose := float64(d.Pose.SigmaMm) / 1000 / s.air.speedMps
 		p.sigmaS = math.Sqrt(num.Sq(float64(d.Time.SigmaNs)/1e9) + num.Sq(b.p.PathSigma) + num.Sq(pose))
-		// An arrival of another shot is shifted by a measured delay, which adds the same timing error again.
+		// The time of an arrival from another shot had a measured delay subtracted. That delay has a timing error as
+		// large as the arrival's, which doubles the variance.
 		if k.roundDelay != 0 {
 			p.sigmaS, p.otherRound = float64(math.Sqrt2*p.sigmaS), true
 		}
@@ -192,9 +193,10 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	return s
 }
 
-// relevantRadiusM returns the distance from the event beyond which a review ignores stations. It takes the kept
-// nations' arrivals in gate, and returns three times the distance of the fourth farthest. The three farthest arrivals
-// are ignored, because three arrivals cannot form an event.
+// relevantRadiusM returns the distance from a known event beyond which microphones are ignored. It considers the
+// arrivals listed in `gate`, from the nations for which keep[i] is true. The result is three times the distance at
+// which the fourth farthest of them was heard. The three farthest do not count, because three arrivals cannot form an
+// event.
 func (b *bundle) relevantRadiusM(keep []bool, gate []gated) float64 {
 	distancesM := make([]float64, 0, len(gate))
 	for _, k := range gate {
@@ -220,11 +222,13 @@ func (s *scene) sensorCounts() []int {
 // seconds converts an absolute time to seconds since the scene's base time.
 func (s *scene) seconds(t treaty.Time) float64 { return float64(t-s.base) / 1e9 }
 
-// cutSilences splits the arrivals of the nations in keep into time segments, at each silence longer than the longest
-// travel time of a sound. It returns the start of every segment but the first, and sets s.base, s.segments and s.spanS.
-// No event spans two segments. The silences do not count in s.spanS, so one wrong timestamp cannot distort the
-// false-alarm rates and grids. times must be in ascending order, and first is the index of the first kept arrival, or
-// -1.
+// cutSilences splits the arrivals into time segments, at each silence longer than the longest travel time of a sound.
+// No event can span two segments. It returns the start of every segment but the first, and sets s.base, s.segments and
+// s.spanS. The silences do not count in the total duration s.spanS, so one wrong timestamp cannot distort the
+// false-alarm rates and the search grids.
+//
+// Only the arrivals of the nations for which keep[i] is true count. `times` must be in ascending order, and `first` is
+// the index of the first arrival that counts, or -1.
 func (s *scene) cutSilences(times []arrivalTime, keep []bool, first int) (cuts []treaty.Time) {
 	gap := treaty.Time(num.Round(float64((s.p.HearingRange/s.air.speedMps + 2) * 1e9)))
 	s.segments = 1

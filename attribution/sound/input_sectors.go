@@ -20,8 +20,8 @@ func (s *scene) covers(sn *sensor, f *fit) bool {
 	return false
 }
 
-// inSector reports whether the direction (east, north) lies in the sector c. It uses cross products: turn(a, b) is
-// positive if b is less than 180 degrees clockwise of a.
+// inSector reports whether the direction (east, north) lies in the sector c. The helper `turn` is the cross product of
+// two directions. It is positive if the second direction is less than 180 degrees clockwise of the first.
 func inSector(c *treaty.Sector, east, north float64) bool {
 	const half = 3_141_593
 	turn := func(e1, n1, e2, n2 float64) float64 { return num.Mul(e2, n1) - num.Mul(e1, n2) }

@@ -14,14 +14,14 @@ import (
 // compared with every line.
 const maxSightsPerNation = 512
 
-// readSights converts detections, given as indices into s.ev, to sight lines: constraints on an event such as a bearing
-// or a radar track. It stores them in s.sights. flights holds the ballistic fits of radar tracks under the same
-// indices.
+// readSights converts detections to sight lines (constraints on an event, such as a bearing or a radar track), and
+// stores them in s.sights. `evidence` lists the detections as indices into s.ev. `flights` maps such an index to the
+// ballistic fit of that radar track.
 func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock sight.Rock) {
 	from := sight.Reader{Frame: &s.frame, Base: s.base, Sound: s.air.speedMps, Spread: s.air.tolerance(), Rock: rock}
 	felt := from.Tremors(s.ev, evidence)
 	first, last := math.Inf(1), math.Inf(-1)
-	var lineCounts []float64 // by nation: its number of entries in s.sights, plus a prior count of 0.5
+	var lineCounts []float64 // by nation: its number of entries in s.sights, plus 0.5 as a prior
 	for _, i := range evidence {
 		e := s.ev[i]
 		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(lineCounts) && lineCounts[n] > maxSightsPerNation {
@@ -58,7 +58,8 @@ func guessOf(v *[stateDim]float64) sight.Guess {
 	}
 }
 
-// agrees reports whether w is consistent with the place and time of m.
+// agrees reports whether the measurement w is consistent with the place and time of m. `impact` is true if m is an
+// impact and not a launch.
 func (s *scene) agrees(w *sight.Line, m *mode, impact bool) bool {
 	g := guessOf(&m.state)
 	return w.Agrees(&g, &m.cov, s.air.windSigmaMps, impact)

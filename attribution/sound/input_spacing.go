@@ -24,15 +24,15 @@ type neighbour struct {
 	d2      float64
 }
 
-// spacing returns the distance in metres from sn to its k-th nearest neighbour, ignoring the e nations with the most
-// neighbours that near. The result is at least 50. If there are fewer than k neighbours, spacing uses the farthest, and
-// if there are none it returns 0.
+// spacing returns the distance in metres from sn to its k-th nearest neighbour. Up to e nations may lie, so this is the
+// smallest radius that holds k neighbours even without the e nations that have the most sensors in it. The result is at
+// least 50. If there are fewer than k neighbours, spacing uses the farthest, and if there are none it returns 0.
 func (s *scene) spacing(sn *sensor, k int) float64 {
 	near := s.bundle.neighbours(sn.station, k)
 	e := s.resilienceAround(sn, near)
 	var count [treaty.MaxNations]int   // neighbours so far, by nation
 	var atLeast [maxNeighbours + 1]int // atLeast[c] is the number of nations with c or more neighbours
-	// remaining counts the neighbours so far, except those of the e nations that have the most.
+	// `remaining` counts the neighbours so far, except those of the e nations that have the most.
 	d2, remaining := -1.0, 0
 	for _, o := range near {
 		i := s.sensorOf[o.station]
@@ -59,8 +59,9 @@ func (s *scene) spacing(sn *sensor, k int) float64 {
 	return max(50, math.Sqrt(d2))
 }
 
-// resilienceAround returns the fault bound e for measuring the distance from sn to its neighbours. The result is always
-// less than half the number of the scene's nations that have a sensor within hearing range of sn.
+// resilienceAround returns e, the number of nations that scene.spacing leaves out when it measures the distance from sn
+// to its neighbours. The result is always less than half the number of the scene's nations that have a sensor within
+// hearing range of sn.
 func (s *scene) resilienceAround(sn *sensor, near []neighbour) int {
 	var nations nationSet
 	nations.add(sn.nation)
@@ -75,9 +76,9 @@ func (s *scene) resilienceAround(sn *sensor, near []neighbour) int {
 // neighbourhoods is a nearest-neighbour index of a bundle's stations, with a cache of its results.
 type neighbourhoods struct {
 	axis     int         // the earth-centred axis along which the stations spread most
-	byNation [][]located // each nation's stations, in ascending order along axis
+	byNation [][]located // each nation's stations, in ascending order along that axis
 	near     [][]neighbour
-	asked    []int // by station: the number of neighbours per nation for which near was computed
+	asked    []int // by station: how many neighbours per nation were requested for its cached entry in `near`
 	scratch  []neighbour
 }
 
@@ -129,10 +130,11 @@ func (b *bundle) neighbours(station, k int) []neighbour {
 	return h.near[station]
 }
 
-// nearest fills the slice near, up to its capacity, with the stations in the list own that are nearest to the given
-// station. It ignores stations whose squared distance is not below the parameter within.
+// nearest finds the stations in `own` that are nearest to the station `to`. It appends them to `near`, up to that
+// slice's capacity. It ignores a station unless its squared distance is less than `within`.
 func (h *neighbourhoods) nearest(own []located, to located, within float64, near []neighbour) []neighbour {
-	// consider adds o to near if it is close enough, and reports whether stations farther along the axis could be too.
+	// consider adds o to the result if it is close enough. It reports whether stations farther along the axis could
+	// still be close enough.
 	consider := func(o *located) bool {
 		v := to.at.Sub(o.at)
 		if d2 := v.Dot(v); d2 < within && o.station != to.station {
@@ -146,7 +148,7 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 	if len(own) == 0 {
 		return near
 	}
-	// On a long front, all stations of a nation are usually out of range on one side, and need no scan.
+	// On a long front, a nation's stations usually all lie out of range on the same side. They then need no scan.
 	beyond := max(0, own[0].at[h.axis]-to.at[h.axis], to.at[h.axis]-own[len(own)-1].at[h.axis])
 	if num.Sq(beyond) >= within {
 		return near

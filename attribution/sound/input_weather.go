@@ -35,13 +35,13 @@ func (b box) widened(margin float64) box {
 	return b
 }
 
-// contains reports whether the given point lies in the box on the first two axes. This cheap test rejects most distant
-// sensors.
+// contains reports whether the given point lies within the box's bounds on the first two axes. It ignores the third
+// axis, because this cheap test already rejects most distant sensors.
 func (b *box) contains(at *ground.Vec) bool {
 	return at[0] >= b.lo[0] && at[0] <= b.hi[0] && at[1] >= b.lo[1] && at[1] <= b.hi[1]
 }
 
-// within reports whether a place is at most margin metres outside the box. An empty box restricts nothing.
+// within reports whether a place is at most `margin` metres outside the box. For an empty box it always returns true.
 func (b *box) within(at *ground.Vec, margin float64) bool {
 	if !b.filled {
 		return true
@@ -101,7 +101,7 @@ func weatherOf(nation int, s *treaty.SensorStatus) weatherReport {
 	return weatherReport{nation, w}
 }
 
-// readWeather returns each nation's median weather, from its sensors within hearing range of area.
+// readWeather returns each nation's median weather, from its sensors within hearing range of the given area.
 func (b *bundle) readWeather(area box) []nationMedian {
 	type samples struct{ temp, east, north []float64 }
 	all, out := make([]samples, len(b.nations)), make([]nationMedian, len(b.nations))
@@ -134,8 +134,8 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		v.tempC, v.eastMps, v.northMps = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
 		v.hasTemp, v.hasWind = len(h.temp) > 0, len(h.east) > 0
 	}
-	// With few nations, no report needs to be dropped: the judge leaves out each nation in turn, together with its
-	// weather reports.
+	// With few nations, no weather report needs to be dropped. The judge then tests a finding with each nation left out
+	// in turn, which also leaves out that nation's weather reports.
 	if present.len() > event.FewNations {
 		dropWeatherOfFew(out, b.watchIn(area).ResilienceOr(treaty.Resilience(present.len())))
 	}
@@ -175,12 +175,13 @@ func dropWeatherOfFew(medians []nationMedian, e int) {
 	}
 }
 
-// airOf returns the atmospheric prior from the weather reports of the nations for which keep is true. It takes the
-// median of the nations' medians, so that neither one nation's many sensors nor one broken thermometer decides.
+// airOf returns the prior for the speed of sound and the wind, from the weather reports of the nations for which
+// keep[i] is true. It takes the median of the nations' medians, so that neither one nation's many sensors nor one
+// broken thermometer decides.
 func (b *bundle) airOf(keep []bool) air { return b.p.airFrom(b.medians, keep) }
 
-// airFrom returns the atmospheric prior from the median weather of the nations for which keep is true. It uses defaults
-// for unreported quantities.
+// airFrom returns the prior for the speed of sound and the wind, from the median weather of the nations for which
+// keep[i] is true. It uses defaults for unreported quantities.
 func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 	var temp, east, north []float64
 	tempOnly := false
@@ -221,7 +222,7 @@ func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 func (a *air) speedOffset() float64 { return a.speedMps/a.referenceMps - 1 }
 
 // withLocalAir returns a copy of the scene that uses the weather reported within hearing range of c, because the
-// weather varies along a long front. The scene for the review of one event already has local weather, and is returned
+// weather varies along a long front. A scene for locating one known event already has local weather, and is returned
 // unchanged.
 func (s *scene) withLocalAir(c *cluster) *scene {
 	if s.reviewing() {
@@ -236,7 +237,7 @@ func (s *scene) withLocalAir(c *cluster) *scene {
 		a.referenceMps = s.air.referenceMps
 		c.air = &a
 	}
-	s.sensorCounts() // allocate before the copy, so that all clusters share the buffer
+	s.sensorCounts() // allocate this scratch buffer before the scene is copied, so that all copies share it
 	local := *s
 	local.air = *c.air
 	return &local

@@ -16,8 +16,8 @@ type Params struct {
 	SpeedSigma, WindSigma       float64
 	MetSpeedSigma, MetWindSigma float64
 	// StillWindSigma is the wind's prior standard deviation, in m/s, if stations report a temperature but no wind.
-	// CalmWindSigma applies if they measured a calm. It allows for a wind below 1 m/s (2 knots, the aviation
-	// definition), and as much again for local variation.
+	// CalmWindSigma applies instead if they measured a calm. In aviation, a calm is a wind below 1 m/s (2 knots).
+	// CalmWindSigma allows for such a wind, and for a local variation of the same size.
 	StillWindSigma, CalmWindSigma float64
 	// Temperature is the air temperature assumed without weather reports, in degrees Celsius.
 	Temperature float64
@@ -28,7 +28,8 @@ type Params struct {
 	// second strongest evidence may exceed NationCap.
 	NationCap, QuietCap float64
 	// AcceptScore is the posterior log odds at which a search accepts a set of arrivals as an event. LookScore is the
-	// lower threshold for locating a known event again, which tests one event instead of every place and time.
+	// threshold for locating a known event again. It is lower, because a test of one event has fewer chances of a false
+	// match than a search of every place and time.
 	AcceptScore, LookScore float64
 	// EventRate is the prior rate of events per square metre and second. The default is 5 per square kilometre and
 	// hour.

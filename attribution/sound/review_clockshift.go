@@ -17,9 +17,10 @@ const (
 	// maxRounds limits the earlier blasts that are counted at a shot's place. maxTwins limits how many of them are
 	// examined as possible copies of the shot with shifted clocks.
 	maxRounds, maxTwins = 32, 2
-	// Each arrival implies an origin time for a blast at the shot's place. For one blast, these times agree within
-	// sameOriginS seconds at the sensors that located the shot. At other sensors they agree only within twinOriginS,
-	// because a fit that mixes true and shifted clocks may be a kilometre off.
+	// If an arrival came from the shot's place, subtracting its travel time gives an origin time. For the arrivals of
+	// one blast, these times agree within sameOriginS seconds at the sensors that located the shot. At other sensors
+	// they agree only within twinOriginS seconds, because the shot's place may be a kilometre off if its fit mixes true
+	// and shifted clocks.
 	sameOriginS, twinOriginS = 0.5, 4.0
 	// maxClockShiftS is the largest clock shift that is detected, in seconds. A node's search looks back equally far.
 	maxClockShiftS = 210
@@ -27,20 +28,21 @@ const (
 	sharedAtMost = 4
 )
 
-// impliedOrigin is the origin time that an arrival would have if it came from a given shot's place. offsetS is relative
-// to that shot's origin time.
+// impliedOrigin is the time at which an arrival's sound was emitted, assuming that it came from a given shot's place.
+// offsetS is that time minus the shot's origin time.
 type impliedOrigin struct {
 	sound   int
 	offsetS float64
 }
 
-// Twins returns the earlier events at o's place that only other sensors heard, latest first. Each may be the same shot
-// as o, timed by shifted clocks. Twins returns nothing if o's own sensors heard at least as many earlier shots from
-// that place as the other sensors did.
+// Twins returns the earlier events at o's place that were heard by other sensors than those that heard o, latest first.
+// Each may be the same shot as o, seen at another time because some sensors' clocks are shifted. Twins returns nothing
+// if o's own sensors heard at least as many earlier shots from that place as the other sensors did.
 func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	own, others := q.impliedOrigins(o)
 	blasts := q.blastsIn(others, twinOriginS)
-	// A full search is expensive, so it runs only if the other sensors' arrivals form an event at this place.
+	// A search for all events is expensive. It runs only if the sensors that missed o heard more earlier blasts than
+	// o's own sensors, and one of those blasts forms an event at o's place.
 	if len(blasts) <= len(q.blastsIn(own, sameOriginS)) ||
 		!slices.ContainsFunc(blasts[:min(len(blasts), maxTwins)],
 			func(b []impliedOrigin) bool { return q.formsEventAt(o, b) }) {
@@ -90,8 +92,8 @@ func (q *Review) formsEventAt(o *Shot, sounds []impliedOrigin) bool {
 }
 
 // impliedOrigins returns the arrivals that may have come from the place of o before o was fired, in ascending order of
-// origin time. The result own has the arrivals at stations that heard o. The result others has those at the remaining
-// stations, except arrivals of o itself that the fit did not use.
+// origin time. `own` has the arrivals at stations that heard o. `others` has the arrivals at the remaining stations,
+// except those whose time matches o itself.
 func (q *Review) impliedOrigins(o *Shot) (own, others []impliedOrigin) {
 	s, f := o.s, &o.found.fit
 	heard, travel := make([]bool, len(q.stations)), make([]float64, len(q.stations))
@@ -117,8 +119,8 @@ func (q *Review) impliedOrigins(o *Shot) (own, others []impliedOrigin) {
 	return own, others
 }
 
-// blastsIn groups arrivals whose implied origin times differ by at most the given number of seconds, and returns the
-// groups, largest first. The slice sounds must be sorted by origin time, and is overwritten.
+// blastsIn groups arrivals whose implied origin times differ by at most `within` seconds, and returns the groups,
+// largest first. Each group may be one blast. The input must be sorted by origin time, and is overwritten.
 func (q *Review) blastsIn(sounds []impliedOrigin, within float64) (blasts [][]impliedOrigin) {
 	for len(blasts) < maxRounds {
 		from, until, first := 0, 0, 0

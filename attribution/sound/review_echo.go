@@ -17,15 +17,16 @@ import (
 const (
 	// maxEchoSources is the most events that are examined as the possible source of an echo.
 	maxEchoSources = 8
-	// originSlackS is a margin in seconds. The search for an echo's source covers the origin times within two sigmas
-	// plus this margin of the echo's origin time.
+	// originSlackS is a margin in seconds. The source of an echo is sought among the origin times that differ from the
+	// echo's own by at most two sigmas plus this margin.
 	originSlackS = 5
 )
 
-// EchoOf returns the shots of which base may be an echo. Such a source must keep enough arrivals when any e nations are
-// left out, or liars could invent a source to excuse a party. A source is also nearer to the sensors than its echo
-// appears to be. So at most e nations, which may be lying, may have most of their sensors nearer to base than to the
-// source.
+// EchoOf returns the shots of which the shot `base` may be an echo. Each such source passes two tests:
+//   - It keeps enough arrivals when any e nations are left out. Otherwise liars could invent a source to excuse a
+//     party.
+//   - It is nearer to the sensors than `base` is, because an echo travels farther than the direct sound. Up to e
+//     nations may be lying, so the test allows e nations whose sensors are mostly nearer to `base`.
 func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	f := &base.found.fit
 	if len(f.picks) == 0 {
@@ -54,8 +55,8 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	return out
 }
 
-// heardWithout reports whether f keeps MinArrivals arrivals without the e nations that contribute most. Without this
-// test, one lying nation could turn a stray sound into a shot.
+// heardWithout reports whether f still has at least MinArrivals arrivals once the e nations with the most arrivals are
+// left out. If this were not tested, one lying nation could turn a stray sound into a shot.
 func (s *scene) heardWithout(f *fit, e int) bool { return enoughWithout(s.arrivalsByNation(f), e) }
 
 // arrivalsByNation returns the number of f's arrivals for each nation of the scene.
@@ -93,9 +94,9 @@ func countWithout(by []int, e int) (left int) {
 	return left
 }
 
-// earlierSounds returns the arrivals that came after the origin time of base, but before the sound of base could reach
-// their station. If base is an echo, they include the arrivals of the real shot. The arrivals of base itself are
-// excluded, although downwind they may come that early.
+// earlierSounds returns the arrivals that came after the origin time of the given shot, but before that shot's sound
+// could reach their station. If the shot is really an echo, they include the arrivals of its source. The shot's own
+// arrivals are excluded, although a following wind can make them that early.
 func (q *Review) earlierSounds(base *Shot) (gate []gated) {
 	s, f := base.s, &base.found.fit
 	gate = []gated{}
@@ -124,8 +125,8 @@ func (q *Review) earlierSounds(base *Shot) (gate []gated) {
 	return gate
 }
 
-// nationsNearer returns the number of nations whose sensors, among those that detected f, are mostly nearer to f than
-// to the fit other.
+// nationsNearer considers the sensors that detected f. It returns the number of nations for which most of those sensors
+// are nearer to f than to the second fit, `other`.
 func (s *scene) nationsNearer(f, other *fit) (n int) {
 	balance := make([]int, len(s.nations))
 	for _, p := range f.picks {

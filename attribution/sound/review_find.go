@@ -16,7 +16,7 @@ type Review struct {
 	event      *event.Event
 	candidates []gateCandidate // cached result of gateCandidates
 	gate       []gated         // cached result of soundsNear
-	air        air             // the atmospheric prior for which gate was computed
+	air        air             // the weather (speed of sound and wind) for which `gate` was computed
 
 	// Doubted is the shot as located from all nations' evidence. The judge sets it once it has a finding. From then on,
 	// each call of Find tests whether the finding still holds without some nations (see leaveOutRun).
@@ -27,16 +27,16 @@ type Review struct {
 	Rounds bool
 }
 
-// Review starts a review of e, an event that a search found in m.
+// Review returns a [Review] that locates e again. e must be an event that a search found in m.
 func (m *PreparedEvidence) Review(e *event.Event) *Review {
 	return &Review{bundle: m.bundle(e), event: e}
 }
 
-// Nations returns the nations that have evidence. The keep parameter of Find is indexed like this list.
+// Nations returns the nations that have evidence. The mask that [Review.Find] takes is indexed like this list.
 func (q *Review) Nations() []treaty.Nation { return q.nations }
 
-// Find locates the event from the evidence of the nations for which keep is true. It returns nil if their evidence does
-// not show the event.
+// Find locates the event from the evidence of the nations for which keep[i] is true. It returns nil if their evidence
+// does not show the event.
 func (q *Review) Find(keep []bool) *Shot {
 	gate, rounds := q.soundsNear(keep), 0
 	if q.Rounds {
@@ -79,9 +79,9 @@ func (q *Review) Find(keep []bool) *Shot {
 	return s.shot(best)
 }
 
-// withoutBorrowed returns the arrivals in gate without those that another event also explains. It removes them only
-// while a finding is tested without some nations. The first fit, with all nations, keeps them, because they still help
-// to locate the event.
+// withoutBorrowed returns the given arrivals without those that another event also explains. It removes such arrivals
+// only while a finding is tested with some nations left out. The first fit, with all nations, keeps them, because they
+// still help to locate the event.
 func (q *Review) withoutBorrowed(gate []gated) []gated {
 	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
 		return gate

@@ -9,13 +9,16 @@ import (
 	"truceline/treaty"
 )
 
-// gated is an arrival that was selected for fitting, because its time is plausible for the event under review.
+// gated is an arrival that was selected for fitting, because its time is plausible for the event that is being located
+// again.
 type gated struct {
-	sound      int         // index into bundle.sounds
-	roundDelay treaty.Time // time from the event to the shot that caused this arrival; 0 for the event itself
+	sound int // index into bundle.sounds
+	// roundDelay is 0 if the arrival may belong to the event itself. If the arrival belongs to another shot from the
+	// same place, it is the time from the event to that shot.
+	roundDelay treaty.Time
 }
 
-// gateCandidate is a sound that may have come from one of the possible locations of the event under review.
+// gateCandidate is an arrival that may have come from one of the possible locations of a known event.
 type gateCandidate struct {
 	sound     int     // index into bundle.sounds
 	delayS    float64 // time of arrival minus the event's origin time
@@ -34,10 +37,10 @@ func (a *air) tolerance() float64 {
 	return math.Sqrt(num.Sq(a.speedSigma) + num.Sq(a.windSigmaMps/a.speedMps))
 }
 
-// soundsNear returns the gate: the arrivals that a review may fit, because they are near the time predicted from some
-// possible location of the event. The gate only saves work. If it is too narrow, a finding may be lost, but never
-// becomes false. soundsNear uses only the weather of the nations in keep, so that a nation that is left out has no
-// influence. The result is cached, because most sets of nations give the same weather.
+// soundsNear returns the arrivals that may be used to locate the event again: those near the time predicted from one of
+// its possible locations. This filter only saves work. If it is too narrow, a finding may be lost, but never becomes
+// false. The prediction uses only the weather of the nations for which keep[i] is true, so that a nation that is left
+// out has no influence. The result is cached, because most sets of nations give the same weather.
 func (q *Review) soundsNear(keep []bool) []gated {
 	a := q.airOf(keep)
 	if q.gate != nil && a == q.air {
@@ -50,8 +53,8 @@ func (q *Review) soundsNear(keep []bool) []gated {
 	return q.gate
 }
 
-// gateIn returns the candidates' arrivals whose times are plausible in the atmosphere a, without duplicates. It sets
-// each result's roundDelay to the parameter later.
+// gateIn returns the candidates' arrivals whose times are plausible in the atmosphere a, without duplicates. `later` is
+// the time from the event to the shot that they belong to, and is stored in each result's roundDelay.
 func gateIn(a *air, candidates []gateCandidate, later treaty.Time) []gated {
 	out := make([]gated, 0, len(candidates))
 	tol := a.tolerance()
@@ -66,7 +69,7 @@ func gateIn(a *air, candidates []gateCandidate, later treaty.Time) []gated {
 
 // gateCandidates returns the arrivals in q.sounds[from:until] whose times could fit the event under the weather of any
 // set of nations, in order. An hour has thousands of arrivals, so this filter runs once, and not for each set of
-// nations. The parameter later is added to the event's origin time, to select another shot from the same place.
+// nations. A nonzero `later` selects the arrivals of another shot from the same place, fired that long after the event.
 func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandidate {
 	e := q.event
 	out := []gateCandidate{}
@@ -80,7 +83,8 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 		places[k] = f.Local(mix[k].Position)
 	}
 	slow, fast, part := q.airBounds()
-	// plausible reports whether a delay (after) matches the travel time over a distance (way) in any possible weather.
+	// plausible reports whether the delay `after` matches the travel time over the distance `way` in any possible
+	// weather.
 	plausible := func(after, way, slack float64) bool {
 		soon, late := way/fast, way/slow
 		most := slack + num.Mul(part, late) + 0.001 // 1 ms for rounding errors
@@ -118,9 +122,9 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 	return out
 }
 
-// airBounds returns bounds on the result of airOf for any set of nations: the lowest and highest speeds of sound in
-// m/s, and the largest tolerance as a fraction of the travel time. The bounds hold because airOf takes medians, which
-// lie within the range of their inputs.
+// airBounds returns limits on the weather that bundle.airOf can give for any set of nations: the lowest and highest
+// speeds of sound in m/s, and the largest tolerance as a fraction of the travel time. The limits come from the extremes
+// of the nations' reports. They hold because airOf takes medians, which lie within the range of their inputs.
 func (q *Review) airBounds() (slow, fast, part float64) {
 	p := q.p
 	low, high := p.Temperature, p.Temperature

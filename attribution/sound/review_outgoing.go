@@ -14,7 +14,7 @@ import (
 
 // This file collects each sensor's classification of a blast as a launch or an impact. Package outgoing weighs them.
 
-// wordOf returns a detection's classification of a blast. stated is false if the sensor has no classifier, or if its
+// wordOf returns a detection's classification of a blast. `stated` is false if the sensor has no classifier, or if its
 // confidence is below one half.
 func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
 	if event.Unclassified(d) || d.Confidence < treaty.Certain/2 {
@@ -104,7 +104,8 @@ func (s *scene) outgoing(f *found) outgoing.Result {
 		}
 		return all.test(len(s.nations))
 	}
-	// The search for other events is expensive, so it runs only if the imprecise reports decide the result.
+	// An imprecise report must not count if it also fits another event. Finding the other events is expensive, so it is
+	// done only if the imprecise reports decide the result.
 	if sharp := with(nil); sharp.Fired || len(vague) == 0 || !with(vague).Fired {
 		return sharp
 	}
@@ -120,14 +121,15 @@ func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated 
 		word = outgoing.Impact
 	case d.Trajectory != nil && len(d.Trajectory.Points) > 0:
 		word = outgoing.Tracked
-	// The line points to the weapon: it is a direction of fire read from a crater, or a radar's launch point.
+	// The measurement points to the weapon: it is a direction of fire read from a crater, or a radar's launch point.
 	case w.End == sight.Muzzle && word <= outgoing.Impact:
 		word = outgoing.Launch
 	}
 	return word, stated
 }
 
-// fitsAnother reports whether w also agrees with an event other than f. One report must not prove two events.
+// fitsAnother reports whether the measurement w also agrees with an event other than f. One report must not prove two
+// events.
 func (s *scene) fitsAnother(w *sight.Line, f *found) bool {
 	members, _ := s.members(f)
 	own := treaty.NewCites(members)
@@ -140,8 +142,8 @@ func (s *scene) fitsAnother(w *sight.Line, f *found) bool {
 	})
 }
 
-// overLineFrom returns a function that gives a point's distance beyond the contact line as seen from m, in metres. The
-// distance is negative on m's side.
+// overLineFrom returns a function that gives a point's distance from the contact line, in metres. The distance is
+// negative on the same side as the location m, and positive on the other side.
 func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
 	b := s.bundle
 	depth := func(v ground.Vec) float64 {
@@ -159,7 +161,7 @@ func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
 	}
 }
 
-// TrackedOverLine returns the length of the result of TrackersOverLine.
+// TrackedOverLine returns the number of nations that [Shot.TrackersOverLine] returns.
 func (o *Shot) TrackedOverLine(toTheLine bool) int { return len(o.TrackersOverLine(toTheLine)) }
 
 // TrackersOverLine returns the nations whose radars tracked the shot's projectile on a flight that ends beyond the

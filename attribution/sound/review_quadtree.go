@@ -9,10 +9,10 @@ import (
 	"truceline/attribution/num"
 )
 
-// Two or three arrivals do not locate a shot: a whole hyperbola fits them, or two distant points. Yet they often show
-// on which side of the line the shot was fired. So the ground is subdivided as a quadtree, and each square gets a
-// likelihood ratio. The ratio says how much likelier the observed arrivals and silences are for a shot in that square
-// than for noise alone.
+// Two or three arrivals do not locate a shot. Two arrivals fit any point of a hyperbola, and three may fit two distant
+// points. Yet they often show on which side of the contact line the shot was fired. So the ground is subdivided as a
+// quadtree, and each square gets a likelihood ratio. The ratio says how much likelier the observed arrivals and
+// silences are for a shot in that square than for noise alone.
 
 // square is a leaf of the quadtree: its centre in metres, and its likelihood ratio.
 type square struct{ x, y, odds float64 }
@@ -21,7 +21,7 @@ type square struct{ x, y, odds float64 }
 type quadtree struct {
 	s         *scene
 	c         *cluster
-	own       []bool    // by arrival: true if it is in the event's Members
+	own       []bool    // by arrival: true if the search assigned it to the event (Event.Members)
 	detecting []*sensor // the sensors that have arrivals
 	anchor    int       // the arrival assumed to belong to the event, which fixes the origin time
 	fit       fit       // the hypothesis of a shot from the current square
@@ -29,12 +29,13 @@ type quadtree struct {
 	leaves    []square
 	known     []ground.Vec // the event's possible locations, from all nations' evidence
 	budget    int          // the number of squares that may still be evaluated
-	near      []listener   // scratch buffer for the method listeners
+	near      []listener   // scratch buffer for quadtree.listeners
 }
 
 const (
-	// These are half-widths of squares, in metres. The root square covers the range at which a rifle is audible.
-	// Detection probabilities are evaluated for squares of detectionHalfM. Squares of leafHalfM are not subdivided.
+	// These are half-widths of squares, in metres. The root square, of rootHalfM, covers the range at which a rifle is
+	// audible. Detection probabilities are computed for squares of detectionHalfM, and reused within them. Squares of
+	// leafHalfM are not subdivided.
 	rootHalfM, detectionHalfM, leafHalfM = 5120, 320, 20
 	// A square is discarded if its likelihood ratio is below pruneRatio times the best one.
 	pruneRatio = 1e-3
@@ -42,27 +43,29 @@ const (
 	maxLeaves, maxEvaluations = 4000, 40_000
 	// maxOdds caps the product of the arrivals' odds, which could overflow if there are very many arrivals.
 	maxOdds = 1e250
-	// memberWeight is the factor by which an arrival in the event's Members outweighs any other arrival, which may have
-	// another source.
+	// memberWeight multiplies the odds of an arrival that the search assigned to the event (Event.Members). Any other
+	// arrival counts less, because it may have another source.
 	memberWeight = 30
 	// tailDof is the degrees of freedom of the Student's t distribution of residuals. Its heavy tails allow for
 	// arrivals that obstacles delay.
 	tailDof = 5
 )
 
-// explore appends the likely squares to h.leaves, assuming that the arrival with the index anchor belongs to the event.
+// explore appends to h.leaves the squares from which the shot may have come. It assumes that the arrival
+// s.picks[anchor] belongs to the shot.
 func (h *quadtree) explore(anchor int) {
 	h.anchor = anchor
 	at := h.s.sensors[h.s.picks[anchor].sensor].at
 	h.fit.state = [stateDim]float64{iUp: at[2], iWindEast: h.s.air.windMps[0], iWindNorth: h.s.air.windMps[1]}
-	for _, p := range h.known { // seed h.best, so that unlikely squares are pruned early
+	for _, p := range h.known { // initialize h.best, so that unlikely squares are pruned early
 		h.best = max(h.best, float64(h.timingOdds(p[0], p[1], leafHalfM)*h.detectionLikelihood(detectionHalfM)))
 	}
 	h.divide(at[0], at[1], rootHalfM, 1, 1)
 }
 
-// divide subdivides the square at (x, y) recursively, likeliest quarter first. odds is the square's likelihood ratio.
-// The parameter heard is the factor of odds that comes from which sensors detected or missed the shot.
+// divide subdivides the square with centre (x, y) and half-width `half` recursively, likeliest quarter first. `odds` is
+// the square's likelihood ratio. It is the product of two factors: one for the times of arrival, and one, given as
+// `heard`, for which sensors detected or missed the shot.
 func (h *quadtree) divide(x, y, half, heard, odds float64) {
 	if half == leafHalfM {
 		h.best = max(h.best, odds)
@@ -90,7 +93,8 @@ func (h *quadtree) divide(x, y, half, heard, odds float64) {
 	}
 }
 
-// exhausted reports whether the search has reached a limit, which means that the arrivals barely constrain the place.
+// exhausted reports whether the search has reached a limit on its work. That happens if very many squares are likely,
+// so the arrivals barely constrain the place.
 func (h *quadtree) exhausted() bool { return h.budget < 0 || len(h.leaves) > maxLeaves }
 
 // travel returns the travel time from the centre of the current square to sn, in seconds.
@@ -105,13 +109,14 @@ func (h *quadtree) moveTo(x, y float64) {
 	h.fit.state[iTime] = k.timeS - h.travel(&h.s.sensors[k.sensor])
 }
 
-// timingOdds returns the likelihood ratio of the times of arrival, for the best place in the square at (x, y). It
-// returns 0 unless a second nation, besides the one that reported h.anchor, has a matching arrival of this same shot.
+// timingOdds returns the likelihood ratio of the times of arrival, for the best place in the square at (x, y). The
+// arrival h.anchor fixes the origin time. The result is 0 unless a second nation, besides the anchor's, also has a
+// matching arrival. An arrival of another shot from the same place does not meet that condition.
 func (h *quadtree) timingOdds(x, y, half float64) float64 {
 	s, anchor := h.s, &h.s.picks[h.anchor]
 	h.moveTo(x, y)
-	// slack allows for a shot in the square's corner, which changes the travel times to both the anchor's sensor and
-	// the sensor that is compared with it.
+	// The shot may lie in a corner of the square and not at its centre. `slack` allows for the resulting error in two
+	// travel times: to the anchor arrival's sensor, and to the sensor that is compared with it.
 	slack, within := float64(2.9*half)/s.air.speedMps, 0.0
 	if half == leafHalfM {
 		slack, within = 0, num.Sq(float64(0.8*half)/s.air.speedMps)
@@ -155,9 +160,9 @@ func (h *quadtree) timingOdds(x, y, half float64) float64 {
 	return all
 }
 
-// belowEvenOdds reports whether an arrival's odds in timingOdds would be below 1, as they are for most arrivals. For
-// speed it tests the squared inverse of the odds, which needs no root or division. 6.28 is slightly less than 2π, to
-// allow for rounding.
+// belowEvenOdds reports whether the odds that timingOdds would compute for an arrival are below 1. That is true of most
+// arrivals, so a fast test pays. It compares the squared inverse of the odds with 1, which needs no root or division.
+// The constant 6.28 is slightly less than 2π, to allow for rounding.
 func belowEvenOdds(falseRate, variance, residualS float64) bool {
 	w := float64(tailDof * variance)
 	return float64(num.Sq(num.Mul(falseRate, cubed(w+num.Sq(residualS))))*variance*6.28) > num.Sq(cubed(w))
@@ -173,7 +178,7 @@ type listener struct {
 }
 
 // listeners returns the sensors in range of the current square that either have an arrival at the predicted time, or
-// were able to detect one.
+// were listening in that direction at that time.
 func (h *quadtree) listeners(half float64) []listener {
 	s, slack, all := h.s, float64(2.9*half)/h.s.air.speedMps+codaS, h.near[:0]
 	for _, i := range h.c.sensors {

@@ -12,19 +12,19 @@ import (
 )
 
 // A second shot (round) from the same place reaches every sensor with the same delay after the first. So a sensor that
-// missed the shot under review, but heard another shot, still supplies a time of arrival once that delay is subtracted.
-// This often lets a subset of the nations locate a rifle when one shot is not enough. The arrivals of the shot under
-// review must still prove that this shot was fired (see Shot.Proof).
+// missed the shot being located, but heard another shot, still supplies a time of arrival once that delay is
+// subtracted. This often lets a subset of the nations locate a rifle when one shot is not enough. The other shots help
+// only with the place: the shot's own arrivals must still prove that it was fired (see Shot.Proof).
 
 const (
-	// minRoundSensors is the number of sensors that must have heard both the shot under review and another shot from
+	// minRoundSensors is the number of sensors that must have heard both the shot being located and another shot from
 	// its place. maxOverlaidRounds limits how many such other shots are used.
 	minRoundSensors, maxOverlaidRounds = 2, 8
 	// roundWindow is the time before and after a shot in which other shots from its place are sought. It equals
 	// repeatWindowS.
 	roundWindow = time.Minute
 	// delayTolerance is the most by which two sensors may disagree on the delay between two shots. It covers the errors
-	// of the four times of arrival involved.
+	// of four times of arrival: two shots at each of two sensors.
 	delayTolerance = 200 * time.Millisecond
 	// minRoundDelay is the shortest delay between two shots from one place.
 	minRoundDelay = time.Second
@@ -36,10 +36,11 @@ type delay struct {
 	station int
 }
 
-// withRounds returns the arrivals in gate, plus the arrivals of other shots from the same place at stations that missed
-// the event. It also returns the number of those shots. It finds them only in the evidence of the nations in keep.
+// withRounds returns the given arrivals, plus the arrivals of other shots from the same place at stations that missed
+// the event. It also returns the number of those shots. It identifies the other shots only from the evidence of the
+// nations for which keep[i] is true.
 func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int) {
-	own := map[int]int{} // by station: index in q.sounds of its last arrival in gate that is not an echo
+	own := map[int]int{} // by station: index in q.sounds of the last of its given arrivals that is not an echo
 	for _, g := range gate {
 		if v := &q.sounds[g.sound]; keep[q.stations[v.station].nation] && !v.likelyEcho {
 			own[v.station] = g.sound
@@ -64,7 +65,7 @@ func (q *Review) withRounds(keep []bool, gate []gated) (all []gated, rounds int)
 }
 
 // otherRounds returns the delays of other shots from the event's place, as measured at the stations that heard the
-// event. own maps each such station to the index in q.sounds of its arrival from the event.
+// event. `own` maps each such station to the index in q.sounds of its arrival from the event.
 func (q *Review) otherRounds(own map[int]int) []treaty.Time {
 	var ds []delay
 	first, last := q.soundsBetween(q.event.Time.Add(-roundWindow), q.event.Time.Add(roundWindow))

@@ -16,15 +16,16 @@ import (
 type Shot struct {
 	s     *scene
 	found *found
-	// Places lists the possible locations. They are Gaussian estimates, most probable first, unless [Shot.Points]
-	// reports that they are sample points.
+	// Places lists the shot's possible locations. Normally each is an estimate with a covariance, and the most probable
+	// comes first. If [Shot.Points] returns true, they are instead weighted points that sample a region.
 	Places []Place
 
 	traced bool // a radar tracked the projectile to an impact that microphones heard
 }
 
 // Place is one possible location of an event, with its probability and origin time. Cov is the covariance of east,
-// north and time, in m² and s². It is zero if the place is one of many sample points (see Shot.Points).
+// north and time, in m² and s². Cov is zero if the place is one of many points that sample a region (see
+// [Shot.Points]).
 type Place struct {
 	Weight   float64
 	Time     treaty.Time
@@ -32,7 +33,8 @@ type Place struct {
 	Cov      [3][3]float64
 }
 
-// Points reports whether Places holds weighted sample points, as from Whereabouts, instead of Gaussian modes.
+// Points reports whether o.Places holds weighted points that sample a region, as [Review.Whereabouts] returns them,
+// instead of estimates with a covariance.
 func (o *Shot) Points() bool { return o.Places[0].Cov == [3][3]float64{} }
 
 // SamePlace reports whether the shot ofSome, which a subset of the nations located, lies near one of o's possible
@@ -87,9 +89,9 @@ func (o *Shot) Misfit() float64 { return o.found.fit.misfit }
 const maxFindingMisfit = 3
 
 // Disagree reports whether the shot's arrivals fit too badly for a finding. Arrivals more than lateCut sigmas late are
-// ignored if enough others remain, because the fit gives them no weight. If nations were left out and few arrivals
-// remain, the limit rises to the 99.9 % quantile of chi-squared, because some of the many subsets of nations fit badly
-// by chance.
+// ignored if enough others remain, because the fit gives them no weight. The limit on the reduced chi-squared is
+// normally maxFindingMisfit. If nations were left out and few arrivals remain, the limit rises to the 99.9 % quantile
+// of the chi-squared distribution. The judge tests many subsets of nations, and some of them fit badly by chance.
 func (o *Shot) Disagree() bool {
 	if o.Points() { // the sample points' weights already reflect the residuals
 		return false
@@ -109,9 +111,10 @@ func (o *Shot) Disagree() bool {
 // bearing or a radar track.
 func (o *Shot) Witnessed() bool { return len(o.s.sights) > 0 }
 
-// Proof returns the log odds that a search for unknown events would give the shot. Unlike Score, it excludes the shot's
-// own arrivals from the false-alarm rates, which they would dominate in a quiet period. Other shots from the same place
-// may raise the prior, but only this shot's arrivals count as evidence that it was fired.
+// Proof returns the log odds that the shot is real, as a search for unknown events would compute them. Unlike
+// [Shot.Score], it does not count the shot's own arrivals as false alarms when it estimates each sensor's false-alarm
+// rate. In a quiet period, those arrivals would make up most of that rate. Other shots from the same place may raise
+// the prior, but only this shot's arrivals count as evidence that it was fired.
 func (o *Shot) Proof() float64 {
 	s, f := o.s, o.found
 	if len(f.fit.picks) == 0 {
@@ -159,15 +162,16 @@ func (o *Shot) Contributors() ([]treaty.Nation, []treaty.Modality) {
 
 const (
 	// The interval that [Shot.When] returns extends timeSigmas standard deviations to each side of the origin time, and
-	// at least minTimeMargin. That margin covers a leap second that all clocks missed. A line, zone or clause must
-	// apply throughout the interval.
+	// at least minTimeMargin. That margin covers a leap second that all clocks missed. A finding can rest on one of the
+	// accord's lines, zones or clauses only if that applies throughout the interval.
 	timeSigmas    = 3
 	minTimeMargin = 2 * time.Second
 )
 
 // When returns an interval that contains the shot's origin time with high confidence. For an event without acoustic
 // arrivals, the interval is at least as wide as that of the most precise single report. Several reports do not narrow
-// it, because observers who estimate the age of the same crater make the same error.
+// the interval, because their errors are correlated: observers who estimate the age of the same crater make the same
+// error.
 func (o *Shot) When() (from, until treaty.Time) {
 	s, f := o.s, o.found
 	seen := 0.0

@@ -11,16 +11,20 @@ import (
 	"truceline/treaty"
 )
 
-// MostSupporting returns, for each aspect of a finding, the set of e nations that support that aspect most. The judge
-// need only leave out these sets, because to first order no other e nations support the aspect more. MostSupporting
-// returns nil unless more than 2e nations heard the shot, so that most of them are honest.
+// MostSupporting returns, for each aspect of a finding, the set of e nations that support that aspect most. To test the
+// finding against e liars, the judge can leave out only these sets instead of every set of e nations. In a linear
+// approximation, leaving out any other e nations would weaken the aspect less. MostSupporting returns nil unless more
+// than 2e nations heard the shot, so that most of them are honest.
 //
-// The judge's other method, which divides the nations into groups (panels), also resists liars who falsify several
-// aspects at once. But it needs more nations, because each panel gets only a quarter of the evidence.
+// The judge has another test, which divides the nations into groups that must each confirm the finding. That test also
+// resists liars who falsify several aspects at once. But it needs more nations, because each group gets only a quarter
+// of the evidence.
 //
 // The aspects are:
-//   - the position: how far each nation shifts it in eight directions, each nation's leverage on it, and each nation's
-//     distance from the other sensors' axis, which decides between the position and its mirror image;
+//   - the position: how far each nation's arrivals shift it in each of eight directions, and how strongly they
+//     determine it (their leverage);
+//   - the choice between the position and its mirror image, which rests on the sensors that stand farthest from the
+//     line through the other sensors;
 //   - the class: whether the source was a weapon, and whether it was a heavy weapon;
 //   - the direction of fire: whether the blast was a launch or an impact.
 func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
@@ -39,8 +43,8 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	}
 	slices.Sort(ns)
 	score := make([]float64, len(s.nations))
-	// addExtremes appends to sets the e nations with the highest values of the given function. If the parameter both is
-	// true, it also appends the e nations with the lowest values.
+	// addExtremes appends one set to the result: the e nations with the highest values of the given function. If `both`
+	// is true, it also appends the set of the e nations with the lowest values.
 	addExtremes := func(both bool, of func(n int) float64) {
 		for _, n := range ns {
 			score[n] = of(n)
@@ -60,7 +64,8 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 		}
 	}
 
-	// For each arrival: its first-order shift of the position, and its leverage on the position.
+	// For each arrival: how far its residual shifts the fitted position in a linear approximation, and its leverage,
+	// which says how strongly the position depends on the arrival's time.
 	shifts, leverage := make([][2]float64, len(f.fit.picks)), make([]float64, len(f.fit.picks))
 	for i, p := range f.fit.picks {
 		sn := &s.sensors[s.picks[p].sensor]
@@ -103,9 +108,10 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	return sets
 }
 
-// offAxis returns, for each nation, the sum of its detecting sensors' squared distances from the main axis of all
-// detecting sensors. The axis is the line through two sensors that best fits all but e nations. A least-squares axis
-// would not do, because liars could move it with invented positions.
+// offAxis returns, for each nation, the sum of the squared distances of its sensors from the line along which most
+// sensors stand. Only sensors that heard f count. Of the lines through two nations' sensors, it chooses the one that
+// fits best when the e worst-fitting nations are ignored. A least-squares line would not do, because liars could move
+// it with invented positions.
 func (s *scene) offAxis(f *found, heard [][]int, ns []int, e int) (off []float64) {
 	at := func(i int) *ground.Vec { return &s.sensors[s.picks[f.fit.picks[i]].sensor].at }
 	least := math.Inf(1)

@@ -18,8 +18,9 @@ type Track struct {
 	LandsAt treaty.Time
 }
 
-// trackOf converts the measurement w to a Track. ok is true only if w predicts an impact, its evidence is marked
-// Independent, and it comes from a weapon-locating radar or has a fitted ballistic trajectory.
+// trackOf converts the measurement w to a Track. ok is true only if three conditions hold: w predicts a point of
+// impact; w was sealed before it could have been copied (Evidence.Independent); and w comes from a weapon-locating
+// radar or has a fitted ballistic trajectory.
 func (s *scene) trackOf(w *sight.Line) (t Track, ok bool) {
 	e := s.ev[w.Evidence]
 	at, sigma, known := w.Lands()
@@ -33,7 +34,7 @@ func (s *scene) trackOf(w *sight.Line) (t Track, ok bool) {
 	return t, true
 }
 
-// Tracks returns the tracks that begin at the shot.
+// Tracks returns the radar tracks of projectiles that were launched at the shot's place and time.
 func (o *Shot) Tracks() (tracks []Track) {
 	for _, w := range o.s.agreeingSights(&o.found.modes[0], false) {
 		if t, ok := o.s.trackOf(&w); ok {
@@ -48,8 +49,9 @@ func (o *Shot) Tracks() (tracks []Track) {
 func (o *Shot) Trace() { o.traced = true }
 
 // Traced locates the shot q.Doubted again from radar tracks alone, and returns nil if that fails. It uses the tracks of
-// the nations in keep for which the function landed returns true. One nation's radar suffices, because microphones
-// heard the impact, which rules out a false track.
+// the nations for which keep[i] is true. The callback `landed` must report whether microphones heard a track's impact,
+// and only such tracks count. One nation's radar then suffices, because the sound of the impact rules out a false
+// track.
 func (q *Review) Traced(keep []bool, landed func(Track) bool) *Shot {
 	s := q.sceneOf(keep, []gated{})
 	s.query.goal = leaveOutRun

@@ -1,9 +1,10 @@
 package sound
 
-// A test of a finding without some nations can usually skip the grid search, and start its fit where all nations
-// located the shot. A different event could fit better only if nearly as many sensors had detected it. If there are few
-// other arrivals, that event must share most of the shot's arrivals. It then lies at the same place or at the mirror
-// image, which modesOf tests anyway.
+// When a finding is tested with some nations left out, the grid search can usually be skipped. The fit starts instead
+// at the place that all nations together found. A grid search would matter only if it found a different event that fits
+// better, and such an event needs nearly as many arrivals as the shot. If few arrivals lie outside the shot's fit, that
+// event must share most of the shot's arrivals. It then lies at the same place or at the shot's mirror image across the
+// sensors, which scene.modesOf tests anyway.
 
 // warmStart fits the scene's arrivals, starting at the best place of o. ok is false if the fit fails, or if enough
 // other arrivals remain for a competing event; the caller must then search the grid.

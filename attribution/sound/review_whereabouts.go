@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// Whereabouts returns the region from which the shot may have come, as weighted sample points (see Shot.Points). It
-// uses only the acoustic arrivals of the nations in keep, including those of other shots from the same place. It
-// returns nil if the arrivals constrain the place too little. If they suffice for an ordinary fit, it returns the
-// result of Find.
+// Whereabouts returns the region from which the shot may have come, as weighted sample points (see [Shot.Points]). It
+// uses only the acoustic arrivals of the nations for which keep[i] is true, including their arrivals of other shots
+// from the same place. It returns nil if the arrivals constrain the place too little. If there are enough arrivals for
+// an ordinary fit, it returns the result of [Review.Find].
 func (q *Review) Whereabouts(keep []bool) *Shot {
 	own := q.ownSounds(keep)
 	switch {
@@ -51,7 +51,8 @@ func (q *Review) Whereabouts(keep []bool) *Shot {
 	return s.shotIn(&h, &f)
 }
 
-// ownSounds maps each station that heard the event to the index of its arrival in q.sounds, for the nations in keep.
+// ownSounds maps each station that heard the event to the index of its arrival in q.sounds. It includes only the
+// nations for which keep[i] is true.
 func (q *Review) ownSounds(keep []bool) map[int]int {
 	own := map[int]int{}
 	first, last := q.soundsBetween(q.event.Time.Add(-time.Second), q.event.Time.Add(time.Minute))
@@ -65,9 +66,10 @@ func (q *Review) ownSounds(keep []bool) map[int]int {
 	return own
 }
 
-// soundsWith returns the arrivals, of the nations in keep, that could have the same source as one of the arrivals in
-// the map own, wherever that source is. If the delay later is not zero, soundsWith looks for another shot with that
-// delay instead, and only at stations that missed the event itself.
+// soundsWith returns the arrivals that could have the same source as one of the event's arrivals, wherever that source
+// is. `own` maps each station that heard the event to its arrival. Only the nations for which keep[i] is true count. If
+// `later` is not zero, soundsWith looks instead for another shot, fired that long after the event, and only at stations
+// that missed the event itself.
 func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []bool) (out []gated) {
 	first, last := q.soundsBetween(q.event.Time.Add(-time.Minute)+later, q.event.Time.Add(time.Minute)+later)
 	for i := first; i < last; i++ {
@@ -88,8 +90,8 @@ func (q *Review) soundsWith(own map[int]int, later treaty.Time, a *air, keep []b
 }
 
 // search explores the quadtree, and returns a fit from the best square. Each exploration assumes that one arrival, the
-// anchor, belongs to the event. Any arrival may have been assigned to the event by mistake, so search tries each of the
-// event's arrivals as the anchor, unless an earlier fit already explains it.
+// anchor, belongs to the event. Any arrival may have been assigned to the event by mistake, so each of the event's
+// arrivals is tried as the anchor, unless the fit from an earlier exploration already explains that arrival.
 func (h *quadtree) search() (f fit, ok bool) {
 	s := h.s
 	explained := map[int]bool{}
@@ -144,8 +146,8 @@ func (h *quadtree) fitNear(q *square) fit {
 	return f
 }
 
-// shotIn returns a Shot whose Places are the leaves of h, weighted by their odds. It sets f's position covariance to
-// the leaves' second moment around f.
+// shotIn returns a Shot whose possible places are the squares that the quadtree search h has kept, weighted by their
+// odds. It sets f's position covariance to the weighted spread of those squares around f.
 func (s *scene) shotIn(h *quadtree, f *fit) *Shot {
 	sum := 0.0
 	for i := range h.leaves {

@@ -79,7 +79,7 @@ func (h *candidateQueue) push(c candidate) {
 // trial is an event hypothesis: a candidate that has been fitted and scored, but not yet accepted.
 type trial struct {
 	cand  candidate
-	set   uint64 // hash (setKey) of the arrivals from which its fit started
+	set   uint64 // hash (setKey) of the arrivals from which the fit started
 	fit   fit
 	first int // the lowest index in fit.picks; picks are indexed in time order
 	last  int // the highest index in fit.picks
@@ -115,9 +115,9 @@ func (s *scene) freeSensors(c *cluster, free []bool) (n int) {
 	return n
 }
 
-// search returns the events of one cluster of sensors, and clears their arrivals and reverberation in the mask free. It
-// is a branch-and-bound search. It fits the candidates with the most sensors first, until no remaining candidate could
-// beat the best fit, and then accepts that fit as an event.
+// search returns the events of one cluster of sensors. It sets free[i] to false for their arrivals, and for the
+// reverberation that follows those arrivals. It is a branch-and-bound search. It fits the candidates with the most
+// sensors first, until no remaining candidate could beat the best fit, and then accepts that fit as an event.
 func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	if s.freeSensors(c, free) < MinArrivals {
 		return nil
@@ -172,7 +172,7 @@ func (h *searcher) sweepOnce() {
 	s, g := h.s, h.g
 	queue := candidateQueue{sorted: g.sweep(h.minSensors, h.free)}
 	var ready []trial
-	best := -1 // index of the best trial in ready
+	best := -1 // index in `ready` of the fit with the highest rank
 	retried := false
 	for len(h.events) < h.limit {
 		if c := queue.top(); c != nil && h.budget > 0 && (best < 0 || c.maxSensors >= len(ready[best].fit.picks)-1) {
@@ -209,15 +209,16 @@ func (h *searcher) sweepOnce() {
 		if best < 0 {
 			break
 		}
-		// Before the first event is accepted, look for more shots at the places found so far. Otherwise a chance match
-		// could take the arrivals of low-scoring shots from one place, which would together be accepted.
+		// Before the first event is accepted, look for more shots at the places of the fits so far. Several low-scoring
+		// shots from one place support each other, and can be accepted together. If they were found later, a chance
+		// match could already have taken their arrivals.
 		if !retried {
 			h.retryKnownPlaces()
 			retried = true
 		}
 		t, supportNats := h.bestCompetitor(&ready[best])
 		if t != &ready[best] {
-			best = -1 // a competing fit won, so the loop below requeues the former best
+			best = -1 // a competing fit won, so the loop below puts the former best fit back in the queue
 		}
 		h.accept(*t, supportNats)
 		// If the new event took arrivals from another fit, requeue that fit's candidate, so that it is fitted again to
@@ -239,8 +240,8 @@ func (h *searcher) sweepOnce() {
 }
 
 // fewestSensors returns the number of sensors that a candidate event needs: MinArrivals, or up to two more if arrivals
-// are so frequent that candidates would form by chance. A test without some nations always uses MinArrivals, because no
-// more sensors may remain.
+// are so frequent that candidates would form by chance. When a finding is tested with some nations left out, the result
+// is always MinArrivals, because the remaining nations may have only that many sensors.
 func (s *scene) fewestSensors(c *cluster, g *grid) int {
 	if s.query.goal == leaveOutRun {
 		return MinArrivals
@@ -260,11 +261,13 @@ func (s *scene) fewestSensors(c *cluster, g *grid) int {
 	return MinArrivals + 2
 }
 
-// gridCells limits the cells of the grid in a search for unknown events. The review of one event uses reviewCells.
+// gridCells limits the cells of the grid in a search for unknown events. To locate one known event again, the limit is
+// reviewCells.
 const gridCells = maxCells
 
-// searchAll returns the events of every cluster and time segment, including those reused from the previous search. It
-// ignores how the sensors classified the arrivals. The caller must call locate for each event that it uses.
+// searchAll returns the events of every cluster of sensors and every time segment, including those reused from the
+// previous search. It ignores how the sensors classified the arrivals. The caller must call scene.locate for each event
+// that it uses.
 func (s *scene) searchAll(cells, limit int) []found {
 	out := slices.Clone(s.settled)
 	if len(s.picks) < MinArrivals {

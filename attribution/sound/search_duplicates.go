@@ -21,9 +21,9 @@ type expectedArrival struct {
 	inaudible              bool // the event is beyond hearing range, even with a following wind
 }
 
-// expectArrival predicts the arrival of f at sn. A sensor beyond the range used for fitting may also hear the event, so
-// it gets a tolerance that grows with the travel time. Otherwise the arrivals at such sensors would stay unassigned,
-// and could form a false event elsewhere.
+// expectArrival predicts when the sound of f arrives at sn. A sensor beyond the range used for fitting may also hear
+// the event, so for such a sensor the result has an extra tolerance that grows with the travel time. Without that
+// tolerance, the event's arrivals at distant sensors would stay unassigned, and could form a false event elsewhere.
 func (s *scene) expectArrival(f *fit, sn *sensor) expectedArrival {
 	h := expectedArrival{timeS: s.predict(&f.state, sn, nil)}
 	h.travelS = h.timeS - f.state[iTime]
@@ -45,8 +45,8 @@ func (h *expectedArrival) claims(s *scene, k *pick) bool {
 	return !h.outOfReach && h.explains(s, k, codaS)
 }
 
-// explains reports whether k arrived at the predicted time, within its tolerance, or at most the given number of
-// seconds after that time.
+// explains reports whether k arrived at the predicted time, within its tolerance, or at most `late` seconds after that
+// time.
 func (h *expectedArrival) explains(s *scene, k *pick, late float64) bool {
 	d := k.timeS - h.timeS
 	return d < max(late, h.slackS) && d > -float64(sameshot.ArrivalSigmas*s.sigmaAt(k, h.travelS))-h.slackS
@@ -66,8 +66,8 @@ func (s *scene) dropDuplicates(fs []found) []found {
 				continue
 			}
 			own, echo := s.explainedBy(&fs[i].fit, &fs[k].fit)
-			// A few liars could invent a small event, so an event must not cause the removal of another that has three
-			// times as many arrivals.
+			// A few liars could invent a small event. So fs[k] must not cause the removal of fs[i] if it has less than
+			// a third as many arrivals.
 			own = own && len(fs[k].fit.picks) >= len(fs[i].fit.picks)/3
 			if own && fs[k].rank <= fs[i].rank { // if each explains the other, keep the better one
 				mutual, _ := s.explainedBy(&fs[k].fit, &fs[i].fit)
@@ -83,8 +83,8 @@ func (s *scene) dropDuplicates(fs []found) []found {
 	return slices.DeleteFunc(fs, func(found) bool { i++; return dropped[i] })
 }
 
-// explainedBy reports whether the event other explains three quarters of f's arrivals. The result own counts only that
-// event's direct sound and reverberation. The result echo also counts its distant echoes.
+// explainedBy reports whether the event `other` explains at least three quarters of f's arrivals. The first result
+// counts only that event's direct sound and reverberation. The second result also counts its distant echoes.
 func (s *scene) explainedBy(f, other *fit) (own, echo bool) {
 	owned, echoed := 0, 0
 	for _, p := range f.picks {

@@ -21,8 +21,8 @@ func (s *scene) placeOf(v *[stateDim]float64) treaty.Position {
 }
 
 // rotateCovariance converts a covariance between the scene's axes and the local east and north axes at a position. On a
-// long front, the earth's curvature turns these axes against each other by several degrees. sense is 1 to convert from
-// the scene's axes, and -1 to convert to them.
+// long front, the earth's curvature turns the two sets of axes against each other by several degrees. `sense` is 1 to
+// convert from the scene's axes, and -1 to convert to them.
 func (s *scene) rotateCovariance(cov [3][3]float64, at treaty.Position, sense float64) [3][3]float64 {
 	east := s.frame.Local(ground.Shifted(at, 1000, 0, 0)).Sub(s.frame.Local(at))
 	long := num.Norm3(east[0], east[1], 0)

@@ -26,8 +26,8 @@ func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, n
 func (j *Finder) eventsOf(s *scene) []event.Event {
 	fs := s.searchAll(gridCells, j.p.MaxEvents)
 	out := make([]event.Event, 0, len(fs))
-	// sure omits the events that may be noise. They must not take bearings or radar tracks from a real shot that no
-	// microphone heard.
+	// `sure` collects the events that are not suspected of being noise. Only those may claim bearings or radar tracks.
+	// Otherwise noise could take the measurements of a real shot that no microphone heard.
 	var sure []found
 	for i := range fs {
 		if f := &fs[i]; f.previous != nil {
@@ -43,8 +43,8 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 	}
 	heard := fs
 	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
-		// If f coincides with an acoustic event that may be noise, f confirms that event and is not added. As two
-		// events, the shot would count as two breaches.
+		// If f coincides with an acoustic event that may be noise, f confirms that event and is not added. If both were
+		// kept, one shot would count as two breaches.
 		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {
 			out[i].MayBeNoise = false
 		} else if !f.fit.onlyFelt() || !j.beyondGunRange(s, &f) {

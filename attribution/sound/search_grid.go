@@ -48,7 +48,7 @@ type grid struct {
 	sigmaS          float64        // median standard deviation of the cluster's times of arrival
 	binS            float64        // width of a bin of origin times
 	active          []activeSensor // the cluster's sensors with an arrival that a new event may use
-	set             []int          // scratch buffer for the result of the method gather
+	set             []int          // scratch buffer for the result of grid.gather
 }
 
 // activeSensor is a copy of a sensor's position and detection range, stored compactly for the inner loop of
@@ -101,7 +101,7 @@ func (s *scene) newGrid(c *cluster, limit int) grid {
 
 // fineGrid returns a finer grid over the area between the sensors and slightly beyond. It is needed for a few
 // microphones among houses: they hear so many echoes that a fit from the centre of a large cell converges on the wrong
-// arrivals. ok is false if the grid would have more cells than limit, or if the cluster was split into parts.
+// arrivals. ok is false if the grid would have more than `limit` cells, or if the cluster was split into parts.
 func (g *grid) fineGrid(limit int) (fine grid, ok bool) {
 	out := float64((0.75 - 0.1) * g.c.reachM) // margin that is removed on each side, in metres
 	w, h := num.Mul(float64(g.cols), g.cellM)-float64(2*out), num.Mul(float64(g.rows), g.cellM)-float64(2*out)
@@ -117,16 +117,16 @@ func (g *grid) centre(cell int) (x, y float64) {
 	return g.x0 + num.Mul(float64(cell%g.cols)+0.5, g.cellM), g.y0 + num.Mul(float64(cell/g.cols)+0.5, g.cellM)
 }
 
-// tolerance returns the largest residual, in seconds, that is allowed against the prediction from a cell's centre, for
-// an arrival with timing error sigma at a distance of r metres.
+// tolerance returns by how many seconds an arrival may differ from the time predicted from a cell's centre. `sigma` is
+// the arrival's timing error, and r is its sensor's distance in metres.
 func (g *grid) tolerance(sigma, r float64) float64 {
 	return g.halfDiagonalM/g.s.air.speedMps + num.Mul(g.gateSigmas, sigma) +
 		num.Mul(g.travelTolerance, r/g.s.air.speedMps)
 }
 
-// blockCells is the side of a square block of cells. Adjacent cells mostly match the same arrivals, so a pass over the
-// grid keeps only the best candidate of each block and time slot. A later pass finds any event that was dropped in this
-// way.
+// blockCells is the side of a square block of grid cells, in cells. Adjacent cells mostly match the same arrivals, so a
+// pass over the grid keeps only the best candidate for each block and each short interval of origin times. If that
+// drops a real event, a later pass finds it.
 const blockCells = 2
 
 // voter is a sensor that votes for origin times in grid.sweep. It holds the sensor's position, its squared detection
@@ -177,7 +177,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		least, most = max(least, int(float64((m.from-t0)*inv))), min(most, int(float64((m.to-t0)*inv)))
 	}
 	var out []candidate
-	best := map[uint64]int{} // by block and time slot of the current row: index in out of the best candidate
+	best := map[uint64]int{} // by block of cells in this row, and time interval: index in `out` of the best candidate
 	span := float64(blockCells * g.cellM / speed)
 	spans := uint64(float64(float64(bins)*g.binS)/span) + 2
 	near := make([]voterDistance, 0, len(vs))

@@ -6,8 +6,8 @@ import (
 	"truceline/attribution/num"
 )
 
-// voterDistance is a sensor's index in a list of voters, and a squared distance in m². It holds no pointer, for speed:
-// one pass over the grid writes millions of them.
+// voterDistance is an index into the list of sensors that vote in grid.sweep, and a squared distance to that sensor in
+// m². It holds no pointer, for speed: one pass over the grid writes millions of these values.
 type voterDistance struct {
 	voter int
 	d2    float64
@@ -17,9 +17,9 @@ type voterDistance struct {
 // event. The running count inRange lets grid.sweep skip those cells without testing each sensor.
 type rowVoters struct {
 	voters  []voter
-	row     []voterDistance // the voters in range of the row, with their squared distances from it
+	row     []voterDistance // the sensors in range of the row, with their squared distances from the row
 	delta   []int           // by column: the change of inRange from the previous column
-	inRange int             // upper bound on the number of voters in range of the current cell
+	inRange int             // upper bound on the number of sensors in range of the current cell
 }
 
 // enter resets the receiver for the row of cells whose centres have the north coordinate y.

@@ -11,14 +11,14 @@ import (
 // Evidence arrives window by window, so most of it has been searched before. An incremental search reuses the settled
 // events of the previous search, and examines only the remaining arrivals. An event is settled if no new arrival can
 // belong to it, or to another event that may have taken some of its arrivals. An arrival is spent if no new event may
-// use it. In the diagram, since is the time at which the new evidence begins:
+// use it. In the diagram, `since` is the time at which the new evidence begins:
 //
 //	─────── spent ───────┬── sound may be in transit ───┬── new ──►
 //	  settled events     │  unassigned arrivals         │
 //	                     └ since - longest travel time  └ since
 
-// Again returns the events in m by an incremental search. last is the result of the previous search, whose evidence
-// must have included every detection dated before the time since.
+// Again returns the events in m by an incremental search. `last` is the result of the previous search, and `since` is
+// the time at which the new evidence begins. The previous search must have had every detection dated before that time.
 func (j *Finder) Again(m *PreparedEvidence, last []event.Event, since treaty.Time) []event.Event {
 	events, _ := j.Search(m, last, since)
 	return events
@@ -46,7 +46,7 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 			eventOf[r] = i
 		}
 	}
-	heard := make([][]int, len(last)) // for each event of last, indices into s.picks
+	heard := make([][]int, len(last)) // for each event of the previous search: its arrivals, as indices into s.picks
 	oldest := s.seconds(since) - float64(1.2*s.p.HearingRange)/s.air.speedMps
 	s.spent = make([]bool, len(s.picks))
 	for p := range s.picks {
@@ -67,8 +67,9 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 // unspent reports whether the arrival with index p may still be assigned to a new event.
 func (s *scene) unspent(p int) bool { return s.spent == nil || !s.spent[p] }
 
-// mayChange reports whether new evidence, which begins at the time since, may change the event e. That is so if a new
-// arrival may belong to e, or to a nearby event whose arrivals could be confused with those of e.
+// mayChange reports whether new evidence may change the event e. The new evidence begins at the time `since`, and
+// `last` holds all events of the previous search. e may change if a new arrival may belong to it, or to a nearby event
+// whose arrivals could be confused with those of e.
 func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time) bool {
 	at := s.frame.Local(e.Position)
 	for i := range last {
@@ -103,8 +104,9 @@ func (s *scene) restoreFound(e *event.Event, picks []int) found {
 	}
 }
 
-// markSpent marks the arrivals of the reused event f, and their reverberation, so that no new event uses them. It skips
-// the reverberation if all of it precedes the time oldest, because such old arrivals are already marked.
+// markSpent marks the arrivals of the reused event f, and their reverberation, so that no new event uses them. The
+// caller has already marked the unassigned arrivals before the time `oldest`. So markSpent skips the reverberation if
+// all of it precedes that time.
 func (s *scene) markSpent(f *fit, oldest float64) {
 	for _, p := range f.picks {
 		s.spent[p] = true

@@ -17,14 +17,15 @@ const (
 	// maxKnownPlaces limits the places at which one call of retryKnownPlaces starts fits. maxTimesPerPlace limits the
 	// origin times that it tries at each place.
 	maxKnownPlaces, maxTimesPerPlace = 64, 16
-	// pinpointM replaces the cell size when a fit starts at an exact position: the fit considers the arrivals of any
-	// shot within this many metres.
+	// pinpointM replaces the grid's cell size, in metres, when a fit starts at an exact position instead of a cell's
+	// centre. The fit then considers only the arrivals that could come from within this distance of that position.
 	pinpointM = 10
 )
 
-// retryKnownPlaces starts fits at the places of accepted events and of the best fits in h.weak, at every origin time on
-// which enough unassigned arrivals agree. It adds the results to h.weak, so they become events only if their score,
-// with the support of other shots from the same place, is high enough.
+// retryKnownPlaces looks for more shots at the places of accepted events, and of the best fits that scored too low to
+// be accepted (h.weak). At each place, it starts a fit at every origin time on which enough unassigned arrivals agree.
+// The new fits are added to h.weak. They become events later if their score, with the support of other shots from the
+// same place, is high enough.
 func (h *searcher) retryKnownPlaces() {
 	if h.s.reviewing() {
 		return

@@ -6,12 +6,14 @@ import "slices"
 // noise, or invent shots that take a real shot's arrivals. So the unexplained arrivals are searched again without each
 // nation in turn.
 //
-// One pass over the grid shows where that is worthwhile. A liar's arrivals can only add votes to a cell, and its
-// sensors cannot shorten another sensor's assumed range (see scene.spacing). So the pass shows every shot that the
-// other nations heard.
+// To save work, one pass over the grid first selects the arrivals that are worth searching again. That pass counts, for
+// each cell and origin time, the sensors whose arrivals agree. A liar's arrivals can only raise such a count, and its
+// sensors cannot shorten another sensor's assumed range (see scene.spacing). So a liar cannot hide from this pass a
+// shot that the other nations heard.
 
-// minConfirmable is the fewest arrivals with which three nations can support a finding, because MinArrivals must remain
-// when any one nation is left out. searchWithoutEach ignores smaller events, which would mostly be chance matches.
+// minConfirmable is the fewest arrivals with which three nations can support a finding. Each then has two arrivals, so
+// MinArrivals remain when any one nation is left out. searchWithoutEach ignores smaller events, which would mostly be
+// chance matches.
 const minConfirmable = MinArrivals + 2
 
 // searchWithoutEach adds the events that appear only when one nation is left out, trying each nation in turn. wasFree
@@ -40,8 +42,9 @@ func (h *searcher) searchWithoutEach(wasFree []bool, cells int) (unfinished []bo
 		again.run(cells)
 		unfinished[nation] = again.budget <= 0
 		for _, f := range again.events {
-			// The threshold rises by QuietCap, the most that a nation's silent sensors can subtract. The omitted nation
-			// may be honest, and may really have heard nothing.
+			// This score ignores the omitted nation. That nation may be honest, and may really have heard nothing,
+			// which would count against the event. So the threshold rises by QuietCap, the most that one nation's
+			// silent sensors can subtract.
 			if f.score < s.query.acceptNats+s.p.QuietCap || len(f.fit.picks) < minConfirmable ||
 				!s.heardWithout(&f.fit, 1) {
 				continue
@@ -65,7 +68,8 @@ func (h *searcher) knows(f *fit) bool {
 }
 
 // openArrivals returns a mask of the arrivals that no event explains. If one nation supplied at least half of an
-// event's arrivals, it may have invented the event, so the event explains only that nation's arrivals.
+// event's arrivals, that nation may have invented the event. The other nations' arrivals in such an event count as
+// unexplained.
 func (h *searcher) openArrivals(wasFree []bool) []bool {
 	s, open := h.s, slices.Clone(wasFree)
 	for i := range h.events {
@@ -89,10 +93,13 @@ func (s *scene) dominant(f *fit) (nation int, ok bool) {
 	return slices.Index(by, most), int(2*most) >= len(f.picks)
 }
 
-// hiddenArrivals returns, for each nation, a mask of the other nations' arrivals that may belong to a shot that this
-// nation has hidden. The mask is nil if there are none. Only the arrivals marked in the parameter open are considered.
-// A nation with no arrival in a candidate event cannot have spoiled that candidate's fit. Such a nation is suspected
-// only if the first search reached its work limit, or if another event took some of the candidate's arrivals.
+// hiddenArrivals finds the shots that a lying nation may have hidden from the first search. For each suspected nation,
+// it returns a mask of the other nations' arrivals that may belong to such a shot, or nil if there are none. Only the
+// arrivals for which open[i] is true are considered.
+//
+// A nation with no arrival in a candidate event cannot have spoiled that candidate's fit. It is therefore suspected of
+// hiding the candidate only if the first search reached its work limit, or if another event took some of the
+// candidate's arrivals.
 func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 	s := h.s
 	out := make([][]bool, len(s.nations))
@@ -101,7 +108,7 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 		x, y := h.g.centre(c.cell)
 		set, sensors := h.g.gather(x, y, c.t, open)
 		clear(by)
-		taken := false // an event that rests mostly on one nation has taken one of these arrivals
+		taken := false // whether an event that rests mostly on one nation has taken any arrival in `set`
 		for k, p := range set {
 			if k == 0 || s.picks[p].sensor != s.picks[set[k-1]].sensor {
 				by[s.sensors[s.picks[p].sensor].nation]++

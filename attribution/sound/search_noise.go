@@ -18,8 +18,9 @@ import (
 // sameSiteM is the distance within which two nations' sensors count as one site.
 const sameSiteM = 10
 
-// mayBeNoise reports whether an event may be thunder, or a chance match of false alarms. Sensors at one site count
-// once. Otherwise a liar could copy any three arrivals, which always fit some place, and make them look like six.
+// mayBeNoise reports whether an event may be thunder, or a chance match of false alarms. Several nations' sensors at
+// one site count as one. Any three arrivals fit some place, so a liar could otherwise copy three false alarms and make
+// them look like six arrivals that agree.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	if len(f.fit.picks) == 0 {
 		return s.trackedFromOneSite(&f.fit)
@@ -47,10 +48,11 @@ func (s *scene) onePerSite(picks []int) []int {
 // distant gun's period is shorter, and that of thunder or a gust is nearly always longer.
 const rumbleLogPeriod = 4.845
 
-// isUnrecognized reports whether too few of f's arrivals are classified as a blast, and the arrivals are also weak
-// evidence. They are weak if they are few, if they do not outnumber the nearby microphones that heard nothing (quiet),
-// or if they have the long period of a rumble. The nation with the most arrivals classified as a blast is ignored,
-// because it may be lying.
+// isUnrecognized reports whether f may be noise because sensors do not recognize it as a blast. Two conditions must
+// hold. First, too few of f's arrivals are classified as a blast. Second, the arrivals are weak evidence by themselves:
+// they are few, or they have the long period of a rumble, or they do not outnumber the nearby microphones that heard
+// nothing. `quiet` is the number of those microphones. The counts omit the nation with the most arrivals classified as
+// a blast, because it may be lying.
 func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 	all, recognized := s.arrivalsByNation(f), s.recognizedByNation(f)
 	most, rest, others := slices.Max(recognized), len(f.picks), 0
@@ -65,8 +67,8 @@ func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 }
 
 // recognizedByNation returns how many of f's arrivals each nation classifies as fire or an explosion. Classifiers make
-// occasional errors, so a nation's count is set to zero if it is less than a third of that nation's arrivals that have
-// a class or a period.
+// occasional errors, so a few such arrivals among many prove nothing. A nation's count is therefore set to zero if it
+// is less than a third of the arrivals for which the nation reports a class or a period.
 func (s *scene) recognizedByNation(f *fit) []int {
 	recognized, analysed := make([]int, len(s.nations)), make([]int, len(s.nations))
 	for _, p := range f.picks {
@@ -119,8 +121,8 @@ func (s *scene) trackedFromOneSite(f *fit) bool {
 	})
 }
 
-// skipsNearest reports whether more nearby microphones missed an event than heard it in total. A microphone is nearby
-// if it is closer to the event than the median distance of the microphones that heard it.
+// skipsNearest reports whether the nearby microphones that missed an event outnumber all the microphones that heard it.
+// A microphone is nearby if it is closer to the event than the median distance of the microphones that heard it.
 func (s *scene) skipsNearest(f *found, heardBy []bool) bool {
 	distancesM := make([]float64, 0, len(f.fit.picks))
 	for _, p := range f.fit.picks {

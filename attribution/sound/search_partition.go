@@ -35,9 +35,10 @@ func (a area) clampTo(o *area) area {
 	return area{w, s, max(w, min(a.east, o.east)), max(s, min(a.north, o.north))}
 }
 
-// overlapRatio is the width of the overlap between two adjacent parts of a cluster. marginRatio is how far before its
-// own start a part still accepts an event, in case the previous part has left that event to it. Both are fractions of
-// the cluster's reachM.
+// overlapRatio is the width of the overlap between two adjacent parts of a split cluster. marginRatio is how far a part
+// accepts events before the start of its own strip. The margin is needed because the previous part may have placed such
+// an event just inside the overlap, and left it to this part. Both are fractions of the cluster's search radius,
+// reachM.
 const overlapRatio, marginRatio = 0.5, 0.1
 
 // contains reports whether f lies in the area that c searches.

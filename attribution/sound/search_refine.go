@@ -19,9 +19,9 @@ func bestTrial(ts []trial) int {
 	return best
 }
 
-// refine fits an event to the arrivals in set, starting at (x, y) and the given origin time. It then adds other
+// refine fits an event to the arrivals listed in `set`, starting at (x, y) and the origin time `at`. It then adds other
 // unassigned arrivals that match, and scores the result. It reports whether the score reaches the threshold for an
-// event. If the fit is implausible, refine returns the zero trial.
+// event. If the fit is implausible, the first result is the zero value.
 func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial, bool) {
 	c, key := g.c, setKey(set, 0, 0)
 	f := s.initialFit(c, x, y, at)
@@ -43,8 +43,9 @@ func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial
 	return t, t.score >= s.query.acceptNats
 }
 
-// withinReach reports whether f lies within 1.3 times the detection range of every sensor that it uses. nearbyArrivals
-// selects arrivals with a smaller factor, because a fit can still move after its arrivals are selected.
+// withinReach reports whether f lies within 1.3 times the detection range of every sensor that it uses. The factor is
+// larger than the 1.2 with which nearbyArrivals selects the arrivals, because a fit can still move after that
+// selection.
 func (s *scene) withinReach(f *fit) bool {
 	return !slices.ContainsFunc(f.picks, func(p int) bool {
 		sn := &s.sensors[s.picks[p].sensor]
@@ -125,7 +126,8 @@ func (s *scene) nearbyArrivals(c *cluster, f *fit, free []bool) []int {
 	return set
 }
 
-// claimArrivals clears, in the mask free, f's arrivals and all arrivals that are their reverberation.
+// claimArrivals marks f's arrivals as assigned, by setting free[i] to false. It does the same for all arrivals that are
+// their reverberation.
 func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 	for _, p := range f.picks {
 		free[p] = false

@@ -10,12 +10,12 @@ import (
 )
 
 // A weapon that has fired usually fires again from the same place. With few sensors, one shot cannot be distinguished
-// from a chance match of false alarms, but three chance matches at one place are very unlikely. So the search keeps
-// weak trials: fits that score too low to be accepted alone. It accepts those that other shots from the same place
-// support.
+// from a chance match of false alarms, but three chance matches at one place are very unlikely. So the search keeps the
+// fits that score too low to be accepted alone, called weak fits. It accepts a weak fit if other shots from the same
+// place add enough to its score. That addition is called support.
 //
 // Formally, the prior rate of events is a self-exciting process (Hawkes 1971): uniform, plus a peak around each event.
-// The support is the logarithm of the factor by which another event raises the rate.
+// The support is the logarithm of the factor by which another event raises the rate at the fit's place and time.
 const (
 	// repeatWindowS is the time before and after a shot in which other shots from its place are expected. repeatRate is
 	// their rate per second, which amounts to 0.5 expected shots in those 120 s.
@@ -33,8 +33,9 @@ const (
 	maxSupportNats = 12
 )
 
-// acceptRepeats accepts the fits in h.weak that reach the threshold once the support of other shots from the same place
-// is added, best first. It skips a fit if another event has taken one of its arrivals.
+// acceptRepeats reconsiders the fits that scored too low alone (h.weak), best first. It accepts each one that reaches
+// the threshold once the support of other shots from the same place is added. It skips a fit if another event has taken
+// one of its arrivals.
 func (h *searcher) acceptRepeats() {
 	weak, supportNats := h.weak, make([]float64, len(h.weak))
 	var order []int
@@ -61,8 +62,8 @@ func (h *searcher) acceptRepeats() {
 	}
 }
 
-// accept improves the fit t by restarts, marks its arrivals as assigned, and appends it to h.events. It adds
-// supportNats, the log odds from other shots at the same place, to the event's score and rank.
+// accept adds the fit t to h.events, and marks its arrivals as assigned. It first tries to improve the fit from nearby
+// starting points. It adds supportNats, the log odds from other shots at the same place, to the event's score and rank.
 func (h *searcher) accept(t trial, supportNats float64) {
 	t = h.s.polish(h.g, t, h.free)
 	rivals := h.rivals(&t)
@@ -71,9 +72,9 @@ func (h *searcher) accept(t trial, supportNats float64) {
 		found{fit: t.fit, score: t.score + supportNats, rank: t.rank + supportNats, cluster: h.g.c, rivals: rivals})
 }
 
-// bestCompetitor returns the best fit in h.weak that shares an arrival with t and outranks t, or t itself if there is
-// none. The ranks include the support of other shots from the same place. It also returns that support for the chosen
-// fit.
+// bestCompetitor returns the best low-scoring fit (from h.weak) that shares an arrival with t and outranks t, or t
+// itself if there is none. For this comparison, each fit's rank is raised by the log odds that other shots from its
+// place add. supportNats is that addition for the returned fit.
 func (h *searcher) bestCompetitor(t *trial) (best *trial, supportNats float64) {
 	best, supportNats = t, h.support(&t.fit)
 	top := t.rank + supportNats
@@ -95,9 +96,9 @@ func (h *searcher) arrivalsFree(t *trial) bool {
 	return !slices.ContainsFunc(t.fit.picks, func(p int) bool { return !h.free[p] })
 }
 
-// support returns the log odds, in nats, that other shots from the same place add to f. Accepted events count fully,
-// and the fits in h.weak count in proportion to their probability. The result is 0 in the review of a known event,
-// which is judged on its own evidence.
+// support returns the log odds, in nats, that other shots from the same place add to f. An accepted event counts fully,
+// and a low-scoring fit (h.weak) counts in proportion to its probability. The result is 0 when a known event is located
+// again, because that event is judged on its own evidence.
 func (h *searcher) support(f *fit) float64 {
 	if h.s.reviewing() {
 		return 0

@@ -3,20 +3,21 @@ package sound
 import "math"
 
 // The search is greedy. If no fit starts near a shot's true place, some of its arrivals and a few of another shot's may
-// form an event 1 to 3 km off. So a revision pass takes each doubtful event, and unassigns its arrivals and those of
-// its neighbours. It then searches there again with smaller cells, which match fewer false alarms. One such revision
-// can split events, merge them, or exchange their arrivals.
+// form an event 1 to 3 km off. So a revision pass takes each event that may be mislocated, and unassigns its arrivals
+// and those of the neighbouring events. It then searches that area again with smaller cells, which match fewer false
+// alarms. One such revision can split events, merge them, or exchange their arrivals.
 
 const (
 	// maxRevisions limits the passes that searcher.revise makes over the events.
 	maxRevisions = 3
-	// A fine grid's cells are fineFactor times smaller than normal cells. The repeated search around a doubtful event
-	// extends reviseRadiusCells normal cells in each direction.
+	// A fine grid's cells are fineFactor times smaller than normal cells. When the area around a possibly mislocated
+	// event is searched again, it extends reviseRadiusCells normal cells in each direction.
 	fineFactor, reviseRadiusCells = 3, 4
-	// reviseTries limits the fits around one doubtful event, where the grid has 5 % of the cells of a full search.
-	// searcher.revise stops once it has processed reviseLoad times as many arrivals as the scene has.
+	// reviseTries limits the fits of one repeated search around an event. The grid of such a search has only 5 % of the
+	// cells of a full search. reviseLoad limits all repeated searches together: they stop once they have processed
+	// reviseLoad times the number of the scene's arrivals.
 	reviseTries, reviseLoad = 200, 8
-	// minGainNats is the amount by which new events must rank higher than the old events to replace them.
+	// minGainNats is the margin by which the events of a repeated search must outrank the old events to replace them.
 	minGainNats = 1
 )
 
@@ -97,7 +98,7 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 			load++
 		}
 	}
-	// A lone event that fits well can only be improved by a candidate with more sensors.
+	// If the area holds only one event, and that event fits well, only a candidate with more sensors can improve on it.
 	if len(old) == 1 && f.misfit <= 2 {
 		if top := g.sweep(MinArrivals+1, free); len(top) == 0 || top[0].maxSensors <= len(f.picks) {
 			return load, false
@@ -123,9 +124,10 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	return load, true
 }
 
-// improvesOn reports whether the new events (now) should replace the old events. They should if the best rank rises and
-// the number of arrivals does not fall, or if the sum of ranks rises and the best rank barely falls. The sum alone
-// would favour splitting an event in two, because each nation could then contribute up to NationCap to each half.
+// improvesOn reports whether the new events, `now`, should replace the old events. It compares their ranks, the scores
+// by which fits compete. The new events win if the best rank rises and the number of arrivals does not fall, or if the
+// sum of ranks rises and the best rank barely falls. A test of the sum alone would favour splitting an event in two: a
+// nation's contribution is capped for each event, so the nation could contribute up to the cap to both halves.
 func improvesOn(now, old []found) bool {
 	best, sum, heard := rankTotals(now)
 	wasBest, wasSum, wasHeard := rankTotals(old)

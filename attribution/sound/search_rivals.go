@@ -9,9 +9,9 @@ import (
 )
 
 // A fit to few arrivals may be wrong because one of them is a false alarm or belongs to another shot. Any three
-// arrivals of one sound determine at most two origins, so the search restarts from the origins of every triple of
-// arrivals. If such a fit explains some of the arrivals nearly as well as the original fit, it is kept as a rival: an
-// alternative location of the event.
+// arrivals of one sound determine at most two origins (a place and a time). So the search starts new fits at the
+// origins of every triple of the arrivals. If a new fit shares enough arrivals with the original fit, and scores nearly
+// as well, it is kept as a rival: an alternative location of the event.
 
 const (
 	// maxTripleArrivals is the largest number of arrivals for which an event is refitted from every triple of them.
@@ -75,8 +75,8 @@ func (f *fit) regionContains(o *fit) bool {
 	return far < float64(num.ChiSquared[2]*det)
 }
 
-// tripleStarts returns the origins that exactly explain each triple of the given arrivals. It also returns the
-// acceptable fits to each set of four of them.
+// tripleStarts returns the origins that exactly explain each triple of the given arrivals. It also fits each subset of
+// four arrivals, and returns the fits that are plausible.
 func (s *scene) tripleStarts(c *cluster, picks []int) (out []origin, fours []trial) {
 	for i := range picks {
 		for j := range i {
@@ -107,8 +107,8 @@ type origin struct{ x, y, t float64 }
 func (s *scene) originsOf(picks [3]int) (out []origin) {
 	first := &s.picks[picks[0]]
 	at := s.sensors[first.sensor].at
-	// x and y are the sensors' positions relative to the first sensor, and late is how much farther each is from the
-	// source. All are in metres.
+	// For each sensor, x and y are its position relative to the first sensor, and `late` is how much farther it is from
+	// the source than the first sensor. All are in metres.
 	var x, y, late, h [3]float64
 	for i, p := range picks {
 		k := &s.picks[p]
@@ -120,7 +120,9 @@ func (s *scene) originsOf(picks [3]int) (out []origin) {
 	if det == 0 {
 		return nil
 	}
-	// The source lies at u + v·r, where r is its range from the first sensor.
+	// Let r be the source's unknown distance from the first sensor. The two other arrivals give two linear equations,
+	// by which the source lies at (ux + vx·r, uy + vy·r) relative to that sensor. The length of this vector must equal
+	// r, which gives a·r² + 2b·r + c = 0.
 	cross := func(a, b [3]float64) float64 { return (num.Mul(a[1], b[2]) - num.Mul(a[2], b[1])) / det }
 	ux, uy, vx, vy := cross(h, y), cross(x, h), -cross(late, y), -cross(x, late)
 	a, b, c := num.Sq(vx)+num.Sq(vy)-1, num.Mul(ux, vx)+num.Mul(uy, vy), num.Sq(ux)+num.Sq(uy)

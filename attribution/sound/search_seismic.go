@@ -23,8 +23,9 @@ const (
 	gunRangeM = 40_000.0
 )
 
-// seismicTrials returns candidate events from seismic stations. Each station gives a circle of possible sources. A fit
-// starts at each intersection of two circles, and then uses all unassigned entries of s.sights that agree with it.
+// seismicTrials returns candidate events from seismic stations. Each station's estimate of range gives a circle of
+// possible sources. A fit starts at each intersection of two circles, and then uses all unassigned measurements in
+// s.sights that agree with the fit.
 func (s *scene) seismicTrials(free []bool) (out []found) {
 	var felt []*sight.Line
 	of := make([]int, len(s.nations))
@@ -86,8 +87,9 @@ func (j *Finder) beyondGunRange(s *scene, f *found) bool {
 	return float64(here.Treaty().LineMm)/1000-float64(3*math.Sqrt(top.cov[0][0]+top.cov[1][1])) > gunRangeM
 }
 
-// mirrorMode returns the mirror image of a seismic event across the axis of its stations, with its weight relative to
-// the event. ok is false if the image fits much worse, or coincides with the event.
+// mirrorMode returns a second possible location of a seismic event: its mirror image across the line along which the
+// stations stand. The result's weight is its likelihood relative to the event's own location. ok is false if the image
+// fits much worse, or coincides with the event.
 func (s *scene) mirrorMode(e *found) (m mode, ok bool) {
 	f := &e.fit
 	var x, y, n float64
@@ -118,8 +120,9 @@ func (s *scene) mirrorMode(e *found) (m mode, ok bool) {
 	return mode{weight: min(1, num.Exp(-(g.sightCost-f.sightCost)/2)), state: g.state, cov: g.cov}, true
 }
 
-// addCommonErrors adds to f.cov the errors that all seismic stations share, which residuals cannot reveal. It refits f
-// with each of sight.SharedErrors, such as a wave speed that is off by one sigma, and adds the resulting shift.
+// addCommonErrors widens f.cov by the errors that all seismic stations share, which residuals cannot reveal. An example
+// is a wave speed that is off by one sigma. For each error in sight.SharedErrors, it refits f with that error applied,
+// and adds the square of the resulting shift to the covariance.
 func (s *scene) addCommonErrors(f *fit) {
 	if !slices.ContainsFunc(f.sights, func(w sight.Line) bool { return w.Felt() }) {
 		return

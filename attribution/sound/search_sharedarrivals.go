@@ -10,15 +10,18 @@ import (
 	"truceline/treaty"
 )
 
-// A few distant arrivals always fit some place and time at which no weapon fired, and a nation that copies other
-// nations' arrivals doubles their number. So an arrival that one event explains does not count as evidence of a second
-// event, either in a search or in a review.
+// A few arrivals of a real but distant shot always also fit some place and time at which no weapon fired. A lying
+// nation can copy those arrivals, which doubles their number and makes the false event look convincing. So an arrival
+// that one event explains does not count as evidence of a second event. This applies both to the search for events and
+// when a known event is located again.
 
-// isComposite reports whether fs[i] is assembled from the arrivals of other events. That is so if they explain three
-// quarters of its arrivals, or if the unexplained arrivals come from at most two sites, which is too few to locate
-// anything. Another event counts only if it has not been dropped, and either is stronger than fs[i] or keeps enough
-// arrivals when any e nations are left out. The latter covers a real shot that seems weak because fs[i] took some of
-// its arrivals.
+// isComposite reports whether fs[i] is assembled from the arrivals of other events. That is so if other events explain
+// three quarters of its arrivals. In a search for unknown events, it is also so if they explain some, and the rest come
+// from at most two sites, which are too few to locate anything.
+//
+// Another event counts only if it has not been dropped. It must also be stronger than fs[i], or else keep enough
+// arrivals when any e nations are left out. The second case covers a real shot that seems weak only because fs[i] took
+// some of its arrivals.
 func (s *scene) isComposite(fs []found, dropped []bool, i int) bool {
 	f := &fs[i]
 	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
@@ -39,16 +42,17 @@ func (s *scene) overlapInTime(f, o *found) bool {
 		math.Abs(f.fit.state[iTime]-o.fit.state[iTime]) < s.maxOverlapS()
 }
 
-// stronger reports whether f has a higher score or a higher rank than another event. The score caps each nation's
-// contribution, so that copied reports count little. The rank has no hard cap, so it can still compare events that
-// reach the cap.
+// stronger reports whether f has a higher score or a higher rank than the second event. The score caps each nation's
+// contribution, so that copied reports count little. The rank is a variant without a hard cap, so it can still compare
+// events that reach the cap. An event that rests on one nation is never stronger than a well-confirmed one (see
+// oneAgainstMany).
 func (s *scene) stronger(f, than *found) bool {
 	return (f.score > than.score || f.rank > than.rank) && !s.oneAgainstMany(&f.fit, &than.fit)
 }
 
-// oneAgainstMany reports whether f depends on a single nation, while the fit other keeps enough arrivals when any one
-// nation is left out. A liar can give an invented shot any score, so such an f must not take arrivals from the other
-// fit.
+// oneAgainstMany reports whether f depends on a single nation, while the second fit keeps enough arrivals when any one
+// nation is left out. A liar can give an invented shot any score, so in that case f must not take arrivals from the
+// second fit.
 func (s *scene) oneAgainstMany(f, other *fit) bool {
 	_, dominated := s.dominant(f)
 	return dominated && !s.heardWithout(f, 1) && s.heardWithout(other, 1)
@@ -59,9 +63,9 @@ func (s *scene) maxOverlapS() float64 {
 	return float64(1.2*s.p.HearingRange)/s.air.speedMps + echoTimeS
 }
 
-// unexplained deletes from picks the arrivals that are the direct sound of the given event and, if echoes is true,
-// those that are its echoes. It returns the rest. It ignores the sensors' stated ranges, because the wind may carry a
-// sound farther.
+// unexplained deletes from the given arrivals those that are the direct sound of the event `by`, and returns the rest.
+// If `echoes` is true, it also deletes that event's echoes. It ignores the sensors' stated ranges, because the wind may
+// carry a sound farther.
 func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	late := codaS
 	if echoes {
@@ -74,13 +78,14 @@ func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	})
 }
 
-// withoutLostArrivals returns picks without the arrivals that the given event (by) could explain from anywhere in its
-// error ellipse. The whole ellipse is used because a shot that has lost arrivals to another event is located too poorly
-// to predict them exactly.
+// withoutLostArrivals returns the given arrivals without those that the event `by` may have lost to another event. It
+// removes each arrival that the event could explain from anywhere in its error ellipse. The whole ellipse is used
+// because a shot that has lost arrivals is located too poorly to predict them exactly.
 //
-// Nothing is removed if only one or two arrivals match, which happens by chance. Nor is anything removed if the matches
-// are more than three times the event's own arrivals, each counted without their e largest nations. Otherwise a liar
-// could invent an event so poorly located that it explains everything.
+// Nothing is removed if only one or two arrivals match, which happens by chance. Nor is anything removed if the
+// matching arrivals are more than three times as many as the event's own. Both counts omit the e nations that
+// contribute most to them. Without this limit, a liar could invent an event so poorly located that it explains
+// everything.
 func (s *scene) withoutLostArrivals(picks []int, by *fit, e int) []int {
 	var row fit
 	left := slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
@@ -120,8 +125,8 @@ func (s *scene) countSites(picks []int) int {
 	return len(at)
 }
 
-// ofOthers returns the sorted references of the arrivals that fit fs[i], are not assigned to it, and are explained by
-// stronger events.
+// ofOthers returns the arrivals that would fit the event fs[i] but are not assigned to it, if a stronger event explains
+// them. The result is a sorted list of references.
 func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
 	fits := s.candidateArrivals(&fs[i])
 	left := slices.Clone(fits)
@@ -140,7 +145,7 @@ func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
 }
 
 // candidateArrivals returns the arrivals that fit one of f's possible locations but are not assigned to f, in ascending
-// order. These are the arrivals that a later review of f might add to its fit.
+// order. When f is later located again, these arrivals might be added to its fit.
 func (s *scene) candidateArrivals(f *found) (picks []int) {
 	if len(f.fit.picks) == 0 {
 		return nil
@@ -165,13 +170,14 @@ func (s *scene) candidateArrivals(f *found) (picks []int) {
 	return slices.DeleteFunc(slices.Compact(picks), func(p int) bool { return slices.Contains(f.fit.picks, p) })
 }
 
-// borrowed returns the arrivals of fs[i] that other events also explain. It returns nil unless fs[i] depends on
-// them: leaving out any e nations must leave MinArrivals with those arrivals, but not without them.
+// borrowed returns the arrivals of the event fs[i] that other events also explain, but only if the event depends on
+// them. It depends on them if it passes the following test with those arrivals, and fails without them: at least
+// MinArrivals arrivals remain when any e nations are left out.
 //
 // A liar can time an invented shot so that its sound would pass a real gun just as the gun fires. Honest sensors'
 // arrivals from the gun then also fit the invented shot, which may outscore the real one. So the other event need not
-// have a higher score. It only needs arrivals of its own from more than e nations, so that at least one of those
-// nations is honest.
+// have a higher score than fs[i]. It only needs arrivals that fs[i] does not explain, from more than e nations, so that
+// at least one of those nations is honest.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	f, e := &fs[i], s.resilienceAt(&fs[i].fit)
 	if !s.heardWithout(&f.fit, e) {

@@ -64,9 +64,9 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	return out
 }
 
-// acceptUnheard accepts and returns the best of the given candidate events (trials), best first, and no more than
-// limit. It clears their measurements in the mask free. A remaining candidate that loses a measurement is fitted again,
-// which decrements budget.
+// acceptUnheard accepts up to `limit` of the given candidate events, and returns them, best first. It marks their
+// measurements as assigned, by setting free[i] to false. If a remaining candidate loses a measurement in this way, it
+// is fitted again. Each such fit decrements *budget.
 func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *int) (out []found) {
 	for len(out) < limit && len(trials) > 0 {
 		best := 0
@@ -120,8 +120,8 @@ func duplicatesHeard(f, heard *found) bool {
 		math.Abs(a.state[iTime]-b.state[iTime]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
 }
 
-// coincides is like duplicatesHeard, but does not add five sigmas to the tolerances. With that margin, a poorly located
-// noise would match any shot.
+// coincides is like duplicatesHeard, but does not add five sigmas to the tolerances. With that margin, a noise with a
+// very uncertain location would match any shot.
 func (f *found) coincides(heard found) bool {
 	const metres, seconds = 500, 3
 	a, b := &f.modes[0].state, &heard.modes[0].state
@@ -134,9 +134,9 @@ func (s *scene) maySeed(w *sight.Line) bool {
 	return w.SigmaT != 0 && sight.TellsOfFire(s.ev[w.Evidence].Detection)
 }
 
-// seeds returns the seeds of one pass: the sets of measurements from which fits start. Each untried measurement that
-// reports a position is a seed, and is marked as tried. If directions is true, each pair of intersecting bearings from
-// different nations is also a seed.
+// seeds returns the sets of measurements from which the fits of one pass start. Each untried measurement that reports a
+// position forms such a set by itself, and is marked in `tried`. If `directions` is true, each pair of intersecting
+// bearings from different nations also forms a set.
 func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) {
 	places, bearings := make([]int, len(s.nations)), make([]int, len(s.nations))
 	most := max(1, int(seedDirections/max(1, len(s.nations))))
@@ -168,8 +168,8 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 	return out
 }
 
-// fitSeed fits an event to the starting measurements in seed. It then refits the event to all unassigned measurements
-// in s.sights that agree with the result.
+// fitSeed fits an event to the given starting measurements. It then refits the event to all unassigned measurements in
+// s.sights that agree with the result.
 func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	x, y, ok := sight.PlaceOf(seed)
 	if !ok {
@@ -195,8 +195,8 @@ func (s *scene) startAt(x, y float64, w *sight.Line) fit {
 }
 
 // fitAgreeing selects the unassigned measurements in s.sights that agree with f, and refits f to them. It does so
-// twice, and scores the result. It reports whether the event is acceptable, which needs at least two nations. If the
-// mask free is nil, all measurements count as unassigned.
+// twice, and scores the result. It reports whether the event is acceptable, which needs at least two nations. free[i]
+// is true if measurement i is unassigned. If that slice is nil, all measurements count as unassigned.
 func (s *scene) fitAgreeing(f *fit, free []bool) (found, bool) {
 	for range 2 {
 		agreeing := s.agreeingSights(&mode{state: f.state, cov: f.cov}, false)

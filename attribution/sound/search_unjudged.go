@@ -18,23 +18,25 @@ type Unjudged struct {
 // leftovers collects the two lists of an [Unjudged] during a search, as indices into the scene's evidence.
 type leftovers struct{ dropped, unexplained []int }
 
-// drop records that a limit prevented the examination of s.ev[evidence]. It does nothing in the review of a known
-// event.
+// drop records that the detection s.ev[evidence] was not examined, because the search reached a limit. It does nothing
+// when a known event is located again.
 func (s *scene) drop(evidence int) {
 	if s.query.goal == findEvents {
 		s.leftovers.dropped = append(s.leftovers.dropped, evidence)
 	}
 }
 
-// dropSights records the detections behind f.sights as unexamined because of a limit.
+// dropSights records that the bearings, radar tracks and the like in f.sights were not examined, because the search
+// reached a limit.
 func (s *scene) dropSights(f *fit) {
 	for i := range f.sights {
 		s.drop(f.sights[i].Evidence)
 	}
 }
 
-// noteUnexplained records the arrivals that are still unassigned after a search. If full is true, the search stopped at
-// MaxEvents, and they are recorded as dropped. Otherwise they are recorded as unexplained.
+// noteUnexplained records the arrivals that are still unassigned after a search. `full` is true if the search stopped
+// because it had found MaxEvents events. The arrivals are then recorded as not examined (Unjudged.Dropped), and
+// otherwise as unexplained.
 func (s *scene) noteUnexplained(free []bool, full bool) {
 	if s.query.goal != findEvents {
 		return
@@ -50,10 +52,12 @@ func (s *scene) noteUnexplained(free []bool, full bool) {
 	}
 }
 
-// noteOutOfBudget is called when the search has reached its work limit. It records as dropped the unassigned arrivals
-// of all remaining candidate events. If one nation has most of those arrivals, and the search without that nation
-// finished, then the other nations' arrivals were examined, so only that nation's arrivals are recorded. unfinished is
-// true for a nation if the search without it also reached its work limit.
+// noteOutOfBudget is called when the search has reached its work limit. It records the unassigned arrivals of all
+// remaining candidate events as not examined (Unjudged.Dropped).
+//
+// There is one exception, for a nation that supplied most of those arrivals. If the repeated search without that nation
+// finished, the other nations' arrivals were examined after all, so only that nation's arrivals are recorded.
+// unfinished[n] is true if the search without nation n also reached its work limit.
 func (h *searcher) noteOutOfBudget(unfinished []bool) {
 	s := h.s
 	waiting, by, all := make([]bool, len(s.picks)), make([]int, len(s.nations)), 0

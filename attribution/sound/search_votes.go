@@ -9,7 +9,7 @@ import (
 // stores only the differences between adjacent bins. collectPeaks resets it.
 type accumulator struct {
 	change []int16  // by bin: its votes minus those of the previous bin
-	marks  []uint64 // bitset of the bins in which change may be nonzero
+	marks  []uint64 // bitset of the bins i for which change[i] may be nonzero
 }
 
 // reserve grows the accumulator to at least the given number of bins.
@@ -19,10 +19,12 @@ func (b *accumulator) reserve(bins int) {
 	}
 }
 
-// vote adds a sensor's vote to each bin, from index least to index most, that could be the origin time of one of the
-// sensor's arrivals. shift is the time at which a sound emitted at the start of bin 0 would arrive. slack is added to
-// each arrival's tolerance. Both are in seconds, and perSecond is the number of bins per second. vote returns the first
-// and last bins that got a vote; last is -1 if none did.
+// vote adds one sensor's vote to each bin that could be the origin time of one of the sensor's arrivals. Only the bins
+// with an index from `least` to `most` get votes. It returns the first and last bins that got a vote; the last is -1 if
+// none did.
+//
+// `shift` is the time at which a sound emitted at the start of bin 0 would reach the sensor, and `slack` is added to
+// each arrival's tolerance. Both are in seconds. perSecond is the number of bins per second.
 func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, most int) (first, last int) {
 	change, marks, hs := b.change, b.marks, v.tolerancesS[:len(v.timesS)]
 	first, last = math.MaxInt, -1
@@ -42,11 +44,11 @@ func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, mos
 	return first, last
 }
 
-// peak is a local maximum of the vote histogram. end is the first bin after the maximum.
+// peak is a local maximum of the vote histogram. `end` is the index of the first bin after the maximum.
 type peak struct{ end, votes int }
 
-// collectPeaks appends to peaks each peak that has at least the needed number of votes, and resets the accumulator. All
-// votes must lie in the bins from first to last.
+// collectPeaks appends to `peaks` each local maximum that has at least `need` votes, and resets the accumulator. All
+// votes must lie in the bins with an index from `first` to `last`.
 func (b *accumulator) collectPeaks(peaks []peak, first, last, need int) []peak {
 	changes, marks := b.change, b.marks
 	votes, lastChange := 0, 1

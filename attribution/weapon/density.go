@@ -34,11 +34,12 @@ var densities = [...]density{
 	{treaty.ClassOther, 0.10, 92, 25, -1.50, 0.90},
 }
 
-// The first heavyClasses entries of densities are heavy weapons, and the first fireClasses entries are weapons.
+// The table `densities` is ordered so that its first heavyClasses entries are heavy weapons, and its first fireClasses
+// entries are weapons.
 const heavyClasses, fireClasses = 3, 4
 
 // confusion is the confusion matrix of the sensors' own classifiers. It maps a reported class to its likelihood under
-// each true class, in the order of densities: artillery, mortar, rocket, small arms, quarry, thunder, other.
+// each true class, in this order: artillery, mortar, rocket, small arms, quarry, thunder, other.
 var confusion = map[treaty.EventClass][len(densities)]float64{
 	treaty.ClassLaunch:          {0.38, 0.38, 0.38, 0.05, 0.01, 0.01, 0.03},
 	treaty.ClassExplosion:       {0.30, 0.25, 0.25, 0.03, 0.40, 0.20, 0.15},
@@ -63,8 +64,9 @@ const minMortarElevationRad = 40 * math.Pi / 180
 
 // flightLikelihoods returns each class's likelihood for a ballistic track, given its launch speed in m/s and elevation
 // in radians. Only heavy weapons fire projectiles that a radar can track. A mortar bomb leaves at 70 to 330 m/s, and a
-// shell or a burnt-out rocket at 200 m/s or more. A few mortars can fire at a low elevation, so such a track is only
-// weak evidence against a mortar: three nations' tracks give odds of 27 to 1, which the sound can overturn.
+// shell or a burnt-out rocket at 200 m/s or more. A few mortars can fire at a low elevation, so a flat track is only
+// weak evidence against a mortar. Flat tracks from three nations give odds of 27 to 1, which the sound's level and
+// period can still outweigh.
 func flightLikelihoods(speed, elevation float64) [len(densities)]float64 {
 	switch {
 	case speed > 400:

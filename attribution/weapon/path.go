@@ -7,27 +7,32 @@ import (
 	"truceline/treaty"
 )
 
-// reading is one sensor's measurement of an acoustic feature, with its distance from the source in kilometres.
+// reading is one sensor's measurement of a sound's level or period, with the sensor's distance from the source in
+// kilometres.
 type reading struct {
 	nation treaty.Nation
 	km     float64
 	value  float64
 }
 
-// feature is the estimate of an acoustic feature at 1 km from the source. ok is false if there were no readings.
+// feature is the estimate of a sound's level or period at 1 km from the source. ok is false if there were no readings.
 type feature struct {
 	value, sigma float64
 	ok           bool
 }
 
-// pathTrend describes how an acoustic feature changes with distance. mean and sigma are the prior of its change per
-// kilometre, and scatter is the standard deviation of the readings around that trend.
+// pathTrend describes how a sound's level or period changes with distance. `mean` and `sigma` give the prior
+// distribution of the change per kilometre. `scatter` is the standard deviation of the readings around that trend.
 type pathTrend struct{ mean, sigma, scatter float64 }
 
-// These are the propagation effects beyond spherical spreading. The air absorbs 0.1 dB/km at 50 Hz, 10 °C and 70 %
-// humidity, and 0.02 dB/km at 20 Hz (ISO 9613-1). Ground, wind and turbulence take 1 to 3 dB/km over open country:
-// blast noise falls by 7 to 9 dB per doubling of distance, of which spreading explains 6. The period grows by 10 to 50
-// % over 10 km, through nonlinear stretching and the absorption of high frequencies; periodPath is in log10 units.
+// levelPath and periodPath describe how a sound changes with distance, apart from spherical spreading.
+//
+// levelPath is in dB. The air absorbs 0.1 dB/km at 50 Hz, 10 °C and 70 % humidity, and 0.02 dB/km at 20 Hz (ISO
+// 9613-1). Ground, wind and turbulence take 1 to 3 dB/km over open country: blast noise falls by 7 to 9 dB per doubling
+// of distance, of which spreading explains 6 dB.
+//
+// periodPath is in log10 units. The period grows by 10 to 50 % over 10 km, through nonlinear stretching and the
+// absorption of high frequencies.
 var (
 	levelPath  = pathTrend{mean: -2, sigma: 0.7, scatter: 8}
 	periodPath = pathTrend{mean: 0.015, sigma: 0.01, scatter: 0.07}

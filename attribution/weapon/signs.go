@@ -34,7 +34,7 @@ func (s *Signs) Hear(n treaty.Nation, metres float64, a *treaty.Arrival) {
 	}
 }
 
-// Call adds a detection's own classification, for the nation with the given index.
+// Call adds the class that a sensor itself reported in d. `nation` is the index of the sensor's nation.
 func (s *Signs) Call(nation int, d *treaty.Detection) {
 	if row, ok := confusion[d.Class]; ok {
 		s.addReport(nation, &row, d.Confidence.Float())
@@ -52,8 +52,8 @@ func (s *Signs) FollowPath(nation int, speed, elevation float64) {
 	s.addReport(nation, &row, 0.98)
 }
 
-// addReport adds one report's likelihoods for a nation. The lower the report's confidence conf, the more they are
-// blended with a likelihood that is the same for all classes.
+// addReport adds one report's likelihood of each class to a nation's totals. The lower the report's confidence `conf`,
+// the more these likelihoods are blended with a value that is the same for all classes.
 func (s *Signs) addReport(nation int, row *[len(densities)]float64, conf float64) {
 	for c := range densities {
 		s.logLikelihoods[nation][c] += num.Log(num.Mul(conf, row[c]) + float64((1-conf)*0.2))

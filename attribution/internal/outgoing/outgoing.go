@@ -61,8 +61,9 @@ const (
 	// maxRatio and minRatio clamp the combined likelihood ratio of one nation's sensors of one type. Those sensors are
 	// not independent: they may share a faulty classifier or lack a classifier, or their nation may lie.
 	maxRatio, minRatio = 50, 0.2
-	// A period below shortestGrenadeUs is shortBlastOdds times likelier for a rifle than for a grenade. The period
-	// grows with the cube root of the charge, and the smallest grenade has ten times the charge of a cartridge.
+	// A sound with a period below shortestGrenadeUs microseconds is shortBlastOdds times likelier to come from a rifle
+	// than from a grenade. A blast's period grows with the cube root of the explosive charge, and the smallest grenade
+	// has ten times the charge of a cartridge.
 	shortestGrenadeUs, shortBlastOdds = 2900, 20
 )
 
@@ -70,8 +71,8 @@ const (
 type Result struct {
 	// Fired reports whether the blast is proven to be outgoing fire.
 	Fired bool
-	// Landed reports whether at least one nation classifies the blast as an impact, and such nations are at least as
-	// many as those that classify it as fire.
+	// Landed reports whether at least one nation classifies the blast as an impact, and no greater number of nations
+	// classifies it as fire.
 	Landed bool
 	// ByNation is each nation's contribution to the log odds of outgoing fire.
 	ByNation []float64
@@ -79,8 +80,9 @@ type Result struct {
 	logOdds float64
 }
 
-// Test weighs the reports of one blast under two hypotheses, heavy weapon and small arms, and uses the likelier one.
-// Every report's Nation must be less than nations. Test sorts reports in place.
+// Test decides whether a blast was outgoing fire. It weighs the reports under two hypotheses, heavy weapon and small
+// arms, and uses the likelier one. `nations` is the number of nations, and each report's Nation must be an index below
+// that number. Test sorts the reports in place.
 func Test(reports []Report, nations int) Result {
 	slices.SortStableFunc(reports, func(a, b Report) int {
 		return cmp.Or(cmp.Compare(a.Modality, b.Modality), cmp.Compare(a.Nation, b.Nation))
@@ -99,9 +101,10 @@ func Test(reports []Report, nations int) Result {
 	return result
 }
 
-// weigh sums the log-likelihood ratios of sorted reports for one kind of weapon. The sum for each type of sensor has a
-// lower limit, because most Undecided sensors merely lack a classifier. So they can offset false reports from sensors
-// of their own type, but count little against sensors of another type.
+// weigh sums the log-likelihood ratios of the sorted reports, for one kind of weapon. The sum for each type of sensor
+// has a lower limit, because most sensors that report Undecided merely lack a classifier. With that limit, Undecided
+// reports can cancel false reports of fire from the same type of sensor, but count little against reports from other
+// types.
 func weigh(reports []Report, nations int, acoustic, nonAcoustic *weights) Result {
 	result := Result{ByNation: make([]float64, nations)}
 	for len(reports) > 0 {
