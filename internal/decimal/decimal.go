@@ -2,7 +2,7 @@
 //
 // The results become part of digitally signed data, so no conversion uses floating point, and all conversions round
 // half away from zero. A number has an optional sign, digits with an optional point, and an optional exponent. The
-// parameter named places gives the integer's unit, 10^-places.
+// parameter `places` is the integer's number of decimal places: with 3 places, "1.5" is 1500.
 package decimal
 
 import (
@@ -16,7 +16,7 @@ import (
 // maxExponent limits the exponent, so that a short text such as 1e999999999 cannot cause much work.
 const maxExponent = 999
 
-// A number is whole.fraction times 10^exponent.
+// A number is the parsed form of a decimal text. Its magnitude is `whole`.`fraction` times 10^`exponent`.
 type number struct {
 	negative        bool
 	whole, fraction string
@@ -81,7 +81,8 @@ func (n *number) round(places int) (v int64, ok bool) {
 	return v, true
 }
 
-// Parse returns s in units of 10^-places. It reports false if s is not a number, or is too large.
+// Parse returns the number s times 10^places, rounded to an integer. It reports false if s is not a number, or is too
+// large.
 func Parse(s string, places int) (v int64, ok bool) {
 	n, ok := scan(s)
 	if !ok {
@@ -124,7 +125,7 @@ func ParseIn(s string, unit *big.Rat) (v int64, ok bool) {
 	return Parse(r.Quo(r, unit).FloatString(0), 0) // FloatString rounds half away from zero too
 }
 
-// Format returns the shortest plain decimal of v units of 10^-places.
+// Format returns v divided by 10^places as the shortest decimal text without an exponent.
 func Format(v int64, places int) string { return string(Append(nil, v, places)) }
 
 // Append appends the result of Format to b.

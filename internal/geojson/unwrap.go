@@ -31,7 +31,8 @@ func Unwrap(b []byte) ([]byte, error) {
 		"save them as one FeatureCollection", paths[0], paths[1])
 }
 
-// collect adds the outermost GeoJSON objects in b to the map found, keyed by their paths. It stops once it has two.
+// collect adds the outermost GeoJSON objects in b to `found`, keyed by their paths in the JSON document. It stops once
+// it has two objects.
 func collect(b []byte, path []string, found map[string][]byte) {
 	var head struct {
 		Type     string

@@ -1,71 +1,100 @@
 // Package sameshot holds every threshold that decides whether two observations are of the same shot. It is pure and
 // works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
 //
-// The tests compare shared detections (rows 1 and 2 below), time and place (3 to 5, 11 to 13), fitted locations with
-// their uncertainty (6 to 8), or predicted times of arrival (9, 10). New code must use one of these rows, and not add a
-// threshold of its own. In the table, a bare number refers to another row.
+// The table below has one row for each test. The tests compare shared detections (rows 1 and 2), time and place (rows 3
+// to 5 and 11 to 13), fitted locations with their uncertainty (rows 6 to 8), or predicted times of arrival (rows 9 and
+// 10). New code must use one of these tests, and not add a threshold of its own.
 //
-//	    Question                       Threshold                      Reason
-//	--  -----------------------------  -----------------------------  -----------------------------------------------
-//	1   Is an incident about this      Majority: more than half of    Two events cannot both hold more than half, so
-//	    event, or about that case?     ONE given set of detections    an incident blocks at most one event, however a
-//	    Does a breach have enough                                     liar mixes citations. The tally counts by this
-//	    detections left that no                                       rule, so it can never change; judging uses it
-//	    other breach cites?                                           to predict the tally.
+// An arrival is the time at which a sound reached a microphone. An origin is the time and place of a shot, and a fit is
+// an estimate of an origin from measurements. A sigma is one standard deviation of an estimate.
 //
-//	2   Are two results of a search    Overlaps: at least half of     An event grows from a few arrivals to hundreds,
-//	    the same event?                the SMALLER set                and must still match its first fit. Unlike in
-//	                                                                  1, no liar chooses either set.
+//	1   Question   Is an incident about a given event, or a duplicate of an earlier incident? Does a breach have enough
+//	               detections that no other breach cites?
+//	    Threshold  Majority: more than half of one given set of detections, such as those that the incident cites.
+//	    Reason     Two events cannot both hold more than half of an incident's detections. So an incident can make at
+//	               most one event count as a duplicate, even if a liar cites detections of several events. The tally
+//	               uses this rule, so it can never change. Package judging uses it to predict the tally.
+//	    Used by    the tally, for SAME_EVENT and amendments; judging, to choose an incident's event and its citations.
 //
-//	3   Is this event a shot that the  Shot: 0.1 s and about 300 m    Most early arrivals can turn out to be of other
-//	    node has called a breach?                                     shots, and then 2 fails. The next gun of a
-//	                                                                  battery, 0.2 s later, must stay apart.
+//	2   Question   Have two searches found the same event?
+//	    Threshold  Overlaps: the two events share at least half of the smaller one's detections.
+//	    Reason     As evidence comes in, an event grows from a few arrivals to hundreds, and must still match its first
+//	               fit. This looser test is safe because, unlike in row 1, no liar chooses either set.
+//	    Used by    attribution/sound, attribution/judge and judging.
 //
-//	4   Has the assessment of a        Splinter: 0.5 s and about      An early fit can be 0.5 s off. Applied to all
-//	    fragment found such a shot     300 m, only if the assessment  events, as in 3, this would merge the guns of a
-//	    again?                         left its own event (by 3)      battery.
+//	3   Question   Is an event a shot that this node has already assessed as a breach?
+//	    Threshold  Shot: the origins are within 0.1 s and about 300 m.
+//	    Reason     Row 2 can miss the match, because most arrivals of an early fit can turn out to belong to other
+//	               shots. The time limit is tight because the next gun of a battery, 0.2 s later, is another shot.
+//	    Used by    judging.
 //
-//	5   Are two verdicts about one     Act: 1 s and about 1 km        Two ledgers share no detections, and late
-//	    act, across a change of                                       evidence moves a withdrawn finding. A false
-//	    accord or a withdrawal?                                       match is rare here; 3 is asked of every shot.
+//	4   Question   Is an event only a fragment of a shot that this node has already assessed as a breach?
+//	    Threshold  Splinter: the event's assessment puts it within 0.5 s and about 300 m of that shot. The assessment
+//	               must also have moved the event from where the search found it, by more than row 3 allows.
+//	    Reason     An early fit can be 0.5 s off. If that tolerance applied to all events, it would merge the shots of
+//	               a battery's guns.
+//	    Used by    judging.
 //
-//	6   Does a fit without some        PlaceRadius: 1 km plus three   Fewer sensors or shifted clocks move a fit by
-//	    nations, or with other         sigmas, at most 5 km           far more than 3 allows. Any noise fits a place
-//	    clocks, find the same place?                                  that is uncertain by more than 5 km.
+//	5   Question   Are two verdicts about one act, if they belong to successive accords or one has been withdrawn?
+//	    Threshold  Act: the origins are within 1 s and about 1 km.
+//	    Reason     Detections cannot be compared, because two accords' ledgers share none. Late evidence can also move
+//	               the place and time of a withdrawn finding. The limits can be wider than in row 3, which tests every
+//	               shot, because this test is needed rarely and so gives few false matches.
+//	    Used by    Verdict.SameAct in treaty.
 //
-//	7   Are two fits of one search     MinInterval: 0.25 s, places    A weapon fires no faster, so a fit must not be
-//	    one shot?                      within their joint error       supported by its own copy.
+//	6   Question   Is a shot found at the same place with some nations left out, or by sensors with shifted clocks?
+//	    Threshold  PlaceRadius: the places are within 1 km plus three sigmas, and at most 5 km.
+//	    Reason     Fewer sensors or shifted clocks move a fit by far more than row 3 allows. The upper limit is needed
+//	               because any noise would match a place that is uncertain by more than 5 km.
+//	    Used by    Shot.SamePlace and Review.Twins in attribution/sound.
 //
-//	8   Is a fit the mirror image of   EchoSkew: 0.15 s plus two      An echo has the origin time of its shot but
-//	    a shot?                        sigmas, at any place           another place, so no test of place applies.
+//	7   Question   Are two fits of one search the same shot?
+//	    Threshold  The origin times are within MinInterval (0.25 s), and the places within their combined error.
+//	    Reason     Repeated shots from one place raise each other's scores, and a second fit of the same shot must not
+//	               count as a repeat. No weapon fires separate shots faster than this.
+//	    Used by    attribution/sound.
 //
-//	9   Is an arrival the sound of     From ArrivalSigmas (4) before  Reflections from up to 25 m further follow the
-//	    another event,                 its predicted time to Coda     direct sound. Events that share no detection
-//	    or of its echo?                (0.15 s) after; with echoes    can still be one shot, so 1 and 2 do not apply.
-//	                                   to EchoTime (3 s) after        A hill adds a detour of up to 1 km.
+//	8   Question   Is a fit the echo of a shot, located at the shot's mirror image behind a cliff or a wall?
+//	    Threshold  The origin times are within EchoSkew (0.15 s) plus two sigmas. The places are not compared.
+//	    Reason     The fit to an echo has the same origin time as the shot, but another place.
+//	    Used by    attribution/sound.
 //
-//	10  Is a fit a duplicate of other  Bulk: three quarters of its    In a barrage, other shots explain many arrivals
-//	    events, or patched together    arrivals, by 9                 of a true shot by chance. Dropping an event can
-//	    from them?                                                    miss a breach, so half is not enough.
+//	9   Question   Is an arrival the sound of another event, or an echo of that event?
+//	    Threshold  The event's sound lasts from ArrivalSigmas (4) sigmas before its predicted time of arrival to Coda
+//	               (0.15 s) after that time. Its echoes last until EchoTime (3 s) after that time.
+//	    Reason     Reflections from objects up to 25 m farther away follow the direct sound closely, and an echo from a
+//	               hill makes a detour of up to 1 km. Two events that share no detection can still be one shot,
+//	               which rows 1 and 2 would miss.
+//	    Used by    attribution/sound.
 //
-//	11  Is a sighting the same weapon  SightingRadius: 150 m, and     A tank is seen for minutes and has no origin
-//	    or act as before?              SightingWindow: 60 s; no time  time. Distant sensors become sure of an act
-//	                                   limit for a standing weapon    later than near ones.
+//	10  Question   Is a fit a duplicate of another event, or assembled from the arrivals of several other events?
+//	    Threshold  Bulk: other events explain three quarters of the fit's arrivals, by the test of row 9.
+//	    Reason     In a barrage, other shots explain many arrivals of a real shot by chance. Dropping a real shot can
+//	               miss a breach, so half of the arrivals is not enough.
+//	    Used by    attribution/sound.
 //
-//	12  Are two sensors' crossings     PassageReach: 3 km, and        Sensors differ widely on a shallow crossing, so
-//	    one passage? Is a passage      SightingWindow; then their     their tracks decide. A verdict is a median of
-//	    that of a verdict?             tracks. For a verdict 10 s     the same evidence, and the nearest one is meant.
-//	                                   and 500 m
+//	11  Question   Does a sighting show the same weapon or act as an earlier sighting?
+//	    Threshold  The sightings are within SightingRadius (150 m) and SightingWindow (60 s). For a parked weapon there
+//	               is no time limit.
+//	    Reason     Unlike a shot, a tank is seen for minutes and has no exact origin time. Distant sensors also become
+//	               sure of an act later than near ones.
+//	    Used by    StillThere and the grouping of acts in attribution/sight.
 //
-//	13  Are two events of radars'      RoundWindow: 5 s plus three    An origin is extrapolated from seconds of
-//	    tracks one round?              sigmas, and row 6; unless one  flight, and can be seconds off.
-//	                                   radar tracked both
+//	12  Question   Have two sensors seen the same passage over a line? Is a passage the one that a verdict describes?
+//	    Threshold  Two sensors' crossing points are within PassageReach (3 km) and SightingWindow, and each sensor's
+//	               track passes through the other's crossing point. A passage and a verdict are within PassageWindow
+//	               (10 s) and PassageRadius (500 m). If several verdicts match, the nearest one counts.
+//	    Reason     If an object crosses at a shallow angle, sensors disagree widely on the crossing point, so their
+//	               tracks must decide. The limits for a verdict are tighter, because its place and time are medians of
+//	               estimates from the same evidence.
+//	    Used by    attribution/internal/flight.
 //
-// The callers are, by row: (1) the tally's SAME_EVENT and amendments, and judging's choice of an incident's event and
-// of unspent citations; (2) attribution/sound, attribution/judge and judging; (3, 4) judging; (5) Verdict.SameAct in
-// treaty; (6) Shot.SamePlace and Review.Twins in attribution/sound; (7 to 10) attribution/sound; (11) StillThere and
-// the grouping of acts in attribution/sight; (12) attribution/internal/flight; (13) attribution/judge.
+//	13  Question   Are two events that were located from radar tracks the launch of one projectile?
+//	    Threshold  The origin times are within RoundWindow (5 s) plus three sigmas, and the places match by row 6. But
+//	               the events are different shots if one radar has a separate track for each.
+//	    Reason     A launch is extrapolated from a few seconds of flight, so its time can be seconds off.
+//	    Used by    attribution/judge.
 //
-// Rows 1 and 5 affect the entries that the tally derives. A change to row 2 or to rows 6 to 13 changes assessments,
-// and so needs a new attribution.Method.
+// Rows 1 and 5 affect the entries that the tally derives. A change to row 2 or to rows 6 to 13 changes assessments, and
+// so needs a new attribution.Method.
 package sameshot

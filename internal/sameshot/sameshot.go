@@ -12,8 +12,8 @@ func Majority(n int) int { return int(n/2) + 1 }
 // (row 2 of the table in doc.go).
 const MinOverlap = 0.5
 
-// Overlap returns shared, the number of elements that two sets of sizes a and b have in common, as a fraction of the
-// smaller set. It returns 0 if either set is empty.
+// Overlap returns the size of the intersection of two sets as a fraction of the smaller set. a and b are the sizes of
+// the sets, and `shared` is the size of their intersection. It returns 0 if either set is empty.
 func Overlap(shared, a, b int) float64 {
 	smaller := min(a, b)
 	if smaller == 0 {
@@ -32,10 +32,10 @@ type Origin struct{ TimeNs, LatE7, LonE7 int64 }
 // These are the largest differences in time at which two origins count as the same shot. The table in doc.go gives the
 // reasons, in rows 3, 4, 5 and 13.
 const (
-	ShotWindow     = 100 * time.Millisecond // between an event and a shot that is already a breach
-	SplinterWindow = 500 * time.Millisecond // between a fragment's assessment and a known shot; see Splinter
+	ShotWindow     = 100 * time.Millisecond // between a new event and a shot already assessed as a breach
+	SplinterWindow = 500 * time.Millisecond // between an event's assessed origin and a known shot; see Splinter
 	actWindow      = time.Second            // between two verdicts on one act
-	RoundWindow    = 5 * time.Second        // between two radar tracks of one projectile
+	RoundWindow    = 5 * time.Second        // between two events that radars may have found for one projectile
 )
 
 // These are the largest differences in latitude and in longitude at which two origins count as the same, in 1e-7
@@ -48,9 +48,9 @@ const (
 // Shot reports whether two origins are close enough to be the same shot (row 3 of the table in doc.go).
 func Shot(a, b Origin) bool { return within(a, b, ShotWindow, shotOffsetE7) }
 
-// Splinter reports whether an event is only a fragment of a known shot. That is so if the event's assessed origin
-// differs from the origin that the search found, and matches the origin of the known shot (row 4 of the table in
-// doc.go).
+// Splinter reports whether an event is only a fragment of a known shot: a separate event that the search formed from
+// some of that shot's sounds. It is a fragment if its assessment has moved it from the origin that the search found to
+// the origin of the known shot (row 4 of the table in doc.go).
 func Splinter(found, assessed, known Origin) bool {
 	return !Shot(found, assessed) && within(assessed, known, SplinterWindow, shotOffsetE7)
 }
@@ -65,7 +65,7 @@ func within(a, b Origin, window time.Duration, offsetE7 int64) bool {
 }
 
 // PlaceRadius returns the distance in metres within which a second estimate of a location counts as the same place (row
-// 6 of the table in doc.go). variance is the sum of the first estimate's east and north variances, in square metres.
+// 6 of the table in doc.go). `variance` is the sum of the first estimate's east and north variances, in square metres.
 func PlaceRadius(variance float64) float64 { return min(5000, 1000+float64(3*math.Sqrt(variance))) }
 
 // These thresholds compare located shots and their acoustic arrivals (rows 7 to 9 of the table in doc.go). Times are in
@@ -91,8 +91,10 @@ const (
 	ReportWindow = time.Hour
 )
 
-// These thresholds decide whether two observed crossings are the same passage (row 12 of the table in doc.go).
-// Distances are in metres.
+// These thresholds decide whether two observed crossings of a line are the same passage (row 12 of the table in
+// doc.go). PassageReach is the largest distance between two sensors' estimates of one crossing. PassageRadius and
+// PassageWindow are the largest differences in place and time between a passage and a verdict on it. Distances are in
+// metres.
 const (
 	PassageReach  = 3000.0
 	PassageRadius = 500.0

@@ -11,11 +11,11 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// ID identifies one verification.
+// ID identifies one verification. It is a hash of the key, the message, the signature and the variant of verification.
 type ID [sha256.Size]byte
 
-// IDOf returns the ID of a signature on a message. The parameter rules names the variant of verification, because
-// Ed25519 has several variants that accept different signatures.
+// IDOf returns the ID of a signature on a message. `rules` names the variant of verification, because Ed25519 has
+// several variants that accept different signatures.
 func IDOf(rules string, key, message, signature []byte) (id ID) {
 	h := sha256.New()
 	var size [8]byte
@@ -28,7 +28,7 @@ func IDOf(rules string, key, message, signature []byte) (id ID) {
 	return id
 }
 
-// generation is the number of IDs that are dropped at once. A cache holds at most twice as many, in about 5 MB.
+// generation is the number of IDs that a full cache drops at once. A cache holds at most twice as many, in about 5 MB.
 const generation = 50_000
 
 // Cache is a bounded set of valid signatures. The zero value is empty, and it is safe for concurrent use.
@@ -58,7 +58,7 @@ func (c *Cache) Add(id ID) {
 	c.newer[id] = struct{}{}
 }
 
-// Verify reports whether a signature is valid. It calls verify only on a cache miss, and caches a success.
+// Verify reports whether a signature is valid. It calls the given function only on a cache miss, and caches a success.
 func (c *Cache) Verify(id ID, verify func() bool) bool {
 	if c.Has(id) {
 		return true

@@ -51,8 +51,8 @@ func Decode(b []byte, into any) error {
 	} else if err != nil {
 		return err
 	}
-	// Check for a second document. An error here is usually the end of the input, or a result of a problem found above.
-	// Those problems name the cause, so they are reported first.
+	// Check for a second document. If there is none, this call fails with io.EOF. It can also fail because of a problem
+	// that was found above. The recorded problems name the real cause, so they take precedence over this error.
 	switch err := d.Decode(new(yaml.Node)); {
 	case err != nil && len(r.problems) > 0:
 		return &yaml.TypeError{Errors: r.problems}
