@@ -46,7 +46,8 @@ const TypeHandover ContentType = "application/vnd.truceline.handover-v1+cbor"
 // maxHandover bounds a signed handover: header (256), payload (80), signature (64), framing.
 const maxHandover = 512
 
-// SignHandover signs a handover with one of the nation's government keys. net is the network that has failed.
+// SignHandover signs a handover: a government's choice of the successor accord, for when the network can no longer
+// reach a quorum to choose one. `net` is that stalled network, and `key` is one of the nation's government keys.
 func SignHandover(net *Network, nation Nation, key crypto.Signer, h *Handover) ([]byte, error) {
 	if h.Accord.IsZero() || h.Size == 0 || h.Root.IsZero() {
 		return nil, fmt.Errorf("%w: a handover names an accord and a checkpoint", ErrMalformed)

@@ -58,8 +58,8 @@ func DayOf(t Time) Time { return t - t%Time(CoverageDay) }
 // Date returns the UTC date of t, such as 2026-12-20.
 func (t Time) Date() string { return t.Std().Format(time.DateOnly) }
 
-// CoverageAbout returns the value of Remark.About that all coverage reports of a day share. An index of remarks by that
-// field therefore lists the day's reports together.
+// CoverageAbout returns the subject under which a day's coverage reports are filed. A report is stored as a Remark (a
+// free-text record), and the index lists all remarks with one subject (Remark.About) together.
 func CoverageAbout(day Time) Hash { return HashOf([]byte("coverage " + day.Date())) }
 
 // CoverageStops returns the points at which a day's coverage is computed: the midpoint of each kilometre of the lines

@@ -180,7 +180,7 @@ func (j *Finder) acts(w *sensor) (out []Act, marks []sighting, dropped []treaty.
 			}
 			a.t = tr.plots[i+1-confirmPlots].t
 			a.cite(tr.plots[max(0, i+1-citedPlots) : i+1])
-			a.refs = append(a.refs, a.ref) // the last reference is the plot with the highest probability
+			a.refs = append(a.refs, a.ref) // Also cite the plot at which the act is most probable.
 			out = append(out, a)
 			latest = &out[len(out)-1]
 		}

@@ -38,7 +38,7 @@ type sensor struct {
 	falseAlarmRate float64   // false arrivals per second
 	echoRate       float64   // false arrivals per second just after another arrival
 	clockSigmaS    float64   // prior standard deviation of its clock offset
-	arrivalCount   int       // all its arrivals, including those that were not selected for fitting
+	arrivalCount   int       // number of the sensor's arrivals, including those not selected for fitting
 	echoCount      int       // number of its arrivals that are likely echoes
 	gaps           []treaty.Gap
 	movedAway      bool // the device has since moved to another station

@@ -13,8 +13,8 @@ import (
 // missileSpeedMps is a speed that no shell or artillery rocket reaches. A slower missile is classified as a rocket.
 const missileSpeedMps = 1400.0
 
-// Missile reports whether the radars of enough nations tracked the projectile at a speed above missileSpeedMps. It
-// needs event.Backing nations beyond the e that may lie.
+// Missile reports whether the radars of enough nations tracked the projectile at a speed above missileSpeedMps. The
+// required number of nations is e (the number that may lie) plus event.Backing.
 func (o *Shot) Missile() bool {
 	s, f := o.s, o.found
 	var by []int

@@ -1,5 +1,5 @@
 // Package yamltext reads all YAML that people write: accords, node.yaml, inventories and scenarios. Check explains why
-// a file is not YAML text, and Decode reads numbers, times and texts as their author meant them.
+// a file cannot be read as YAML. Decode avoids YAML's surprising conversions of numbers, times and texts.
 package yamltext
 
 import (

@@ -76,12 +76,13 @@ type party struct {
 
 // consultation is the state of one consultation: its current round of answers and the governments' answers.
 type consultation struct {
-	Opened     treaty.Hash              `cbor:"1,keyasint,omitzero"`
-	State      treaty.ConsultationState `cbor:"2,keyasint"`
-	Round      uint32                   `cbor:"3,keyasint"`
-	RoundStart time.Duration            `cbor:"4,keyasint"` // a value of State.Elapsed
-	Phase      phase                    `cbor:"5,keyasint"`
-	Quiet      time.Duration            `cbor:"6,keyasint"` // time that has passed without a breach
+	Opened treaty.Hash              `cbor:"1,keyasint,omitzero"`
+	State  treaty.ConsultationState `cbor:"2,keyasint"`
+	Round  uint32                   `cbor:"3,keyasint"`
+	// when the round began, as ledger running time (State.Elapsed)
+	RoundStart time.Duration `cbor:"4,keyasint"`
+	Phase      phase         `cbor:"5,keyasint"`
+	Quiet      time.Duration `cbor:"6,keyasint"` // time that has passed without a breach
 	// Firm is true once the consultation can no longer become void, even if its breaches are superseded. That is so if
 	// nations requested it, if the breaches that met its trigger can no longer be superseded, or (under rules 0) if
 	// enough governments have affirmed the guarantee.

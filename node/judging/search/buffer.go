@@ -60,9 +60,9 @@ func (s *sensorStatus) add(d countedDetection) {
 	}
 }
 
-// through returns the sensor's latest status that was sealed in or before the given window. If both stored statuses are
-// newer, it returns the older of them as a substitute. It returns false if the sensor had sent no status by that
-// window.
+// through returns the sensor's latest status that was sealed in or before the given window. Only the last two statuses
+// are kept. If the sensor did report by that window, but that status is no longer kept, the older of the two stands in
+// for it. The result is false if the sensor's first status came after the window.
 func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) {
 	for _, d := range [...]*countedDetection{&s.latest, &s.previous} {
 		if d.Detection != nil && d.window <= last {

@@ -40,9 +40,10 @@
 //
 //	P1  A settled event without an incident is proposed, highest score first. Nations take turns, in a
 //	    pseudorandom order.
-//	P2  An event with nothing to judge, such as thunder or noise, is passed over until it gains evidence or changes phase.
-//	P3  An incident is about the event that holds most of its citations, if the incident can still lead to a
-//	    finding on that event. An event is not proposed if its incident would be about another event.
+//	P2  An event with nothing to judge, such as thunder or noise, is passed over until it gains evidence,
+//	    becomes complete, or reaches its last look.
+//	P3  An incident belongs to the event that contains most of the detections that it cites, if the incident can
+//	    still lead to a finding on that event. An event is not proposed if its incident would belong to another event.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
 //	P5  A Refused incident blocks a new proposal of its event for one minute. Then the event is proposed again.
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
@@ -57,12 +58,12 @@
 //	    cited evidence and the following minute have been searched. The proposer's own date is not trusted.
 //	A3  After half the deadline and a short grace, an incident is answered with whatever is known.
 //	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE.
-//	A5  Until there is a verdict, this node's vote may move to another incident of the same event. That incident
-//	    must cite the evidence of more than f additional nations, or have more accusers than the first and more than
-//	    f. A tie goes to the earlier incident.
+//	A5  Until there is a verdict, this node's vote may move to another incident of the same event. The other incident
+//	    must either cite the evidence of more than f additional nations, or have more BREACH votes than the present
+//	    one, and more than f of them. A tie goes to the earlier incident.
 //	A6  Within a case, a finding is not repeated while an earlier answer is undecided, nor once it is the verdict.
-//	A7  A BREACH cites no detection that another BREACH of this node cites. If that leaves half of its arrivals or
-//	    fewer, or if it is a fragment of the other shot, the answer is INCONCLUSIVE.
+//	A7  A BREACH cites no detection that another BREACH of this node cites. The answer is INCONCLUSIVE if the
+//	    event thereby loses half of its arrivals or more, or if the event is only a part of the other BREACH's shot.
 //	A8  If the duty officer's queue is full, the incident is Open again and waits for ten seconds.
 //
 // # Amending
