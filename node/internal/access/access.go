@@ -46,7 +46,7 @@ func ParseRole(name string) (Role, error) {
 	return "", fmt.Errorf("%.40q is not a role: use read, duty-officer or administrator", name)
 }
 
-// Includes reports whether r has all permissions of other. It returns false if other is unknown.
+// Includes reports whether r has all permissions of `other`. It returns false if `other` is unknown.
 func (r Role) Includes(other Role) bool {
 	needed := slices.Index(roles, other)
 	return needed >= 0 && slices.Index(roles, r) >= needed

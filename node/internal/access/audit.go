@@ -54,7 +54,7 @@ type Entry struct {
 	Address     string `json:"address,omitempty"`
 	// Request is the method and the path, or a command that was run on the stopped node.
 	Request string `json:"request,omitempty"`
-	// Status is the HTTP status of the response. It is 0 for an act whose result is unknown.
+	// Status is the HTTP status of the response. It is 0 for a logged action whose result is unknown.
 	Status int    `json:"status,omitempty"`
 	Reason Reason `json:"reason,omitempty"`
 	// Count is the number of refusals that the entry stands for, if there are several. The other fields then describe
@@ -104,15 +104,15 @@ func (l *Log) Begin(e Entry) (id string, err error) {
 	return e.ID, l.append(e)
 }
 
-// End records the result of an act.
+// End logs the result of the action whose id Begin returned.
 func (l *Log) End(id string, now time.Time, status int, details map[string]string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.append(Entry{Time: now, ID: id, Event: Result, Status: status, Details: details})
 }
 
-// Refuse logs a refused request. Above the rate limit it only counts the refusal, for a later entry. It reports whether
-// the refusal was within the limit.
+// Refuse logs a refused request. If refusals exceed the rate limit, Refuse only counts the request, and a later entry
+// reports the count. It reports whether the refusal was within the limit.
 func (l *Log) Refuse(e Entry) (withinLimit bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -130,7 +130,7 @@ func (l *Log) Refuse(e Entry) (withinLimit bool, err error) {
 	return true, l.writePending(r)
 }
 
-// Flush logs the refusals that Refuse has only counted, as far as the rate limits now allow. If stopping is true, it
+// Flush logs the refusals that Refuse has only counted, as far as the rate limits now allow. If `stopping` is true, it
 // logs all of them.
 func (l *Log) Flush(now time.Time, stopping bool) (err error) {
 	l.mu.Lock()

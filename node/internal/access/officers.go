@@ -94,7 +94,7 @@ func openOfficers(dir string) (*Officers, error) {
 	return &Officers{dir: dir, list: stored.Officers, changed: make(chan struct{})}, nil
 }
 
-// save stores list, and makes it the current one. The caller holds b.mu.
+// save stores `list`, and makes it the current list of officers. The caller holds b.mu.
 func (b *Officers) save(list []Officer) error {
 	text, err := json.MarshalIndent(storedOfficers{officersVersion, list}, "", "  ")
 	if err := errors.Join(err, ensureDir(b.dir)); err != nil {
@@ -172,7 +172,7 @@ func checkName(name string) error {
 	return nil
 }
 
-// Revoke ends the access of the active officer with a name.
+// Revoke ends the access of the active officer who has the given name.
 func (b *Officers) Revoke(name string, now time.Time) (revoked Officer, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -189,7 +189,7 @@ func (b *Officers) Revoke(name string, now time.Time) (revoked Officer, err erro
 	return revoked, b.save(list)
 }
 
-// WithToken returns the officer who has a token. The officer may be revoked.
+// WithToken returns the officer to whom the given token belongs. The officer may be revoked.
 func (b *Officers) WithToken(token string) (Officer, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// A Query selects acts and refusals. Its zero value selects all.
+// A Query selects actions and refused requests from the audit log. Its zero value selects all.
 type Query struct {
 	// Since is inclusive, and Until exclusive.
 	Since, Until time.Time
@@ -29,7 +29,7 @@ func (q *Query) matches(e *Entry) bool {
 
 // An Extract is the result of a Query.
 type Extract struct {
-	// Entries holds refusals, and acts joined with their results, oldest first.
+	// Entries holds refused requests, and actions joined with their results, oldest first.
 	Entries []Entry `json:"entries"`
 	// More means that the limit has left out older entries.
 	More bool `json:"more"`
@@ -50,7 +50,7 @@ func (l *Log) Read(q Query) (Extract, error) {
 		if x.More || month.AddDate(0, 1, 0).Before(q.Since) {
 			break
 		}
-		// The extra day is needed because an act's result may be in the next month's file.
+		// Read one day beyond q.Until, because the result of an action may be logged in the next month's file.
 		if !q.Until.IsZero() && month.After(q.Until.AddDate(0, 0, 1)) {
 			continue
 		}

@@ -15,12 +15,12 @@ import (
 	"truceline/treaty"
 )
 
-// An Accord is a destination other than the listener's own accord.
+// An Accord is another accord on this machine, to which a Mux can pass requests that its own accord does not serve.
 type Accord struct {
 	Digest  treaty.Hash
 	Handler http.Handler
-	// WhileOpen calls serve and keeps the accord's store open until serve returns. If the store is closed, it returns
-	// false instead.
+	// WhileOpen calls `serve` and keeps the accord's store open until `serve` returns. If the store is closed, it
+	// returns false instead.
 	WhileOpen func(serve func()) bool
 }
 
@@ -44,7 +44,7 @@ func (m *Mux) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m.serveAny(w, r)
 }
 
-// serveNamed serves a path that names its accord. rest is the part of the path after /accords/.
+// serveNamed serves a path that names its accord. `rest` is the part of the path after /accords/.
 func (m *Mux) serveNamed(w http.ResponseWriter, r *http.Request, rest string) {
 	digest, _, hasPath := strings.Cut(rest, "/")
 	prefix := "/accords/" + digest
@@ -109,7 +109,7 @@ func namesObject(path string) bool {
 // maxReplayedBody limits the body of a request that is tried on several accords.
 const maxReplayedBody = 64 << 10
 
-// replayable returns a function that makes copies of a request. ok is false if the body is too long or unreadable.
+// replayable returns a function that makes copies of a request. `ok` is false if the body is too long or unreadable.
 func replayable(r *http.Request) (replay func() *http.Request, ok bool) {
 	var body []byte
 	if r.ContentLength != 0 {

@@ -61,8 +61,8 @@ type Status struct {
 	Keep time.Duration `json:"keep_ns,omitempty"`
 	// Archived is the ledger index below which seals have been pruned from the store, except those cited as evidence.
 	Archived uint64 `json:"archived_entries"`
-	// Offline is the ledger index below which the archive has no files. If SkipsOld is set, the node does not fetch
-	// those files.
+	// Offline is the ledger index below which all of the archive's files are absent. If SkipsOld is set, the node does
+	// not fetch those files.
 	Offline  uint64 `json:"offline_entries"`
 	SkipsOld bool   `json:"skips_old_seals,omitempty"`
 	// Problem is the reason why the archive cannot be read or written.
@@ -89,7 +89,7 @@ type Archiver struct {
 	mu      sync.Mutex
 	mounted bool
 	listed  bool // every folder has been listed since the archive was mounted
-	// These sets hold the numbers of archive files. unavailable holds the absent or corrupt files that no peer has
+	// These sets hold the numbers of archive files. `unavailable` holds the absent or corrupt files that no peer has
 	// supplied.
 	absent, corrupt, unavailable ranges
 	fetched                      uint64
@@ -113,7 +113,8 @@ func New(cfg Config) *Archiver {
 		a.archive.Guard(func() error { _, err := a.readMarker(); return err })
 	}
 	a.saved.Store(&s)
-	// Drop corrupt files beyond the archive's end, because a repair may have replaced the store by a shorter one.
+	// Forget the corrupt files whose numbers lie beyond the archive's end. A repair may have replaced the store by one
+	// with a shorter ledger, whose archive has fewer files.
 	a.corrupt, a.check.next = ranges{}.union(s.Corrupt).without(a.files(), math.MaxUint64), s.Next
 	return a
 }
@@ -187,7 +188,7 @@ func (a *Archiver) step() (more bool, err error) {
 		return true, err
 	}
 	if !a.archive.Has(a.cfg.Ledger.PrunedSize() - 1) {
-		return false, nil // the whole folder may be in cold storage
+		return false, nil // the accord's whole archive folder may have been moved offline
 	}
 	return a.cfg.Ledger.RepairCheckpoint()
 }

@@ -38,8 +38,8 @@ func filesPerInterval(files uint64) uint64 {
 	return min(files, max(minFiles, files/uint64(checkPeriod/interval)+1))
 }
 
-// checkFiles lists the folders of files that have never been checked, and once in each interval verifies some older
-// files. It reports whether more new files are waiting.
+// checkFiles checks that new archive files exist, by listing their folders. Once in each interval, it also reads and
+// verifies some older files. It reports whether more new files are waiting to be listed.
 func (a *Archiver) checkFiles(files uint64) (more bool, err error) {
 	p := &a.check
 	for i := 0; p.listed < files; i++ {
@@ -129,8 +129,9 @@ func (a *Archiver) checkFailedRead(file uint64) error {
 	a.mu.Lock()
 	known := !a.mounted || a.absent.has(file) || a.corrupt.has(file)
 	a.mu.Unlock()
-	// A file beyond the pruned size may be absent because its entries were fetched without their seals. It is listed,
-	// and then repaired, once pruning has passed it.
+	// Skip a file whose entries are not pruned from the store yet. Such a file may be absent because the node fetched
+	// its entries without their seals. Once those entries are pruned, the regular check finds that the file is missing,
+	// and the file is fetched.
 	if known || file >= a.files() {
 		return nil
 	}
@@ -181,7 +182,7 @@ func (a *Archiver) markIntact(file uint64) {
 	}
 }
 
-// offline returns the number of absent files before the first that exists.
+// offline returns how many of the oldest archive files are absent, up to the first file that exists.
 func (a *Archiver) offline() uint64 {
 	if len(a.absent) == 0 || a.absent[0].From > 0 {
 		return 0

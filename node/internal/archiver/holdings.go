@@ -132,8 +132,8 @@ func (r *repairer) countHolders(ctx context.Context, peers Peers) {
 	r.holdings = h
 }
 
-// summarize lists the holders, and finds the entries that fewer than f+1 nations hold. pruned is the size up to which
-// this node has pruned the ledger.
+// summarize lists the entries that each nation holds, and finds the entries that fewer than f+1 nations hold. `pruned`
+// is the size up to which this node has pruned the ledger.
 func (c census) summarize(net *treaty.Network, pruned uint64) *Holdings {
 	h := &Holdings{Needed: net.F + 1}
 	var bounds, ends []uint64
@@ -151,8 +151,9 @@ func (c census) summarize(net *treaty.Network, pruned uint64) *Holdings {
 			ends = append(ends, a.held[len(a.held)-1].To)
 		}
 	}
-	// The nations answered at different times, so the newest entries always seem scarce. Consider an entry only if this
-	// node has pruned it, or if the answers of 2f+1 nations (at least f+1 of them honest) reach beyond it.
+	// The nations answered at different times, so the newest entries always seem scarce. Therefore consider only older
+	// entries: those that this node has pruned, and those for which 2f+1 nations (at least f+1 of them honest) have
+	// reported a later entry.
 	old := pruned
 	if slices.Sort(ends); len(ends) > 2*net.F {
 		old = max(old, ends[len(ends)-1-2*net.F])

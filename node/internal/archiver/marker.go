@@ -26,8 +26,8 @@ const markerVersion = 1
 type marker struct {
 	Version int `json:"version"`
 	// Started is when the operator chose this folder as the archive. It is zero if a node wrote the marker on its own.
-	// A node refuses a marker that is older than the last one it has seen, such as a stale marker that appears when a
-	// disk is unmounted.
+	// A node refuses a marker whose Started is earlier than that of the last marker it has seen. Such a stale marker
+	// can appear in the mount point when the archive's disk is unmounted.
 	Started time.Time `json:"started,omitzero"`
 	// Adopted means that the folder had files before it had a marker.
 	Adopted bool `json:"adopted,omitempty"`
@@ -102,7 +102,7 @@ func (a *Archiver) identify() error {
 }
 
 // adopt writes a marker into a folder that has none. If an accord on this machine expects a marker or files that the
-// folder lacks, the disk is probably not mounted, and adopt returns the given refusal instead.
+// folder lacks, the disk is probably not mounted, and adopt returns the error `refusal` instead.
 func (a *Archiver) adopt(refusal error) (marker, error) {
 	root := a.archive.Root()
 	m := marker{Version: markerVersion, Adopted: hasAccords(a.cfg.FS, root)}
@@ -110,7 +110,7 @@ func (a *Archiver) adopt(refusal error) (marker, error) {
 	marking.Lock()
 	defer marking.Unlock()
 	expected := slices.ContainsFunc(all, func(o *Archiver) bool {
-		// o has no archive, another archive, or one that is mounted
+		// Ignore an accord that is not open, that uses another archive folder, or whose archive is mounted.
 		if o == nil || o.root != a.root || o.archive.Mounted() == nil {
 			return false
 		}
@@ -141,7 +141,8 @@ type state struct {
 	// Root is the folder in which the archive's marker file was last seen, and Marker is that file's content.
 	Root   string `json:"root"`
 	Marker marker `json:"marker"`
-	// Cold means that the oldest files were moved to cold storage. Like Config.SkipOld, it stops their fetching.
+	// Cold means that the oldest files were moved to cold storage. As with Config.SkipOld, the node then does not fetch
+	// those files.
 	Cold bool `json:"cold,omitempty"`
 	// Next is the next file to verify, and Corrupt holds the files that failed and are not replaced yet.
 	Next    uint64 `json:"next"`

@@ -98,7 +98,7 @@ func (r *repairer) repair(ctx context.Context) error {
 			return err
 		}
 		r.report(&r.repairErr, nil)
-		// pause as long as the batch took, to leave the link half free
+		// Pause for as long as the batch took, so that the network connection is idle half of the time.
 		r.below, pause = batch.To-done, time.Since(began)
 		if done == 0 {
 			failures++
@@ -111,7 +111,7 @@ func (r *repairer) repair(ctx context.Context) error {
 	return nil
 }
 
-// nextBatch returns some adjacent files of wanted, which is not empty.
+// nextBatch returns the next run of adjacent files to fetch. The set `wanted` must not be empty.
 func (r *repairer) nextBatch(wanted ranges) ledger.Range {
 	if older := wanted.without(r.below, math.MaxUint64); len(older) > 0 {
 		wanted = older

@@ -44,7 +44,7 @@ type BackupFolder struct {
 	Also []treaty.Hash `json:"also,omitempty"`
 	// Access means that the file ends with an archive of the officers and the audit log (see WriteAccess).
 	Access bool `json:"access,omitempty"`
-	// Files holds this accord's files, keyed by their paths in the node's folder.
+	// Files holds the files of this accord that lie outside the data folder, keyed by their paths in the node's folder.
 	Files map[string][]byte `json:"files,omitempty"`
 }
 

@@ -34,7 +34,7 @@ var dataFolders = []string{"sources", "raw", "store", exhibitstore.Folder, acces
 const maxText = 16 << 20
 
 // Check reads a whole backup. It returns ErrIncomplete unless every checksum matches, and ErrStoreCorrupt if the store
-// in the backup is corrupt. If accept is not nil, Check calls it with each accord's Info, and an error from accept
+// in the backup is corrupt. If `accept` is not nil, Check calls it with each accord's Info, and an error from `accept`
 // rejects the backup.
 func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 	return eachBackup(r, func(b Info) error {
@@ -55,8 +55,9 @@ func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 	})
 }
 
-// eachBackup calls read for each accord's backup, and checks each against the list in the first. If the archive of the
-// officers and the audit log follows, eachBackup calls beforeAccess and then reads that archive too.
+// eachBackup calls `read` for each accord's backup, and checks each backup against the list of accords in the first
+// backup. If the archive of the officers and the audit log follows, eachBackup calls beforeAccess and then reads that
+// archive too.
 func eachBackup(
 	r io.Reader, accept func(Info) error, beforeAccess func(),
 	read func(accept func(Info) error) (Info, Size, error),
@@ -95,7 +96,7 @@ func incomplete(format string, args ...any) error {
 	return fmt.Errorf("%w (%s)", ErrIncomplete, fmt.Sprintf(format, args...))
 }
 
-// readBackup reads one accord's archive. It calls visit for each data file, and verifies the checksums at the end.
+// readBackup reads one accord's archive. It calls `visit` for each data file, and verifies the checksums at the end.
 func readBackup(
 	r io.Reader, accept func(Info) error, visit func(*tar.Header, io.Reader) error,
 ) (info Info, size Size, err error) {

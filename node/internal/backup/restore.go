@@ -25,8 +25,8 @@ func Restore(r io.Reader, data string, accept func(Info) error) (Info, Size, err
 	})
 }
 
-// RestoreAll extracts each accord's backup into the data folder that the function place returns for it. An empty name
-// skips the accord. On an error, RestoreAll removes all folders that it has restored.
+// RestoreAll extracts each accord's backup into the data folder that `place` returns for it. If `place` returns "", the
+// accord is skipped. On an error, RestoreAll removes all folders that it has restored.
 func RestoreAll(r io.Reader, place func(Info) (data string, err error)) (Info, Size, error) {
 	return RestoreWithAccess(r, place, "")
 }
@@ -56,7 +56,8 @@ func RestoreWithAccess(
 	return info, size, err
 }
 
-// restoreNext extracts the next accord's backup into the folder *data. The function accept sets *data.
+// restoreNext extracts the next accord's backup into the folder *data. The caller's `accept` sets *data before any file
+// is extracted.
 func restoreNext(
 	r io.Reader, data *string, accept func(Info) error,
 ) (info Info, size Size, err error) {

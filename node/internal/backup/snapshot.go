@@ -30,11 +30,11 @@ type snapshot struct {
 
 type snapshotFile struct {
 	name string
-	size int64 // at the time of the snapshot; a linked log may still grow
+	size int64 // at the time of the snapshot; a hard-linked log file may still grow
 	time time.Time
 }
 
-// takeSnapshot creates a snapshot of a data folder. checkpoint copies the open store into a new folder; it is nil if
+// takeSnapshot creates a snapshot of a data folder. `checkpoint` copies the open store into a new folder; it is nil if
 // the store is closed.
 func takeSnapshot(disk vfs.FS, data string, checkpoint func(dir string) error) (*snapshot, error) {
 	s := &snapshot{fs: disk, dir: disk.PathJoin(data, snapshotDir)}
@@ -44,9 +44,9 @@ func takeSnapshot(disk vfs.FS, data string, checkpoint func(dir string) error) (
 	return s, nil
 }
 
-// fill adds the files to the snapshot. It adds the files that track how far sensor input has been read first, then the
-// store, and last the raw sensor messages and the exhibits. Files refer only to data later in this order, so no file
-// refers to data that the snapshot lacks.
+// fill adds the files to the snapshot in three steps: first the files that track how far sensor input has been read,
+// then the store, and last the raw sensor messages and the exhibits. The files of each step refer only to data of later
+// steps, so no file refers to data that the snapshot lacks.
 func (s *snapshot) fill(data string, checkpoint func(dir string) error) error {
 	if err := s.remove(); err != nil { // a killed process may have left a snapshot
 		return err

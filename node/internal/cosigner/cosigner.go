@@ -64,7 +64,7 @@ type logState struct {
 	// These are guarded by Cosigner.mu.
 	target       uint64
 	own          []*treaty.Cosignature // oldest first
-	waitingSince time.Time             // zero while the latest note reaches the target size
+	waitingSince time.Time             // zero unless the log is waiting for a post-quantum note
 	coveredAt    time.Time             // when a note last reached the target size
 }
 
@@ -106,8 +106,8 @@ func (c *Cosigner) Fetch(ctx context.Context, peers Peers) error {
 	return c.forEachDue(func(l *logState, target uint64) error { return c.fetchNote(ctx, peers, l, target) })
 }
 
-// forEachDue calls obtain for each log that lacks a note for its target size (see dueSize). Repeated calls for the same
-// target back off.
+// forEachDue calls `obtain` for each log that lacks a post-quantum note for its target, the log size that dueSize
+// returns. Repeated calls for the same target back off.
 func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) error {
 	c.stepping.Lock()
 	defer c.stepping.Unlock()
@@ -129,9 +129,10 @@ func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) err
 	return errors.Join(errs...)
 }
 
-// dueSize returns the log size that needs a post-quantum note. That size includes the tally's last hourly count. It
-// also includes the entry that names the successor, so that the link between the accords is protected at once. After
-// the successor has taken over, it includes the last verdict and consultation too.
+// dueSize returns the log size that needs a post-quantum note. The note must cover the last hourly count, an entry that
+// the tally writes every hour. The note must also cover the entry that names the successor, so that the link between
+// the accords is protected at once. After the successor has taken over, the note must cover the last verdict and
+// consultation too.
 func (c *Cosigner) dueSize(l *logState) (size uint64, _ error) {
 	count, at, errCount := l.Index.HourlyCount(math.MaxInt64)
 	if at != 0 {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// FiledBy returns the files of a nation's FINAL exhibits. The function entry returns the ledger entry at an index.
+// FiledBy returns the files of a nation's FINAL exhibits. `entry` returns the ledger entry at an index.
 func FiledBy(
 	db pebble.Reader, net *treaty.Network, nation treaty.Nation, entry func(uint64) ([]byte, error),
 ) (files []File, err error) {

@@ -126,7 +126,7 @@ func (d folder) remove(hash treaty.Hash, suffixes ...string) (err error) {
 // are synced to the same disk.
 const syncEvery = 4 << 20
 
-// write copies r to a temporary file, and calls finish to install it.
+// write copies r to a temporary file, and calls `finish` to give that file its final name.
 func (d folder) write(r io.Reader, finish func(path string, hash treaty.Hash, size int64) error) error {
 	if err := d.create(); err != nil {
 		return err

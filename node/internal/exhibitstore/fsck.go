@@ -15,8 +15,8 @@ type checker struct {
 }
 
 // Check verifies every exhibit file of a stopped node, including the second copies in Config.CopyDir, and reports each
-// fault with the file's name. It changes nothing, and returns the function that repairs the faults. filed is the result
-// of FiledBy.
+// fault with the file's name. It changes nothing, and returns the function that repairs the faults. `filed` is the
+// result of FiledBy.
 func (s *Store) Check(filed []File, out *fsck.Report, progress fsck.Progress) (repair func() error, err error) {
 	files, err := s.own.expected(slices.Concat(filed, s.own.damaged()))
 	if err != nil {

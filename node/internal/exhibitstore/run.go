@@ -129,8 +129,8 @@ func (s *Store) inherit(old folder, f File) error {
 	return old.remove(f.Hash, wanted, partial)
 }
 
-// expected returns the files that the folder should hold: the given filed ones, and any whose content or metadata is in
-// the folder.
+// expected returns the files that the folder should hold: the files listed in `filed`, and any file whose content or
+// metadata is in the folder.
 func (d folder) expected(filed []File) (files []File, err error) {
 	hashes, err := d.list(content, label)
 	seen := map[treaty.Hash]bool{}

@@ -132,7 +132,7 @@ func (s *Store) checkSpace(size int64) error {
 	return nil
 }
 
-// Put stores an upload, which stays private until [Store.Keep] is called for it. declared is the upload's size, or -1
+// Put stores an upload, which stays private until [Store.Keep] is called for it. `declared` is the upload's size, or -1
 // if the size is unknown.
 func (s *Store) Put(r io.Reader, declared int64) (hash treaty.Hash, size int64, err error) {
 	limit := declared
@@ -247,8 +247,8 @@ func (s *Store) Open(hash treaty.Hash) (vfs.File, int64, error) {
 	return f, d.size(hash, suffix), err
 }
 
-// maxCachedPlaces bounds the cache of descriptions, measured by the geographic points in them plus 100 for each
-// description. The cache is emptied when it is full.
+// maxCachedPlaces bounds the size of the cache of file descriptions. Each description counts as 100 plus the number of
+// geographic points in it. The cache is emptied when it is full.
 const maxCachedPlaces = 200_000
 
 // Describe parses a file or an upload in a sandbox. If the parser fails, the description is empty, and is cached like

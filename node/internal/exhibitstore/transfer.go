@@ -119,7 +119,7 @@ func (t *transfer) request(
 	return chunk, time.Since(start), err
 }
 
-// probe asks for the file's last byte, and returns the shortest of a few round trips.
+// probe asks for the file's last byte, and returns the shortest of a few such requests' round-trip times.
 func (t *transfer) probe(ctx context.Context, source treaty.Nation) (time.Duration, error) {
 	shortest := time.Duration(math.MaxInt64)
 	for range 3 {

@@ -23,7 +23,7 @@ type Filer struct {
 	Nation treaty.Nation
 	Ledger *ledger.Ledger
 	Index  Index
-	// Tally calls read with the tentative state of the tally.
+	// Tally calls `read` with the tentative state of the tally.
 	Tally func(read func(*tally.State))
 	// Submit signs a record. The record is durable when Submit returns.
 	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
@@ -35,7 +35,7 @@ type Filer struct {
 	Log     *slog.Logger
 
 	anchored        map[treaty.Hash]bool       // accords that FileAnchors has finished
-	checkedPassages map[treaty.Hash]bool       // withdrawn verdicts whose strikes WithdrawStrikes has dealt with
+	checkedPassages map[treaty.Hash]bool       // the withdrawn verdicts that WithdrawStrikes has finished with
 	requestedAt     map[treaty.Party]time.Time // when ContinueConsultations last filed a request about each party
 	collected       uint64                     // the size of the index when CollectUnfinished last returned a result
 }
@@ -58,7 +58,7 @@ type EarlierAccord struct {
 	Live bool
 	// Complete is true if the accord has ended and this machine holds its whole ledger.
 	Complete bool
-	// ReadIndex calls read with the ledger's index. It does nothing if the ledger is closed.
+	// ReadIndex calls `read` with the ledger's index. It does nothing if the ledger is closed.
 	ReadIndex func(read func(Index) error) error
 	// Anchor returns the size and root of the accord's public log, for a later accord to vouch for. ok is false if they
 	// are not available.

@@ -25,7 +25,8 @@ func (f *Filer) Notices() []casefile.Notice {
 // effect once f+1 nations have filed it.
 func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
 	a := f.Net.Accord
-	// A caller written for earlier rules names no classes of event, so use all that this kind of notice can excuse.
+	// A client written for earlier rules does not say which classes of event the notice excuses. Use all the classes
+	// that this kind of notice can excuse.
 	if a.Policy.NarrowsNotices() && b.Classes == 0 {
 		b = new(*b)
 		b.Classes = b.Kind.Excusable()

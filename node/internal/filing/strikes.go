@@ -33,8 +33,8 @@ func (f *Filer) WithdrawStrikes(ctx context.Context) {
 	}
 }
 
-// withdrawStrikeOn withdraws the strike that rests on a withdrawn verdict, if there is one. It reports whether nothing
-// is left to do.
+// withdrawStrikeOn takes the id of a withdrawn verdict on a passage, and withdraws the verdict on the strike in which
+// that passage ended, if there is one. It reports whether nothing is left to do.
 func (f *Filer) withdrawStrikeOn(ctx context.Context, passage treaty.Hash) (done bool, err error) {
 	var strike treaty.Hash
 	find := func(s Index) error {

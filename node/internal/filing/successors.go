@@ -47,8 +47,9 @@ func (f *Filer) succession() (s *succession.State) {
 	return s
 }
 
-// checkSupport validates a successor's founding document, and returns the support to sign and the successor's rules.
-// own is the nation's current support; an empty document withdraws it.
+// checkSupport validates a successor's founding document, and returns the statement of support that the nation is to
+// sign, and the successor's rules. `own` is the nation's current statement of support. An empty document withdraws that
+// support.
 func checkSupport(
 	current *treaty.Accord, s *succession.State, own treaty.Support, now treaty.Time, founding []byte,
 ) (b *treaty.Support, rules uint32, err error) {

@@ -58,8 +58,8 @@ func (f *Filer) completeWithdrawal(q *treaty.Remark) error {
 }
 
 // earlierVerdict returns the ledger entry of a verdict that stands under an earlier accord, or nil. It returns an error
-// while that accord's network can withdraw the verdict itself: that network could still amend the verdict, and the
-// nations' votes could be split between two ledgers.
+// if that accord's network is still running and can withdraw the verdict itself. That network could still supersede the
+// verdict, and the nations' votes could be split between two ledgers.
 func (f *Filer) earlierVerdict(id treaty.Hash) (entry []byte, err error) {
 	for _, a := range f.Earlier() {
 		err = a.ReadIndex(func(s Index) (err error) {

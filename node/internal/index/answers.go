@@ -21,8 +21,8 @@ type Answer struct {
 	Receipt *treaty.Consultation
 }
 
-// addAnswer indexes a government's answer. delivery is the id of the record that carried the answer, and receipt is the
-// log index of the tally's acknowledgement.
+// addAnswer indexes a government's answer. `delivery` is the id of the record that carried the answer, and `receipt` is
+// the log index of the tally's acknowledgement.
 func (w *writer) addAnswer(consultation, delivery treaty.Hash, receipt uint64) error {
 	i, _, found := w.log.Find(delivery)
 	if !found && w.Floor() > 0 { // this partial index begins after the delivering record
@@ -65,7 +65,7 @@ func (w *writer) addDelivery(i uint64, r *treaty.Record) error {
 	return w.set(slices.Concat(prefix, kv.Uint64(a.Number)), kv.Uint64(i))
 }
 
-// Answers returns up to limit answers of a nation's government in a consultation, highest serial number first.
+// Answers returns up to `limit` answers of a nation's government in a consultation, highest serial number first.
 func (x *Index) Answers(consultation treaty.Hash, nation treaty.Nation, limit int) ([]Answer, error) {
 	prefix := x.key(kindAnswer, consultation[:], []byte(nation))
 	numbers, err := scanDescending(x.db, prefix, End, limit)

@@ -10,7 +10,7 @@ type Cache[V any] struct {
 	values   map[string]V
 }
 
-// Get returns the value for a key. It calls build unless the value is cached for the given revision.
+// Get returns the value for a key. It calls `build` unless the value is cached for the given revision.
 func (c *Cache[V]) Get(revision uint64, key string, build func() (V, error)) (V, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

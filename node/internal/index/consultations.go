@@ -79,13 +79,13 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 		w.set(w.key(kindConsultation, kv.Uint64(row.Opened)), row.encode()))
 }
 
-// Consultation returns the consultation with an id, or ErrNoConsultation.
+// Consultation returns the consultation with the given id, or ErrNoConsultation.
 func (x *Index) Consultation(id treaty.Hash) (ConsultationRow, error) {
 	return x.findConsultation(x.db, id)
 }
 
 // Consultations returns up to limit consultations, newest first. It selects those that opened at a log index less than
-// before, and for which keep returns true.
+// `before`, and for which `keep` returns true.
 func (x *Index) Consultations(before uint64, limit int, keep func(ConsultationRow) bool) ([]ConsultationRow, error) {
 	opened, err := scanDescending(x.db, x.key(kindConsultation), before, math.MaxInt)
 	var rows []ConsultationRow
@@ -108,7 +108,7 @@ type Event struct {
 	Index uint64
 }
 
-// Event returns the consultation's entry at an index of the log.
+// Event returns the consultation's entry at the given log index.
 func (x *Index) Event(i uint64) (Event, error) {
 	entry, err := x.log.Entry(i)
 	var c *treaty.Consultation
@@ -122,7 +122,7 @@ func (x *Index) Event(i uint64) (Event, error) {
 }
 
 // Events returns the log indexes of a consultation's entries, newest first. It returns at most limit indexes, all less
-// than before.
+// than `before`.
 func (x *Index) Events(consultation treaty.Hash, before uint64, limit int) ([]uint64, error) {
 	return scanDescending(x.db, x.key(kindEvent, consultation[:]), before, limit)
 }
@@ -142,8 +142,9 @@ type Request struct {
 	Time   treaty.Time   `json:"time"`
 }
 
-// Requests returns the requests that made the governments vote about a party. round is the log index of the entry that
-// began the vote. The result holds the latest request of each of the last f+1 nations that asked before that entry.
+// Requests returns the requests that made the governments vote about a party. `round` is the log index of the entry
+// that began the vote. Of the nations that asked before that entry, it takes the f+1 that asked last, and returns each
+// one's latest request.
 func (x *Index) Requests(round uint64, about treaty.Party) ([]Request, error) {
 	var latest []uint64
 	party := []byte{byte(x.net.Accord.Party(about))}

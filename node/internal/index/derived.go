@@ -45,8 +45,8 @@ func (x *Index) StartTime() (treaty.Time, error) {
 	return first.Time, err
 }
 
-// estimateStart estimates when the log began, from the ledger's summary of the quarter-hours in which pruned seals were
-// made. If that summary does not reach back to the first hourly count, it returns that count's time minus
+// estimateStart estimates when the log began. It uses the ledger's list of the quarter-hours in which the pruned seals
+// were made. If that list does not reach back to the first treaty.HourlyCount, it returns the time of that count minus
 // treaty.PublishEvery.
 func (x *Index) estimateStart() (treaty.Time, error) {
 	var quarter treaty.Time
@@ -86,14 +86,15 @@ func (w *writer) addAnchor(i uint64, entry []byte) error {
 }
 
 // AnchorOf returns the log index of the latest anchor of an earlier accord: the entry that vouches for the size and
-// root of that accord's log. ok is false if there is none.
+// root of that accord's log. `ok` is false if there is none.
 func (x *Index) AnchorOf(accord treaty.Hash) (index uint64, ok bool, err error) {
 	return getNumber(x.db, x.key(kindAnchor, accord[:]))
 }
 
 // Anchor returns the size and root of this log, for a later accord to vouch for. The size ends at the last verdict or
-// other derived entry. Hourly counts and statements are ignored, because they continue until each node stops, so the
-// nodes would not agree on the last one. ok is false while the index trails the log, or if there is no such entry.
+// other derived entry. Entries of the types treaty.HourlyCount and treaty.Statement are ignored: each node keeps adding
+// them until it stops, so the nodes would not agree on the last one. `ok` is false while the index trails the log, or
+// if there is no such entry.
 func (x *Index) Anchor() (a treaty.Anchor, ok bool, err error) {
 	size := x.log.CosignedSize()
 	if x.Indexed() < size {

@@ -32,10 +32,11 @@ type floodMeter struct {
 	net *treaty.Network
 
 	mu sync.Mutex
-	// latest holds the time of each nation's newest record. The meter uses the (f+1)th highest of these times as its
-	// clock. Flooding nations cannot control that clock, and it also works while the index catches up on old records.
+	// `latest` holds the time of each nation's newest record. The meter uses the (f+1)th highest of these times as its
+	// clock. Flooding nations cannot control that clock, and the clock is also right while the index catches up on old
+	// records.
 	latest []treaty.Time
-	// current holds the counts for the hour that starts at the time began, and previous those for the hour before.
+	// `current` holds the counts for the hour that starts at `began`. `previous` holds the counts for the hour before.
 	began             treaty.Time
 	current, previous []Flood
 }

@@ -79,7 +79,8 @@ func wellFormed(key, value []byte) bool {
 	return len(key) == want.key && (want.value == anyLength || len(value) == want.value)
 }
 
-// checkKey returns the defect of one key, if it has any. err is a failure to read the ledger.
+// checkKey verifies one key and its value. `defect` describes what is wrong with them, if anything. `err` means that
+// the ledger could not be read.
 func checkKey(key, value []byte, size uint64, isVerdict func(uint64) (bool, error)) (defect, err error) {
 	if !wellFormed(key, value) {
 		return fmt.Errorf("unknown key or malformed value %q", key), nil

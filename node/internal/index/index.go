@@ -63,8 +63,8 @@ type Index struct {
 	grown   atomic.Pointer[chan struct{}]
 	failure atomic.Pointer[error]
 
-	// While the log lacks earlier entries, queries use an index of the later entries only (see partial.go). served is
-	// that partial index, and next is the longer one that will replace it. Only CatchUp uses these fields.
+	// While the log lacks earlier entries, queries use an index of the later entries only (see partial.go). `served` is
+	// that partial index, and `next` is the longer one that will replace it. Only CatchUp uses these fields.
 	served, next  *Index
 	floor         atomic.Uint64
 	since         atomic.Int64
@@ -163,7 +163,8 @@ const (
 // CatchUp indexes all FINAL entries that are not indexed yet.
 func (x *Index) CatchUp(ctx context.Context) error {
 	for more := true; more && ctx.Err() == nil; {
-		// read before Missing, because a size read later may lie beyond a new gap in the log
+		// Read the size before calling Missing. In the other order, a snapshot could leave a new gap in the log between
+		// the two calls, and the size would lie beyond that unnoticed gap.
 		size := x.log.CosignedSize()
 		if x.log.Missing().Len() > 0 || x.served != nil || x.awaitsPartial.Load() {
 			var err error
@@ -180,7 +181,7 @@ func (x *Index) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// indexBatch indexes up to limit entries below size.
+// indexBatch indexes the next entries of the log, at most `limit` of them, and stops before the log index `size`.
 func (x *Index) indexBatch(size, limit uint64) error {
 	from := x.Indexed()
 	to := min(size, from+limit)

@@ -32,7 +32,7 @@ type Inquiry struct {
 	Determinations []Record
 }
 
-// ErrNoInquiry means that no inquiry with an id has opened in the indexed part of the log.
+// ErrNoInquiry means that no inquiry with the given id has opened in the indexed part of the log.
 var ErrNoInquiry = errors.New("no such inquiry")
 
 func (w *writer) addInquiry(i uint64, entry []byte) error {
@@ -125,7 +125,7 @@ func (w *writer) acceptsDetermination(prefix []byte, d *treaty.Determination) (b
 	return d.Finding != treaty.Breach || clauseInForce && w.net.Accord.Party(d.Party) >= 0, nil
 }
 
-// Inquiry returns the inquiry with an id, or ErrNoInquiry.
+// Inquiry returns the inquiry with the given id, or ErrNoInquiry.
 func (x *Index) Inquiry(id treaty.Hash) (Inquiry, error) {
 	opened, _, err := x.findInquiry(x.db, id)
 	if err != nil {
@@ -134,7 +134,7 @@ func (x *Index) Inquiry(id treaty.Hash) (Inquiry, error) {
 	return x.inquiryAt(opened)
 }
 
-// Inquiries returns up to limit inquiries that opened at a log index less than before, newest first. A state of 0
+// Inquiries returns up to limit inquiries that opened at a log index less than `before`, newest first. A state of 0
 // matches all states.
 func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) ([]Inquiry, error) {
 	all, err := scanDescending(x.db, x.key(kindInquiry), before, math.MaxInt)
@@ -154,7 +154,7 @@ func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) (
 	return Load(matching, x.inquiryAt)
 }
 
-// InquiriesSince returns the inquiries that have an entry at or above an index.
+// InquiriesSince returns the inquiries that have an entry whose log index is at least `from`.
 func (x *Index) InquiriesSince(from uint64) ([]Inquiry, error) {
 	var changed []uint64
 	err := kv.Each(x.db, x.key(kindInquiry), x.key(kindInquiry+1), func(key, value []byte) error {

@@ -32,7 +32,7 @@ const (
 	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, the quota that it counts against
 	kindRemarks  = 'z' // nation -> number of its remarks since the last hourly count
 	kindHarm     = 'x' // id of an event's first incident, nation, source -> index of the latest report of harm
-	kindCoverage = 't' // day, class, nation -> index of the first report of coverage
+	kindCoverage = 't' // nation, a notice's end, its hash -> index and time of its first filing, the notice's start
 	kindNotice   = 'n' // nation, end of a notice, its hash -> index and time of its first filing, its start
 	kindReply    = 'r' // subject id, hash of a party's reply, nation -> index of that nation's first filing of it
 	kindReplied  = 'q' // subject id, index at which f+1 nations had filed a reply -> hash of the reply
@@ -62,8 +62,9 @@ const (
 // End is greater than every index and time in a key.
 const End = 1 << 63
 
-// version changes with the format of keys or values. It is the high byte of the stored position under kindCursor. A
-// program from before versions existed therefore reads a position far beyond the ledger's end, and rebuilds the index.
+// version is the format version of the keys and values. It is stored as the high byte of the log position under
+// kindCursor. An older program that knows no versions therefore reads a position far beyond the ledger's end, and
+// rebuilds the index.
 const version = 5
 
 func encodeCursor(next uint64) []byte { return kv.Uint64(version<<56 | next) }
@@ -111,8 +112,8 @@ func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) 
 	return numbers, it.Close()
 }
 
-// scanDescending scans the keys that consist of a prefix and a number less than before. It returns up to limit of those
-// numbers, highest first.
+// scanDescending scans the keys that consist of a prefix and a number less than `before`. It returns up to limit of
+// those numbers, highest first.
 func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (numbers []uint64, err error) {
 	it, err := db.NewIter(numberRange(prefix, 0, before))
 	if err != nil {
@@ -124,12 +125,13 @@ func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (
 	return numbers, it.Close()
 }
 
-// eachNation calls do for each key that consists of a prefix, a nation's code and any suffix.
+// eachNation calls `do` for each key that consists of a prefix, a nation's code and any suffix.
 func eachNation(db pebble.Reader, prefix []byte, do func(key, value []byte) error) error {
 	return kv.Each(db, prefix, slices.Concat(prefix, []byte{0xff}), do)
 }
 
-// Load calls read for each key, and returns the results in the same order. It returns nil only with an error.
+// Load calls `read` for each key, and returns the results in the same order. The slice is nil only if there is an
+// error.
 func Load[K, T any](keys []K, read func(K) (T, error)) ([]T, error) {
 	all := make([]T, 0, len(keys))
 	for _, key := range keys {

@@ -11,7 +11,7 @@ import (
 // A later accord can supersede a verdict of this accord, by a withdrawal or an inquiry. The new verdict is in the later
 // accord's log, so an index also reads the indexes of the later accords.
 
-// amendments maps the id of each superseded verdict to the verdict that supersedes it.
+// amendments maps the id of each superseded verdict to the verdict that supersedes (amends) it.
 type amendments map[treaty.Hash]standing.Entry
 
 // addEarlierAmendment indexes the verdict at log index i if it supersedes an earlier accord's verdict, directly or

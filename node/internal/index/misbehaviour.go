@@ -44,8 +44,8 @@ func (w *writer) addMisbehaviour(i uint64, r *treaty.Record) (err error) {
 	return w.set(w.key(kindMisbehaviour, kv.Uint64(i)), []byte(proven.Text))
 }
 
-// Misbehaviours returns the log indexes of accepted proofs of misbehaviour, newest first. It returns at most limit
-// indexes, all less than before.
+// Misbehaviours returns the log indexes of accepted proofs of misbehaviour, newest first. It returns at most `limit`
+// indexes, all less than `before`.
 func (x *Index) Misbehaviours(before uint64, limit int) ([]uint64, error) {
 	return scanDescending(x.db, x.key(kindMisbehaviour), before, limit)
 }

@@ -31,7 +31,7 @@ func (w *writer) addNotice(i uint64, r *treaty.Record) error {
 }
 
 // Notices returns the notices that cover the time of an act and that f+1 nations have filed. A filing counts only if it
-// is among the log's first entries, as many as the parameter before gives, and was signed no later than signedBy.
+// has a log index less than `before`, and was signed no later than signedBy.
 func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
 	filers := map[treaty.Hash][]treaty.Nation{}
 	var counted []uint64 // for each notice that f+1 nations have filed, the index of one filing

@@ -123,7 +123,7 @@ func (x *Index) dropPartial() (err error) {
 	return err
 }
 
-// newPartial returns an empty partial index that begins at the log index floor.
+// newPartial returns an empty partial index that begins at the log index `floor`.
 func (x *Index) newPartial(floor uint64) (*Index, error) {
 	prefixes := x.partialPrefixes()
 	prefix := prefixes[0]
@@ -161,7 +161,8 @@ const (
 	// entries are seals whose content was left out.
 	partialBatch = 8 * maxBatch
 	// While the partial index in use covers less than eagerPeriod, it is rebuilt whenever earlier entries arrive. After
-	// that, it is rebuilt only when the new index would be growthFactor times as long, which bounds the work.
+	// that, it is rebuilt only when the new index would cover growthFactor times as many entries, which bounds the
+	// work.
 	eagerPeriod  = 92 * 24 * time.Hour
 	growthFactor = 4
 )
@@ -211,7 +212,7 @@ func (x *Index) isWorthExtending(floor, size uint64) bool {
 	return floor < have && (recent || size-floor >= growthFactor*(size-have))
 }
 
-// serve directs all queries to an index.
+// serve makes p, a partial or the whole index, the one that answers all queries.
 func (x *Index) serve(p *Index) (err error) {
 	var since treaty.Time
 	x.served, p.floods = nil, x.floods
@@ -225,7 +226,8 @@ func (x *Index) serve(p *Index) (err error) {
 		x.db.route(0)
 	}
 	x.mirror(p)
-	// Readers check x.since first, so it must be updated after x.floor.
+	// Update x.since after x.floor. Readers check x.since first, so a reader that sees its new value also sees the new
+	// floor.
 	x.floor.Store(p.Floor())
 	x.since.Store(int64(since))
 	x.awaitsPartial.Store(false)
@@ -255,7 +257,7 @@ func (x *Index) firstCompleteTime() (treaty.Time, error) {
 	for _, v := range verdicts {
 		first = min(first, v.Verdict.LedgerTime)
 	}
-	// Add PublishEvery because a public log rounds ledger times down, and SealAhead because an act may be dated ahead
-	// of ledger time.
+	// Add two margins: PublishEvery, because a public log rounds ledger times down, and SealAhead, because the time of
+	// an act may lie that far ahead of the ledger time of its verdict.
 	return first.Add(x.net.Accord.Policy.SealAhead() + treaty.PublishEvery), errors.Join(errCounts, errIndexes, err)
 }

@@ -50,7 +50,7 @@ func (x *Index) verdictsWithPrefix(prefix []byte) (verdicts []treaty.Hash, err e
 	log, ok := x.log.(interface {
 		IDsWithPrefix([]byte) ([]treaty.Hash, error)
 	})
-	if !ok { // Log is part of a released API, so the method cannot be added to it
+	if !ok { // the interface Log is released API, so IDsWithPrefix cannot be added to it
 		return nil, nil
 	}
 	ids, err := log.IDsWithPrefix(prefix)

@@ -17,8 +17,8 @@ const (
 	// RemarksPerNation is how many of one nation's remarks the page of a verdict shows. The index keeps at least one
 	// more, so that the page can tell that some are omitted.
 	RemarksPerNation = 20
-	// remarksOfLiars is how many remarks about one subject the index keeps from f nations together. Each nation gets an
-	// equal share.
+	// remarksOfLiars bounds the remarks about one subject that f lying nations together can put into the index. Each
+	// nation's quota is therefore this number divided by f.
 	remarksOfLiars = 300
 	// findingsPerNation bounds the indexed attestations and withdrawals of one nation about one subject. The tally
 	// counts only the first.
@@ -51,8 +51,8 @@ func errWrongType(i uint64, want string) error {
 }
 
 // addAbout indexes an attestation or remark under its subject, unless its nation has used up its quota for that
-// subject. Attestations and withdrawals have a quota (a lane) separate from plain remarks, so that remarks cannot
-// displace them.
+// subject. Attestations and withdrawals have one quota and plain remarks have another, so that remarks cannot displace
+// attestations or withdrawals.
 func (w *writer) addAbout(i uint64, r *treaty.Record, subject treaty.Hash) error {
 	if subject.IsZero() {
 		return nil
@@ -74,7 +74,7 @@ func (w *writer) addAbout(i uint64, r *treaty.Record, subject treaty.Hash) error
 	return w.set(key, lane)
 }
 
-// RecordsAbout returns up to limit attestations and remarks in [from, to) about any of the subjects, oldest first.
+// RecordsAbout returns up to `limit` attestations and remarks in [from, to) about any of the subjects, oldest first.
 func (x *Index) RecordsAbout(subjects []treaty.Hash, from, to uint64, limit int) ([]Record, error) {
 	var all []uint64
 	for _, subject := range subjects {

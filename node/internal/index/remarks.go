@@ -40,7 +40,7 @@ func (w *writer) resetRemarkQuotas() error {
 }
 
 // Coverage returns the log indexes of each nation's first coverage report for a day and class of fire, ordered by class
-// and nation. It considers only the first size entries.
+// and nation. It considers only the first `size` entries.
 func (x *Index) Coverage(day treaty.Time, size uint64) (indexes []uint64, err error) {
 	from, to := x.key(kindCoverage, kv.Uint64(uint64(day))), x.key(kindCoverage, kv.Uint64(uint64(day)+1))
 	err = kv.Each(x.db, from, to, func(_, value []byte) error {

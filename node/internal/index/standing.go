@@ -35,7 +35,8 @@ func (x *Index) Successor(verdict treaty.Hash) (standing.Entry, error) {
 	return standing.Entry{ID: v.ID, Verdict: v.Verdict}, err
 }
 
-// FirstOfCase implements standing.History.
+// FirstOfCase returns the first incident that was proposed for v's event, and the first verdict on that incident. It
+// implements standing.History.
 func (x *Index) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error) {
 	incident, err = x.caseOf(x.db, v.Incident)
 	if err != nil {
@@ -86,8 +87,8 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 	}
 	for {
 		i, _, ok := x.log.Find(incident)
-		// The id may come from an inquiry's verdict, which names an earlier accord's incident or the inquiry itself.
-		// Neither is an entry of this log.
+		// An unknown id may come from the verdict of an inquiry. In place of an incident of this log, such a verdict
+		// can name an earlier accord's incident or the inquiry itself.
 		if !ok {
 			first, err := x.firstVerdictOn(db, incident)
 			if first.Verdict == nil {

@@ -76,7 +76,7 @@ func (x *Index) UncertaintyM(i uint64) (uint32, error) {
 }
 
 // medianUncertainty returns the median radius, in metres, of the 95 % error regions in the attestations that agree with
-// v, or in all attestations if none agrees. at is the verdict's log index.
+// v, or in all attestations if none agrees. `at` is the verdict's log index.
 func (w *writer) medianUncertainty(v *treaty.Verdict, at uint64) (uint32, error) {
 	if w.net.Accord.Policy.HasPublicLog() || !v.Inquiry.IsZero() {
 		return v.UncertaintyM, nil

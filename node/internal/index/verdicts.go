@@ -58,7 +58,7 @@ func (x *Index) loadOutcomes() error {
 	return nil
 }
 
-// Verdict returns the verdict at an index of the log.
+// Verdict returns the verdict at the given log index.
 func (x *Index) Verdict(i uint64) (FinalVerdict, error) {
 	entry, err := x.log.Entry(i)
 	var v *treaty.Verdict
@@ -71,12 +71,12 @@ func (x *Index) Verdict(i uint64) (FinalVerdict, error) {
 	return FinalVerdict{treaty.HashOf(entry), i, v}, nil
 }
 
-// Verdicts returns the indexes of up to limit verdicts in [from, to), oldest first.
+// Verdicts returns the indexes of up to `limit` verdicts in [from, to), oldest first.
 func (x *Index) Verdicts(from, to uint64, limit int) ([]uint64, error) {
 	return scanAscending(x.db, x.key(kindVerdict), from, to, limit)
 }
 
-// VerdictsOn returns the indexes of up to limit verdicts on an incident, oldest first.
+// VerdictsOn returns the indexes of up to `limit` verdicts on an incident, oldest first.
 func (x *Index) VerdictsOn(incident treaty.Hash, limit int) ([]uint64, error) {
 	return scanAscending(x.db, x.key(kindJudged, incident[:]), 0, x.Indexed(), limit)
 }
@@ -141,7 +141,7 @@ func (x *Index) FirstDecidedAt(t treaty.Time) (uint64, error) {
 }
 
 // Recent returns up to limit of the latest verdicts with log indexes in [from, to), oldest first. It omits verdicts
-// that were decided before the ledger time since.
+// that were decided at a ledger time earlier than `since`.
 func (x *Index) Recent(from, to uint64, since treaty.Time, limit int) (list []FinalVerdict, err error) {
 	indexes, err := x.Matching(&Filter{}, from, to, limit)
 	if err != nil {

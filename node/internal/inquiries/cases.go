@@ -106,8 +106,8 @@ func (d *Desk) addReplies(k *api.Case) error {
 	})
 }
 
-// withOpened calls read with an inquiry and the index of the newest accord's ledger in which the inquiry has opened. It
-// returns ErrUnknown if there is no such ledger.
+// withOpened calls `read` with an inquiry and the index of the newest accord's ledger in which the inquiry has opened.
+// It returns ErrUnknown if there is no such ledger.
 func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry) error) error {
 	result := ErrUnknown
 	err := d.eachIndex(func(x *index.Index) error {
@@ -171,7 +171,7 @@ func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Re
 	return k, err
 }
 
-// addVerdicts sets k.Subject, the verdict under inquiry, and k.Decision, the inquiry's own verdict. current is the id
+// addVerdicts sets k.Subject, the verdict under inquiry, and k.Decision, the inquiry's own verdict. `current` is the id
 // of the verdict under inquiry according to the tally, or zero.
 func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 	k.Decision, _, err = d.findVerdict(k.Verdict)

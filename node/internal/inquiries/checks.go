@@ -85,15 +85,15 @@ func checkPlace(subject analysis.Subject, b *treaty.Determination) error {
 	return nil
 }
 
-// unspecific lists the classes that describe a signal without identifying a weapon. A verdict from sensors may have
-// such a class, which then becomes the default in the officer's determination.
+// unspecific lists the classes of event that describe a signal without identifying a weapon. A verdict from sensors may
+// have such a class, which then becomes the default in the officer's determination.
 var unspecific = []treaty.EventClass{
 	treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassLaunch, treaty.ClassImpact, treaty.ClassProjectile,
 	treaty.ClassBurst, treaty.ClassShot, treaty.ClassMuzzleFlash, treaty.ClassThermal, treaty.ClassOther,
 }
 
-// checkClass refuses a determination whose clause, or a parent of that clause, cannot apply to its class of weapon at
-// any calibre.
+// checkClass refuses a determination whose clause, or a parent of that clause, cannot apply to the determination's
+// class of weapon, whatever the calibre.
 func checkClass(accord *treaty.Accord, b *treaty.Determination) error {
 	i := slices.IndexFunc(accord.Clauses, func(c treaty.Clause) bool { return c.ID == b.Clause })
 	if i < 0 || slices.Contains(unspecific, b.Class) {

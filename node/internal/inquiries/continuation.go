@@ -39,8 +39,8 @@ func (d *Desk) Continue(ctx context.Context) error {
 }
 
 // unfinished returns the inquiries that the predecessor handed over to this accord. If the predecessor's network
-// stopped before the handover, it returns the inquiries that were still open. Each request is updated to name the
-// verdict that stood when the accord changed.
+// stopped before the handover, it returns the inquiries that were still open. If an inquiry is about a verdict, its
+// request is updated to name the verdict that was in force when the accord changed.
 func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err error) {
 	state := treaty.InquiryTransferred
 	if !live && x.Log().FinalLedgerTime() < d.Net.Accord.Founded {

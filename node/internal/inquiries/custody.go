@@ -60,7 +60,7 @@ func (d *Desk) custodyNote(x *treaty.InquiryExhibit, heldBy []string) *treaty.Re
 // addNotes sets the chain of custody and any retraction of each of an inquiry's exhibits, from the remarks in one
 // ledger.
 func addNotes(x *index.Index, k *api.Case) error {
-	// later reports whether a record follows the end of the inquiry.
+	// `later` reports whether a record was filed after the inquiry had ended.
 	later := func(r index.Record) (bool, error) {
 		if k.Pending() || x.Net().Digest != k.Accord {
 			return !k.Pending() && x.Net().Accord.Founded > k.Opened, nil

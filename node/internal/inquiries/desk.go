@@ -26,7 +26,7 @@ type Desk struct {
 	Nation treaty.Nation
 	Index  *index.Index // of the members' ledger
 	Files  *exhibitstore.Store
-	// Tally calls read with the tentative state of the tally, and Ordered returns the tentative size of the ledger.
+	// Tally calls `read` with the tentative state of the tally, and Ordered returns the tentative size of the ledger.
 	Tally   func(read func(*tally.State))
 	Ordered func() uint64
 	// Submit signs a record. The record is durable when Submit returns.
@@ -40,7 +40,8 @@ type Desk struct {
 
 	upkeep upkeep
 
-	// voting keeps the node's automatic votes from replacing a determination that the officer has just signed.
+	// The lock `voting` keeps a determination that the node signs automatically from replacing one that the officer has
+	// just signed.
 	voting sync.Mutex
 
 	mu      sync.Mutex
@@ -53,14 +54,14 @@ type EarlierAccord struct {
 	Net *treaty.Network
 	// Live is true while the accord's network still finalizes entries.
 	Live bool
-	// ReadIndex calls read with the ledger's index. It does nothing if the ledger is closed.
+	// ReadIndex calls `read` with the ledger's index. It does nothing if the ledger is closed.
 	ReadIndex func(read func(*index.Index) error) error
 }
 
 // ErrUnknown means that no ledger on this machine has an inquiry with the given id.
 var ErrUnknown = errors.New("this node knows no such inquiry: copy the id from truceline inquiry list")
 
-// eachIndex calls read for this accord and then for the earlier ones, newest first.
+// eachIndex calls `read` for this accord and then for the earlier ones, newest first.
 func (d *Desk) eachIndex(read func(*index.Index) error) error {
 	err := read(d.Index)
 	for _, a := range slices.Backward(d.Earlier()) {
@@ -84,7 +85,7 @@ const (
 	signWait = 10 * time.Second
 )
 
-// await waits until the function holds returns true, checking it whenever the index grows. It returns false if the time
+// await waits until the condition `holds` is true, checking it whenever the index grows. It returns false if the time
 // limit passes first.
 func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
@@ -164,7 +165,8 @@ func (d *Desk) indexed(record treaty.Hash) bool {
 	return final && i < d.Index.Indexed()
 }
 
-// rejectedRemark is the reason for a refusal by the hourly quota of remarks, as opposed to a quota of inquiries.
+// rejectedRemark is the reason for rejecting a statement when the nation has used up its hourly quota of remarks. It
+// distinguishes that quota from the quotas of inquiries.
 const rejectedRemark = "REMARK_QUOTA"
 
 // refusal returns the reason why the tally would reject a statement, or "".

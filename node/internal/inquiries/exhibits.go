@@ -61,9 +61,9 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 	return receipt, nil
 }
 
-// isAnnotation reports whether a file marks objects that were presumably read from imagery, so that it is not an
-// independent source. Under rules 3 it returns true only if another nation has filed imagery in the inquiry. Without
-// such imagery, the marks still count as a source.
+// isAnnotation reports whether a file only marks objects that were presumably identified in imagery. Such a file is not
+// an independent source of evidence. Under rules 3, the result is true only if another nation has filed imagery in the
+// inquiry; otherwise the file still counts as a source.
 func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 	imagery := func(kind treaty.ExhibitKind) bool {
 		return kind == treaty.ExhibitSatellite || kind == treaty.ExhibitAerial || kind == treaty.ExhibitPhoto

@@ -19,8 +19,8 @@ func (d *Desk) markLapsed(k *api.Case) {
 	if k.Subject == nil || d.Net.Accord.Policy.BindsDeterminations() {
 		return
 	}
-	// An INCONCLUSIVE verdict from sensors supersedes only another INCONCLUSIVE. It adds no information, and a single
-	// nation can cause it, so the determinations stay valid.
+	// Keep the determinations valid if the superseding verdict is an INCONCLUSIVE from sensors. Such a verdict can
+	// supersede only another INCONCLUSIVE, so it adds no information, and a single nation can cause it.
 	_, requested := k.Request.Subject()
 	undecided := k.Subject.Outcome == treaty.Inconclusive && k.Subject.Basis != treaty.BasisInquiry &&
 		!k.Subject.Withdrawn
@@ -39,19 +39,19 @@ func (d *Desk) markLapsed(k *api.Case) {
 	}
 }
 
-// placeholder returns the determination that replaces a nation's lapsed one, which was signed about a verdict that has
-// since been superseded. Its finding is chosen so that a quorum that includes it cannot change which party, if any, is
-// accused.
+// placeholder returns a harmless determination to replace one that has lapsed, which means that the verdict under
+// inquiry was superseded after the nation signed. The placeholder's finding is chosen so that no quorum containing the
+// placeholder can change which party, if any, is accused.
 func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 	v := k.Subject
-	// Repeat the current verdict, without exhibits. A breach needs exhibits as its sources, so placeholders and lying
-	// nations alone cannot confirm one.
+	// Repeat the finding of the current verdict, but cite no exhibits. A BREACH needs exhibits as evidence, so these
+	// placeholders and the votes of lying nations are not enough to confirm a breach.
 	b := &treaty.Determination{
 		Inquiry: k.ID, Finding: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position, Confidence: treaty.ConfidenceLow, Reasons: treaty.PlaceholderReasons(v.ID),
 	}
-	// NO_BREACH and INCONCLUSIVE need no exhibits. Nations alternate between these two findings, so that placeholders
-	// alone cannot form a quorum.
+	// NO_BREACH and INCONCLUSIVE need no exhibits, so the placeholder determinations could form a quorum by themselves.
+	// To prevent that, every second nation with a lapsed determination takes the other of these two findings.
 	if slices.Index(k.Lapsed, nation)%2 == 1 {
 		switch v.Outcome {
 		case treaty.NoBreach:

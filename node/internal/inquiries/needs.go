@@ -55,8 +55,8 @@ func (d *Desk) checkSubject(v *tally.InquiryView) error {
 		return nil
 	}
 	subject, _, err := d.findVerdict(v.Subject)
-	// An unknown verdict is accepted once the inquiry is open: f+1 nations have joined, so an honest one has checked
-	// it.
+	// An unknown verdict is accepted once the inquiry is open: f+1 nations have then requested the inquiry, so at least
+	// one honest nation has checked the verdict.
 	if err != nil || subject == nil && v.State == treaty.InquiryOpen {
 		return err
 	}

@@ -23,9 +23,9 @@ const (
 	sameActM    = 2000
 )
 
-// overlaps returns the verdicts and open inquiries that may concern the same act as the inquiry k. They are close in
-// time and place to k's subject, or to a breach that one of the given determinations finds. The verdicts are breaches
-// and verdicts of inquiries, and all still stand.
+// overlaps returns the verdicts and open inquiries that may concern the same act as the inquiry k. Each is close in
+// time and place either to k's subject or to a breach that one of the given determinations finds. A verdict is included
+// only if it is not superseded, and is a BREACH or the result of an inquiry.
 func (d *Desk) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api.Overlap, err error) {
 	areas := []analysis.Subject{areaOf(k)}
 	for _, b := range acts {

@@ -93,8 +93,8 @@ func (d *Desk) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, t
 	return verdicts, truncated, err
 }
 
-// addNotices adds the notices that cover the start of the period under inquiry or the time of an exhibit. A notice must
-// have been filed by the time that it covers.
+// addNotices adds the notices that cover the start of the period under inquiry or the time of an exhibit. A notice
+// counts for such a time only if it had been filed by then.
 func addNotices(x *index.Index, in *analysis.Input) error {
 	times := []treaty.Time{in.Subject.From}
 	for _, e := range in.Exhibits {

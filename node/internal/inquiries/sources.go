@@ -10,7 +10,7 @@ import (
 )
 
 // rightly is the policy of rules 4, which counts an inquiry's independent sources correctly: only evidence against the
-// accused is a source.
+// accused party counts.
 var rightly = treaty.Policy{Rules: 4}
 
 // weigh returns the independent sources of evidence behind a group of agreeing determinations. An exhibit counts if
@@ -88,8 +88,9 @@ func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []strin
 	for i, why := range weigh(rightly, 0, k, b).Discounts {
 		x := &k.Exhibits[i]
 		submitted[x.File] = submitted[x.File] || why == tally.DiscountSubmission
-		// Rules 3 have two flaws. They count a party's own submission, or a copy of it, as a source. And a copy that is
-		// filed as derived disqualifies its original.
+		// Rules 3 count independent sources of evidence wrongly in two ways. First, they count a file that a party
+		// itself submitted, or a copy of that file. Second, if a copy is filed as derived from another exhibit, they
+		// stop counting the original.
 		wrong := submitted[x.File] || why == tally.DiscountCopy && len(x.DerivedFrom) > 0
 		at := slices.IndexFunc(b.Exhibits, func(c treaty.CitedExhibit) bool { return c.ID == x.ID })
 		if at >= 0 && (x.Retracted || miscounts && wrong) {
@@ -101,8 +102,9 @@ func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []strin
 	return notes
 }
 
-// checkSources refuses a BREACH that has enough sources only because rules 3 count the verdict under inquiry as a
-// source, although that verdict is no evidence against the accused party.
+// checkSources refuses a BREACH that reaches the required number of independent sources only through a flaw of rules 3.
+// Those rules count the verdict under inquiry as a source even if that verdict is no evidence against the accused
+// party.
 func (d *Desk) checkSources(k *api.Case, b *treaty.Determination) error {
 	needed, have := int(d.Net.Accord.Inquiries.Sources), weigh(rightly, 0, k, b).Count()
 	if b.Finding != treaty.Breach || have >= needed || weigh(d.Net.Accord.Policy, 0, k, b).Count() < needed {

@@ -18,8 +18,8 @@ const upkeepEvery = 2 * time.Second
 // upkeep is the progress of Maintain.
 type upkeep struct {
 	at time.Time
-	// indexed is the size of the index at the last complete pass of Maintain. subjects are the verdicts that were under
-	// inquiry at the last pass.
+	// `indexed` is the size of the index at the last complete pass of Maintain. `subjects` are the verdicts that were
+	// under inquiry at the last pass.
 	indexed  uint64
 	subjects []treaty.Hash
 }
@@ -82,7 +82,7 @@ func (d *Desk) changeIn(k *api.Case) Change {
 }
 
 // fetchRelied starts fetching the files that determinations cite. It covers the given open inquiries, and those that
-// have ended at or after the log index since.
+// have ended at a log index of at least `since`.
 func (d *Desk) fetchRelied(cases []*api.Case, since uint64) error {
 	changed, err := d.Index.InquiriesSince(since)
 	for _, q := range changed {

@@ -20,8 +20,8 @@ type Briefing struct {
 	// Deadline is when the attestations are counted, and Now is the ledger time.
 	Deadline treaty.Time `json:"deadline"`
 	Now      treaty.Time `json:"ledger_time"`
-	// Standing is the outcome of the event's current verdict if this incident amends an earlier one, and otherwise
-	// zero.
+	// Standing is the outcome of the event's current verdict if this incident re-examines the event of an earlier
+	// incident, and otherwise zero.
 	Standing treaty.Finding `json:"standing,omitzero"`
 	Means    *Meaning       `json:"means,omitempty"` // the consequences of this nation's assessment, CaseFile.Own
 	// Decisions lists the duty officers' decisions on all incidents about this event, newest first.
@@ -80,7 +80,7 @@ func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
 	return b, nil
 }
 
-// meaning computes the consequences of this nation's finding. current is the verdict that the finding would replace.
+// meaning computes the consequences of this nation's finding. `current` is the verdict that the finding would replace.
 func (in *Inspector) meaning(s *tally.State, f *casefile.File, current treaty.Hash) *Meaning {
 	a, accord := f.Own, in.Net.Accord
 	m := &Meaning{Claim: evidence.ClaimOf(a), Agree: 1, Needed: in.Net.Q, Counts: []string{}}

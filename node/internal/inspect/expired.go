@@ -24,7 +24,7 @@ type WhyVerdict struct {
 }
 
 // addExpired handles a query for a time whose detections the node no longer holds. It then sets w.Expired, and lists in
-// w.Verdicts the verdicts within radius metres of the queried place and within slack of the queried time.
+// w.Verdicts the verdicts within `radius` metres of the queried place and within `slack` of the queried time.
 func (in *Inspector) addExpired(w *Why, radius float64, slack time.Duration) error {
 	accord := in.Net.Accord
 	in.Tally(func(s *tally.State) { w.Expired = w.At.Add(accord.Policy.Horizon()) < s.LedgerTime() })

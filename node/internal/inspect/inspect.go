@@ -20,12 +20,12 @@ type Inspector struct {
 	Ledger     *ledger.Ledger
 	Evidence   *evidence.Store
 	Pseudonyms *pseudonym.Book
-	// Tally calls read with the tentative state of the tally.
+	// Tally calls `read` with the tentative state of the tally.
 	Tally func(read func(*tally.State))
 	// CarriedNotices returns the previous accord's notices that still apply.
 	CarriedNotices func() []treaty.CountedNotice
-	// Sightings returns the sightings of people and vehicles near an event and before it, as the node's own search uses
-	// them.
+	// Sightings returns the detections of people and vehicles that were made near an event and before it. They are the
+	// same detections that the node's own search uses as context.
 	Sightings func(*attribution.Event) attribution.Context
 	// FinalEvents returns the events of FINAL verdicts, including those of earlier accords.
 	FinalEvents func(*view.Filter) ([]events.Event, error)

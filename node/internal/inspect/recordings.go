@@ -45,8 +45,8 @@ type citation struct {
 	citedBy []*treaty.Record // other nations' attestations
 }
 
-// Exhibit returns a sensor's recording on which a verdict rests, with the proof that it was sealed. If public is true,
-// the result discloses only the measurement and its time.
+// Exhibit returns a sensor's recording on which a verdict rests, with the proof that it was sealed. If `public` is
+// true, the result discloses only the measurement and its time.
 func (rs *Recordings) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	all, err := rs.ownCitations(verdict)
 	if err != nil {
@@ -151,8 +151,8 @@ func (rs *Recordings) buildExhibit(
 ) (*treaty.Exhibit, error) {
 	x := &treaty.Exhibit{Seal: c.seal.Raw(), Index: c.index, Cited: [][]byte{}}
 	size, note, err := store.Checkpoint(c.at)
-	// The first checkpoint over the seal was lost in a repair. Use a later one, which proves the seal's age less
-	// precisely.
+	// The first cosigned checkpoint that covered the seal was lost in a repair. Use a later checkpoint, which proves
+	// less precisely when the seal was made.
 	if errors.Is(err, kept.ErrNotKept) {
 		size, note, err = rs.Ledger.CosignedOver(c.at)
 	}

@@ -29,7 +29,7 @@ type ReviewItem struct {
 	// pending reviews.
 	Event treaty.Hash `json:"event,omitzero"`
 
-	firstIncident treaty.Hash // the first incident about the same act, which later incidents amend
+	firstIncident treaty.Hash // the first incident about the same act, which later incidents re-examine
 }
 
 func newReviewItem(p *evidence.Pending) ReviewItem {
@@ -52,7 +52,7 @@ func (in *Inspector) addVotes(it *ReviewItem, s *tally.State) {
 	}
 }
 
-// isSettled reports whether the incident's verdict is beyond the reach of the duty officer's decision. After the
+// isSettled reports whether the incident's verdict can no longer be changed by the duty officer's decision. After the
 // deadline, only an INCONCLUSIVE can change, and only if the nations that have not voted can still complete a quorum
 // for NO_BREACH or for the breach in this nation's assessment.
 func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treaty.Assessment) bool {

@@ -20,7 +20,7 @@ type ReviewEvent struct {
 	Lead treaty.Hash `json:"lead"`
 	// Settled is true if this nation's vote can change none of the event's verdicts.
 	Settled  bool           `json:"settled"`
-	Findings []FindingCount `json:"findings"` // the finding of the incident Lead comes first
+	Findings []FindingCount `json:"findings"` // the main incident's finding (see Lead) comes first
 	Items    []ReviewItem   `json:"items"`    // ordered by the time of the act
 
 	ids []treaty.Hash
@@ -39,8 +39,8 @@ func (e *ReviewEvent) Item(incident treaty.Hash) *ReviewItem {
 	return &e.Items[slices.IndexFunc(e.Items, func(it ReviewItem) bool { return it.Incident == incident })]
 }
 
-// ClassOf returns the class under which to show one of the event's items. This is normally casefile.ShownClass, but an
-// impact is always shown as an impact if the event's main finding is a breach.
+// ClassOf returns the class of act under which to show one of the event's pending reviews. This is normally the result
+// of casefile.ShownClass. However, if the event's main finding is a breach, an impact is always shown as an impact.
 func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 	if it.Assessment.Class == treaty.ClassImpact && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
 		return treaty.ClassImpact
@@ -51,7 +51,8 @@ func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 // MostUrgent returns the item that needs this nation's vote soonest.
 func (e *ReviewEvent) MostUrgent() *ReviewItem { return new(slices.MinFunc(e.Items, byUrgency)) }
 
-// Attestations returns the event's pending attestations: the one for the incident Lead, and then the others by urgency.
+// Attestations returns the event's pending attestations: first the one for its main incident (e.Lead), and then the
+// others by urgency.
 func (e *ReviewEvent) Attestations() []*treaty.Attestation {
 	all := []*treaty.Attestation{e.Item(e.Lead).attestation()}
 	for _, it := range slices.SortedStableFunc(slices.Values(e.Items), byUrgency) {

@@ -38,8 +38,8 @@ type WhyHeard struct {
 	Nation     treaty.Nation `json:"nation"`
 	Detections int           `json:"detections"`
 	Late       int           `json:"late,omitempty"`
-	// AfterClose counts the late detections whose window was closed before their seal was ordered. The others were
-	// sealed more than treaty.MaxBehind after their measurement.
+	// AfterClose counts the detections that are late because the tally had already closed their window when their seal
+	// was ordered. The other late detections were sealed more than treaty.MaxBehind after they were measured.
 	AfterClose int `json:"after_close,omitempty"`
 }
 
@@ -62,9 +62,9 @@ type WhyEvent struct {
 }
 
 const (
-	// A query reads the evidence from whyBefore before the queried time to whyAfter after it. The first covers the
-	// sensors' status reports, which come every few minutes. The second covers a sensor that is an hour late because
-	// its time zone is wrong.
+	// A query reads the evidence from whyBefore before the queried time to whyAfter after it. whyBefore is long enough
+	// to include the sensors' status reports, which come every few minutes. whyAfter allows for a sensor whose times
+	// are an hour late because its time zone is wrong.
 	whyBefore, whyAfter = 5 * time.Minute, 65 * time.Minute
 	// maxWhyBatches is the most batches that a query reads, the earliest first. It suffices for 35 nations and a
 	// quarter of an hour.
@@ -143,7 +143,7 @@ func (in *Inspector) signedAssessment(e *attribution.Event, w *WhyEvent) (*treat
 		v, _ := s.Incident(id)
 		w.Incident, w.Verdict, w.Concluded, w.Withdrawn = id, v.Current, v.CurrentOutcome, s.CaseWithdrawn(id)
 		inCase := []tally.IncidentView{v}
-		if v.Verdict != v.Current || v.Undecided > 0 { // later incidents may have amended this one
+		if v.Verdict != v.Current || v.Undecided > 0 { // later incidents may have re-examined the same event
 			inCase = slices.DeleteFunc(s.Kept(), func(o tally.IncidentView) bool { return o.First != v.First })
 		}
 		for _, o := range inCase {
@@ -192,7 +192,8 @@ func (in *Inspector) countByNation(batches []search.Batch, fit func(*treaty.Dete
 	return slices.DeleteFunc(heard, func(h WhyHeard) bool { return h.Detections == 0 })
 }
 
-// fitsEvent reports whether an event at the given time, within radius metres of place, could have caused a detection.
+// fitsEvent reports whether an event at the given time, within `radius` metres of `place`, could have caused a
+// detection.
 func fitsEvent(d *treaty.Detection, at treaty.Time, place treaty.Position, radius float64) bool {
 	if d.Status != nil || d.Gap != nil {
 		return false

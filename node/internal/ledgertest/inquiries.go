@@ -65,7 +65,7 @@ func (w *World) Decide(d treaty.Determination, finding treaty.Finding, party tre
 	}
 }
 
-// Withdraw has a quorum withdraw the verdict in an entry.
+// Withdraw makes a quorum of nations withdraw the verdict that the given ledger entry holds.
 func (w *World) Withdraw(entry []byte) {
 	remark := Must(w.Net.Withdrawal(entry, "It was a quarry."))
 	for _, nation := range w.Net.Nations()[:w.Net.Q] {

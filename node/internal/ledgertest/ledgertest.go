@@ -45,7 +45,7 @@ type World struct {
 	Window treaty.Window
 	// Class is the class of the incidents that Judge creates. The default is artillery.
 	Class treaty.EventClass
-	// Exception is the reason that the method Judge gives for NO_BREACH. The default is that the event was not weapon
+	// Exception is the reason that [World.Judge] gives for NO_BREACH. The default is that the event was not weapon
 	// fire.
 	Exception treaty.Reason
 

@@ -30,8 +30,8 @@ func (w *World) Answer(k treaty.Nation, a treaty.Answer) *treaty.Record {
 	return w.Submit("AUT", &treaty.Delivery{Answer: raw})
 }
 
-// Cover has all nations report coverage of artillery on the given number of pieces at the start of the line. The first
-// nation reports the given hours, and each further nation one hour less. It returns the day's date.
+// Cover has all nations report coverage of artillery on the given number of pieces (10 km sections) at the start of the
+// line. The first nation reports the given hours, and each further nation one hour less. It returns the day's date.
 func (w *World) Cover(day treaty.Time, hours uint8, pieces int) string {
 	w.T.Helper()
 	c := treaty.Coverage{Day: day, Class: treaty.ClassArtillery}
@@ -53,8 +53,8 @@ func (w *World) Misbehave(k treaty.Nation, term uint64) *treaty.Record {
 	return w.Accuse(k, k, term)
 }
 
-// Accuse files a proof of misbehaviour against the nation accused. The nation signer signs the contradictory messages,
-// so the proof is valid only if the two are the same nation.
+// Accuse files a proof of misbehaviour against `accused`. The contradictory messages are signed by `signer`, so the
+// proof is valid only if the two are the same nation.
 func (w *World) Accuse(accused, signer treaty.Nation, term uint64) *treaty.Record {
 	w.T.Helper()
 	head := func(chain string) []byte {
@@ -113,7 +113,8 @@ func (w *World) Judge(
 ) *treaty.Record {
 	w.T.Helper()
 	cites := w.Seal()
-	if before := w.cited[amends]; before != nil { // an amendment is about the same event, with more evidence
+	// an incident that amends another cites the earlier one's evidence too
+	if before := w.cited[amends]; before != nil {
 		cites = treaty.NewCites(slices.AppendSeq(slices.Collect(cites.All()), before.All()))
 	}
 	inc := w.Submit("AUT", &treaty.Incident{

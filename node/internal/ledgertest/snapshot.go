@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Archive prunes the ledger as far as r allows. Pruning also surveys the entries, which the ledger must do before it
-// can serve its history to a peer.
+// Archive prunes the ledger as far as r allows. Pruning also makes the ledger scan and summarize its entries, which it
+// must do before it can serve its history to a peer.
 func (w *World) Archive(r ledger.Retention) {
 	for Must(w.Ledger.Prune(r)) {
 	}
@@ -21,8 +21,8 @@ func (w *World) Archive(r ledger.Retention) {
 // KeepAll is the retention that archives no seal.
 var KeepAll = ledger.Retention{Keep: math.MaxInt64 / 2}
 
-// Replace starts the empty ledger of w from the newest snapshot of source, all of whose entries must be FINAL. Records
-// can then be submitted to w.
+// Replace starts the empty ledger of w from the newest snapshot of `source`, all of whose entries must be FINAL.
+// Records can then be submitted to w.
 func (w *World) Replace(source *World) {
 	w.T.Helper()
 	l := source.Ledger
@@ -32,7 +32,7 @@ func (w *World) Replace(source *World) {
 	for i := uint64(0); i*ledger.SnapshotChunk < info.Bytes; i++ {
 		raw = append(raw, Must(l.ReadSnapshot(info.Size, i))...)
 	}
-	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // GraftAfter notices a failure
+	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // GraftAfter notices if the entries cannot all be read
 	w.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
 		return w.Ledger.GraftAfter(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
 			entries(func(_ uint64, e []byte) bool { return yield(bytes.Clone(e), nil) })
@@ -43,7 +43,7 @@ func (w *World) Replace(source *World) {
 	w.Seq, w.LastSeal = maps.Clone(source.Seq), maps.Clone(source.LastSeal)
 }
 
-// FetchTile copies the newest tile (a run of 256 entries) that w's ledger lacks from source, along with the daily
+// FetchTile copies the newest tile (a run of 256 entries) that w's ledger lacks from `source`, along with the daily
 // summaries of seals.
 func (w *World) FetchTile(source *World) {
 	w.T.Helper()

@@ -68,14 +68,14 @@ func Open(db *pebble.DB, x *index.Index, log *slog.Logger) (_ *Store, err error)
 
 // Latest returns the note that covers the most entries, or the zero Note.
 func (s *Store) Latest() Note {
-	// after a repair, the log may be shorter than the note for a while
+	// After a repair, the log may for a while have fewer entries than the latest note covers.
 	if n := s.latest.Load(); n.Size <= s.Index.Log().CosignedSize() {
 		return *n
 	}
 	return Note{}
 }
 
-// UpTo returns the latest note that covers at most size entries.
+// UpTo returns the latest note that covers at most `size` entries.
 func (s *Store) UpTo(size uint64) (Note, error) {
 	if n := s.latest.Load(); n != nil && n.Size <= size {
 		return *n, nil
@@ -92,7 +92,7 @@ func (s *Store) dayKey(start treaty.Time) []byte {
 	return kv.Key(Prefix, s.kind, kv.Uint64(uint64(start)))
 }
 
-// last returns the last valid note that belongs to a day in [from, to) and covers at most size entries.
+// last returns the last valid note that belongs to a day in [from, to) and covers at most `size` entries.
 func (s *Store) last(from, to treaty.Time, size uint64) (n Note, _ error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: s.dayKey(from), UpperBound: s.dayKey(to)})
 	if err != nil {
@@ -150,8 +150,8 @@ func (s *Store) Add(text []byte) error {
 	return nil
 }
 
-// Time returns the ledger time of the last treaty.HourlyCount among the log's first size entries. If there is none, it
-// returns the time of the log's first entry.
+// Time returns the ledger time of the last treaty.HourlyCount among the log's first `size` entries. If there is none,
+// it returns the time of the log's first entry.
 func (s *Store) Time(size uint64) (treaty.Time, error) {
 	for before := treaty.Time(math.MaxInt64); size > 0; {
 		i, at, err := s.Index.HourlyCount(before)

@@ -76,9 +76,9 @@ func claimedName(r *http.Request) string {
 	return name[:min(len(name), 100)]
 }
 
-// deciderName returns the officer's name to store with a review decision. An officer with a personal credential is
-// named by it. The operator's token is shared, so its holder may state a name, which older clients send in the From
-// header.
+// deciderName returns the officer's name to store with a review decision. If the caller has a personal credential, it
+// is the name registered for that credential. The operator's token is shared, so its holder may state any name. Older
+// clients send that name in the From header.
 func deciderName(r *http.Request, stated string) string {
 	if c := trailOf(r).caller; c.named() {
 		return c.Name

@@ -19,8 +19,8 @@ func (s *api) openInquiry(ctx context.Context, _ treaty.Hash, o *inquiryapi.Open
 	return s.Inquiries.Open(ctx, o)
 }
 
-// onInquiry returns a handler that passes the inquiry id in the path to the function call, and sends the result. If the
-// path has no id, it passes zero.
+// onInquiry returns a handler that passes the inquiry id in the path to `call`, and sends the result. If the path has
+// no id, it passes zero.
 func onInquiry[R any](s *api, call func(context.Context, treaty.Hash) (R, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		id, err := treaty.ParseHash(r.PathValue("id"))

@@ -11,7 +11,8 @@ import (
 // maxJSONBody limits the JSON body of a statement or decision.
 const maxJSONBody = 16 << 10
 
-// readJSON decodes the request's body into v. On failure it sends a 400 that names the subject, and returns false.
+// readJSON decodes the request's body into v. On failure it sends a 400 that names `subject`, the kind of body
+// expected, and returns false.
 func readJSON(w http.ResponseWriter, r *http.Request, subject string, v any) bool {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxJSONBody))
 	dec.DisallowUnknownFields()
@@ -48,7 +49,7 @@ func writeResult(w http.ResponseWriter, v any, err error) {
 	writeJSON(w, http.StatusOK, v)
 }
 
-// list returns a handler that sends the result of read.
+// list returns a handler that sends the result of `read`.
 func list[T any](read func() ([]T, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		items, err := read()

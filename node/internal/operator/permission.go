@@ -11,17 +11,17 @@ import (
 // A permission specifies who may use a route. Its zero value denies all requests.
 type permission struct {
 	role access.Role
-	// open reports whether the route needs no credential at present. It may be nil.
+	// `open` reports whether the route needs no credential at present. It may be nil.
 	open func(*api) bool
-	// basic also accepts the token as the password of basic authentication, for browsers.
+	// If `basic` is set, the route also accepts the token as the password of HTTP basic authentication, for browsers.
 	basic bool
 	// audited means that a request is written to the audit log before its handler runs.
 	audited bool
 }
 
 var (
-	// anybody needs no credential. It is for the status, and for sensor input, whose handlers check their own
-	// credentials.
+	// The permission `anybody` requires no credential. It is for the status, and for sensor input, whose handlers check
+	// their own credentials.
 	anybody = permission{role: access.Read, open: func(*api) bool { return true }}
 	// readerIfHidden is for routes that show sensor positions. It requires a credential only if HideSensors is set.
 	readerIfHidden = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}

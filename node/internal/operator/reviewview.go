@@ -139,8 +139,8 @@ func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out 
 	return out
 }
 
-// addChoices sets the form's choices: approve, change the finding, or decline. found is the present finding, which is
-// not offered as a change, or zero.
+// addChoices sets the form's choices: approve, change the finding, or decline. `found` is the present finding, or zero.
+// That finding is not offered as a change.
 func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Finding) {
 	c.Choices = nil
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }

@@ -54,8 +54,8 @@ func (t *trail) WriteHeader(status int) {
 	if t.status == 0 {
 		t.status = status
 		if status == http.StatusUnauthorized || status == http.StatusForbidden {
-			// Every other kind of refusal has been logged before the header is written, so an unlogged one comes from a
-			// sensor's handler.
+			// A refusal that is not in the audit log yet must come from a handler of sensor input, because all other
+			// refusals are logged before the header is written.
 			t.refuse(access.SensorRefused, status, nil)
 		}
 	}
@@ -121,7 +121,7 @@ func (t *trail) begin() error {
 	return nil
 }
 
-// end writes the request's result to the audit log, if begin has logged the request.
+// end writes the request's result to the audit log, if `begin` has logged the request.
 func (t *trail) end() {
 	if t.actID == "" {
 		return

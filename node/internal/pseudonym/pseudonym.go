@@ -139,7 +139,8 @@ func toleranceMm(d *treaty.Detection) float64 {
 }
 
 // coarsened moves an observer's position to the middle of its grid cell, and adds the resulting error to the position's
-// uncertainty. The added error is under 0.3 of toleranceMm, so the report's total error grows by 4 % at most.
+// uncertainty. toleranceMm is the report's own error. The added error is under 0.3 of that, and independent errors add
+// in quadrature, so the total grows by 4 % at most.
 func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	if toleranceMm < smallestCellMm {
 		return p
@@ -156,7 +157,7 @@ func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	width := int64(smallestE7/max(math.Cos(latitude), 0.05)) * cell / smallestCellMm
 	at := treaty.Position{
 		LatE7: middle(p.Position.LatE7, height), LonE7: middle(p.Position.LonE7, width),
-		// An exact height would confine the observer to one contour line.
+		// Round the height too: an exact height would place the observer on one contour line of the map.
 		HAEmm: p.Position.HAEmm / smallestCellMm * smallestCellMm,
 	}
 	out := treaty.Pose{Position: at, SigmaMm: int64(math.Hypot(float64(p.SigmaMm), float64(cell)/math.Sqrt(12)))}

@@ -21,7 +21,7 @@ type Accord struct {
 	Follows treaty.Hash `json:"follows,omitzero"`
 	From    treaty.Time `json:"from,omitempty"`
 	Until   treaty.Time `json:"until,omitempty"`
-	Outside bool        `json:"outside,omitempty"` // this nation is not a member of it
+	Outside bool        `json:"outside,omitempty"` // this nation is not a member of the accord
 	Wrong   string      `json:"wrong,omitempty"`   // the most severe fault or task of this accord's node
 	KeysAt  string      `json:"keys_at,omitempty"` // where the keys are, if they still exist after the accord's end
 	// Growing means that this machine is still copying the accord's ledger from other nations.
@@ -33,8 +33,8 @@ type Accord struct {
 	Archive *archiver.Status `json:"archive,omitempty"`
 }
 
-// Summarize fills in the Accord a from the status of that accord's running node. If handedOver is true, a successor has
-// taken over, so stalled finality is expected and is not put in a.Stalled.
+// Summarize fills in `a`, the summary of an accord, from the status of that accord's running node. If handedOver is
+// true, a successor has taken over, so stalled finality is expected and is not put in a.Stalled.
 func Summarize(a *Accord, s *Status, handedOver bool) {
 	a.Runs = true
 	all := Conditions(s, s.Now)

@@ -50,7 +50,7 @@ func (c *conditions) accord(accord treaty.Hash) *Accord {
 	return nil
 }
 
-// isActive reports whether this node has the machine's listeners.
+// isActive reports whether this node is the one on this machine that serves the HTTP listeners.
 func (c *conditions) isActive() bool {
 	return !slices.ContainsFunc(c.s.Accords, func(a Accord) bool { return a.Front })
 }
@@ -177,9 +177,11 @@ func (c *conditions) takesOver(x *Successor) {
 		k.What = takes + ", and " + string(n.Node.Nation) +
 			" is not a member of it: this node takes late evidence for 31 days more"
 		k.Do = "keep it running; then it says which keys to destroy"
-	case a.Why != "" || !c.isActive(): // reported by c.accords, or the changeover is already done
+	// c.accords reports the successor's problem, or the successor's node is already the active one
+	case a.Why != "" || !c.isActive():
 		return
-	// until DecideBy, other nations may still be setting up their nodes
+	// Report a fault only from DecideBy, the deadline for supporting the successor. Until then, other nations may still
+	// be setting up their nodes.
 	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy:
 		k.Class = alert.Fault
 		k.What = takes + ", and its node is not ready: " + a.Wrong

@@ -51,7 +51,8 @@ type conditions struct {
 
 func (c *conditions) add(k alert.Condition) { c.all = append(c.all, k) }
 
-// fault adds a fault with an empty About field, so at most one fault of each kind is active.
+// fault adds a condition of the class Fault. It leaves the condition's subject (About) empty, so at most one fault of
+// each kind is active.
 func (c *conditions) fault(k alert.Kind, since time.Time, remedy, format string, args ...any) {
 	what := fmt.Sprintf(format, args...)
 	c.add(alert.Condition{Kind: k, Class: alert.Fault, What: what, Do: remedy, Since: since})

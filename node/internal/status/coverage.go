@@ -61,7 +61,7 @@ type ProposedPlace struct {
 	Party    treaty.Party    `json:"party"` // who holds the ground
 	Position treaty.Position `json:"position"`
 	// Cells counts the cells (kilometres of the line, on one side) that the site would cover. Helps counts the cells
-	// that it would improve, but that also need other nations' microphones.
+	// that the site would bring closer to coverage, but that would still need other nations' microphones.
 	Cells int `json:"cells"`
 	Helps int `json:"helps"`
 }
@@ -87,8 +87,8 @@ func SummarizeCoverage(net *treaty.Network, nation treaty.Nation, l judging.List
 	return s
 }
 
-// MapCoverage returns the coverage map, or nil if it is not known yet. The parameter more is the number of new
-// microphones for which the map proposes sites. Each is assumed to hear a howitzer at hearsM metres.
+// MapCoverage returns the coverage map, or nil if it is not known yet. `more` is the number of new microphones for
+// which the map proposes sites. Each is assumed to hear a howitzer at hearsM metres.
 func MapCoverage(net *treaty.Network, l judging.Listening, nation treaty.Nation, more int, hearsM int64) *CoverageMap {
 	now := SummarizeCoverage(net, nation, l)
 	if now == nil {

@@ -35,7 +35,7 @@ func DescribeNode(self treaty.Nation, m *member.Status, started, now time.Time) 
 	return v
 }
 
-// DescribeMembers returns the observers' view of each nation. pages holds the addresses of their public pages.
+// DescribeMembers returns the observers' view of each nation. `pages` holds the addresses of their public pages.
 func DescribeMembers(
 	net *treaty.Network, self treaty.Nation, m *member.Status, t *tally.State, pages map[treaty.Nation]string,
 ) (views []view.Member) {

@@ -109,7 +109,7 @@ func (c *conditions) finality() {
 	}
 }
 
-// lostAt returns since when k of the currently disconnected nations have been disconnected.
+// lostAt returns the time at which the k-th of the currently disconnected nations lost its connection.
 func (c *conditions) lostAt(k int) time.Time {
 	var losses []time.Time
 	for _, p := range c.s.Peers {

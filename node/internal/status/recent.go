@@ -22,8 +22,8 @@ type Breach struct {
 	Time    treaty.Time     `json:"time"`    // of the act
 	Decided treaty.Time     `json:"decided"` // ledger time
 	Summary string          `json:"summary"`
-	// Withdrawn is true if a later verdict has reversed the finding. If the reversed breach is over a day old, Party is
-	// empty.
+	// Withdrawn is true if a later verdict has reversed the finding. Party is then empty if the reversed breach is over
+	// a day old, because that breach is no longer cached.
 	Withdrawn bool `json:"withdrawn,omitempty"`
 	// Explained is Summary, followed in plain words by how many nations agreed and by the verdict's basis.
 	Explained string `json:"explained,omitempty"`
@@ -62,7 +62,7 @@ type Recent struct {
 	// Overturned reports whether an inquiry has overturned a breach.
 	Overturned func(verdict treaty.Hash) bool
 	// Floor, if set, returns the log index of the first entry that the index covers. The cache is reloaded when that
-	// changes.
+	// number changes.
 	Floor func() uint64
 
 	mu       sync.Mutex

@@ -117,7 +117,8 @@ type Leader struct {
 	// Tenure is the leader's time in office, in seconds. Complaining lists the nations that ask for a view change.
 	Tenure      float64         `json:"tenure_seconds"`
 	Complaining []treaty.Nation `json:"complaining,omitempty"`
-	// Deposed is the previous leader. About is why it was replaced, if known, and At is when.
+	// Deposed is the previous leader. `About` is the reason why that leader was replaced, if known, and `At` is the
+	// time.
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
@@ -132,7 +133,8 @@ type Review struct {
 	Incident treaty.Hash    `json:"incident"`
 	Finding  treaty.Finding `json:"finding"`
 	Since    treaty.Time    `json:"since"`
-	// Deadline is when the verdict is reached without this nation, or 0 if that time has passed.
+	// Deadline is when the attestations will be counted even if this nation has not voted. It is 0 if that time has
+	// passed.
 	Deadline treaty.Time `json:"deadline,omitempty"`
 }
 

@@ -9,7 +9,7 @@ import (
 
 // Certificate is a TLS certificate on which a listener or an officer depends.
 type Certificate struct {
-	// Use is the setting, such as sensors_tls.client_ca, or "officer NAME".
+	// Use says where the certificate is used: a setting such as sensors_tls.client_ca, or "officer NAME".
 	Use      string    `json:"use"`
 	Subject  string    `json:"subject"`
 	NotAfter time.Time `json:"not_after"`
@@ -50,7 +50,8 @@ func (c *conditions) certificates() {
 		default:
 			continue
 		}
-		// the stage is part of About, so each stage sends a new alert
+		// Alerts are told apart by About. It includes the stage of the warning (such as 7 days left), so each stage
+		// sends a new alert.
 		k.About = fmt.Sprintf("%s, %s, %s, %s", cert.Use, cert.Subject, date, stage)
 		c.add(k)
 	}

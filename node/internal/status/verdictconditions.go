@@ -39,7 +39,8 @@ func (c *conditions) tasks() {
 		c.add(alert.Condition{
 			Kind: alert.AnswerDue, Class: alert.Task, About: fmt.Sprintf("%s/%d", q.ID, q.Round), Since: began,
 			Until: due,
-			// remind halfway; a separate condition announces the consultation at once
+			// Send the reminder when half of the time for an answer has passed. A separate condition announces the
+			// consultation at once.
 			Tell: began.Add(due.Sub(began) / 2),
 			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
 				q.ID.Short(), q.Party),
@@ -77,8 +78,8 @@ const barragePause = 15 * time.Minute
 // breaches adds a condition for each recent breach. In a rapid series of breaches by one party, only the first sends an
 // alert.
 func (c *conditions) breaches() {
-	// A breach within barragePause of the list's start sends no alert, because it may closely follow a breach that is
-	// no longer listed.
+	// The list of breaches covers only the period since listedFrom. A breach in the first barragePause of that period
+	// sends no alert, because it may closely follow a breach that is no longer listed.
 	listedFrom := c.s.Clock.Now.Add(-recentWindow)
 	if len(c.s.Breaches) >= maxBreaches {
 		listedFrom = c.s.Breaches[0].Decided

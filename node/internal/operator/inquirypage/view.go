@@ -15,9 +15,10 @@ import (
 
 // A view is the data of the templates, which call its exported methods.
 type view struct {
-	Accord  *treaty.Accord
-	Nation  treaty.Nation
-	Screen  string // token, list, case or problem
+	Accord *treaty.Accord
+	Nation treaty.Nation
+	// the screen to show: "token" (sign-in), "list" (all inquiries), "case" (one) or "problem" (an error)
+	Screen  string
 	Problem string
 	List    []inquiryapi.Summary
 	Case    *inquiryapi.Case
