@@ -16,7 +16,7 @@ type dataAPI struct {
 	barrageJSON index.Cache[[]byte]
 }
 
-// item returns a handler that passes the id in the path to read, and sends the result as JSON.
+// item returns a handler that passes the id in the path to `read`, and sends the result as JSON.
 func item[T any](views *view.Reader, read func(treaty.Hash) (T, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := paramsOf(r)

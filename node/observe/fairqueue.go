@@ -67,7 +67,7 @@ func acquire(ctx context.Context, semaphores ...semaphore) (release func()) {
 	return release
 }
 
-// shareOf returns the semaphore that limits the responses to one client address. The caller must call done when its
+// shareOf returns the semaphore that limits the responses to one client address. The caller must call `done` when its
 // request ends.
 func (q *fairQueue) shareOf(address string) (responses semaphore, done func()) {
 	q.mu.Lock()

@@ -36,7 +36,7 @@ func needsWholeLog(path string) bool {
 // verdicts.
 const historyHeader = "X-Truceline-History-Since"
 
-// withHistory passes a request to next, unless its route needs earlier log entries that the node has not fetched yet.
+// withHistory passes a request to `next`, unless its route needs earlier log entries that the node has not fetched yet.
 func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.Handler) http.Handler {
 	return errs.handle(func(w http.ResponseWriter, r *http.Request) (err error) {
 		path := r.URL.Path

@@ -57,7 +57,7 @@ func withoutParams(h handler) handler {
 	}
 }
 
-// params decodes a request's path and query. It collects all errors, and the method err returns them.
+// params decodes a request's path and query. It collects all errors, and params.err returns them.
 type params struct {
 	url.Values
 	request *http.Request
@@ -115,7 +115,7 @@ func (p *params) logIndex(name string, fallback uint64) uint64 {
 	return p.number(name, fallback, 0, math.MaxInt64)
 }
 
-// paging reads the parameters "before" and "limit". The link to the next page repeats the parameters named in keep.
+// paging reads the parameters "before" and "limit". The link to the next page repeats the parameters named in `keep`.
 func (p *params) paging(defaultLimit, maxLimit uint64, keep ...string) view.Paging {
 	before, limit := p.logIndex("before", index.End), int(p.number("limit", defaultLimit, 1, maxLimit))
 	return view.Paging{Before: before, Limit: limit, Next: func(before uint64) string {

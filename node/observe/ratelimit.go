@@ -16,8 +16,8 @@ const (
 
 var errRateLimit = &statusError{http.StatusTooManyRequests, "too many requests from your address; wait two seconds", 2}
 
-// limiter keeps a token bucket for each client address, in two maps of bounded size: young and old. When the young map
-// is full, it replaces the old one. An address that is in use moves to the young map with its bucket, so a client
+// limiter keeps a token bucket for each client address, in two maps of bounded size. When the map `young` is full, it
+// replaces the map `old`, and a new `young` begins. Each request moves its address's bucket to `young`, so a client
 // cannot get a fresh bucket by flooding the limiter with other addresses.
 type limiter struct {
 	perSecond  int

@@ -52,7 +52,7 @@ type Config struct {
 	Licence string
 	// NoticesBefore returns the notices of earlier accords that still apply.
 	NoticesBefore func() []treaty.CountedNotice
-	// Before calls read with the view.Reader of the previous accord, unless that accord's log cannot be read.
+	// Before calls `read` with the view.Reader of the previous accord, unless that accord's log cannot be read.
 	Before func(read func(*view.Reader) error) error
 	// Later returns the indexes of the later accords in this process.
 	Later func() []*index.Index

@@ -59,7 +59,7 @@ func PageFiles() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /web/", webFiles())
 	mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
-		// released versions of truceline observe send this type
+		// Keep this media type, because released versions of truceline observe send it.
 		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI)
 	})
 	mux.HandleFunc("GET /observer.html", serveStandalone)

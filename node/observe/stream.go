@@ -20,7 +20,7 @@ const keepAlive = 20 * time.Second
 func (a feedAPI) stream(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only("from", "party", "clause", "outcome", "bbox", "near")
 	next := p.logIndex("from", a.views.Index.Indexed())
-	p.Del("from") // a filter would read it as a time
+	p.Del("from") // here "from" is a log index, but the filter would parse it as a time
 	filter := p.filter(a.views.Accord())
 	if id := r.Header.Get("Last-Event-ID"); id != "" {
 		last, err := strconv.ParseUint(id, 10, 62)
@@ -68,7 +68,7 @@ func (a feedAPI) follow(ctx context.Context, out streamWriter, filter *view.Filt
 	}
 }
 
-// sendEvents sends the matching verdicts whose log index is at least next, and returns the log index at which to
+// sendEvents sends the matching verdicts whose log index is at least `next`, and returns the log index at which to
 // continue.
 func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.Filter, next uint64) (uint64, error) {
 	encode := func(b *bytes.Buffer, v *view.Verdict) error {

@@ -33,7 +33,7 @@ func newStreamLimit() *streamLimit {
 	return &streamLimit{closed: closed, close: sync.OnceFunc(func() { close(closed) }), byAddress: map[string]int{}}
 }
 
-// serve calls send to write the body of a long response, unless there are too many.
+// serve calls `send` to write the body of a long response, unless too many long responses are already open.
 func (s *streamLimit) serve(w http.ResponseWriter, r *http.Request, send func(streamWriter)) error {
 	if r.Method == http.MethodHead {
 		return nil

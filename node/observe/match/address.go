@@ -57,7 +57,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 
 // mentions splits the address into settlements.
 func (r *resolver) mentions() (mentions []mention) {
-	// try the whole text first, because a name may contain a separator
+	// Ukrainian settlement codes identify places exactly, so use only the codes if the text has any.
 	text := strings.ReplaceAll(r.address.Name, "\u00a0", " ")
 	for _, code := range SettlementCode.FindAllString(text, -1) {
 		mentions = append(mentions, mention{name: code})
@@ -65,7 +65,7 @@ func (r *resolver) mentions() (mentions []mention) {
 	if mentions != nil {
 		return mentions
 	}
-	if len(r.list.Named(text)) > 0 { // a name may contain a separator
+	if len(r.list.Named(text)) > 0 { // try the whole text before splitting it, because a name may contain a separator
 		return []mention{{name: text}}
 	}
 	separator, start := "", 0
@@ -106,7 +106,7 @@ func (r *resolver) addPart(mentions []mention, part, separator string) []mention
 	return append(mentions, next)
 }
 
-// liesIn reports whether region is a known raion (district) or oblast (province) that contains a settlement of the
+// liesIn reports whether `region` is a known raion (district) or oblast (province) that contains a settlement of the
 // mentioned name.
 func (r *resolver) liesIn(m mention, region string) bool {
 	m.regions = append(slices.Clone(m.regions), region)

@@ -19,9 +19,9 @@ import (
 // Allegation is an alleged violation.
 type Allegation struct {
 	From, Until treaty.Time
-	Places      []Place      // several if the name is ambiguous, or if it lists several settlements
+	Places      []Place      // several if a name is ambiguous, or if the allegation lists several settlements
 	Kinds       []string     // kinds of weapon, from report.Kinds; empty for any kind
-	Accused     treaty.Party // empty if it names no party
+	Accused     treaty.Party // empty if the allegation names no party
 }
 
 // Result is the outcome of a comparison.
@@ -166,7 +166,8 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []repo
 	if best.Result == NotFound {
 		return Answer{Result: NotFound, Caveat: best.Caveat}
 	}
-	// The last fire in range before the chosen verdict is the likeliest cause of that verdict's act.
+	// Of the breaches by weapons within range of the place, report the last one before the chosen verdict. It is the
+	// likeliest cause of the act in that verdict.
 	for _, f := range fire {
 		if best.Result != Confirmed && (best.Fire.IsZero() || f.Verdict.Time <= best.Verdict.Time) {
 			best.Fire = f.ID
@@ -203,8 +204,9 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 		}
 		return NotFound, unrelated
 	case actor == holder && (!near || km > samePlaceKm || wasHit && !m.isImpact(v)):
-		// The holder's own weapon is unrelated, unless it stands at the place and nothing hit that place: the
-		// allegation may then name the firing position.
+		// The weapon belongs to the party that holds the alleged place, so it is unrelated to the allegation. The
+		// exception is a weapon that stands at that place while nothing hit the place: the allegation may then name the
+		// firing position.
 		return NotFound, unrelated
 	case !near:
 		return InRange, caveat

@@ -16,7 +16,7 @@ type Place struct {
 	Position treaty.Position
 	Name     string // with the raion (district) and the settlement's code; empty for coordinates
 
-	mention int // which of the allegation's names this place may be; places of the same name share it
+	mention int // the number of the name in the allegation that may mean this place; places of the same name share it
 }
 
 const (
@@ -62,7 +62,8 @@ func (r *resolver) regions(m mention) (regions regionFilter) {
 	return regions
 }
 
-// towns returns the settlements that lookup finds for a mentioned name, limited to the regions that the address gives.
+// towns returns the settlements that `lookup` finds for a mentioned name, limited to the regions that the address
+// gives.
 func (r *resolver) towns(m mention, lookup func(name string) []*gazetteer.Town) []*gazetteer.Town {
 	regions := r.regions(m)
 	return filter(lookup(m.name), func(t *gazetteer.Town) bool {
@@ -90,8 +91,8 @@ func (r *resolver) resolve(m mention) ([]Place, []string, error) {
 	for _, region := range regions.unknown {
 		notes = append(notes, fmt.Sprintf("%q is not a known raion or oblast", region))
 	}
-	// Prefer the likely targets, unless the address names an unknown region, which might contain one of the other
-	// towns.
+	// Among towns of the same name, keep only the likely targets: cities, and towns near the line. Keep all if the
+	// address names an unknown region, which might contain one of the other towns.
 	if kept := filter(towns, likely); len(kept) > 0 && len(kept) < len(towns) && regions.unknown == nil {
 		notes = append(notes, fmt.Sprintf("namesakes far from the line that were left out: %d", len(towns)-len(kept)))
 		towns = kept

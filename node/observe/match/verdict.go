@@ -12,14 +12,15 @@ func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 	switch {
 	case v.Basis == treaty.BasisInquiry && v.Outcome != treaty.Breach:
 		return true
-	// An inquiry names the weapon, but its position may be that of the craters. It is taken to be an impact unless it
-	// lies on the accused party's ground.
+	// The verdict of an inquiry has the class of the weapon, even if its position is that of the craters. Treat the
+	// position as an impact unless it lies on the accused party's ground.
 	case v.Basis == treaty.BasisInquiry:
 		return m.isAttack(v) && m.holder(v.Position, v.Time) != v.Party
 	case v.Flight != nil:
 		return v.Flight.Act == treaty.ActStrike
 	case v.Class == treaty.ClassExplosion, v.Class == treaty.ClassUndetermined:
-		return v.Outcome != treaty.Breach // a breach of that class is fire from the party's own ground
+		// a BREACH of these classes locates fire from the accused party's own ground, not an impact
+		return v.Outcome != treaty.Breach
 	}
 	return v.Class == treaty.ClassImpact || v.Class == treaty.ClassDroneStrike
 }
@@ -45,7 +46,8 @@ func (m *Matcher) isAttack(v *treaty.Verdict) bool {
 	if v.Outcome != treaty.Breach || i < 0 {
 		return false
 	}
-	// For a weapon's forbidden presence in a zone, acoustic evidence means that the weapon has fired.
+	// If the clause forbids a weapon's presence in a zone, the breach is an attack only if microphones detected the
+	// weapon, which means that it fired.
 	if clauses[i].Act == treaty.ActPresence {
 		return slices.Contains(v.Modalities, treaty.ModalityAcoustic)
 	}
@@ -58,8 +60,8 @@ func (m *Matcher) corroborated(v *treaty.Verdict) bool {
 	if v.Outcome != treaty.Inconclusive || len(v.Dissents) > m.net.F {
 		return true
 	}
-	// A verdict lists a reason only if f+1 nations gave it. With fewer than 2f+1 attestations, the absence of these
-	// reasons therefore proves nothing.
+	// A verdict lists a reason only if f+1 nations gave it. With fewer than 2f+1 attestations, even a reason that most
+	// of the attesting nations gave may be missing, so the absence of the two reasons below proves nothing.
 	return len(v.Attesters)+len(v.Dissents) > 2*m.net.F &&
 		!slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && !slices.Contains(v.Reasons, treaty.ReasonSingleNation)
 }

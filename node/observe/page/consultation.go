@@ -38,7 +38,7 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	}
 	others = slices.DeleteFunc(others, func(o report.Ballot) bool { return o.Party == c.Party })
 	current := slices.DeleteFunc(slices.Clone(c.Answers), func(a view.Answer) bool {
-		return slices.Contains(c.Silent, a.Nation) // its answer belongs to an earlier round
+		return slices.Contains(c.Silent, a.Nation) // this government's answer belongs to an earlier round of voting
 	})
 	earlier := slices.DeleteFunc(slices.Clone(c.Said), func(a view.Answer) bool { return slices.Contains(current, a) })
 	l := b.in(r.Lang)
@@ -51,9 +51,9 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	})
 }
 
-// periodOfConsultation summarizes the events of the days that matter to a consultation, the same days as in its
-// exported case folder. They run from the start of the period in which the first trigger counted breaches, until today
-// or the consultation's end.
+// periodOfConsultation summarizes the events of the days that matter to a consultation. These days begin with the
+// period whose breaches met the consultation's first trigger, and end today or when the consultation ended. The
+// consultation's exported case folder covers the same days.
 func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (consultationPeriod, error) {
 	return b.periods.Get(b.views.Revision(), lang.Code+c.ID.String(), func() (p consultationPeriod, err error) {
 		row, errRow := b.index.Consultation(c.ID)

@@ -49,9 +49,10 @@ func (r *Request) paging(parameter string, limit int) view.Paging {
 type search struct {
 	*Request
 	l       *locale
-	Kind    string // events, verdicts or allegation
+	Kind    string // the page's kind of search: "events", "verdicts" or "allegation"
 	Problem error
-	// Filter is the query for the API, with the place resolved. Area describes that place.
+	// Filter is the search as a URL query for the API, with the place name converted to coordinates. Area describes
+	// that place.
 	Filter, Area string
 	Namesakes    []namedPath
 	Next         string

@@ -89,7 +89,7 @@ func (l *locale) functions() template.FuncMap {
 	}
 }
 
-// say returns a localized message. pairs holds the names and values of its placeholders, alternating.
+// say returns a localized message. `pairs` holds the names and values of its placeholders, alternating.
 func (l *locale) say(key string, pairs ...any) string {
 	args := words.Args{}
 	for pair := range slices.Chunk(pairs, 2) {
@@ -108,12 +108,12 @@ func link(target string, pairs ...any) string {
 	return strings.TrimSuffix(cmp.Or(path, "./")+"?"+withoutEmpty(q).Encode(), "?")
 }
 
-// link is like the function link, but keeps the reader's language.
+// link is like the package-level `link`, but keeps the reader's language.
 func (l *locale) link(target string, pairs ...any) string {
 	return link(target, append(pairs, "lang", l.Code)...)
 }
 
-// verdictLink returns a link to a verdict of the given accord. If accord is zero or absent, the link stays in the
+// verdictLink returns a link to a verdict of the given accord. If `accord` is zero or absent, the link stays in the
 // site's own accord.
 func (l *locale) verdictLink(id treaty.Hash, accord ...treaty.Hash) string {
 	if other := cmp.Or(accord...); !other.IsZero() {

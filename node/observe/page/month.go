@@ -21,7 +21,7 @@ type monthTable struct {
 type monthRow struct {
 	namedPath
 	events.Totals
-	hours []int // the hours of coverage, for each assessed day and piece of the line
+	hours []int // the hours of coverage, for each day with reports and each 10 km piece of the line
 }
 
 // Coverage returns the share of the hours in which artillery would have been detected.
@@ -100,7 +100,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	return b.citable(r, p.page("month"), "month", p)
 }
 
-// artilleryHours returns a day's hours of coverage for each piece of the line, or nil if no nation has reported.
+// artilleryHours returns a day's hours of coverage for each 10 km piece of the line, or nil if no nation has reported.
 func artilleryHours(r *view.Reader, day treaty.Time) (hours []int, err error) {
 	if day < treaty.DayOf(r.Accord().Founded) && r.Previous != nil {
 		err = r.Previous(func(previous *view.Reader) (err error) {

@@ -168,7 +168,7 @@ type Builder struct {
 	sealers sealerCache
 }
 
-// NewBuilder returns a Builder for the log that views reads.
+// NewBuilder returns a Builder for the log that `views` reads.
 func NewBuilder(views *view.Reader, network func() view.Network) *Builder {
 	return &Builder{
 		Site:    Site{Net: views.Index.Net(), Places: views.Places, Licence: views.Licence},

@@ -71,7 +71,8 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 	return b.in(r.Lang).report(daily)
 }
 
-// precedesAccord reports whether a whole day belongs to an earlier accord that this node has.
+// precedesAccord reports whether a day ended before this accord began, and lies in the period of an earlier accord
+// whose log this node has.
 func (b *Builder) precedesAccord(day treaty.Time) bool {
 	since, err := recordStart(b.views)
 	return err == nil && treaty.DayOf(since) <= day && day < treaty.DayOf(b.Net.Accord.Founded)
@@ -89,7 +90,7 @@ func (l *locale) report(daily *report.Report) (*Page, error) {
 	return l.page(page, "day", p)
 }
 
-// WriteReport returns a node's report as a file in one of report.Formats.
+// WriteReport returns a daily report as a file in one of report.Formats.
 func WriteReport(daily *report.Report, lang *words.Words, format, node string) ([]byte, error) {
 	if format != "html" {
 		return daily.Write(lang, format)
@@ -317,7 +318,7 @@ func (p *period) Gaps() string {
 	return p.l.say(key, "day", p.l.date("long", startOf(p.Unheard.Day)), "km", p.Unheard.Km)
 }
 
-// Linked returns up to limit villages, each with a link to the period's events around it.
+// Linked returns up to `limit` villages, each with a link to the period's events around it.
 func (p *period) Linked(villages []report.Village, limit int) []report.Village {
 	villages = slices.Clone(villages[:min(len(villages), limit)])
 	for i, v := range villages {

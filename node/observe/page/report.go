@@ -76,7 +76,7 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 }
 
 // judgedWithPrevious returns the verdicts on acts in [from, until), starting with those of the previous accord if its
-// log can be read. It sets r.Before to that log's checkpoint.
+// log can be read. It sets r.Before to the checkpoint of the previous accord's log.
 func (b *Builder) judgedWithPrevious(r *report.Report, from, until treaty.Time) ([]report.Judged, error) {
 	own, err := b.views.Judged(from, until, r.Size)
 	if err != nil || b.views.Previous == nil || from >= b.views.Accord().Founded {

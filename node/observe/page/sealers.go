@@ -32,7 +32,7 @@ type sealerCache struct {
 const maxReordering = ledger.SealDisorder
 
 // gaps returns the periods of a day in which too few nations sealed detections for any finding. It considers only the
-// given span observed.
+// time within the span `observed`.
 func (c *sealerCache) gaps(x *index.Index, day treaty.Time, observed report.Span, size uint64) ([]report.Span, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -65,8 +65,8 @@ func (c *sealerCache) gaps(x *index.Index, day treaty.Time, observed report.Span
 	return gaps, nil
 }
 
-// eachSeal calls do for each seal with a log index in [from, to), until do returns false. It passes the seal's nation
-// as a bit mask.
+// eachSeal calls `do` for each seal with a log index in [from, to), until `do` returns false. It passes the seal's
+// nation as a bit mask.
 func eachSeal(x *index.Index, from, to uint64, do func(r *treaty.Record, nation uint64) bool) error {
 	entries, readErr := x.Log().Entries(from, to)
 	for _, entry := range entries {

@@ -35,7 +35,8 @@ func startTime(x *index.Index) (treaty.Time, error) {
 	return x.StartTime()
 }
 
-// recordStart returns the time from which this and all readable earlier accords have verdicts.
+// recordStart returns the start of the period that the site covers: the time at which the oldest readable accord's log
+// begins.
 func recordStart(r *view.Reader) (treaty.Time, error) {
 	start, err := startTime(r.Index)
 	start = max(start, r.Accord().Founded)
@@ -50,7 +51,7 @@ func recordStart(r *view.Reader) (treaty.Time, error) {
 	return start, err
 }
 
-// front returns the summary and the events of the whole days in [from, until). days is the number of days in the
+// front returns the summary and the events of the whole days in [from, until). `days` is the number of days in the
 // summary's chart.
 func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*report.Front, []events.Event, error) {
 	now, a := b.now(), b.views.Accord()
@@ -125,7 +126,7 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 		count(d.Finding, d.Party)
 	}
 	if v.Basis == treaty.BasisInquiry || v.Withdrawn {
-		return // the attestations are about the verdict that this one replaced
+		return // the incident's attestations belong to the verdict that this inquiry or withdrawal replaced
 	}
 	for _, nation := range v.Missing {
 		if i := slices.IndexFunc(attestations, func(r *treaty.Record) bool { return r.Nation == nation }); i >= 0 {

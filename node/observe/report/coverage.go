@@ -17,7 +17,7 @@ type Coverage struct {
 	Rows              []CoveredPieces `json:"rows"`
 }
 
-// CoveredPieces is a run of adjacent pieces of the line that have the same coverage.
+// CoveredPieces is a run of adjacent 10 km pieces of the line that have the same coverage.
 type CoveredPieces struct {
 	Class  treaty.EventClass `json:"class"`
 	FromKm int               `json:"from_km"`
@@ -25,13 +25,14 @@ type CoveredPieces struct {
 	// Hours is the number of the day's hours in which fire would have been detected. Zero means only that the nations
 	// claim no coverage.
 	Hours int `json:"hours"`
-	// Verdicts counts the day's verdicts on fire in these pieces that is, or may be, of this class.
+	// Verdicts counts the day's verdicts on fire in this part of the line. It includes only fire whose class of weapon
+	// is, or may be, Class.
 	Verdicts int `json:"verdicts"`
 	// DenseHours is the number of hours in which fire was too dense to judge. Hours does not include them.
 	DenseHours int `json:"too_dense_hours,omitempty"`
 }
 
-// CoveredClass holds the hours of coverage for one class of fire, for each piece of the line.
+// CoveredClass holds the hours of coverage for one class of fire, for each 10 km piece of the line.
 type CoveredClass struct {
 	Class      treaty.EventClass
 	Hours      []int

@@ -31,7 +31,7 @@ type Front struct {
 	Ballots []Ballot `json:"consultations"`
 	// the poorly covered parts of the line; nil until nations report coverage
 	Unheard *Unheard `json:"unheard,omitempty"`
-	// Totals is nil in the answers of older nodes, which also lack the fields below.
+	// Totals is nil if the report comes from an older node. Such a report also lacks the fields below.
 	Totals *events.Totals `json:"totals"`
 	// Presumed counts the breaches in Days whose party is presumed instead of measured.
 	Presumed [][2]int `json:"presumed_days"`
@@ -49,8 +49,9 @@ type Front struct {
 	Gravest *Gravest `json:"gravest,omitempty"`
 	// Landings groups the breaches by the place that they hit, followed by the impacts that accuse nobody.
 	Landings []Village `json:"landings"`
-	// Sizes holds the numbers of rounds and strikes behind each count of breaches in Days. PresumedActs and WeekActs
-	// count the single acts behind the breaches in Presumed and Weeks.
+	// Sizes holds the numbers of shots and strikes that make up each count of breaches in Days. One breach, such as a
+	// barrage, can consist of many of these acts. PresumedActs counts the acts in the breaches of Presumed, and
+	// WeekActs those in the breaches of Weeks.
 	Sizes        [][2]events.Size `json:"day_sizes"`
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
@@ -188,8 +189,8 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 	return f
 }
 
-// CountDays counts each party's breaches on each of the given number of days before the time end, and in each of the
-// two weeks before that time. f.Since must be set.
+// CountDays counts each party's breaches on each of the given number of days before `end`, and in each of the two weeks
+// before `end`. f.Since must be set.
 func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event) {
 	const day, week = 24 * time.Hour, 7 * 24 * time.Hour
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
@@ -213,7 +214,7 @@ func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []ev
 	}
 }
 
-// OtherCount counts the events of one status and origin that accuse nobody.
+// OtherCount counts the events that accuse nobody and that share one status and one origin.
 type OtherCount struct {
 	Name   string
 	Status events.Status
@@ -241,8 +242,8 @@ func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCou
 	return slices.DeleteFunc(counts, func(c OtherCount) bool { return c.Count == 0 })
 }
 
-// UnheardOn returns the parts of the line on which a day's coverage of artillery was poor. hours holds the covered
-// hours for each piece of the line.
+// UnheardOn returns the parts of the line on which a day's coverage of artillery was poor. `hours` holds the covered
+// hours for each 10 km piece of the line.
 func UnheardOn(a *treaty.Accord, day treaty.Time, hours []int) *Unheard {
 	u := &Unheard{Day: day.Date()}
 	u.Paths, u.Km = PartsOfLine(a, day.Add(treaty.CoverageDay-1), treaty.CoveragePieceMm, func(i int) bool {
@@ -251,8 +252,8 @@ func UnheardOn(a *treaty.Accord, day treaty.Time, hours []int) *Unheard {
 	return u
 }
 
-// PartsOfLine cuts the lines in force at a time into pieces of pieceMm millimetres. It returns the pieces for which the
-// function chosen is true, as paths, and their total length in kilometres.
+// PartsOfLine cuts the lines in force at a time into pieces of pieceMm millimetres. It returns the pieces for which
+// `chosen` returns true, as paths, and their total length in kilometres.
 func PartsOfLine(
 	a *treaty.Accord, at treaty.Time, pieceMm int64, chosen func(piece int) bool,
 ) (paths [][]treaty.Position, km int) {

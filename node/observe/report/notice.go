@@ -15,7 +15,7 @@ type Notice struct {
 	Accord  treaty.Hash     `json:"accord,omitzero"` // set if it was filed under an earlier accord
 }
 
-// Text describes the notice in a language. party is the name of its party.
+// Text describes the notice in a language. `party` is the name of the party that gave the notice.
 func (n *Notice) Text(w *words.Words, party string) string {
 	kind := w.Text("notice." + n.Kind.String())
 	parts := []string{party}

@@ -45,8 +45,8 @@ type Mark struct {
 	RadiusM  uint32          `json:"radius_m"` // the radius of the 95 % error region
 }
 
-// Arrow is a flight's path, or the link from a gun to its impact. It is drawn dashed if the link is only likely, and no
-// verdict states it.
+// Arrow is a flight's path, or a line from a gun to its impact. It is drawn dashed if no verdict states that this gun
+// caused the impact, so that the connection is only likely.
 type Arrow struct {
 	Path   []treaty.Position `json:"path"`
 	Likely bool              `json:"likely"`

@@ -10,7 +10,7 @@ import (
 )
 
 // PlaceName says where a position is, such as "3 km south-west of Novopokrovka". Far from any town it returns the
-// coordinates. places is nil for the built-in names.
+// coordinates. If `places` is nil, it uses the built-in names.
 func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
 	return placeName(w, places.Near(at.Degrees()), at)
 }
@@ -60,7 +60,8 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
 }
 
-// OnLine takes the name of a verdict's place, and appends its stretch and its distance from the line.
+// OnLine returns `place`, the name of a verdict's place, followed by the verdict's stretch and its distance from the
+// line.
 func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	mm, ok := a.FromLine(v.Position, v.Time)
 	if !ok {
@@ -87,8 +88,8 @@ func percent(w *words.Words, p treaty.PPM) string {
 	return decimal(w, fmt.Sprintf("%d.%d", p/10_000, p/1_000%10)) + "\u00a0%"
 }
 
-// Place formats a position alike in all languages, so that readers can paste it into a map. It truncates, as the
-// signed summary does.
+// Place formats a position alike in all languages, so that readers can paste it into a map. It truncates the
+// coordinates instead of rounding them, as the verdict's signed summary does.
 func Place(p treaty.Position) string {
 	half := func(e7 int64, plus, minus string) string {
 		if e7 < 0 {

@@ -53,7 +53,7 @@ type Report struct {
 	Consultations []Consultation `json:"consultations"`
 	// Before is the checkpoint of the previous accord's ledger, if that ledger also has verdicts on acts of the week.
 	Before *Basis `json:"accord_before,omitempty"`
-	// Notices were filed under earlier accords and excuse acts of the day.
+	// Notices lists the notices that were filed under earlier accords and that excuse acts of the report's day.
 	Notices []Notice `json:"notices_before,omitempty"`
 	// Front is the summary at the top of the day's page. It is nil in the report of an older node.
 	Front *Front `json:"front,omitempty"`
@@ -123,10 +123,11 @@ type Consultation struct {
 	Name     string                   `json:"name"`
 	State    treaty.ConsultationState `json:"state"`
 	Affirmed int                      `json:"affirmed"`
-	Leaving  int                      `json:"leaving,omitempty"` // those of Affirmed who have given notice to withdraw
-	ToAffirm int                      `json:"to_affirm"`
-	Silent   []treaty.Nation          `json:"silent"`
-	Deadline treaty.Time              `json:"deadline,omitempty"` // the final deadline, or 0 once it has passed
+	// how many of the governments in Affirmed have announced that they will withdraw their yes
+	Leaving  int             `json:"leaving,omitempty"`
+	ToAffirm int             `json:"to_affirm"`
+	Silent   []treaty.Nation `json:"silent"`
+	Deadline treaty.Time     `json:"deadline,omitempty"` // the final deadline, or 0 once it has passed
 }
 
 // Judged is a verdict with its id. Standing is true if an earlier verdict on the same event remains in force.
@@ -152,7 +153,7 @@ func withoutSuperseded(judged []Judged) []Judged {
 // Since returns the start of the week that ends with a day.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
-// Make fills in the report's counts of quarter-hours with breaches. judged must hold all verdicts on acts of the week
+// Make fills in the report's counts of quarter-hours with breaches. `judged` must hold all verdicts on acts of the week
 // that ends with the day. Make ignores a verdict that another of those verdicts supersedes.
 func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise

@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// SizeText states a size, such as "24 rounds, 1 strike". It is empty for the zero Size.
+// SizeText states an event's size, which is its number of shots and other acts, such as "24 rounds, 1 strike". It is
+// empty for the zero Size.
 func SizeText(w *words.Words, s events.Size) string {
 	var parts []string
 	keys := [...]string{"barrages.rounds", "size.strikes", "size.blasts", "size.other"}

@@ -33,8 +33,8 @@ func eventClass(w *words.Words, e *events.Event) string {
 	return w.Text("class." + e.Class.String())
 }
 
-// EventSentence describes an event's origin and the place that it hit. It words the link between the two as probable
-// unless a verdict states it.
+// EventSentence describes an event's origin and the place that it hit. The text calls the origin only probable unless a
+// verdict states that the fire came from there.
 func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	var sentences []string
 	add := func(key string, end *events.End) {
@@ -61,7 +61,7 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 		add("story.crossing", e.From)
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		add("story.fire", e.From)
-	default: // do not call it fire: it may have been an impact on the victim's ground
+	default: // give only the place: it may be an impact on the victim's ground, not a firing position
 		sentences = append(sentences, location)
 	}
 	if e.Hit != nil {

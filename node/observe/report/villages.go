@@ -20,7 +20,7 @@ type Village struct {
 	TownLat float64 `json:"town_lat"`
 	TownLon float64 `json:"town_lon"`
 	Link    string  `json:"link,omitempty"` // set on maps only
-	// Acts is the total number of rounds, strikes and other acts in the counted events.
+	// Acts is the total number of rounds fired, strikes and other acts in the counted events.
 	Acts int `json:"acts"`
 	// Origin is used only in Front.Landings. It is true for breaches without a known place of impact, which are placed
 	// where they began.

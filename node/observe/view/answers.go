@@ -21,7 +21,7 @@ type Answer struct {
 	Office   string         `json:"office,omitempty"`
 	Person   string         `json:"person,omitempty"`
 	Article  string         `json:"article,omitempty"`
-	// Confidential is the digest of measures that are disclosed only to some governments.
+	// Confidential is the hash of a text on further measures, which is disclosed only to some governments.
 	Confidential treaty.Hash `json:"confidential,omitzero"`
 	Time         treaty.Time `json:"time"`
 	// Record is the id of the record that delivered the answer.
@@ -50,7 +50,7 @@ func answerOf(a index.Answer) Answer {
 	return v
 }
 
-// addAnswers fills in the governments' answers and their count. latest is the consultation's latest entry.
+// addAnswers fills in the governments' answers and their count. `latest` is the consultation's latest entry.
 func (c *Consultation) addAnswers(x *index.Index, latest index.Event) error {
 	var all []index.Answer
 	c.Answers, c.Said, c.Silent = []Answer{}, []Answer{}, []treaty.Nation{}

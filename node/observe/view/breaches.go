@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// Breach is a breach behind a consultation, with its current status.
+// Breach is a breach that helped to meet a consultation's trigger, with its current status.
 type Breach struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
@@ -47,8 +47,8 @@ var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the
 // addBreaches adds the breaches that triggered the consultation c. If c continues a consultation of the previous
 // accord, that consultation's breaches come first.
 func (r *Reader) addBreaches(c *Consultation) error {
-	// An index that lacks earlier entries also lists consultations whose opening it does not cover. Their breaches are
-	// unknown.
+	// While the index lacks earlier entries, it may list a consultation whose opening entry is missing. The breaches of
+	// such a consultation are unknown.
 	if r.Index.LacksHistory() {
 		if _, err := FindEntry(r.Index, c.ID); err != nil {
 			return &IncompleteError{Since: r.KnownSince()}
@@ -132,7 +132,8 @@ type cachedGrounds struct {
 	verdicts []uint64 // indexes, ascending
 }
 
-// get returns the indexes of the verdicts that met a consultation's triggers or were withdrawn while it ran.
+// get returns the indexes of the verdicts that met a consultation's triggers or were withdrawn while the consultation
+// was in progress.
 func (c *groundsCache) get(x *index.Index, consultation treaty.Hash) ([]uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -167,8 +168,8 @@ func (c *groundsCache) get(x *index.Index, consultation treaty.Hash) ([]uint64, 
 	return cached.verdicts, nil
 }
 
-// groundsOf returns the log indexes of the breaches that met the trigger which a consultation's entry names, if it
-// names one.
+// groundsOf returns the log indexes of the breaches that met the trigger named in e, an entry of a consultation. It
+// returns nil if e names no trigger.
 func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
 	g := e.Grounds
 	if g == nil {

@@ -25,7 +25,7 @@ type Complete struct {
 const maxComplete = 100_000
 
 // Complete lists the tally's entries in a period of the given length that ends at the last treaty.HourlyCount. If
-// period is 0, the list starts at the log's first entry.
+// `period` is 0, the list starts at the log's first entry.
 func (p *Prover) Complete(period time.Duration, withVerdicts bool) (c Complete, err error) {
 	last, at, err := p.index.HourlyCount(math.MaxInt64)
 	if err != nil || at == 0 {

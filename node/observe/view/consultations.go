@@ -97,12 +97,13 @@ func (f ConsultationFilter) matcher(x *index.Index) func(index.ConsultationRow) 
 			return true
 		}
 		closing, err := x.Event(row.Latest)
-		return err != nil || closing.LedgerTime >= f.Since // summarize reads the entry again, and reports any error
+		// on an error, keep the row: `summarize` reads the entry again and reports the error
+		return err != nil || closing.LedgerTime >= f.Since
 	}
 }
 
 // Consultation returns the consultation to which a log entry belongs. Its Events include only entries with a log index
-// less than before.
+// less than `before`.
 func (r *Reader) Consultation(entry treaty.Hash, before uint64) (c Consultation, err error) {
 	e, err := FindEntry(r.Index, entry)
 	if err != nil || !treaty.IsConsultation(e.Bytes) {
@@ -147,7 +148,7 @@ func (r *Reader) withBreaches(row index.ConsultationRow, before uint64) (Consult
 	return c, err
 }
 
-// ConsultationSummaries returns up to limit consultations that match f, newest first and without their breaches.
+// ConsultationSummaries returns up to `limit` consultations that match f, newest first and without their breaches.
 func (r *Reader) ConsultationSummaries(f ConsultationFilter, limit int) ([]Consultation, error) {
 	rows, err := r.Index.Consultations(index.End, limit, f.matcher(r.Index))
 	if err != nil {
@@ -174,7 +175,7 @@ func (r *Reader) LatestConsultation(about treaty.Party) (c Consultation, ok bool
 }
 
 // summarize returns a consultation without its breaches. Its Events include only entries with a log index less than
-// before.
+// `before`.
 func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consultation, error) {
 	events, err := index.Load([]uint64{row.Opened, row.Round, row.Latest}, x.Event)
 	if err != nil {

@@ -29,10 +29,11 @@ type CoveredClass struct {
 	// FromM and ToM are the distances from the line that bound the covered strip on each side.
 	FromM int64 `json:"from_m"`
 	ToM   int64 `json:"to_m"`
-	// Hours is the number of covered hours for each piece of the line. Zero means only that the nations claim no
+	// Hours is the number of covered hours for each 10 km piece of the line. Zero means only that the nations claim no
 	// coverage.
 	Hours []int `json:"hours"`
-	// DenseHours is the number of hours, for each piece, in which fire of any class was too dense to judge.
+	// DenseHours is the number of hours, for each 10 km piece of the line, in which fire of any class was too dense to
+	// judge.
 	DenseHours []int `json:"too_dense_hours,omitempty"`
 	// Nations counts the nations that reported.
 	Nations int `json:"nations"`
@@ -69,7 +70,7 @@ func (r *Reader) Coverage(day treaty.Time) (Coverage, error) {
 	}, err
 }
 
-// CoveredClasses counts the coverage reports for a day among the first size entries.
+// CoveredClasses counts the coverage reports for a day among the first `size` entries.
 func (r *Reader) CoveredClasses(day treaty.Time, size uint64) (classes []CoveredClass, err error) {
 	indexes, err := r.Index.Coverage(day, size)
 	if err != nil {

@@ -24,8 +24,9 @@ type eventCache struct {
 	next    uint64                   // the next index of the log to read
 	floor   uint64                   // the result of Index.Floor at the last update
 	indexes map[treaty.Time][]uint64 // the log indexes of all verdicts, by the day of the act
-	harmAt  map[treaty.Hash]uint64   // by first incident: the index of the latest report of harm
-	// inquired holds the verdicts of inquiries, keyed by the verdict that each supersedes. An inquiry can date an act
+	// by an event's first incident: the log index of the latest report of casualties or damage
+	harmAt map[treaty.Hash]uint64
+	// `inquired` holds the verdicts of inquiries, keyed by the verdict that each supersedes. An inquiry can date an act
 	// to any other day, and the original day must then no longer count the act.
 	inquired map[treaty.Hash]events.Judged
 	days     map[treaty.Time]*cachedDay
@@ -35,8 +36,8 @@ type eventCache struct {
 type cachedDay struct {
 	lastUse uint64
 	journal *journal // nil unless this log has verdicts on the day
-	// events holds the verdicts of this day and the adjacent ones, from this and earlier accords. read holds, for each
-	// journal, how many of its entries have been added to events.
+	// `events` holds the verdicts of this day and the adjacent days, from this and earlier accords. `read` counts how
+	// many entries of each journal (one log's verdicts for one day) have been added to `events`.
 	events *events.Day
 	read   map[*journal]int
 	size   int // the number of cached verdicts on this day's acts, for eviction
@@ -160,7 +161,7 @@ func (c *eventCache) evict() {
 	}
 }
 
-// source returns this log's verdicts on the acts of a day. Its journal is nil if there are none.
+// source returns this log's verdicts on the acts of a day. If there are none, the result's `journal` field is nil.
 func (c *eventCache) source(x *index.Index, day treaty.Time) (source, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -211,7 +212,7 @@ func (j *journal) load(x *index.Index, i uint64) error {
 }
 
 // updateHarm appends a verdict again, with the current casualties and damage, if its event has a new report of harm.
-// latest is the result of Index.LatestHarm.
+// `latest` is the result of Index.LatestHarm.
 func (j *journal) updateHarm(x *index.Index, latest map[treaty.Hash]uint64) error {
 	for id, at := range latest {
 		k, ok := j.cases[id]
@@ -232,9 +233,9 @@ func (j *journal) updateHarm(x *index.Index, latest map[treaty.Hash]uint64) erro
 	return nil
 }
 
-// join groups verdicts into events, and returns the events that began on a day. The sources hold the verdicts of that
-// day and of the two adjacent days. successors holds superseding verdicts that may be in none of the sources, keyed by
-// the verdict that each supersedes.
+// join groups verdicts into events, and returns the events that began on a day. `sources` holds the verdicts of that
+// day and of the two adjacent days. `successors` holds superseding verdicts that may be missing from `sources`, keyed
+// by the verdict that each supersedes.
 func (c *eventCache) join(day treaty.Time, sources []source, successors map[treaty.Hash]events.Judged) []events.Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -244,7 +245,8 @@ func (c *eventCache) join(day treaty.Time, sources []source, successors map[trea
 			known++
 		}
 	}
-	// Start again if a journal that was read before is gone: it was evicted, or its accord is unreadable.
+	// Group the day from scratch if one of the verdict lists (journals) that were read before is gone, because it was
+	// evicted from the cache or its accord is unreadable.
 	if d.events == nil || known < len(d.read) {
 		d.events, d.read = events.NewDay(day), map[*journal]int{}
 	}

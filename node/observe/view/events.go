@@ -61,11 +61,11 @@ func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 	}
 }
 
-// eventLead is how far before a period the node must have all verdicts in order to list the period's events. An event
-// that overlaps the period may begin with an earlier verdict.
+// eventLead is a margin before the start of a period. To list the period's events, the node must also have all verdicts
+// within this margin, because an event that overlaps the period may begin earlier.
 const eventLead = time.Hour
 
-// RequireEvents is like Require, for the events from a time on.
+// RequireEvents is like Require, for the events at or after the given time.
 func (r *Reader) RequireEvents(from treaty.Time) error { return r.Require(from.Add(-eventLead)) }
 
 // EventOf returns the event of a verdict or of an incident. The verdict may be superseded, or an earlier accord's.
@@ -115,7 +115,7 @@ func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, er
 	return verdict, at, err
 }
 
-// readPrevious calls read with the previous accord's Reader. It does nothing if the given time is too late for that
+// readPrevious calls `read` with the previous accord's Reader. It does nothing if the given time is too late for that
 // accord to have judged any act.
 func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error {
 	if r.Previous == nil || from > r.Accord().Founded.Add(time.Minute) {
@@ -124,7 +124,7 @@ func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error 
 	return r.Previous(read)
 }
 
-// daysWithVerdicts returns the days whose acts have verdicts, in ascending order. It may omit days earlier than from.
+// daysWithVerdicts returns the days whose acts have verdicts, in ascending order. It may omit days earlier than `from`.
 func (r *Reader) daysWithVerdicts(from treaty.Time) ([]treaty.Time, error) {
 	days, err := r.events.listDays(r.Index)
 	if err != nil {
@@ -175,7 +175,7 @@ func (r *Reader) sourcesOn(day treaty.Time) (sources []source, err error) {
 
 // successors returns the verdicts of all inquiries and the superseding verdicts of later accords, keyed by the verdict
 // that each supersedes. They need this separate lookup because they may date the act to another day, or be in a log
-// that r does not read. Verdicts on acts earlier than from may be omitted.
+// that r does not read. Verdicts on acts earlier than `from` may be omitted.
 func (r *Reader) successors(from treaty.Time) (map[treaty.Hash]events.Judged, error) {
 	all, err := r.inquired(treaty.DayOf(from).Add(-oneDay))
 	for accord, successors := range r.Index.LaterAmendments {

@@ -48,8 +48,8 @@ func (r *Reader) uncopied() Uncopied {
 }
 
 // lacksOnlyUnavailable reports whether the only missing history is an earlier accord's log that no peer is known to
-// have. Then only queries about that accord's period are refused, so that this accord's own lists and items do not
-// depend on a log that may never arrive.
+// have. In that case only queries about the earlier accord's period are refused. Queries about this accord are
+// answered, because the missing log may never arrive.
 func (r *Reader) lacksOnlyUnavailable() bool {
 	if r.Index.LacksHistory() {
 		return false
@@ -57,7 +57,7 @@ func (r *Reader) lacksOnlyUnavailable() bool {
 	u := r.uncopied()
 	only := u.Unavailable
 	if !u.Previous {
-		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail, because the callback returns nil
+		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail: this function literal returns nil
 			only = p.lacksOnlyUnavailable()
 			return nil
 		})
@@ -76,7 +76,7 @@ func (r *Reader) KnownSince() treaty.Time {
 	if u.Previous {
 		earlier = index.Never
 	} else {
-		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail, because the callback returns nil
+		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail: this function literal returns nil
 			earlier = p.KnownSince()
 			return nil
 		})
@@ -84,7 +84,7 @@ func (r *Reader) KnownSince() treaty.Time {
 	return max(r.Index.KnownSince(), min(earlier, r.Accord().Founded.Add(time.Minute)))
 }
 
-// Require returns an IncompleteError unless the verdicts on all acts from a time on are known.
+// Require returns an IncompleteError unless the verdicts on all acts at or after the given time are known.
 func (r *Reader) Require(from treaty.Time) error { return requireFrom(from, r.KnownSince()) }
 
 // RequireList is like Require, for a list of this accord's verdicts. It tolerates the lack of an earlier accord's log

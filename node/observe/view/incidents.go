@@ -21,8 +21,8 @@ type Record struct {
 }
 
 // Incident is an incident with the FINAL entries about it. Records[0] is the record that proposed the incident, if the
-// log has it. A public log has no such records. Nor is there one for an inquiry into an area or into an earlier
-// accord's verdict.
+// log has it. A public log has no such records. There is also no such record for an inquiry into an area or into an
+// earlier accord's verdict.
 type Incident struct {
 	ID       treaty.Hash `json:"id"`
 	Exercise bool        `json:"exercise"`
@@ -34,7 +34,7 @@ type Incident struct {
 	Next string `json:"next,omitempty"`
 }
 
-// Incident returns an incident with up to limit records whose log index is at least from.
+// Incident returns an incident with up to `limit` records whose log index is at least `from`.
 func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, error) {
 	out := Incident{ID: id, Exercise: r.Accord().Exercise, Records: []Record{}}
 	verdicts, err := r.Index.VerdictsOn(id, MaxPage)
@@ -85,7 +85,7 @@ func findProposal(x *index.Index, id treaty.Hash) (index.Record, error) {
 	return proposal, err
 }
 
-// RecordsAbout returns up to limit attestations and remarks about the subjects whose log index is at least from.
+// RecordsAbout returns up to `limit` attestations and remarks about the subjects, starting at the log index `from`.
 func (r *Reader) RecordsAbout(subjects []treaty.Hash, from uint64, limit int) (views []Record, err error) {
 	records, err := r.Index.RecordsAbout(subjects, from, r.Index.Indexed(), limit)
 	for _, record := range records {

@@ -64,7 +64,7 @@ const MaxInquiries = 20
 // the request.
 const errNoInquiry = NotFoundError("no inquiry with this id has opened on this node")
 
-// Inquiry returns the inquiry with an id.
+// Inquiry returns the inquiry with the given id.
 func (r *Reader) Inquiry(id treaty.Hash) (Inquiry, error) {
 	q, err := r.Index.Inquiry(id)
 	if errors.Is(err, index.ErrNoInquiry) {

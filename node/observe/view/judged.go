@@ -16,9 +16,9 @@ func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
 	return x.FirstDecidedAt(t.Add(-x.Net().Accord.Policy.SealAhead()))
 }
 
-// Judged returns the verdicts on acts in [from, until) among the log's first size entries, in log order. It omits
-// superseded verdicts, and appends the verdicts by which later accords have superseded any of them. It selects by the
-// time of the act, since a withdrawal or an inquiry can come at any later date.
+// Judged returns the verdicts on acts in [from, until) among the log's first `size` entries, in log order. It omits
+// superseded verdicts, and appends the verdicts by which later accords have superseded any of this log's verdicts. It
+// selects by the time of the act, since a withdrawal or an inquiry can come at any later date.
 func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, error) {
 	if err := r.Require(from); err != nil {
 		return nil, err

@@ -31,7 +31,7 @@ type MisbehaviourList struct {
 	Next string `json:"next,omitempty"`
 }
 
-// Misbehaviour returns the proof with an id.
+// Misbehaviour returns the proof with the given id.
 func (r *Reader) Misbehaviour(id treaty.Hash) (Misbehaviour, error) {
 	e, err := FindMisbehaviour(r.Index, id)
 	if err != nil {

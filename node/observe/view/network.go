@@ -31,7 +31,7 @@ type Network struct {
 	Inquiries *treaty.InquiryTerms `json:"inquiries,omitempty"`
 	// Publish is set by the server of a public log. Such a server withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
-	// HistorySince is set while the node lacks earlier history. It has all verdicts on acts from that time on.
+	// HistorySince is set while the node lacks earlier history. The node has all verdicts on acts from that time on.
 	HistorySince treaty.Time `json:"history_since,omitzero"`
 	// Licence states the operator's terms for reusing the data.
 	Licence string `json:"data_licence,omitempty"`
@@ -42,19 +42,20 @@ type Member struct {
 	Nation    treaty.Nation `json:"nation"`
 	Name      string        `json:"name"`
 	Connected bool          `json:"connected"`
-	// LastSeq is the sequence number of its last record in the ledger.
+	// LastSeq is the sequence number of the nation's last record in the ledger.
 	LastSeq uint64 `json:"last_seq"`
 	// Waiting counts the nation's records that wait in this node's pool to be ordered. They stay there while an earlier
 	// record of the nation is missing.
 	Waiting int `json:"records_waiting,omitempty"`
-	// Refused counts its messages that violated the protocol, by reason.
+	// Refused counts the nation's messages that violated the protocol, by reason.
 	Refused map[string]uint64 `json:"refused,omitempty"`
-	// Misbehaviour counts the proofs against it, which truceline misbehaviour list shows.
+	// Misbehaviour counts the proofs of the nation's misbehaviour, which the command truceline misbehaviour list shows.
 	Misbehaviour int `json:"misbehaviour,omitempty"`
-	// Observe is the URL of its observers' page, according to this node's operator.
+	// Observe is the URL of the nation's observers' page, according to this node's operator.
 	Observe string `json:"observe,omitempty"`
 	Problem string `json:"problem,omitempty"`
-	// Rules is the newest version of the rules that its program supports, or nil if it has not announced one.
+	// Rules is the newest version of the rules that the nation's program supports, or nil if the nation has not
+	// announced one.
 	Rules *uint32 `json:"rules,omitempty"`
 }
 

@@ -21,7 +21,7 @@ const (
 )
 
 // SetProtection sets the verdict's protection and the links to its post-quantum proof. hasKeys reports whether the
-// accord lists enough ML-DSA-44 keys. covered is the size of the latest post-quantum checkpoint that the caller has
+// accord lists enough ML-DSA-44 keys. `covered` is the size of the latest post-quantum checkpoint that the caller has
 // verified.
 func (v *Verdict) SetProtection(hasKeys bool, covered uint64) {
 	v.Protection, v.Links.PostQuantumProof, v.Links.PostQuantumPolicy = Ed25519Only, "", ""
@@ -60,7 +60,7 @@ func (r *Reader) PostQuantumPolicy() ([]byte, error) {
 }
 
 // PostQuantumNote returns a checkpoint with post-quantum cosignatures: the last one of the day that begins at the given
-// ledger time, or the latest one if day is 0.
+// ledger time, or the latest one if `day` is 0.
 func (r *Reader) PostQuantumNote(day treaty.Time) (note notes.Note, err error) {
 	if !r.hasPostQuantumKeys() {
 		return note, ErrNoPostQuantumKeys

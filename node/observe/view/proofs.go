@@ -135,8 +135,8 @@ func NewProvenRecord(index uint64, entry []byte, path tlog.RecordProof) treaty.P
 	return p
 }
 
-// Consistency proves that the tree of size newer extends the tree of size older. treaty.CheckFork needs this proof to
-// compare two checkpoints of different sizes.
+// Consistency proves that the tree of size `newer` extends the tree of size `older`. treaty.CheckFork needs this proof
+// to compare two checkpoints of different sizes.
 func Consistency(log index.Log, older, newer uint64) ([]byte, error) {
 	proof, err := log.ProveTree(older, newer)
 	if errors.Is(err, ledger.ErrNotFinal) {

@@ -24,7 +24,7 @@ type Reader struct {
 	Licence string
 	// CarriedNotices returns the notices of earlier accords that still apply.
 	CarriedNotices func() []treaty.CountedNotice
-	// Previous calls read with the Reader of the previous accord, unless its log cannot be read.
+	// Previous calls `read` with the Reader of the previous accord, unless its log cannot be read.
 	Previous func(read func(*Reader) error) error
 	// Uncopied reports the logs that this machine has yet to copy from its peers.
 	Uncopied func() Uncopied
@@ -75,9 +75,10 @@ func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 // Revision returns a number that changes whenever an answer may change. Answers include the earlier accords' verdicts,
 // whose logs grow independently, and may be unreadable for a while.
 func (r *Reader) Revision() uint64 {
-	const mix = 0x9e3779b97f4a7c15 // so that a change of one log does not cancel that of another
+	// a multiplier that keeps a change in one log's revision from cancelling a change in another's
+	const mix = 0x9e3779b97f4a7c15
 	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince())
-	_ = r.readPrevious(0, func(previous *Reader) error { // cannot fail, because the callback returns nil
+	_ = r.readPrevious(0, func(previous *Reader) error { // cannot fail: this function literal returns nil
 		revision += mix * previous.Revision()
 		return nil
 	})

@@ -13,8 +13,8 @@ import (
 // treated as a damaged full id.
 const minShortID, maxShortID = 8, 32
 
-// ExpandID returns the full id that begins with text, among the given kinds of id in this or an earlier accord's log.
-// It returns zero if text is not an abbreviated id, or if the number of matching ids is not exactly one.
+// ExpandID returns the full id that begins with `text`, among the given kinds of id in this or an earlier accord's log.
+// It returns zero if `text` is not an abbreviated id, or if the number of matching ids is not exactly one.
 func (r *Reader) ExpandID(text string, kinds index.Subject) (id treaty.Hash, err error) {
 	prefix, errSyntax := hex.DecodeString(text[:len(text)&^1])
 	if errSyntax != nil || len(text) < minShortID || len(text) > maxShortID {

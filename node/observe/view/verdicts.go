@@ -17,7 +17,7 @@ type Verdict struct {
 	ID     treaty.Hash `json:"id"`
 	Index  uint64      `json:"index"`
 	Status string      `json:"status"` // FINAL or SUPERSEDED
-	// SupersededBy is the id of the verdict that amends this one.
+	// SupersededBy is the id of the verdict that supersedes this one.
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
 	Withdrawn bool `json:"withdrawn,omitempty"`
@@ -43,7 +43,7 @@ type Verdict struct {
 	Misbehaviour []Conviction `json:"misbehaviour,omitempty"`
 	// Notices are the notices that excuse the act, if the verdict cites an exception of the accord.
 	Notices []Notice `json:"notices,omitempty"`
-	// Replied is true if a party has replied to the verdict. Its incident lists the replies.
+	// Replied is true if a party has replied to the verdict. The replies are listed with the verdict's incident.
 	Replied bool `json:"replied,omitempty"`
 	// Harm is the casualties and damage that nations have reported for the event. It is not part of the verdict.
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
@@ -76,7 +76,7 @@ type Place struct {
 	list *gazetteer.List
 }
 
-// PlaceOf names a position. places is nil for the built-in names.
+// PlaceOf names a position. If `places` is nil, it uses the built-in names.
 func PlaceOf(places *gazetteer.List, at treaty.Position) *Place {
 	names, town := report.PlaceNames(places, at)
 	return &Place{town, names, places}
@@ -119,7 +119,7 @@ type VerdictList struct {
 	Next string `json:"next,omitempty"`
 }
 
-// Verdict returns the verdict with an id.
+// Verdict returns the verdict with the given id.
 func (r *Reader) Verdict(id treaty.Hash) (Verdict, error) {
 	e, err := FindVerdict(r.Index, id)
 	if err != nil {
@@ -128,7 +128,7 @@ func (r *Reader) Verdict(id treaty.Hash) (Verdict, error) {
 	return r.VerdictAt(e.Index)
 }
 
-// VerdictAt returns the verdict at an index of the log.
+// VerdictAt returns the verdict at the given log index.
 func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 	final, err := r.Index.Verdict(i)
 	if err != nil {
@@ -225,7 +225,8 @@ func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
 	indexes, more := cutPage(indexes, p.Limit)
 	if more {
 		list.Next = p.Next(indexes[p.Limit-1])
-	} else if missing != nil { // A page that is not full would continue into the missing history.
+		// The page is not full, so more verdicts may be among the entries that the node still lacks.
+	} else if missing != nil {
 		return list, missing
 	}
 	list.Verdicts, err = index.Load(indexes, r.VerdictAt)

@@ -153,7 +153,7 @@ func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
 			title = report.WithSize(a.Lang, title, e.Size)
 		}
 		feed.Entries = append(feed.Entries, atomEntry{
-			// hashed again, to differ from the feed id of the event's first verdict
+			// Hash the event's id again, so that the feed entry's id differs from that of the event's first verdict.
 			ID:      uuidOf(treaty.HashOf(e.ID[:])),
 			Title:   fmt.Sprintf("%s, %s, %s UTC", title, place, a.Lang.Time(e.Time.Std())),
 			Summary: a.withGrounds(e.Text, e.LeadVerdict()),
