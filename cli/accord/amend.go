@@ -193,8 +193,8 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 	return nil
 }
 
-// accordInForce reads an accord from a file, or fetches it from a node. The argument at is the file's path, or the
-// node's URL or folder.
+// accordInForce reads an accord from a file, or fetches it from a node. `at` is the file's path, or the node's URL or
+// folder.
 func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	if !strings.Contains(at, "://") && !isNodeFolder(at) {
 		net, err := document.ReadNetwork(at)
@@ -257,7 +257,7 @@ func changesOf(before, a *treaty.Accord) *predecessorDiff {
 // maxTowns is the maximum number of towns listed as changing sides. The largest are listed first.
 const maxTowns = 20
 
-// townsThatChange returns the towns near the contact line that lie on a different side of it under the successor a.
+// townsThatChange returns the towns near the contact line that lie on a different side of it under the successor `a`.
 func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 	old, now := landAt(before, a.Founded), landAt(a, a.Founded)
 	if len(old.lines) == 0 || len(now.lines) == 0 ||

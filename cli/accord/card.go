@@ -31,8 +31,8 @@ func accordCard(c *ucli.Context) error {
 		return term.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
 			c.String("keys"))
 	case !wanted && strings.HasPrefix(c.String("keys"), keyagent.Prefix):
-		// Unlike the Ed25519 keys, the ML-DSA-44 key can be copied by anybody who can use the key agent. So the card
-		// lists that key only if the nation asks for it with --post-quantum.
+		// Unlike the Ed25519 keys, the ML-DSA-44 key can be copied by anybody who can use the key agent (ssh-agent). So
+		// the card (the file of public keys) lists that key only if the nation asks for it with --post-quantum.
 		keys.PostQuantum = nil
 	}
 	government, err := GovernmentKeys(c, nation)

@@ -47,9 +47,9 @@ type drafted struct {
 }
 
 // draft builds an accord from the template b and the nations' card files, which hold their public keys. It appends the
-// cards to the unmodified template, so that errors give the template's line numbers. Each member in staying is added
-// too, unless its nation has a card. The accord gets no consultations if the argument consults is false and no card has
-// government keys.
+// cards to the unmodified template, so that errors give the template's line numbers. Each member in `staying` is added
+// too, unless its nation has a card. The accord gets no consultations if `consults` is false and no card has government
+// keys.
 func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
 	file := c.String("template")
 	d = &drafted{addresses: map[treaty.Nation]string{}}

@@ -146,7 +146,7 @@ func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.L
 	return term.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
 }
 
-// newLink builds the link from the accord before to its successor. The link's evidence comes from a node, or from
+// newLink builds the link from the accord `before` to its successor. The link's evidence comes from a node, or from
 // handovers: the governments' signed statements that name the successor of a network that has lost its quorum.
 func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error) {
 	l = new(treaty.Link)
@@ -191,7 +191,7 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	return l, err
 }
 
-// fileOrNode reads the file that the argument at names. If at is a URL, it fetches path from that node instead.
+// fileOrNode reads the file whose name is `at`. If `at` is a URL, it fetches `path` from that node instead.
 func fileOrNode(c *ucli.Context, at, path string, limit int) ([]byte, error) {
 	if !strings.Contains(at, "://") {
 		return term.ReadFile(at, limit)

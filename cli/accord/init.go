@@ -33,7 +33,8 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
   sources: 2 # a breach rests on the files of this many nations
 `
 
-// template returns an editable accord with the rules of the given pack. Its places, parties and names are fictitious.
+// template returns an editable accord with the rules of the given rule pack (a built-in set of clauses). Its places,
+// parties and names are fictitious.
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
 	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
 	flights := with.flights || len(watchers) > 0
@@ -42,8 +43,8 @@ func template(pack, name, origin string, with features, now time.Time) ([]byte, 
 		return nil, term.Usagef("%v", err)
 	}
 	rules = append(rules, guaranteeTemplate...)
-	// A drone strike can be attributed by presumption from its origin. Only an inquiry can rebut that presumption, so
-	// an accord with clauses on flights needs inquiries.
+	// A party can be presumed to have made a drone strike because of where the drone came from. Only an inquiry can
+	// rebut that presumption, so an accord with clauses on flights needs inquiries.
 	if with.inquiries || flights {
 		rules = append(rules, inquiriesTemplate...)
 	}
@@ -77,8 +78,8 @@ lines:
 	const about = "the version of the tally's rules; every node must support it"
 	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
 	off = "# "
-	// Publish only the findings, except in an exercise without flights or inquiries. Such an exercise shows its whole
-	// ledger, so that its users can learn from it.
+	// Publish only the findings, except in an exercise without inquiries or clauses on flights. Such an exercise shows
+	// its whole ledger, so that its users can learn from it.
 	if flights || with.inquiries || !exercise {
 		off = ""
 	}

@@ -53,7 +53,7 @@ type landmark struct {
 	Words string `json:"words"`
 }
 
-// openLand returns the geography of a at the time --at, with the base map --basemap.
+// openLand returns the geography of `a` at the time --at, with the base map --basemap.
 func openLand(c *ucli.Context, a *treaty.Accord) (*land, error) {
 	at := max(a.Founded, treaty.TimeOf(time.Now().Truncate(time.Minute)))
 	if s := c.String("at"); s != "" {
@@ -205,7 +205,7 @@ func reportLand(c *ucli.Context, a *treaty.Accord) (*landReport, error) {
 	return out, nil
 }
 
-// draw returns an SVG map of the lines in force, with point marked if it is not nil.
+// draw returns an SVG map of the lines in force, with `point` marked if it is not nil.
 func (l *land) draw(point *landmark) []byte {
 	m := casefile.LineMap{
 		Accord: l.accord, At: l.at, Base: l.base,

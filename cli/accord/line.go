@@ -103,7 +103,7 @@ func accordLine(c *ucli.Context) error {
 }
 
 // listKinds returns one line of text for each kind of polygon in a map. It lists the kinds that were selected as a
-// party's land if held is true, and the other kinds otherwise.
+// party's land if `held` is true, and the other kinds otherwise.
 func listKinds(kinds []edge.Kind, held bool) (text string) {
 	for _, k := range kinds {
 		if k.Held == held {
@@ -119,7 +119,7 @@ type sideTowns struct {
 	Other string `json:"other,omitempty"`
 }
 
-// townsBeside returns the largest town inside and outside the held land, near the middle of the line.
+// townsBeside returns the largest town inside and outside the land that one party holds, near the middle of the line.
 func townsBeside(l *edge.Line, held []edge.Polygon) (names sideTowns) {
 	const degrees = 0.4
 	lon, lat := l.Points[len(l.Points)/2][0], l.Points[len(l.Points)/2][1]

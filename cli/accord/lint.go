@@ -109,7 +109,8 @@ func accordLint(c *ucli.Context) error {
 	return nil
 }
 
-// printExposures prints the watchers of each area, and how many nations it takes to corrupt its findings.
+// printExposures prints the watchers of each area, and how many nations must lie together to falsify a finding in that
+// area.
 func printExposures(c *ucli.Context, exposures []lint.Exposure, indent string) {
 	for _, x := range exposures {
 		term.Printf(c, "%sEvidence in %s %s:\n", indent, x.Kind, term.Printable(x.ID))

@@ -14,9 +14,9 @@ import (
 	"truceline/treaty"
 )
 
-// chooseRules lowers the version of the rules in the successor next to the newest version that every member's program
-// supports, but never below the version in force. It returns the members that do not support the version that next
-// originally had.
+// chooseRules lowers the version of the rules in the successor accord `next` to the newest version that every member's
+// program supports, but never below the version in force. It returns the members that do not support the version that
+// `next` originally had.
 func chooseRules(next, before *treaty.Accord, members []view.Member) (older []treaty.Nation) {
 	newest := next.Policy.Rules
 	for _, m := range members {
@@ -33,9 +33,9 @@ func chooseRules(next, before *treaty.Accord, members []view.Member) (older []tr
 	return older
 }
 
-// rulesForAll asks a node which versions of the rules the members support, and then calls chooseRules. The argument at
-// is the node's URL or folder. If it is a file instead, or if the node withholds the versions, the successor keeps the
-// rules in force.
+// rulesForAll asks a node which versions of the rules the members support, and then calls chooseRules. `at` is the
+// node's URL or folder. If `at` is a file instead, or if the node withholds the versions, the successor keeps the rules
+// in force.
 func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older []treaty.Nation, err error) {
 	newest := next.Policy.Rules
 	if newest <= before.Policy.Rules {

@@ -17,9 +17,9 @@ type takeover struct {
 	From     treaty.Time `json:"from"`
 	DecideBy treaty.Time `json:"decide_by"`
 	TooLate  bool        `json:"too_late,omitempty"`
-	// Quorum is the number of nations that must support the successor by DecideBy. Members lists the predecessor's
-	// nations, which are the ones that count.
-	Quorum  int             `json:"quorum"`
+	// Quorum is the number of nations that must support the successor by DecideBy.
+	Quorum int `json:"quorum"`
+	// Members lists the predecessor's nations. Only their support counts.
 	Members []treaty.Nation `json:"members"`
 	// Leaving are the members that the successor drops. They keep their nodes and keys until LateUntil.
 	Leaving   []treaty.Nation `json:"leaving,omitempty"`

@@ -129,8 +129,8 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 	}
 	for _, v := range vs {
 		for now = cmp.Or(now, v.LedgerTime); now < v.LedgerTime; {
-			// Advance by at most a minute at a time, because the state machine takes a longer step for an outage of the
-			// ledger.
+			// Advance by at most a minute at a time, because the consultation state machine would mistake a longer step
+			// for an outage of the ledger.
 			next := min(now.Add(time.Minute), v.LedgerTime)
 			take(state.Advance(now, next, func() int { return net.N }))
 			now = next

@@ -27,15 +27,15 @@ type Area struct {
 	LineKm float64 `json:"km_from_line"`
 }
 
-// Line is a contact line: the part of the held land's edge between two points.
+// Line is a contact line: the part of the boundary of one party's land that lies between two points.
 type Line struct {
 	Points []Point `json:"-"`
 	Km     float64 `json:"km"`
 	// OffKm is the distance of each end of the line from the requested end point.
 	OffKm [2]float64 `json:"ends_off_km"`
-	// RestKm is the length of the rest of the edge.
+	// RestKm is the length of the rest of that party's boundary, which is not part of the line.
 	RestKm float64 `json:"rest_of_edge_km"`
-	// HeldLeft reports whether the held land is on the left, going along the line.
+	// HeldLeft reports whether the party's land is on the left, going along the line.
 	HeldLeft bool   `json:"held_land_on_left"`
 	LeftOut  []Area `json:"left_out"` // the nearest first
 }
@@ -44,7 +44,7 @@ type Line struct {
 // distance above NearKm deserves a warning, and a distance above maxOffKm is an error.
 const NearKm, maxOffKm = 5, 50
 
-// ringWithEnds returns the index of the outer ring that is nearest to both ends.
+// ringWithEnds returns the index of the outer ring that is nearest to both requested ends of the contact line.
 func ringWithEnds(rings []Ring, from, to Point) (int, error) {
 	const islandKm2 = 100
 	best, bestKm := -1, [2]float64{math.Inf(1), math.Inf(1)}
@@ -72,8 +72,9 @@ func ringWithEnds(rings []Ring, from, to Point) (int, error) {
 	return best, nil
 }
 
-// Between returns the part of the held land's edge between the vertices nearest to from and to. Of the two paths around
-// the ring it takes the one that passes nearer to via, or the shorter if via is nil.
+// Between returns the part of the boundary of a party's land that lies between the vertices nearest to `from` and `to`.
+// Two paths around the boundary join those vertices. Between takes the path that passes nearer to `via`, or the shorter
+// path if `via` is nil.
 func Between(rings []Ring, from, to Point, via *Point) (*Line, error) {
 	best, err := ringWithEnds(rings, from, to)
 	if err != nil {

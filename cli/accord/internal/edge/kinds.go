@@ -30,10 +30,10 @@ var (
 	deepStateOccupied = []string{"status.occupied", "territories.ordlo", "territories.crimea", "territories.tuzla"}
 )
 
-// Select returns the polygons that match the patterns, which are the land that one party holds. It also returns all
-// kinds of polygon in the map, the largest area first, even if err is not nil. A pattern is a property's value or
-// KEY=VALUE, and * matches any text. Without patterns, the map must be the DeepState war map, or have only one kind of
-// polygon.
+// Select returns the polygons that match the patterns. Those polygons are the land that one party holds. It also
+// returns all kinds of polygon in the map, the largest area first, even if err is not nil. A pattern is a property's
+// value or KEY=VALUE, and * matches any text. Without patterns, the map must be the DeepState war map, or have only one
+// kind of polygon.
 func (m *Map) Select(patterns []string) (held []Polygon, kinds []Kind, err error) {
 	names := m.kindNames()
 	uniform := len(slices.Compact(slices.Clone(names))) == 1

@@ -41,7 +41,8 @@ func (s segment) at(t float64) Point {
 	return Point{s.a[0] + t*(s.b[0]-s.a[0]), s.a[1] + t*(s.b[1]-s.a[1])}
 }
 
-// project returns the fraction of the segment's length at which it is nearest to p.
+// project finds the point of the segment that is nearest to p, and returns its position as a fraction of the segment's
+// length.
 func (s segment) project(p Point) float64 {
 	dx, dy := s.b[0]-s.a[0], s.b[1]-s.a[1]
 	return min(max(((p[0]-s.a[0])*dx+(p[1]-s.a[1])*dy)/(dx*dx+dy*dy), 0), 1)
@@ -160,10 +161,11 @@ func splitAtCrossings(segments []segment) ([]segment, error) {
 	return nil, errors.New("the polygons cross too often to be merged: dissolve them in a GIS first")
 }
 
-// endsOn returns the end points of t that lie on s. A point lies on s if s passes through the cell of the coordinate
-// grid around that point.
+// endsOn returns the end points of t that lie on s. Coordinates are rounded to a grid, so each point stands for a small
+// square, its cell. A point counts as lying on s if s passes through the point's cell.
 func endsOn(s, t segment) (ends []Point) {
-	// The factor is just below 0.5, so that s does not pass through a cell whose corner it only touches.
+	// The factor is just below 0.5, so that merely touching a corner of a cell does not count as passing through the
+	// cell.
 	halfCell := 0.499 * grid * (s.b[0] - s.a[0] + math.Abs(s.b[1]-s.a[1]))
 	for _, p := range []Point{t.a, t.b} {
 		between := (p[0]-s.a[0])*(p[0]-s.b[0]) <= 0 && (p[1]-s.a[1])*(p[1]-s.b[1]) <= 0
@@ -188,7 +190,8 @@ func cutsBy(s, t segment) []Point {
 	return nil
 }
 
-// faces returns the cycles of a planar graph, each with its face on the left.
+// faces returns the boundary of each face (region) into which the segments divide the plane. Each boundary is a cycle
+// of points that runs with its face on the left.
 func faces(segments []segment) (cycles [][]Point) {
 	neighbours := map[Point][]Point{} // sorted anticlockwise around each vertex
 	for _, s := range segments {
@@ -218,8 +221,8 @@ func faces(segments []segment) (cycles [][]Point) {
 	return cycles
 }
 
-// pointInFace returns a point in the face to the left of cycle. It lies beside the longest segment at which the face is
-// wider than a hairline.
+// pointInFace returns a point inside the face (region of the plane) that lies to the left of the boundary `cycle`. The
+// point is beside the boundary's longest segment, not counting segments where the face is only a hairline wide.
 func pointInFace(cycle []Point, anticlockwise bool) (point Point) {
 	outline, longest := []Polygon{{Rings: [][]Point{cycle}}}, 0.0
 	for i, a := range cycle {

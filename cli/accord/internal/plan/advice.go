@@ -18,8 +18,8 @@ const (
 	pieceKm = 10
 	// weakPieces is the number of pieces, those with the worst results, that are simulated again with more microphones.
 	weakPieces = 8
-	// minNations is the number of nations whose sensors a finding needs where the accord names no watchers. It is 2e+2,
-	// for the local fault bound e = 1.
+	// minNations is the number of nations whose sensors a finding needs where the accord names no watchers. It is 2e+2
+	// with e = 1, where e is the number of lying nations that a finding must tolerate.
 	minNations = 4
 )
 

@@ -35,8 +35,8 @@ type field struct {
 	microphones []feed.Microphone
 	radars      []feed.Radar
 	stops       []treaty.Stop  // the middle of each kilometre
-	world       *feed.Scenario // the simulation's settings for noise, clocks and air
-	docket      *treaty.Docket // the parties' notices: known to be none, so no notice excuses a shot
+	world       *feed.Scenario // the settings for sensor noise, clock errors and the atmosphere
+	docket      *treaty.Docket // the parties' notices; known to be empty, so no notice excuses a shot
 	rng         *rand.Rand
 }
 
@@ -102,7 +102,7 @@ func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	return members
 }
 
-// shot is one simulated shot of a weapon. The method playOne stores its result in the field count.
+// shot is one simulated shot of a weapon. playOne stores the shot's result in `count`.
 type shot struct {
 	feed.Shot
 	stretch, weapon int // indices in Report.Stretches and trial.Weapons
@@ -113,7 +113,7 @@ type shot struct {
 	count           trial.Count
 }
 
-// beside returns the position km along the line and leftM metres to its left.
+// beside returns the position that lies `km` kilometres along the line, and leftM metres to the left of the line.
 func (f *field) beside(km, leftM float64) treaty.Position {
 	i := min(int(km), len(f.stops)-1)
 	stop, aheadKm := f.stops[i], km-float64(i)-0.5
@@ -123,7 +123,7 @@ func (f *field) beside(km, leftM float64) treaty.Position {
 	return p
 }
 
-// drawShots generates count random shots of each weapon, spread evenly over the line from fromKm to toKm.
+// drawShots generates `count` random shots of each weapon, spread evenly over the line from fromKm to toKm.
 func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots []shot) {
 	part := (toKm - fromKm) / float64(count)
 	for i := range count {
@@ -139,10 +139,11 @@ func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots [
 
 // drawShot generates a random shot beside the part of the line that begins at fromKm and is lengthKm long. If the
 // accord allows that shot, as in an exercise zone, drawShot tries again, and gives up after a few tries. Where the
-// accord exempts air defence, it also rejects rifle shots, because no sensor can then attribute them.
+// accord exempts air defence, fire names a party only if its round is tracked or heard to land. No sensor does that for
+// a bullet, so drawShot rejects rifle shots there too.
 //
-// The shot gets a point of impact beyond the line in three cases: the accord exempts air defence, there are radars, or
-// the weapon may be too far away to be heard.
+// The shot gets a point of impact beyond the line in any of three cases: the accord exempts air defence, there are
+// radars, or the weapon may be too far away to be heard.
 func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok bool) {
 	const tries = 8
 	for range tries {
@@ -239,7 +240,8 @@ func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone
 	return near
 }
 
-// radarsInRange filters radars, in place, to those that may detect a round fired from at.
+// radarsInRange filters the given radars, in place, to those that may detect a projectile fired from the given
+// position.
 func radarsInRange(radars []feed.Radar, at treaty.Position) []feed.Radar {
 	const reachM = 50_000
 	return slices.DeleteFunc(radars, func(r feed.Radar) bool {

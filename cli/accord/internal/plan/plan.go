@@ -19,7 +19,8 @@ import (
 
 // Config holds the accord, the sensor layout and the options of a plan.
 type Config struct {
-	// Accord may be a template without members. Its watchers and the nations in Sensors then stand in as members.
+	// Accord may be a template without members. The template's watchers and the nations in Sensors then stand in as
+	// members.
 	Accord  *treaty.Accord
 	Sensors *Sensors
 	// At is when the shots are fired, which selects the lines and clauses in force.
@@ -41,7 +42,7 @@ type Report struct {
 	WeaponRadars int       `json:"weapon_radars"`
 	Km           int       `json:"km"`
 	Stretches    []Stretch `json:"stretches"`
-	// Weapons sums all stretches.
+	// Weapons holds each weapon's results, summed over all stretches.
 	Weapons []WeaponCount `json:"weapons"`
 	Advice  []Advice      `json:"advice"`
 	Reach   []Reach       `json:"reach"`
@@ -69,13 +70,15 @@ type Stretch struct {
 	watch treaty.Watch
 }
 
-// Trust describes how many lying nations a stretch withstands. Resilience is its local fault bound e. Invent and Hide
-// are the fewest nations that together can invent or hide a breach there. Hide is 0 if so few watchers have microphones
-// that no finding is possible.
+// Trust describes how many lying nations a stretch withstands.
 type Trust struct {
+	// Resilience is the stretch's local fault bound e.
 	Resilience int `json:"resilience"`
-	Invent     int `json:"invent"`
-	Hide       int `json:"hide"`
+	// Invent is the smallest number of nations that together can invent a breach in the stretch.
+	Invent int `json:"invent"`
+	// Hide is the smallest number of nations that together can hide a breach in the stretch. It is 0 if so few watchers
+	// have microphones that no finding is possible.
+	Hide int `json:"hide"`
 }
 
 // WeaponCount counts the outcomes of one weapon's shots.

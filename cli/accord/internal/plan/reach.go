@@ -105,8 +105,8 @@ func (r *Report) measureReach(ctx context.Context) error {
 	return nil
 }
 
-// playDistances simulates the shots, and counts their results by distance behind the line. The field stretch of each
-// shot is reused here as an index into km, the list of distances.
+// playDistances simulates the shots, and counts their results by distance behind the line. `km` lists the distances.
+// Here each shot's `stretch` field holds an index into `km`, instead of the index of a stretch.
 func (f *field) playDistances(ctx context.Context, step string, shots []shot, km []float64) ([]Distance, error) {
 	if err := f.play(ctx, step, shots); err != nil {
 		return nil, err
@@ -119,9 +119,9 @@ func (f *field) playDistances(ctx context.Context, step string, shots []shot, km
 	return slices.DeleteFunc(distances, func(d Distance) bool { return d.Shots == 0 }), nil
 }
 
-// moreRadars returns the weapon radars to add, so that in each stretch e+2 watchers each have a radar every radarKm.
-// With that many, e watchers may lie or fail, and one more may miss the shell. Watchers that already have radars in the
-// stretch are preferred.
+// moreRadars returns the weapon radars to add, so that in each stretch e+2 watchers each have a radar every radarKm. A
+// shell is then still tracked if e watchers lie or fail, and one more misses the shell. Watchers that already have
+// radars in the stretch are preferred.
 func (r *Report) moreRadars() (added []feed.Radar) {
 	const behindM = 6000
 	f := r.field

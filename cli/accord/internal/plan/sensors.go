@@ -89,8 +89,8 @@ func letters(s string) string {
 	}, s)
 }
 
-// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier. A nation is
-// written as its code or as its name in members. Without members every code is accepted.
+// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier. A nation is written
+// as its code or as its name in `members`. If `members` is empty, every code is accepted.
 func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	if err := textio.Foreign(b); err != nil || bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		return nil, errors.New("this is not a text file: open it in a spreadsheet program and save the sheet as CSV")

@@ -53,7 +53,8 @@ func projection(stops []treaty.Stop) svgmap.Projection {
 	return p
 }
 
-// SVG returns a map of the microphones, the shots and the advice, above a chart of the results along the line.
+// SVG returns a map of the microphones, the shots and the proposed extra sensors, above a chart of the results along
+// the line.
 func (r *Report) SVG() []byte {
 	d := new(drawing)
 	c := svgmap.New(projection(r.field.stops))

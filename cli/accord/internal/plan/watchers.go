@@ -13,8 +13,8 @@ import (
 // farMm is the distance from the line beyond which a microphone hears none of the shots.
 const farMm = 25_000_000
 
-// countMicrophones counts each nation's microphones in each stretch, and fills in each stretch's field Trust. It warns
-// of sensors that attribution will ignore, and fails if no microphone is near the line.
+// countMicrophones counts each nation's microphones in each stretch, and fills in each stretch's `Trust` field. It
+// warns of sensors that attribution will ignore, and fails if no microphone is near the line.
 func (r *Report) countMicrophones() error {
 	f, a := r.field, r.field.net.Accord
 	var far, foreign []treaty.SensorID
