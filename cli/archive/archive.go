@@ -41,7 +41,7 @@ const width = 256 // entries or hashes in a full tile
 // ErrWrong means that the ledger contradicts itself, its signatures or the rules.
 var ErrWrong = errors.New("the ledger differs from the one that its nations signed")
 
-// Source returns the file at a path, of at most limit bytes.
+// Source returns the content of the file at `path`. The content may have at most `limit` bytes.
 type Source func(ctx context.Context, path string, limit int) ([]byte, error)
 
 // Folder returns a Source that reads a saved ledger, or an accord's folder in a node's archive.
@@ -111,8 +111,8 @@ type Summary struct {
 	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
-	// PostQuantum describes the checkpoint with ML-DSA-44 cosignatures, which covers the ledger's entries up to its
-	// size. Protected is the summary of only those entries, or nil if there are none.
+	// PostQuantum describes the checkpoint with ML-DSA-44 cosignatures, which may cover only the first part of the
+	// ledger. Protected is the summary of only the entries that this checkpoint covers, or nil if there are none.
 	PostQuantum     *offline.Protection `json:"post_quantum"`
 	Protected       *Summary            `json:"-"`
 	PostQuantumNote []byte              `json:"-"`
@@ -206,7 +206,7 @@ func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) 
 	return signed.Tree.N, nil
 }
 
-// bundle returns the file of ledger entries at path. It uses the copy in the folder c.Into if there is one. fresh
+// bundle returns the file of ledger entries at path. It uses the copy in the folder c.Into if there is one. `fresh`
 // reports whether the file was fetched from c.From instead.
 func (c *Config) bundle(ctx context.Context, path string) (b []byte, fresh bool, err error) {
 	if c.Into != "" {
@@ -219,7 +219,7 @@ func (c *Config) bundle(ctx context.Context, path string) (b []byte, fresh bool,
 	return b, true, err
 }
 
-// split returns the n entries of a bundle, in which each has a two-byte length prefix.
+// split returns the n entries of a bundle, which is a file in which each entry has a two-byte length prefix.
 func split(b []byte, n int) ([][]byte, error) {
 	var out [][]byte
 	for range n {

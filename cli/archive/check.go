@@ -18,7 +18,7 @@ type checker struct {
 	state  *tally.State // nil if the verdicts cannot be recomputed
 	due    [][]byte     // the entries that the tally derived from the last record, which must come next in the ledger
 	signed []*treaty.Signed
-	at     []int64 // the ledger index of each record in signed
+	at     []int64 // the ledger index of each record in `signed`
 }
 
 func newChecker(net *treaty.Network) *checker {

@@ -24,12 +24,13 @@ const (
 type protector struct {
 	log        *postquantum.Log // nil if the accord lists too few ML-DSA-44 keys
 	note       []byte
-	checkpoint *postquantum.Checkpoint // nil if there is no note
+	checkpoint *postquantum.Checkpoint // nil if the ledger has no post-quantum checkpoint
 	result     *offline.Protection
 	covered    *Summary // summary of the entries under the checkpoint; nil until all are read
 }
 
-// newProtector verifies note, the signed post-quantum checkpoint of net's log. note may be nil.
+// newProtector returns a protector for the log of `net`. It verifies `note`, that log's signed post-quantum checkpoint,
+// which may be nil.
 func newProtector(net *treaty.Network, note []byte) (*protector, error) {
 	log, err := postquantum.NewLog(net)
 	switch {

@@ -36,7 +36,7 @@ func (r untagged) Wrap(fileKey []byte) ([]*age.Stanza, error) {
 }
 
 // anonymous returns a list of age recipients that hides both the identity and the number of the real recipients in
-// told. It adds random decoy keys until the list has the given number of recipients, and shuffles the list.
+// `told`. It adds random decoy keys until the list has the given number of recipients, and shuffles the list.
 func anonymous(told []age.Recipient, number int) ([]age.Recipient, error) {
 	var out []age.Recipient
 	for _, r := range told {

@@ -145,9 +145,9 @@ func fileHash(path string) (treaty.Hash, error) {
 	return treaty.Hash(h.Sum(nil)), term.BadInput(err)
 }
 
-// signAnswer gives a government's answer a sequence number, and signs it. The number exceeds both the argument after
-// and the last number in dir's answersFile. The number is synced to disk before the signature is returned, so that no
-// number is used twice.
+// signAnswer gives a government's answer a sequence number, and signs it. The number exceeds both `after` and the last
+// number in dir's answersFile. The number is synced to disk before the signature is returned, so that no number is used
+// twice.
 func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.Answer) (treaty.Nation, []byte, error) {
 	nation, key, err := keys.GovernmentSigner(dir, agent, net)
 	if err != nil {
@@ -173,7 +173,7 @@ func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.
 	} else {
 		lines = nil
 	}
-	// Capping the argument after prevents overflow. SignAnswer rejects a number as large as the cap.
+	// Cap `after`, so that adding 1 cannot overflow. SignAnswer rejects a number as large as the cap.
 	a.Number = max(last, min(after, 1<<62)) + 1
 	a.Number = max(a.Number, uint64(max(0, a.Time.Std().Unix())))
 	raw, err := treaty.SignAnswer(net, nation, key, a)

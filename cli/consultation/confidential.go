@@ -115,7 +115,8 @@ func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// consultationRead shows the confidential measures of another government.
+// consultationRead shows the measures that another government has disclosed in confidence with its answer to a
+// consultation.
 func consultationRead(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "keys", "founding"), term.ArgCount(c, 1, 1, "the file with another government's confidential measures")); err != nil {
 		return term.BadInput(err)

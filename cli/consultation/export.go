@@ -97,8 +97,8 @@ type collector struct {
 }
 
 // collect fetches a consultation with its proofs. If the consultation continues one from the previous accord, it
-// fetches that one too. policy lists the keys that must have signed the checkpoint; if it is nil, collect uses the
-// node's policy.
+// fetches that one too. `policy` lists the keys that must have signed the checkpoint; if `policy` is nil, collect uses
+// the node's policy.
 func collect(
 	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte,
 ) (d *offline.Dossier, err error) {
@@ -112,8 +112,9 @@ func collect(
 	if err != nil {
 		return nil, err
 	}
-	// Fetch in this order: the ledger's hourly counts (treaty.HourlyCount), the consultation's entries, the checkpoint.
-	// The ledger keeps growing, so this order ensures that each response covers everything fetched before it.
+	// Fetch in this order: the ledger's hourly counts (treaty.HourlyCount, the entries that prove a list complete), the
+	// consultation's entries, the checkpoint. The ledger keeps growing, so this order ensures that each response covers
+	// everything fetched before it.
 	counts, err := k.counts(func(last treaty.Time) treaty.Time {
 		return min(v.OpenedAt-1, offline.InquiriesSince(k.net.Accord, last))
 	})
@@ -295,8 +296,8 @@ func (k *collector) record(collection string, id treaty.Hash) (p offline.Proven,
 	return p, err
 }
 
-// breaches fetches the verdicts that met a trigger. told is the consultation's entry that reports the trigger, and
-// before is that entry's ledger index. The verdicts are the breaches of the trigger's clauses that were neither
+// breaches fetches the verdicts that met a trigger. `told` is the consultation's entry that reports the trigger, and
+// `before` is that entry's ledger index. The verdicts are the breaches of the trigger's clauses that were neither
 // superseded nor withdrawn at that index. offline.VerifyConsultation later checks that the set is exact.
 func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []offline.Proven, err error) {
 	g := told.Grounds

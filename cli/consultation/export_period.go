@@ -17,8 +17,8 @@ import (
 const maxPeriod = 100_000
 
 // period fetches all verdicts since the start of a consultation's period (offline.PeriodStart), with the nations'
-// reports of harm and the parties' replies. until is the ledger index of the last treaty.HourlyCount in d. The result
-// is nil if there are more than maxPeriod verdicts.
+// reports of harm and the parties' replies. `until` is the ledger index of the last hourly count (treaty.HourlyCount)
+// in d. The result is nil if there are more than maxPeriod verdicts.
 func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint64) (p *offline.PeriodProof, err error) {
 	p, since := new(offline.PeriodProof), uint64(0)
 	// If the consultation continues one from the previous accord, its period began before this ledger did, and all of
@@ -75,8 +75,9 @@ func (k *collector) verdictEntry(v *view.Verdict) ([]byte, error) {
 	return p.Entry, err
 }
 
-// periodStart fetches a treaty.HourlyCount from before the start of a consultation's period (offline.PeriodStart). It
-// returns nil if the ledger has no such count. The argument entry is the consultation's first ledger entry.
+// periodStart fetches an hourly count (a ledger entry with running hashes of the tally's output) from before the start
+// of a consultation's period (offline.PeriodStart). It returns nil if the ledger has no such count. `entry` is the
+// consultation's first ledger entry.
 func (k *collector) periodStart(entry []byte) (count *offline.Proven, index uint64, err error) {
 	first, _, _, err := treaty.PeekConsultation(entry)
 	if err != nil {
@@ -125,7 +126,8 @@ func (k *collector) filings(replies []view.Reply) (records []offline.Proven, err
 	return records, nil
 }
 
-// eachVerdict calls more for the verdicts below a ledger index, newest first, until it returns false.
+// eachVerdict calls `more` for each verdict whose ledger index is below `before`, newest first, until `more` returns
+// false.
 func (k *collector) eachVerdict(before uint64, more func(view.Verdict) bool) error {
 	bar, read := term.NewDisplay(k.c.App.ErrWriter), 0
 	defer bar.Close()

@@ -20,8 +20,9 @@ import (
 // verdicts that withdraw or supersede its breaches.
 
 // counts fetches two hourly counts and the entries between them. An hourly count is a ledger entry with which a list of
-// earlier entries can be checked for completeness. One is the ledger's last count, whose time is t. The other is from
-// no later than since(t). The result is nil if the node cannot serve counts, as under rules 0.
+// earlier entries can be checked for completeness. The later count is the ledger's last. The callback `since` receives
+// that count's time, and returns the latest acceptable time for the earlier count. The result is nil if the node cannot
+// serve counts, as under rules 0.
 func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Complete, error) {
 	// The parameter "hours" counts back from the ledger's last hourly count, whose time is known only from a response.
 	// So ask for one hour first, and then for as many hours as needed.
@@ -83,9 +84,9 @@ func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness
 	return p, nil
 }
 
-// withRecent extends events, the node's list of the ledger indexes of the entries of consultation id. It appends the
-// entries that became FINAL after the node sent that list. The slice after holds the ledger's entries from index
-// count+1 on.
+// withRecent extends `events`, the node's list of the ledger indexes of a consultation's entries. It appends the
+// indexes of the consultation's entries that became FINAL after the node sent that list. `after` holds all ledger
+// entries that follow the index `count`.
 func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) []uint64 {
 	for i, e := range after {
 		index := count + 1 + uint64(i)
@@ -160,9 +161,9 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 	return related, harm, nil
 }
 
-// inThisAccord translates the ids of withdrawn verdicts. If a verdict belongs to an earlier accord, its id is replaced
-// with the id of the verdict that supersedes it under this accord. Such a verdict is omitted if the node lacks the
-// earlier accord's ledger.
+// inThisAccord maps the ids of withdrawn verdicts to ids in this accord's ledger. The id of an earlier accord's verdict
+// is replaced with the id of the verdict that supersedes it under this accord. If the node lacks the earlier accord's
+// ledger, that id is omitted.
 func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, err error) {
 	if k.net.Accord.Follows.IsZero() {
 		return withdrawn, nil

@@ -13,8 +13,8 @@ import (
 )
 
 // consultationNamed returns the consultation id that the argument gives, directly or as an exported folder. For a
-// folder it prints the question to the signer. The folder must verify under net, so that a government cannot be tricked
-// into answering a different question from the one on the folder's page.
+// folder it prints the question to the signer. The folder must verify under `net`, so that a government cannot be
+// tricked into answering a different question from the one on the folder's page.
 func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error) {
 	arg := c.Args().First()
 	if info, err := os.Stat(arg); err != nil || !info.IsDir() {

@@ -57,7 +57,7 @@ func (l *ledger) open(note []byte) (tree tlog.Tree, signed treaty.Time, err erro
 func (l *ledger) state() (size uint64, signers int, signed treaty.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	// not counting the log's own signature
+	// Count the signature lines, except the log's own signature.
 	return uint64(l.tree.N), max(0, strings.Count(string(l.note), "\n\u2014 ")-1), l.signed
 }
 
@@ -135,7 +135,7 @@ func (l *ledger) holding(ctx context.Context, index uint64) (tlog.Tree, []byte, 
 	return tree, note, err
 }
 
-// check returns an error unless the ledger has entry at index.
+// check returns an error unless the ledger holds the given entry at the given index.
 func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 	tree, _, err := l.holding(ctx, index)
 	if err != nil {

@@ -12,16 +12,17 @@ import (
 	"truceline/treaty"
 )
 
-// Memory persists the largest checkpoint seen so far. Seen is the stored checkpoint, or nil. Remember, which may be
-// nil, stores a new checkpoint. Its argument other is true if the new checkpoint conflicts with the stored one, which
-// proves a fork.
+// Memory persists the largest checkpoint seen so far.
 type Memory struct {
-	Seen     []byte
+	// Seen is the stored checkpoint, or nil.
+	Seen []byte
+	// Remember stores a new checkpoint, and may be nil. `other` is true if the new checkpoint conflicts with the stored
+	// one, which proves a fork.
 	Remember func(checkpoint []byte, other bool) error
 }
 
 // MemoryIn returns a Memory that stores the checkpoint in the given file. A conflicting checkpoint is stored under the
-// same name plus ".other". address is the node's address, which appears in the advice printed after a fork.
+// same name plus ".other". `address` is the node's address, which appears in the advice printed after a fork.
 func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 	if m.Seen, err = durable.ReadFile(file, treaty.MaxCheckpointNote); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return m, term.BadInput(err)
@@ -36,7 +37,7 @@ func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 	return m, nil
 }
 
-// Follow fetches a node's latest checkpoint. It checks that the checkpoint is signed as policy requires, and extends
+// Follow fetches a node's latest checkpoint. It checks that the checkpoint is signed as `policy` requires, and extends
 // the one in m.
 func Follow(ctx context.Context, node Reader, policy []byte, m Memory) (checkpoint []byte, err error) {
 	l, err := newLedger(node, policy, m)

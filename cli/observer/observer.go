@@ -44,7 +44,7 @@ type Node interface {
 // Config holds the arguments of New.
 type Config struct {
 	Net      *treaty.Network
-	Founding []byte // the founding document; if nil, the node's is verified and served
+	Founding []byte // the founding document; if nil, the node's copy is fetched, verified and served
 	Node     Node
 	Address  string // the node's URL, for messages and redirects
 	Memory
@@ -184,8 +184,8 @@ func codeOf(err error) int {
 	return said.Code()
 }
 
-// refuse prefixes err with the argument what, which names the thing that was being verified. If err is a verification
-// failure, refuse also records the error for the Report.
+// refuse prefixes err with `what`, which names the thing that was being verified. If err is a verification failure,
+// refuse also records the error for the Report.
 func (p *Page) refuse(what string, err error) error {
 	err = fmt.Errorf("%s: %w", what, err)
 	if !isInvalid(err) {

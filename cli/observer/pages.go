@@ -102,7 +102,7 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 	p.render(w, r, func(site *page.Site, request *page.Request) (*page.Page, error) { return site.Dossier(request, d) })
 }
 
-// verifier serves the list of verified verdicts.
+// verifier serves the page on which a reader verifies verdicts in the browser.
 func (p *Page) verifier(w http.ResponseWriter, r *http.Request) {
 	p.render(w, r, (*page.Site).Verifier)
 }

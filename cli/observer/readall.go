@@ -17,12 +17,14 @@ import (
 // Whole is the progress of reading the entire ledger. Reading every entry is the only way to detect that a node
 // withholds a verdict, because no inclusion proof can show that.
 type Whole struct {
-	Read int64 `json:"read"` // the number of entries read so far; the field Of is the total
-	Of   int64 `json:"of"`
+	Read int64 `json:"read"` // the number of entries read so far
+	// Of is the total number of entries.
+	Of int64 `json:"of"`
 	// Until is the signing time of the last checkpoint whose entries were all read and compared with the node's list of
-	// verdicts. It is zero before the first comparison. Verdicts counts the verdicts in the 24 hours before Until.
-	Until    treaty.Time `json:"until,omitzero"`
-	Verdicts int         `json:"verdicts"`
+	// verdicts. It is zero before the first comparison.
+	Until treaty.Time `json:"until,omitzero"`
+	// Verdicts counts the verdicts in the 24 hours before Until.
+	Verdicts int `json:"verdicts"`
 }
 
 // reading is the state of ReadAll.
@@ -96,7 +98,7 @@ func (p *Page) readNew(ctx context.Context) (size uint64, signed treaty.Time, er
 }
 
 // compareList checks that the first page of the node's list of verdicts omits none of the verdicts that were read from
-// the ledger's first size entries. It then updates the progress.
+// the ledger's first `size` entries. It then updates the progress.
 func (p *Page) compareList(ctx context.Context, size uint64, signed treaty.Time) error {
 	b, err := p.cfg.Node.Get(ctx, "/v1/verdicts?limit=100", maxAnswer)
 	if err != nil {
@@ -123,8 +125,7 @@ func (p *Page) compareList(ctx context.Context, size uint64, signed treaty.Time)
 }
 
 // reportOmitted records a verification failure for each verdict that is in the ledger, but missing from one page of the
-// node's list. The page should cover the ledger indexes from its oldest verdict up to, but not including, the argument
-// below.
+// node's list. The page should cover the ledger indexes from its oldest verdict up to, but not including, `below`.
 func (p *Page) reportOmitted(list *view.VerdictList, below uint64) {
 	shown, last := map[treaty.Hash]bool{}, uint64(0)
 	for _, v := range list.Verdicts {

@@ -185,7 +185,7 @@ func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
 		}
 		err = p.record(r.Context(), &v.Records[i])
 	}
-	// A public log has no record of the incident's proposal, so its id is taken from the verdicts.
+	// A public log has no record of the incident's proposal, so the incident's id is taken from the verdicts.
 	if v.ID = (treaty.Hash{}); len(v.Records) > 0 && v.Records[0].Incident != nil {
 		v.ID = v.Records[0].ID
 	} else if p.cfg.Net.IsPublicLog() && len(v.Verdicts) > 0 {

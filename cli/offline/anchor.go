@@ -6,9 +6,9 @@ import (
 	"truceline/treaty"
 )
 
-// VerifyAnchored verifies a verdict of an earlier accord using only the keys of the later accord net. It checks that a
-// quorum of net's nations signed an anchor, which states the final size and root of the earlier accord's log. It then
-// checks that the verdict is in that log.
+// VerifyAnchored verifies a verdict of an earlier accord using only the keys of the later accord `net`. It checks that
+// a quorum of that accord's nations signed an anchor, which states the final size and root of the earlier accord's log.
+// It then checks that the verdict is in that log.
 func VerifyAnchored(entry []byte, p *treaty.AnchorProof, net *treaty.Network) (*Verified, error) {
 	anchored, by, _, err := treaty.PeekAnchored(p.Entry)
 	if err != nil {

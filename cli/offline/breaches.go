@@ -31,8 +31,8 @@ func (b *Breach) setFate(fate standing.Entry) {
 }
 
 // breaches returns the breaches of an exported consultation, whose entries must be verified already. It verifies the
-// export's related verdicts and reports of harm. The argument before is the previous accord's consultation, or nil. The
-// status of its breaches is updated too, because this accord may have annulled them.
+// export's related verdicts and reports of harm. `before` is the previous accord's consultation, or nil. The status of
+// the breaches in `before` is updated too, because this accord may have annulled them.
 func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	out, withdrawn := []Breach{}, map[treaty.Hash]bool{}
 	var verdicts standing.Set

@@ -23,7 +23,7 @@ type Completeness struct {
 	// Between holds the entries that the tally derived between the hourly counts Since and Until, other than verdicts.
 	Between [][]byte
 	Until   Proven
-	// After are all entries after Until.
+	// After holds all ledger entries that follow the hourly count in `Until`.
 	After [][]byte
 }
 
@@ -61,8 +61,8 @@ func (c *checked) complete(d *Dossier, size uint64) error {
 	return nil
 }
 
-// checkCompleteness checks that the proof p covers the ledger from the consultation's first entry, whose index is
-// opened, up to the given ledger size.
+// checkCompleteness checks that the proof p covers the ledger from the consultation's first entry up to the given
+// ledger size. `opened` is the ledger index of that first entry.
 func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error {
 	var running treaty.RunningCount
 	if p.Since != nil {
@@ -100,9 +100,9 @@ func (c *checked) hourlyCount(p Proven) (index uint64, count *treaty.HourlyCount
 	return index, count, err
 }
 
-// endsWith reports whether the ledger ends with exactly the entries in the slice after. They must directly follow
-// first, a verified entry at the given index. The check recomputes the checkpoint's root. The caller has checked the
-// number of entries.
+// endsWith reports whether the ledger ends with exactly the entries in `after`. They must directly follow `first`, a
+// verified entry at the given index. The check recomputes the checkpoint's root. The caller has checked the number of
+// entries.
 func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 	_, texts, _, err := splitProof(first.Proof)
 	if err != nil {
@@ -115,7 +115,7 @@ func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
 		}
 	}
 	leaves := append([][]byte{first.Entry}, after...)
-	// root returns the hash of the subtree [lo, hi). The hashes of subtrees to the left of index come from the
+	// root returns the hash of the subtree [lo, hi). The hashes of subtrees to the left of `index` come from the
 	// inclusion path. The path's last hash is the one nearest to the tree's root.
 	var root func(lo, hi uint64, path []tlog.Hash) tlog.Hash
 	root = func(lo, hi uint64, path []tlog.Hash) tlog.Hash {

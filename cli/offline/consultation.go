@@ -32,12 +32,12 @@ type Told struct {
 // contain its digest.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
-	Told                       []Told   // in the ledger's order
+	Told                       []Told   // the consultation's own entries, in the ledger's order
 	Answers                    []Proven // the records that deliver the governments' answers
 	// Related holds the verdicts that supersede one of the breaches, or that one of the breaches superseded. Harm holds
 	// the nations' reports of the harm that the breaches did.
 	Related, Harm []Proven
-	// Complete proves that the field Told lacks no entry. It is nil in exports by earlier versions, and under rules 0.
+	// Complete proves that `Told` lacks no entry. It is nil in exports by earlier versions, and under rules 0.
 	Complete *Completeness
 	// Period proves the verdicts about both parties during the consultation's period. It is nil in exports from before
 	// version 1.1, and is ignored if Complete is nil.
@@ -87,9 +87,9 @@ type Consulted struct {
 	Breaches  []Breach    `json:"breaches"` // those that met a trigger or were withdrawn, each once
 	// Before is the previous accord's consultation that this one continues, or nil.
 	Before *Consulted `json:"before,omitempty"`
-	// Inquiries holds the inquiries that produced any of the exported verdicts. Other is the latest consultation about
-	// the other party, or nil.
-	Inquiries   []Decided          `json:"inquiries,omitempty"`
+	// Inquiries holds the inquiries that produced any of the exported verdicts.
+	Inquiries []Decided `json:"inquiries,omitempty"`
+	// Other is the latest consultation about the other party, or nil.
 	Other       *OtherConsultation `json:"other_consultation,omitempty"`
 	PostQuantum *Protection        `json:"post_quantum"`
 	// Grounds describes the breaches that met the most recent trigger. It is nil if no trigger was met.
@@ -106,9 +106,9 @@ type Answered struct {
 	Nation treaty.Nation `json:"nation"`
 	treaty.Answer
 	Record treaty.Hash `json:"record"`
-	// Received is the ledger time at which the answer arrived. Late reports whether the consultation had no open round
-	// of answers at that time. Under rules 0 the ledger records neither fact, and Received is the time in the record of
-	// the nation that delivered the answer.
+	// Received is the ledger time at which the answer arrived. Late reports whether the consultation was not asking the
+	// governments for answers at that time. Under rules 0 the ledger records neither fact, and Received is the time in
+	// the record of the nation that delivered the answer.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
 	// Current reports whether this is the government's latest answer, and the governments have not been asked again
@@ -265,9 +265,9 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	return out, nil
 }
 
-// verifyPredecessor verifies d, a consultation under the previous accord. The argument began is the first entry of the
-// consultation that continues d under the trusted accord next. No link is needed, because next contains its
-// predecessor's digest.
+// verifyPredecessor verifies d, a consultation under the previous accord. `next` is the trusted accord that followed.
+// `began` is the first entry of the consultation that continues d under `next`. No link is needed, because `next`
+// contains its predecessor's digest.
 func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
 	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
 	if err != nil {
@@ -330,7 +330,7 @@ func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Con
 }
 
 // checkGrounds checks that the given verdicts are exactly the breaches that met a trigger, according to the
-// consultation's entry c. The argument at is that entry's ledger index.
+// consultation's entry c. `at` is that entry's ledger index.
 func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
 	g := c.Grounds
 	if g == nil {
@@ -370,8 +370,8 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 }
 
 // checkAnswers verifies the governments' signatures on the answers. It also checks that every answer that the
-// consultation's last entry names is present. The argument told is that entry's ledger index. The map received gives,
-// for the id of an answer's record, the consultation's entry that reports the answer.
+// consultation's last entry names is present. `told` is that entry's ledger index. `received` maps the id of an
+// answer's record to the consultation's entry that reports the answer.
 func (out *Consulted) checkAnswers(
 	records []Proven, last *treaty.Consultation, told uint64, received map[treaty.Hash]*treaty.Consultation,
 	under *checked,

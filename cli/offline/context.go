@@ -70,7 +70,7 @@ func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 	return list, nil
 }
 
-// other returns the latest consultation about the opponent of the party own, or nil. It prefers the entries in
+// other returns the latest consultation about the opponent of the party `own`, or nil. It prefers the entries in
 // d.Complete, which must be verified already. It uses d.Other only if those entries include no such consultation.
 func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error) {
 	var entries [][]byte

@@ -28,11 +28,12 @@ type Covered struct {
 	// DenseHours gives, for each 10 km piece of the line, the number of hours in which fire was too dense to judge. It
 	// is nil if there were no such hours.
 	DenseHours []int `json:"too_dense_hours,omitempty"`
-	// PostQuantum is the result of checking the post-quantum proof. The method Protect sets it.
+	// PostQuantum is the result of checking the post-quantum proof. [Covered.Protect] sets it.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
-	// Note is the cosigned checkpoint. The field end is the ledger index after the last record.
+	// Note is the cosigned checkpoint.
 	Note []byte `json:"-"`
-	end  uint64
+	// end is the ledger index after the last record.
+	end uint64
 }
 
 // CoveredClass gives, for each 10 km piece of the line, the number of hours in which fire of one class would have been

@@ -75,8 +75,8 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	return h, nil
 }
 
-// follow returns the successor that the links prove for the accord last, or nil if there are no links. The result sure
-// reports whether that accord's ledger names the successor, and not only its governments.
+// follow returns the successor of the accord `last` that the links prove, or nil if there are no links. `sure` is true
+// if the ledger of `last` names the successor, and false if only the governments' signatures do.
 func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, sure bool, err error) {
 	var confirmed, other []*treaty.Network
 	for _, l := range links {

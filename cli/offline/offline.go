@@ -171,7 +171,7 @@ func (p *policyFile) checkCanonical(b []byte, accord treaty.Hash, epoch uint32) 
 }
 
 // signers counts the nations that have cosigned a proof's checkpoint. Every signature must be valid and from a key in
-// the policy, and all base64 must be canonical. at is the lower median of the signatures' timestamps, which Byzantine
+// the policy, and all base64 must be canonical. `at` is the lower median of the signatures' timestamps, which Byzantine
 // nations cannot move outside the range of the honest ones.
 func signers(proof []byte, p *policyFile) (count int, at string, err error) {
 	_, texts, checkpoint, err := splitProof(proof)
@@ -203,8 +203,8 @@ func splitProof(proof []byte) (index uint64, hashes []string, checkpoint string,
 	return index, lines[2:], checkpoint, nil
 }
 
-// cosigned is like the function signers, but takes a checkpoint without an inclusion proof. The argument texts holds
-// further base64 strings that must be in canonical form.
+// cosigned is like `signers`, but takes a checkpoint without an inclusion proof. `texts` holds further base64 strings
+// that must be in canonical form.
 func cosigned(checkpoint string, texts []string, p *policyFile) (count int, at string, err error) {
 	body, signatures, ok := strings.Cut(checkpoint, "\n\n")
 	if !ok || strings.Count(body, "\n") != 2 {

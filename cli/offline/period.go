@@ -12,12 +12,12 @@ import (
 	"truceline/treaty"
 )
 
-// PeriodProof is a proof that an exported consultation includes all verdicts since before the consultation's period
-// began (see PeriodStart). The exporter therefore cannot omit either party's breaches. The proof extends the export's
-// Completeness.
+// PeriodProof is a proof that an exported consultation includes all verdicts from a time before the consultation's
+// period began (see PeriodStart) onwards. The exporter therefore cannot omit either party's breaches. The proof extends
+// the export's Completeness.
 type PeriodProof struct {
-	// Since is a treaty.HourlyCount from before the period, from which the list of verdicts is checked for
-	// completeness. A nil value stands for the beginning of the ledger.
+	// Since is an hourly count (a ledger entry; see Completeness) from before the period, from which the list of
+	// verdicts is checked for completeness. A nil value stands for the beginning of the ledger.
 	Since *Proven
 	// Verdicts are the entries of all verdicts between Since and Completeness.Until.
 	Verdicts [][]byte
@@ -29,8 +29,8 @@ type PeriodProof struct {
 // Period holds the facts that a PeriodProof proves.
 type Period struct {
 	From treaty.Time
-	// Verdicts include all those decided between From minus PeriodMargin and the checkpoint, and may include earlier
-	// ones.
+	// Verdicts includes every verdict that was decided between PeriodMargin before `From` and the checkpoint. It may
+	// include earlier verdicts too.
 	Verdicts []events.Judged
 	// Inquiries holds the inquiries that are still open at the checkpoint.
 	Inquiries []*treaty.Inquiry
@@ -44,7 +44,7 @@ const PeriodMargin = time.Hour
 
 // PeriodStart returns the start of a consultation's period: the time for which an export shows both parties' verdicts.
 // The period starts on the day on which the consultation opened or, if earlier, on the day from which its first trigger
-// counted breaches. The argument first is the consultation's first entry.
+// counted breaches. `first` is the consultation's first entry.
 func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	start := first.LedgerTime
 	if first.Grounds != nil {
@@ -53,7 +53,7 @@ func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	return max(treaty.DayOf(start), a.Founded)
 }
 
-// InquiriesSince returns a lower bound on the opening time of any inquiry that is still open at now.
+// InquiriesSince returns a lower bound on the opening time of any inquiry that is still open at `now`.
 func InquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
 	if a.Inquiries == nil {
 		return now
@@ -99,7 +99,7 @@ func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error
 }
 
 // countBefore verifies p, a ledger entry that holds a treaty.HourlyCount, and checks that the count is not later than
-// the time latest. If p is nil, it returns the empty count at the start of the ledger.
+// `latest`. If p is nil, it returns the empty count at the start of the ledger.
 func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCount, error) {
 	if p == nil {
 		return new(treaty.HourlyCount), nil

@@ -30,14 +30,15 @@ var ErrUnprotected = errors.New("no post-quantum proof")
 type Protection struct {
 	Protected bool   `json:"protected"`
 	Reason    string `json:"reason,omitempty"` // why Protected is false
-	// Checkpoint, Signers and Signed describe the checkpoint with the ML-DSA-44 cosignatures.
+	// Checkpoint is the size of the checkpoint with the ML-DSA-44 cosignatures. Signers is the number of nations that
+	// cosigned it, and Signed is the time of signing.
 	Checkpoint uint64 `json:"checkpoint_size,omitempty"`
 	Signers    int    `json:"signers,omitempty"`
 	Signed     string `json:"signed,omitempty"`
 	index      uint64 // the entry's ledger index, set by ProtectEntry
 }
 
-// Unprotected returns a Protection whose field Protected is false, with the formatted reason.
+// Unprotected returns a Protection that reports no post-quantum proof, with the formatted reason.
 func Unprotected(format string, args ...any) *Protection {
 	return &Protection{Reason: fmt.Sprintf(format, args...)}
 }
@@ -66,7 +67,7 @@ func (p *Protection) String() string {
 // noProof is the reason given when the accord has ML-DSA-44 keys but the export has no post-quantum proof.
 const noProof = "the export has none; export it again after the next hourly count"
 
-// withLog calls check with the ML-DSA-44 keys of a log, unless the accord has too few.
+// withLog calls `check` with the ML-DSA-44 keys of a log, unless the accord has too few.
 func withLog(net *treaty.Network, check func(*postquantum.Log) (*Protection, error)) (*Protection, error) {
 	log, err := postquantum.NewLog(net)
 	if errors.Is(err, postquantum.ErrNoKeys) {
@@ -81,8 +82,8 @@ func withLog(net *treaty.Network, check func(*postquantum.Log) (*Protection, err
 	return p, nil
 }
 
-// ProtectEntry finds the post-quantum proof of entry among proofs, and verifies it under net. If there is none, it
-// returns an unprotected result, not an error.
+// ProtectEntry finds the post-quantum proof of `entry` among `proofs`, and verifies it under `net`. If there is none,
+// it returns an unprotected result, not an error.
 func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protection, error) {
 	var proof []byte
 	if i := slices.IndexFunc(proofs, func(p []byte) bool { return postquantum.IsAbout(entry, p) }); i >= 0 {
@@ -103,8 +104,8 @@ func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protect
 }
 
 // ProtectTree verifies a consistency proof between an ordinary checkpoint and a checkpoint with ML-DSA-44 cosignatures.
-// The result is protected if the ML-DSA-44 checkpoint covers all entries whose index is less than end. The proof may be
-// nil.
+// The result is protected if the ML-DSA-44 checkpoint covers all entries whose index is less than `end`. The proof may
+// be nil.
 func ProtectTree(net *treaty.Network, checkpoint []byte, end uint64, proof []byte) (*Protection, error) {
 	return withLog(net.LogOf(checkpoint), func(log *postquantum.Log) (*Protection, error) {
 		if proof == nil {
@@ -166,8 +167,8 @@ func (v *Verified) RestOnPostQuantum() {
 	}
 }
 
-// protect checks the post-quantum proof of an exported consultation that is otherwise verified. The argument before is
-// the result for the previous accord's consultation, or nil.
+// protect checks the post-quantum proof of an exported consultation that is otherwise verified. `before` is the result
+// for the previous accord's consultation, or nil.
 func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, error) {
 	p, err := ProtectTree(net, d.Checkpoint, d.end(), d.PostQuantum)
 	if err == nil && p.Protected && before != nil && !before.PostQuantum.Protected {
@@ -205,9 +206,9 @@ func (d *Dossier) end() (end uint64) {
 	return end
 }
 
-// RestOnPostQuantum makes v report only what the post-quantum proof shows. v.Signed is the time up to which no entry is
-// missing, and is lowered to the time of the export's last treaty.HourlyCount. An attacker who breaks Ed25519 could
-// drop the entries after that count, and forge any signing time.
+// RestOnPostQuantum makes v report only what the post-quantum proof shows. In particular, it lowers v.Signed, the time
+// up to which no entry is missing, to the time of the export's last hourly count (see Completeness). The reason is that
+// an attacker who breaks Ed25519 could drop the entries after that count, and forge any signing time.
 func (v *Consulted) RestOnPostQuantum(d *Dossier) {
 	at := v.LastEntry
 	if d.Complete != nil {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// ParseIdentities parses a key file from age-keygen, or an OpenSSH private key. It calls passphrase if the file is
+// ParseIdentities parses a key file from age-keygen, or an OpenSSH private key. It calls `passphrase` if the file is
 // encrypted.
 func ParseIdentities(file []byte, passphrase func() ([]byte, error)) ([]age.Identity, error) {
 	if encrypted(file) {

@@ -197,7 +197,7 @@ func (r *folderReader) pair(name, ending string) offline.Proven {
 	}
 }
 
-// withDamage extends the verification error that is passed as failed. It names the first file in dir that was altered
+// withDamage adds a likely cause to the verification error `failed`: the name of the first file in dir that was altered
 // in transit, for example by a mail program. If there is no such file, it returns the error unchanged.
 func withDamage(failed error, dir string) error {
 	named := failed
@@ -247,8 +247,8 @@ func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
 	return entries
 }
 
-// since reads the file since.entry in a subfolder: the treaty.HourlyCount at which that subfolder's proof of
-// completeness begins. It returns nil if the file is absent.
+// since reads the file since.entry in a subfolder: the hourly count (a ledger entry; see treaty.HourlyCount) at which
+// that subfolder's proof of completeness begins. It returns nil if the file is absent.
 func (r *folderReader) since(dir string) *offline.Proven {
 	name := filepath.Join(dir, "since")
 	if !r.has(name + ".entry") {

@@ -94,7 +94,8 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 
 // Pages are the rendered pages of a folder.
 type Pages struct {
-	briefing, page []byte // page is nil if releases 1.0.0 and 1.1.0 would render it differently
+	// `page` (case.html) is nil if releases 1.0.0 and 1.1.0 would render it differently from each other
+	briefing, page []byte
 	// periodDir names the subfolder that holds both parties' verdicts. It is the constant periodDir if case.html shows
 	// those verdicts, and otherwise the constant eventsDir.
 	periodDir string
@@ -137,7 +138,7 @@ func format4Misleads(c *casepage.Case) bool {
 	return then.Harm != now.Harm || cmp.Compare(a.Breaches(), b.Breaches())*cmp.Compare(a.Acts(), b.Acts()) < 0
 }
 
-// checkPages compares the pages in dir with pages rendered from the verified dossier. It adds those that it cannot
+// checkPages compares the pages in dir with pages rendered from the verified dossier. It adds the pages that it cannot
 // check to v.NotChecked.
 func (v *Result) checkPages(dir string) error {
 	hadPage := false
@@ -193,7 +194,7 @@ func (v *Result) matchesRendering(stored []byte, format casepage.Format, dir str
 
 var languageTag = regexp.MustCompile(`<html lang="(\w+)"`)
 
-// isPage reports whether page equals c rendered in the page's language, ignoring line endings and a byte-order mark.
+// isPage reports whether `page` equals c rendered in the page's language, ignoring line endings and a byte-order mark.
 func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
 	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
 		// No release wrote so old a format under these rules, and format 1 would hide the basis of a breach.

@@ -23,7 +23,8 @@ type Determination struct {
 	*treaty.Determination
 }
 
-// reasonsAtOnce is the number of the majority's distinct reasons that the page shows; the rest are collapsed.
+// reasonsAtOnce is the number of distinct reasons, given by an inquiry's majority, that the page shows at first. The
+// rest are collapsed.
 const reasonsAtOnce = 3
 
 // decidedInquiry is an inquiry as the page shows it. Nations that gave the same reasons share one box (a card).
@@ -77,7 +78,8 @@ func (p *page) decidedInquiry(q *Decided, v *treaty.Verdict) decidedInquiry {
 	}
 }
 
-// reasonCards groups determinations by finding and reasons, the largest group first.
+// reasonCards groups determinations by finding and reasons, and returns one box (card) for each group, the largest
+// group first.
 func (p *page) reasonCards(all []Determination, dissent bool) (cards []card) {
 	var groups [][]Determination
 	for _, d := range all {

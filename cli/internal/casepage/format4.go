@@ -172,7 +172,7 @@ func (p *page) agreement(v *treaty.Verdict) string {
 }
 
 // subjectOf names the consultation, inquiry or verdict with the given id, to which a party has replied. It returns ""
-// if the id is of nothing on the page.
+// if nothing on the page has that id.
 func (p *page) subjectOf(id treaty.Hash) string {
 	if id == p.ID || id == p.Continues {
 		return p.Text("reply.consultation")

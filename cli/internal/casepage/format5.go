@@ -18,9 +18,9 @@ type OtherConsultation struct {
 	Due   treaty.Time // the last deadline for the governments' answers; zero if it has passed
 }
 
-// briefing is the part of format 5 that earlier formats lack.
+// briefing is the part of page format 5 that earlier formats lack.
 type briefing struct {
-	Guarantee []string // the lines of the accord's wording
+	Guarantee []string // the accord's wording of the guarantee, line by line
 	Cause     string
 	Other     string // "" unless a consultation about the other party is in progress
 	Gravest   *card
@@ -37,7 +37,7 @@ type sizeRow struct {
 	Counts [2]int
 }
 
-// brief fills in the page for format 5.
+// brief fills in the sections that only page format 5 has.
 func (p *page) brief() {
 	accord := p.Net.Accord
 	p.Briefing = &briefing{
@@ -84,8 +84,8 @@ func (p *page) other() string {
 	}
 }
 
-// compareSizes builds the comparison of both parties' events for page format 5. Unlike the method compare, it lists
-// each party's gravest events first.
+// compareSizes builds the comparison of both parties' events for page format 5. Unlike `compare`, which builds it for
+// format 4, it lists each party's gravest events first.
 func (p *page) compareSizes() *comparison {
 	accord, b := p.Net.Accord, p.Briefing
 	end, ended := p.periodEnd()
@@ -146,8 +146,8 @@ func (p *page) compareSizes() *comparison {
 	return c
 }
 
-// gravest returns the gravest event. If that event has no confirmed harm and the other party has a breach at least as
-// large, it returns nil, so that the page does not single out one party.
+// gravest returns the gravest event (group of related verdicts). If that event has no confirmed harm and the other
+// party has a breach at least as large, it returns nil, so that the page does not single out one party.
 func (p *page) gravest() *events.Event {
 	e := events.Gravest(p.events)
 	if e == nil || e.Harm != nil && e.Harm.Confirmed != (events.Toll{}) {

@@ -226,7 +226,7 @@ func (d *drawing) circles(clusters []cluster) {
 		if c.name != "" {
 			x, y := d.Point(svgmap.Degrees(c.town.Lat, c.town.Lon))
 			d.label("named", c.name, x, y, 0)
-			d.label("named", c.name, c.x, c.y, radius(c)) // fallback if there was no room at the town's dot
+			d.label("named", c.name, c.x, c.y, radius(c)) // fallback if the name did not fit beside the town's own dot
 		}
 		hollow := ""
 		if c.hollow {
@@ -237,8 +237,8 @@ func (d *drawing) circles(clusters []cluster) {
 	}
 }
 
-// nearestFree returns the nearest position to (x, y) that free accepts, so that one party's circle does not hide the
-// other's.
+// nearestFree returns the nearest position to (x, y) that the callback `free` accepts, so that one party's circle does
+// not hide the other's.
 func nearestFree(x, y float64, free func(x, y float64) bool) (float64, float64) {
 	for step := 0.0; step <= 56; step += 4 {
 		for _, by := range [][2]float64{{step, 0}, {-step, 0}, {0, step}, {0, -step}} {

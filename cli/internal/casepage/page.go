@@ -69,9 +69,9 @@ type Case struct {
 	Complete bool
 	// Period holds both parties' verdicts. It is nil if the export has only the breaches that met a trigger.
 	Period *Period
-	// Grounds describes the breaches that met the most recent trigger, or is nil. Other is the latest consultation
-	// about the other party, or nil.
+	// Grounds describes the breaches that met the most recent trigger, or is nil.
 	Grounds *treaty.Grounds
+	// Other is the latest consultation about the other party, or nil.
 	Other   *OtherConsultation
 	Decided []Decided
 }
@@ -93,7 +93,7 @@ type Answer struct {
 	Nation   treaty.Nation
 	Answer   treaty.Answer
 	Received treaty.Time // ledger time
-	Late     bool        // received while the consultation had no open round of answers
+	Late     bool        // received while the governments were not being asked to answer
 	// Current reports whether this is the government's latest answer, and the governments have not been asked again
 	// since.
 	Current bool

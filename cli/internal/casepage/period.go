@@ -31,9 +31,10 @@ func (c *Case) periodEnd() (end treaty.Time, ended bool) {
 	return signed, false
 }
 
-// Events returns the events that have an act in the consultation's period, newest first. The format determines how
-// verdicts are grouped into events. Each verdict is dated by Verdict.TriggerTime, so a breach that an inquiry was the
-// first to find has the time of its verdict. c.Period must not be nil.
+// Events returns the events (groups of related verdicts) that have an act in the consultation's period, newest first.
+// The page format determines how verdicts are grouped. Each verdict is dated by Verdict.TriggerTime. That is normally
+// the time of the act, but it is the time of the verdict if an inquiry was the first to find the breach. c.Period must
+// not be nil.
 func (c *Case) Events(format Format) []events.Event {
 	end, ended := c.periodEnd()
 	inPeriod := func(m events.Member) bool {

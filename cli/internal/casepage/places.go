@@ -24,7 +24,7 @@ func (p *page) localName(latin string, local gazetteer.Names) string {
 // radiusKm estimates a town's radius, at 8,000 people per square kilometre.
 func radiusKm(t *gazetteer.Town) float64 { return math.Sqrt(float64(t.People) / 8000 / math.Pi) }
 
-// nearestTown returns the town whose edge is nearest, or nil, and the position's offset from it.
+// nearestTown returns the town whose edge is nearest, or nil. It also returns the position's offset from that town.
 func nearestTown(at treaty.Position) (town *gazetteer.Town, eastKm, northKm float64) {
 	const kmPerDegree = 111.2
 	lat, lon := at.Degrees()

@@ -76,7 +76,7 @@ func (p *page) ballot() *summary {
 	return s
 }
 
-// Boxes returns a CSS class for each government's box in the row that shows the answers: yes, open or no.
+// Boxes returns a CSS class for each government's box in the row that shows the answers: yes, open (undecided) or no.
 func (s *summary) Boxes() []string {
 	return slices.Concat(slices.Repeat([]string{"yes"}, s.Yes), slices.Repeat([]string{"open"}, s.Open),
 		slices.Repeat([]string{"no"}, s.No))

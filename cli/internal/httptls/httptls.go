@@ -18,9 +18,9 @@ import (
 
 // Files holds the paths of PEM files.
 type Files struct {
-	// Cert is this side's certificate chain, and Key its private key.
+	// Cert is this end's certificate chain, and Key is its private key.
 	Cert, Key string
-	// CA holds the authorities for the other side's certificate. It may be empty.
+	// CA holds the certificate authorities that may issue the other end's certificate. It may be empty.
 	CA string
 }
 

@@ -86,7 +86,7 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 }
 
 // protect checks the folder's post-quantum proof against each of the given checkpoints. The proof must cover all ledger
-// entries whose index is less than end.
+// entries whose index is less than `end`.
 func protect(dir string, net *treaty.Network, checkpoints []string, end uint64) (p *offline.Protection, err error) {
 	proof, err := offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
 	for _, checkpoint := range checkpoints { // an unmodified export has only one checkpoint

@@ -59,8 +59,8 @@ type keyWriter struct {
 	errs     []error
 }
 
-// keyTables returns the tables of a struct's YAML keys, and of the structs below it, which are declared in packages.
-// It fails if a key has no comment or an unknown type.
+// keyTables returns the tables of a struct's YAML keys, and of the structs nested in it. The structs are looked up in
+// the given packages. It fails if a key has no comment or an unknown type.
 func keyTables(root, typeName string, packages ...string) (string, error) {
 	w := keyWriter{structs: map[string]*ast.StructType{}, sections: []section{{"Top level", typeName}}}
 	for _, pkg := range packages {

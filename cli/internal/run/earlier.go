@@ -18,7 +18,7 @@ import (
 // may name another, and so on.
 
 // addEarlier follows the setting "before" in node.yaml from folder to folder, and prepends the accords of all those
-// folders to c.Accords. The argument accords holds the accords of f's own folder.
+// folders to c.Accords. `accords` holds the accords of f's own folder.
 func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) error {
 	for dir := f.dir; accords[0].File.Before != ""; {
 		earlier := term.Beside(dir, accords[0].File.Before)
@@ -40,7 +40,7 @@ func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) er
 }
 
 // addFolder locks the folder dir, prepends its accords to c.Accords, and returns them. laterDir is the folder whose
-// node.yaml names dir, and later holds laterDir's accords.
+// node.yaml names dir, and `later` holds laterDir's accords.
 func (f *folder) addFolder(
 	c *changeover.Contents, dir, laterDir string, later []nodedir.Accord,
 ) ([]nodedir.Accord, error) {

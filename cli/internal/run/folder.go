@@ -65,8 +65,8 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	return c, nil
 }
 
-// openAccess opens the list of officers and the audit log. If the argument before names the predecessor's folder, the
-// officers and audit log of that folder are merged in.
+// openAccess opens the list of officers and the audit log. If `before` names the predecessor's folder, the officers and
+// audit log of that folder are merged in.
 func (f *folder) openAccess(before string) (err error) {
 	if f.access == nil {
 		f.access, err = node.OpenAccess(f.dir)
@@ -134,8 +134,8 @@ type accordPart struct {
 	lastOfEarlier bool
 }
 
-// newPart returns the changeover.Part for accord a. The argument folder is the node's folder that stores the accord:
-// f's own folder, or that of a predecessor.
+// newPart returns the changeover.Part (the handle through which an accord's node is opened) for the given accord.
+// `folder` is the node's folder that stores the accord: f's own folder, or the folder of a predecessor.
 func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),

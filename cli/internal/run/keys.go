@@ -62,8 +62,8 @@ func CheckKeys(net *treaty.Network, nation treaty.Nation, keys node.Keys) error 
 }
 
 // keysLeft returns a function that locates the keys of an ended accord, so that the operator can destroy them. The
-// function returns the keys' folder, or "" if the folder now holds other keys or none. The function never queries a key
-// agent, because the agent might prompt a person.
+// function returns the keys' folder, or "" if the folder now holds other keys or none. The function never queries an
+// ssh-agent, because the agent might prompt a person.
 func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() string {
 	belongToAccord := sync.OnceValue(func() bool {
 		k, err := keys.Load(place, nation)
@@ -82,8 +82,8 @@ func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() st
 // KeyFiles are the files of a node's three Ed25519 keys.
 var KeyFiles = []string{"treaty.key", "cosign.key", "node.key"}
 
-// KeysPresent returns a function that reports whether the folder place holds a node's key files. For a key agent it
-// reports true without querying the agent.
+// KeysPresent returns a function that reports whether the given folder holds a node's key files. If `place` names an
+// ssh-agent instead of a folder, the function reports true without querying the agent.
 func KeysPresent(place string) func() bool {
 	return func() bool {
 		return strings.HasPrefix(place, keyagent.Prefix) || !slices.ContainsFunc(KeyFiles, func(name string) bool {

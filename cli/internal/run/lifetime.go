@@ -11,7 +11,7 @@ import (
 )
 
 // whileNeeded returns a context that ends when the node's folder is removed, or when the supervising process ends.
-// process is 0 if there is none.
+// `process` is that process's id, or 0 if there is no such process.
 func whileNeeded(ctx context.Context, dir string, process int, log *slog.Logger) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {

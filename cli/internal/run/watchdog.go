@@ -29,14 +29,14 @@ type watchdog struct {
 	progress atomic.Pointer[func() uint64]
 }
 
-// watch makes the watchdog send heartbeats only while the counter that progress returns keeps growing. Calling stop
+// watch makes the watchdog send heartbeats only while the counter that `progress` returns keeps growing. Calling `stop`
 // removes that condition.
 func (w *watchdog) watch(progress func() uint64) (stop func()) {
 	w.progress.Store(&progress)
 	return func() { w.progress.Store(nil) }
 }
 
-// run calls heartbeat periodically until ctx ends.
+// run calls `heartbeat` periodically until ctx ends.
 func (w *watchdog) run(ctx context.Context, heartbeat func()) {
 	var last uint64
 	for sleep.For(ctx, heartbeatInterval) {

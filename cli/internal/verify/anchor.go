@@ -12,7 +12,7 @@ import (
 )
 
 // splitAnchor finds an anchor proof, which proves a verdict with the keys of a later accord. The proof may be inside a
-// packed (single-file) verdict, or be a separate file among paths. rest is paths without that separate file.
+// packed (single-file) verdict, or be a separate file among `paths`. `rest` is `paths` without that separate file.
 func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err error) {
 	for _, path := range paths {
 		b, err := term.ReadFile(path, maxProofFile)
@@ -32,7 +32,7 @@ func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err
 
 // verifyAnchored verifies a verdict whose accord is older than the trusted accord. It uses the anchor proof, in which
 // the later accord's nations vouch for the older ledger. If the trusted accord is not later than the verdict's accord,
-// done is false, and the caller must use the verdict's own proof.
+// `done` is false, and the caller must use the verdict's own proof.
 func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files [][]byte) (done bool, err error) {
 	var trusted *treaty.Network
 	for i, b := range files {
@@ -62,8 +62,8 @@ func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files 
 	return true, nil
 }
 
-// followAnchor follows links from the trusted accord to the accord that signed the anchor (its statement of an earlier
-// log's final root). It then verifies the verdict with that accord's keys.
+// followAnchor follows links from the trusted accord to the accord that signed the anchor (a statement of an earlier
+// log's final root). It then verifies the verdict with the signing accord's keys.
 func followAnchor(
 	entry []byte, anchor *treaty.AnchorProof, trusted *treaty.Network, links []*treaty.Link,
 ) (v *offline.Verified, history *offline.History, err error) {

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Fork returns the command "prove-fork". If connect is nil, the command has no flag --from.
+// Fork returns the command "prove-fork". If `connect` is nil, the command has no flag --from.
 func Fork(connect Connect) *ucli.Command {
 	c := &ucli.Command{
 		Name: "prove-fork", Usage: "name the nations that signed two conflicting checkpoints", ArgsUsage: "A B",

@@ -19,7 +19,7 @@ import (
 	"truceline/treaty"
 )
 
-// Ledger returns the command "ledger check". If connect is nil, the command reads folders only.
+// Ledger returns the command "ledger check". If `connect` is nil, the command reads folders only.
 func Ledger(connect Connect) *ucli.Command {
 	c := &ucli.Command{
 		Name: "check", Usage: "verify a whole ledger and recount its verdicts",
@@ -68,8 +68,8 @@ func isNodeFolder(dir string) bool {
 	return err == nil
 }
 
-// ReadLedger verifies the ledger that the command's argument names, and prints a summary. Unless out is empty, it also
-// saves the ledger in that folder.
+// ReadLedger verifies the ledger that the command's argument names, and prints a summary. Unless `out` is empty, it
+// also saves the ledger in that folder.
 func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 	from, err := ledgerSource(c, connect)
 	if err != nil {
@@ -145,7 +145,8 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 }
 
 // TrustedAccord returns the network that --policy or --fingerprint identifies, and its founding document. Unless
-// --policy is itself a founding document, it calls founding to obtain one, and checks that it is of that accord.
+// --policy is itself a founding document, it calls `founding` to obtain one, and checks that the document belongs to
+// the identified accord.
 func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, []byte, error) {
 	file, typed := c.String("policy"), document.OnlyLetters(c.String("fingerprint"))
 	if (file == "") == (typed == "") {

@@ -53,8 +53,8 @@ func (p *Proofs) Add(name string, proof []byte) {
 	}
 }
 
-// SplitProofs collects the post-quantum proofs that are among the files at paths, packed inside them, or stored beside
-// them. It also returns the paths that are not themselves such proofs.
+// SplitProofs collects the post-quantum proofs that are among the files at `paths`, packed inside those files, or
+// stored beside them. It also returns the paths that are not themselves such proofs.
 func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 	proofs = new(Proofs)
 	for _, path := range paths {
@@ -109,8 +109,8 @@ type verdictFiles struct {
 	proofs *Proofs
 }
 
-// protect verifies the post-quantum proofs and sets v.PostQuantum. trusted is nil if no founding document was given,
-// and history is nil if no links were.
+// protect verifies the post-quantum proofs and sets v.PostQuantum. `trusted` is nil if no founding document was given,
+// and `history` is nil if no links were given.
 func (f verdictFiles) protect(
 	c *ucli.Context, v *offline.Verified, trusted *treaty.Network, history *offline.History,
 ) (err error) {

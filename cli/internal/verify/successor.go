@@ -15,7 +15,7 @@ import (
 // maxGenerations limits how many predecessors of a node's accord IfSuperseded examines.
 const maxGenerations = 256
 
-// IfSuperseded returns an error with advice if the node at address has moved on to a successor of the accord that
+// IfSuperseded returns an error with advice if the node at `address` has moved on to a successor of the accord that
 // --policy or --fingerprint names. Verification would then fail even though the node is honest. In all other cases
 // IfSuperseded returns nil.
 func IfSuperseded(c *ucli.Context, from archive.Source, address string) error {

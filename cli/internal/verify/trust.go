@@ -10,7 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// trustFlags returns the flags of a command that verifies a folder which contains its own policy.
+// trustFlags returns the flags of a command that verifies a folder which contains its own policy (the list of the
+// nations' keys).
 func trustFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
@@ -31,7 +32,7 @@ func checkFingerprint(c *ucli.Context, policy []byte) error {
 }
 
 // noteUntrusted warns if the user gave neither --fingerprint nor --policy, so that the result depends on the folder's
-// own, untrusted policy.
+// own, untrusted policy (the list of the nations' keys).
 func noteUntrusted(c *ucli.Context) {
 	if document.OnlyLetters(c.String("fingerprint")) == "" && c.String("policy") == "" {
 		term.Note(c, "This result is valid only if the policy is the network's: anybody can write one. "+

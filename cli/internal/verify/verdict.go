@@ -130,7 +130,7 @@ func verifyVerdict(c *ucli.Context) error {
 	return nil
 }
 
-// showVerdict prints a verified verdict. history is nil if no links were given.
+// showVerdict prints a verified verdict. `history` is nil if no links were given.
 func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History) {
 	under := fmt.Sprintf("%s, epoch %d", v.Accord, v.Epoch)
 	if !v.Founded {
@@ -182,8 +182,8 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 const maxProofFile = max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding, treaty.MaxAnchorProof)
 
 // readProofFiles reads a verdict's files, and undoes harmless changes such as converted line endings. A packed
-// (single-file) verdict is split into its entry and its proof. The policy inside it is used only if no other file is
-// given. names[i] is the path that files[i] came from.
+// (single-file) verdict is split into its entry and its proof. The policy (list of keys) inside the packed verdict is
+// used only if no other file is given. names[i] is the path that files[i] came from.
 func readProofFiles(paths []string) (names []string, files [][]byte, err error) {
 	for _, path := range paths {
 		b, err := term.ReadFile(path, maxProofFile)
