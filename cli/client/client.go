@@ -45,7 +45,7 @@ type Client struct {
 // 3,000-vertex line.
 const MaxAnswer = 8 << 20
 
-// New returns a client for at, which is an address such as "127.0.0.1:8701", a URL, or a folder. For the folder of a
+// New returns a client for `at`, which is an address such as "127.0.0.1:8701", a URL, or a folder. For the folder of a
 // running node, the client reads the members' ledger from that node's operator listener. For a folder written by
 // truceline ledger save, it reads the saved ledger.
 func New(at string) (*Client, error) {
@@ -75,7 +75,7 @@ func ledgerOf(dir string) (*Client, error) {
 	return cl, errors.Join(cl.useLocalTLS(dir), cl.Authenticate())
 }
 
-// Log returns net, adjusted to the log that the client reads: the members' ledger, or the log that the accord
+// Log returns `net`, adjusted to the log that the client reads: the members' ledger, or the log that the accord
 // publishes. The result has that log's origin (name) and verification policy.
 func (c *Client) Log(net *treaty.Network) *treaty.Network {
 	if c.Ledger {
@@ -114,7 +114,8 @@ func (s *Status) isClientError() bool {
 
 func (s *Status) Error() string { return fmt.Sprintf("the node answers %d: %s", s.StatusCode, s.Text) }
 
-// Do sends one request, whose body has the content type kind, and returns at most limit bytes of the response.
+// Do sends one request, and returns at most `limit` bytes of the response. `kind` is the content type of the request's
+// body.
 func (c *Client) Do(ctx context.Context, method, path, kind string, body []byte, limit int) ([]byte, error) {
 	resp, err := c.Send(ctx, method, path, kind, body)
 	if err != nil {
@@ -181,8 +182,8 @@ func (c *Client) Get(ctx context.Context, path string, limit int) ([]byte, error
 	return c.Do(ctx, http.MethodGet, path, "", nil, limit)
 }
 
-// Locate is like Get for a resource that may belong to an earlier accord than the one in force. If it does, Locate
-// changes c.Base so that later requests go to that accord too.
+// Locate is like Get for a resource that may belong to an earlier accord than the one in force. If the resource does,
+// Locate changes c.Base so that later requests go to that accord too.
 func (c *Client) Locate(ctx context.Context, path string, limit int) ([]byte, error) {
 	resp, err := c.Send(ctx, http.MethodGet, path, "", nil)
 	if err != nil {

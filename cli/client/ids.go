@@ -18,9 +18,9 @@ import (
 // idPrefix matches an abbreviated id. Most output shows 12 characters, and 8 rarely collide by chance.
 var idPrefix = regexp.MustCompile(`^[0-9a-f]{8,63}$`)
 
-// ID parses the command's argument as a full id, or as a prefix that matches exactly one of the ids that list returns.
-// thing and where name the kind of id and the command that lists them, for error messages. A prefix is never sent to a
-// node, because an attacker can generate ids with the same prefix.
+// ID parses the command's argument as a full id, or as a prefix that matches exactly one of the ids that `list`
+// returns. `thing` names the kind of id, and `where` names the command that lists such ids; both appear in error
+// messages. A prefix is never sent to a node, because an attacker can generate ids with the same prefix.
 func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)) (treaty.Hash, error) {
 	given := c.Args().First()
 	id, err := treaty.ParseHash(given)
@@ -54,8 +54,8 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 		strings.Join(words, "\n"))
 }
 
-// These constants limit how many of the newest verdicts are searched for an abbreviated id. The first limit is
-// someVerdicts. If a verdict's abbreviated id is not found within it, the limit rises to manyVerdicts.
+// These constants limit how many of the newest verdicts are searched for an abbreviated id. The search first covers
+// someVerdicts verdicts. If it looks for a verdict's id and finds no match, it is widened to manyVerdicts verdicts.
 const someVerdicts, manyVerdicts = 2000, 30_000
 
 // VerdictID parses the command's only argument as a verdict's id, or a prefix of one.

@@ -44,8 +44,8 @@ func OneText(s string) string {
 	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
 }
 
-// SpeakWords posts body to the node, which signs it in the nation's name and submits it to the ledger. On success it
-// prints done and the record's id.
+// SpeakWords posts `body` to the node, which signs it in the nation's name and submits it to the ledger. On success it
+// prints the message `done` and the record's id.
 func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) error {
 	if err := body.Check(); err != nil {
 		return term.Usagef("%v", err)

@@ -6,7 +6,7 @@ import (
 	"net/http"
 )
 
-// Stream sends or requests a large file, without a time limit. body has size bytes, and may be nil. A status other
+// Stream sends or requests a large file, without a time limit. `body` has `size` bytes, and may be nil. A status other
 // than 200 is an error. The caller closes the response.
 func (c *Client) Stream(ctx context.Context, method, path string, body io.Reader, size int64) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, c.Base.String()+path, body)

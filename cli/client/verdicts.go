@@ -56,8 +56,8 @@ func FilterIn(c *ucli.Context) (f Filter, err error) {
 	return f, nil
 }
 
-// NewestVerdicts fetches up to limit verdicts that match chosen, newest first, page by page. It applies the filter to
-// the responses too, because a node of the first release ignores filters.
+// NewestVerdicts fetches up to `limit` verdicts that match the filter `chosen`, newest first, page by page. It applies
+// the filter to the responses too, because a node of the first release ignores filters.
 func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*view.VerdictList, error) {
 	all := &view.VerdictList{Verdicts: []view.Verdict{}}
 	bar := term.NewDisplay(c.App.ErrWriter)

@@ -54,8 +54,8 @@ func check(part []byte) string {
 	return hex.EncodeToString(h[:4])
 }
 
-// Split splits the keys into one share for each of n custodians. The argument need is the number of shares that are
-// required to restore the keys.
+// Split splits the keys into one share for each of n custodians. `need` is the number of shares that are required to
+// restore the keys.
 func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, error) {
 	if need < 2 || n < need || n > MaxCustodians {
 		return nil, fmt.Errorf("%d of %d custodians: the threshold must be at least 2, "+
@@ -91,8 +91,8 @@ func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, erro
 	return shares, nil
 }
 
-// split splits a big-endian number into n Shamir shares. The argument need is the number of shares that are required to
-// restore it.
+// split splits a big-endian number into n Shamir shares. `need` is the number of shares that are required to restore
+// it.
 func split(number []byte, need, n int) (parts [][]byte, err error) {
 	secret := field.NewScalar().SetBigInt(new(big.Int).SetBytes(number))
 	for _, s := range secretsharing.New(rand.Reader, uint(need-1), secret).Share(uint(n)) {
@@ -105,8 +105,8 @@ func split(number []byte, need, n int) (parts [][]byte, err error) {
 	return parts, nil
 }
 
-// join restores a secret number from Shamir shares, and returns it padded with leading zeros. partOf selects the
-// number's part, in hex, from each custodian's share.
+// join restores a secret number from Shamir shares, and returns it padded with leading zeros. partOf returns one
+// custodian's Shamir share of that number, in hex.
 func join(shares []*Share, partOf func(*Share) string) ([]byte, error) {
 	var parts []secretsharing.Share
 	for _, s := range shares {

@@ -23,8 +23,9 @@ type SecretPart struct {
 	Check  string `yaml:"check"`
 }
 
-// pieceSize is the maximum size in bytes of the pieces into which a secret is cut. Each piece is shared as one P-384
-// scalar. The size leaves room to prefix a byte of value 1, which preserves the piece's leading zeros.
+// pieceSize is the maximum size in bytes of the pieces into which a secret is cut. Each piece is split among the
+// custodians as one P-384 scalar. The size leaves room to prefix a byte of value 1, which preserves the piece's leading
+// zeros.
 const pieceSize = 46
 
 func (s Secret) digest() string {

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// ReadAccord reads an accord from its YAML or from a founding document. The document is nil for YAML.
+// ReadAccord reads an accord from its YAML or from a founding document. The returned founding document is nil for YAML.
 func ReadAccord(file string) (*treaty.Accord, *treaty.Founding, error) {
 	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
 	if err != nil {

@@ -144,7 +144,7 @@ func Wrong(name string, b []byte, want ...Kind) error {
 }
 
 // Explain improves err, the error from parsing a file. If the file is not of a wanted kind, Explain returns the error
-// from the function Wrong. Otherwise it adds the file's name to err. It returns nil if err is nil.
+// that [Wrong] gives. Otherwise it adds the file's name to err. It returns nil if err is nil.
 func Explain(err error, name string, b []byte, want ...Kind) error {
 	if err == nil {
 		return nil

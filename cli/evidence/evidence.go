@@ -150,7 +150,7 @@ func facts(x *treaty.Exhibited) [][]string {
 	if d := x.Detection; d != nil {
 		rows = append(rows, []string{"detection", casefile.Describe(d)}, []string{"measured", d.Time.Value.String()},
 			[]string{"sensor at", d.Pose.Position.String()})
-		// the source's original statements behind the detection
+		// Add the detection's values as its source reported them, before conversion.
 		for said := range strings.Lines(casefile.Originals(d, "")) {
 			rows = append(rows, []string{"source", strings.TrimSpace(said)})
 		}

@@ -103,7 +103,7 @@ func openExhibit(path string) (*os.File, os.FileInfo, error) {
 	return file, info, err
 }
 
-// review shows the officer what the file discloses, and returns an error unless it may be filed.
+// review shows the officer what the file discloses, and returns an error unless the file may be filed.
 func review(c *ucli.Context, a *api.Add, content *exhibit.Description) error {
 	printLines(c.App.ErrWriter, content.Lines())
 	var required []string

@@ -113,8 +113,8 @@ func (s *session) seenSubject() (treaty.Hash, error) {
 	return s.Subject.ID, confirm(s.c, "Determine on that verdict?")
 }
 
-// adopt finds another nation's determination, shows it, and asks the officer to confirm adopting it. The argument name
-// is that nation's code, or a prefix of the determination's id.
+// adopt finds another nation's determination, shows it, and asks the officer to confirm adopting it. `name` is that
+// nation's code, or a prefix of the determination's id.
 func (s *session) adopt(name string) (api.Determination, error) {
 	i := slices.IndexFunc(s.Determinations, func(d api.Determination) bool {
 		return strings.EqualFold(name, string(d.Nation)) || hasPrefix(d.Record, name)

@@ -50,8 +50,8 @@ type session struct {
 	api.Case
 }
 
-// connect checks the number of the command's arguments against the limits least and most. It then fetches the inquiry
-// that the first argument names.
+// connect checks that the command has between `least` and `most` arguments. It then fetches the inquiry that the first
+// argument names.
 func connect(c *ucli.Context, least, most int, arguments string) (*session, error) {
 	if err := term.ArgCount(c, least, most, arguments); err != nil {
 		return nil, err

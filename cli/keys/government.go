@@ -41,7 +41,7 @@ func Government(dir string, net *treaty.Network) (*treaty.KeyFile, error) {
 		filepath.Base(keyPath("", governmentRoles[0])), dir, filepath.Base(keyPath("", governmentRoles[1])))
 }
 
-// GovernmentSigner returns a government's nation and signing key, from the key agent if one is named, or else from dir.
+// GovernmentSigner returns a government's nation and signing key, from an ssh-agent if one is named, or else from dir.
 func GovernmentSigner(dir, agent string, net *treaty.Network) (treaty.Nation, crypto.Signer, error) {
 	if agent == "" {
 		k, err := Government(dir, net)

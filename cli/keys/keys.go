@@ -1,4 +1,4 @@
-// Package keys implements `truceline keys`, and loads keys for other commands from a folder or a key agent. It never
+// Package keys implements `truceline keys`, and loads keys for other commands from a folder or an ssh-agent. It never
 // overwrites a key, and refuses key files that other accounts can read.
 package keys
 
@@ -218,7 +218,8 @@ type keyView struct {
 	Fingerprint string         `json:"fingerprint"`
 }
 
-// fileIn returns the path of the key file name in the folder place, or place itself if it names a key agent.
+// fileIn returns the path of the key file `name` in the folder `place`. If `place` names an ssh-agent, it returns
+// `place` itself.
 func fileIn(place, name string) string {
 	if strings.HasPrefix(place, keyagent.Prefix) {
 		return place
@@ -257,8 +258,8 @@ func Load(dir string, nation treaty.Nation) (node.Keys, error) {
 	return LoadListed(dir, nation, nil, keyagent.ForPerson)
 }
 
-// LoadListed loads a nation's three Ed25519 keys, each with Signer. The optional ML-DSA-44 key is loaded by
-// PostQuantum. The error names every unusable key, and the remedy.
+// LoadListed loads a nation's three Ed25519 keys by calling [Signer] for each. It does not load the optional ML-DSA-44
+// key; [PostQuantum] does. The error names every unusable key, and the remedy.
 func LoadListed(dir string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (node.Keys, error) {
 	var ks node.Keys
 	var errs []error

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// agentComment returns the comment under which a nation's key is stored in a key agent.
+// agentComment returns the comment under which a nation's key is stored in an ssh-agent.
 func agentComment(nation treaty.Nation, r treaty.KeyRole) string {
 	return fmt.Sprintf("truceline %s %s", nation, r)
 }
@@ -31,10 +31,9 @@ func Listed(a *treaty.Accord, nation treaty.Nation) []treaty.Key {
 	return nil
 }
 
-// Signer returns a nation's key for role r. The argument keys is a folder, or agent:SOCKET for a key agent. The
-// argument listed holds the nation's public keys from the accord. From an agent, Signer selects the key that is listed
-// for the role or, if none is listed, the key whose comment is agentComment. The argument within is the agent's
-// timeout; see keyagent.New.
+// Signer returns a nation's key for role r. `keys` is a folder, or agent:SOCKET for an ssh-agent. `listed` holds the
+// nation's public keys from the accord. From an agent, Signer selects the key that is listed for the role or, if none
+// is listed, the key whose comment is agentComment. `within` is how long to wait for the agent's signature.
 func Signer(
 	keys string, nation treaty.Nation, r treaty.KeyRole, listed []treaty.Key, within time.Duration,
 ) (crypto.Signer, error) {
@@ -59,8 +58,8 @@ func Signer(
 	return key, nil
 }
 
-// CalledFlag returns the flag --called, which assigns roles to an agent's keys by their comments. It is needed before
-// any accord lists the keys.
+// CalledFlag returns the flag --called, which assigns roles to the keys in an ssh-agent, identified by their comments.
+// The flag is needed as long as no accord lists the keys.
 func CalledFlag() ucli.Flag {
 	return &ucli.StringSliceFlag{
 		Name: "called", Usage: "the role of a key in the agent, by the comment that ssh-add -l shows, such as " +
@@ -68,7 +67,8 @@ func CalledFlag() ucli.Flag {
 	}
 }
 
-// calledKeys returns the public keys that --called selects from the agent at place, each with its role.
+// calledKeys returns the public keys that the flag --called selects from the ssh-agent that `place` names, each with
+// its role.
 func calledKeys(c *ucli.Context, place string) (listed []treaty.Key, err error) {
 	for _, f := range c.StringSlice("called") {
 		name, comment, _ := strings.Cut(f, "=")
@@ -115,7 +115,7 @@ func keysLoad(c *ucli.Context) error {
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		roles = append(roles, k.Role)
 	}
-	// Do not load the government's decryption key into the agent, because that key is only ever read from its file.
+	// Do not load the government's decryption key into the ssh-agent, because that key is only ever read from its file.
 	if more.confidential = nil; more.cosign != nil {
 		if err := agent.AddSecret(keyagent.Secret(more.cosign.Bytes()), agentSecretName(nation)); err != nil {
 			return term.BadInput(err)

@@ -68,8 +68,8 @@ func keysPostQuantum(c *ucli.Context) error {
 		return slices.Contains(governmentRoles, k.Role)
 	})
 	var made postQuantumKeys
-	// The node's keys come first in present, so index 0 means that the folder has only a government's keys, and needs
-	// no cosigning key.
+	// `present` lists a node's keys before a government's. If a government's key is at index 0, the folder therefore
+	// has no node's keys, and needs no cosigning key.
 	if government != 0 {
 		made.cosign, err = ensureCosignKey(dir, nation)
 	}
@@ -164,18 +164,19 @@ func readCosignKey(dir string, nation treaty.Nation) (*postquantum.PrivateKey, e
 	})
 }
 
-// Confidential returns the key for confidential measures in a government's folder, or nil if it has none.
+// Confidential returns the key in a government's folder that decrypts the measures that other governments disclose in
+// confidence. It returns nil if the folder has no such key.
 func Confidential(dir string) (*age.HybridIdentity, error) {
 	return readOptional(filepath.Join(dir, hybrid.KeyFileName), hybrid.ParseKey)
 }
 
-// agentSecretName is the name of a nation's ML-DSA-44 seed in an agent.
+// agentSecretName is the name of a nation's ML-DSA-44 seed in an ssh-agent.
 func agentSecretName(nation treaty.Nation) string {
 	return fmt.Sprintf("truceline %s %s", nation, treaty.KindMLDSA44)
 }
 
-// PostQuantum returns a nation's ML-DSA-44 key from a folder or a key agent, or nil if there is none. If the agent has
-// several such keys, PostQuantum returns the one whose public key is in the slice listed, or else the agent's last.
+// PostQuantum returns a nation's ML-DSA-44 key from a folder or an ssh-agent, or nil if there is none. If the agent has
+// several such keys, PostQuantum returns the one whose public key is in `listed`, or else the agent's last key.
 func PostQuantum(place string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (crypto.Signer, error) {
 	socket, inAgent := strings.CutPrefix(place, keyagent.Prefix)
 	if !inAgent {
@@ -201,7 +202,7 @@ func PostQuantum(place string, nation treaty.Nation, listed []treaty.Key, within
 	return key, nil
 }
 
-// secrets returns the keys in the form that custodians' shares hold.
+// secrets returns the keys in the form that package custody splits among custodians.
 func (p postQuantumKeys) secrets() (secrets []custody.Secret) {
 	if p.cosign != nil {
 		secrets = append(secrets, custody.Secret{Name: postquantum.KeyFileName, Bytes: p.cosign.Bytes()})

@@ -31,8 +31,8 @@ func keyFiles(dir string, nation treaty.Nation) (keys []treaty.KeyFile, err erro
 	return keys, nil
 }
 
-// flagKeys reads all keys of the nation --nation from the folder --dir. The argument also names a third flag that the
-// command requires.
+// flagKeys reads all keys of the nation --nation from the folder --dir. `also` names a third flag that the command
+// requires.
 func flagKeys(
 	c *ucli.Context, also string,
 ) (nation treaty.Nation, keys []treaty.KeyFile, more postQuantumKeys, err error) {

@@ -123,7 +123,8 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 	return nil, term.Unreachable(errors.New("the witness reports a different size each time: try again later"))
 }
 
-// consistencyProof fetches the proof that the ledger of size newer extends that of size older, as lines of base64.
+// consistencyProof fetches the proof that the ledger of size `newer` extends the ledger of size `older`, as lines of
+// base64.
 func consistencyProof(ctx context.Context, cl *client.Client, older, newer int64) (string, error) {
 	if older == 0 || older == newer {
 		return "", nil

@@ -26,7 +26,7 @@ func isStopped(c *ucli.Context) bool {
 }
 
 // readAccess fetches path from the running node. If the node is stopped, it opens the officers and audit log on disk,
-// and calls read.
+// and calls `read`.
 func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T, error)) (result T, err error) {
 	if isStopped(c) {
 		dir := nodedir.Machine(c.String("dir"))
@@ -50,8 +50,8 @@ func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T,
 	return result, err
 }
 
-// actOnStopped locks a stopped node's folder, and calls act to change its officers. The change is recorded in the audit
-// log.
+// actOnStopped locks a stopped node's folder, and calls `act` to change its officers. The change is recorded in the
+// audit log.
 func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]string, err error)) error {
 	dir := nodedir.Machine(c.String("dir"))
 	if _, err := nodedir.Read(dir); err != nil {
@@ -68,7 +68,7 @@ func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]st
 	return auditCommandOn(c, dir, act)
 }
 
-// auditCommandOn records a command in the audit log of a stopped node, and then calls act.
+// auditCommandOn records a command in the audit log of a stopped node, and then calls `act`.
 func auditCommandOn(c *ucli.Context, dir string, act func(*node.Access) (map[string]string, error)) error {
 	a, err := node.OpenAccess(dir)
 	if err != nil {

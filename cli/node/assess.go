@@ -145,8 +145,7 @@ func printCase(c *ucli.Context, f *node.Briefing) {
 	}
 }
 
-// printWrapped prints text, wrapped to 80 columns. The argument in is the indentation. Continuation lines are indented
-// further.
+// printWrapped prints text, wrapped to 80 columns. `in` is the indentation. Continuation lines are indented further.
 func printWrapped(c *ucli.Context, in, text string) {
 	for i, l := range term.Folded(term.Printable(text), 75-len(in)) {
 		if i > 0 {

@@ -132,7 +132,8 @@ func looksLikeFolder(name string) bool {
 	return strings.HasSuffix(name, "/") || !strings.ContainsAny(filepath.Base(name), ".0123456789")
 }
 
-// writeBackup copies the backup r to a temporary file while verifying it, and renames that to file if it is complete.
+// writeBackup copies the backup r to a temporary file while verifying it, and renames the temporary file to `file` if
+// the backup is complete.
 func writeBackup(
 	r io.Reader, file string, recipients []age.Recipient,
 ) (about node.BackupInfo, size node.BackupSize, err error) {
@@ -203,9 +204,9 @@ const backupTimeLayout = "20060102T150405Z"
 // encryptedSuffix follows .tar in the name of an encrypted backup.
 const encryptedSuffix = ".age"
 
-// pruneBackups deletes the nation's oldest backups in the folder that holds the file latest, until only the number keep
-// remain. It considers only backups with automatically generated names. It never deletes latest, and does nothing if
-// keep is 0.
+// pruneBackups deletes the nation's oldest backups until only `keep` backups remain. It works in the folder of
+// `latest`, the newest backup, and considers only backups with automatically generated names. It never deletes
+// `latest`, and does nothing if `keep` is 0.
 func pruneBackups(latest string, nation treaty.Nation, keep uint) error {
 	if keep == 0 {
 		return nil

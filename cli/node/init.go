@@ -100,9 +100,9 @@ func peersFlag() ucli.Flag {
 	return term.Text("peers", "", "the `FILE` with the nations' addresses, written by accord draft")
 }
 
-// peersOf returns the other nations' addresses from the file --peers, overridden by any --peer flags. The result own
-// lists the addresses on which this node must listen, so that the others can reach it at the address that the file
-// gives for it.
+// peersOf returns the other nations' addresses from the file --peers, overridden by any --peer flags. `own` lists the
+// addresses on which this node must listen, so that the other nodes can reach this node at the address that the file
+// publishes.
 func peersOf(
 	c *ucli.Context, net *treaty.Network, self treaty.Nation,
 ) (peers map[treaty.Nation][]string, own []string, err error) {

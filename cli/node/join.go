@@ -94,9 +94,9 @@ type partFile struct {
 	perm os.FileMode
 }
 
-// writePart creates an accord's subfolder at the path at, and writes files into it. Under root it makes the node's
-// account the owner of the new files only, because a node treats data whose ownership was changed as restored from a
-// backup.
+// writePart creates an accord's subfolder, whose path is `at`, and writes files into it. When run as root, it makes the
+// node's account the owner of the new files. It leaves the owner of existing files alone, because a node treats data
+// whose ownership was changed as restored from a backup.
 func writePart(c *ucli.Context, dir, at string, files ...partFile) error {
 	for _, made := range []string{filepath.Dir(at), at} {
 		if _, err := os.Stat(made); err == nil {
@@ -125,7 +125,7 @@ func writeFiles(c *ucli.Context, dir, at string, files ...partFile) error {
 	return nil
 }
 
-// placeKeys returns the value of the setting "keys" for the node.yaml in an accord's subfolder, whose path is at. If
+// placeKeys returns the value of the setting "keys" for the node.yaml in an accord's subfolder, whose path is `at`. If
 // the keys are inside the node's folder, or are the predecessor's keys, it copies them into the subfolder. The node's
 // folder can then be moved, and destroying one accord's keys does not affect another accord.
 func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (string, error) {
@@ -154,8 +154,8 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 	return nodedir.KeysDir, writePart(c, dir, filepath.Join(at, nodedir.KeysDir), files...)
 }
 
-// newPart returns the node's settings for a successor accord, without writing anything. The result's field Keys is the
-// place where the keys are now, before placeKeys may copy them.
+// newPart returns the node's settings for a successor accord, without writing anything. The result's `Keys` field says
+// where the keys are now, before placeKeys may copy them.
 func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p nodefile.Part, err error) {
 	dir, f := c.String("dir"), before.File
 	p = nodefile.Part{
@@ -211,8 +211,8 @@ func within(dir, path string) bool {
 	return err == nil && !filepath.IsAbs(rel)
 }
 
-// findKeys returns the location of the keys that net lists for this nation: the predecessor's, or a subfolder of dir.
-// It returns "" if it finds none.
+// findKeys returns the location of the keys that `net` lists for this nation: the predecessor's key location, or a
+// subfolder of dir. It returns "" if it finds none.
 func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
 	nation := before.File.Nation
 	if net.SharesKeys(before.Net, nation) {

@@ -40,7 +40,7 @@ func giveTo(dir string, written ...string) error {
 }
 
 // giveKeys acts only when run as root. If the keys are inside the node's folder, it makes the node's account their
-// owner. If they are elsewhere and belong to another account, it returns an error.
+// owner. If the keys are elsewhere and belong to another account, it returns an error.
 func giveKeys(dir, place string) error {
 	if os.Geteuid() != 0 || strings.HasPrefix(place, keyagent.Prefix) {
 		return nil

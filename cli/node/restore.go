@@ -208,7 +208,7 @@ func checkListedKeys(dir string, a *nodedir.Accord) error {
 
 // checkSettings returns an error unless all files that node.yaml names can be loaded.
 func checkSettings(dir string, f nodefile.File) (err error) {
-	// sources may write state, so use a temporary folder
+	// Sensor sources may write state, so give them a temporary data folder.
 	if f.Data, err = os.MkdirTemp("", "truceline-check-"); err != nil {
 		return err
 	}

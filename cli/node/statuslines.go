@@ -324,7 +324,7 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 	return append(t.Lines(0), notes...)
 }
 
-// shortened truncates s to at most most characters, and marks a cut with "~".
+// shortened truncates s to `most` characters if it is longer, and marks a cut with "~".
 func shortened(s string, most int) string {
 	if r := []rune(s); len(r) > most {
 		return string(r[:most-1]) + "~"

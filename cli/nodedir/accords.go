@@ -49,9 +49,9 @@ func Machine(dir string) string {
 	return dir
 }
 
-// Accords returns all accords in a node's folder, oldest first. current is the index of the active accord, whose node
-// uses the machine's listeners and sensors. An inactive accord that cannot be read is omitted, and the map broken gives
-// the error for its digest.
+// Accords returns all accords in a node's folder, oldest first. `current` is the index of the active accord, whose node
+// uses the machine's listeners and sensors. An inactive accord that cannot be read is omitted, and `broken` maps its
+// digest to the error.
 func Accords(dir string) (all []Accord, current int, broken map[string]error, err error) {
 	machine, err := readFile(dir)
 	if err != nil {
@@ -162,7 +162,8 @@ func readPart(part string, machine *nodefile.File) (*nodefile.File, error) {
 	return underMachine(part, f, machine)
 }
 
-// underMachine checks f, the node.yaml in the accord's subfolder part, and combines it with the machine's settings.
+// underMachine checks f, the node.yaml in an accord's subfolder, and combines it with the machine's settings. `part` is
+// the subfolder's path.
 func underMachine(part string, f, machine *nodefile.File) (_ *nodefile.File, err error) {
 	if err := f.CheckPart(); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(part, NodeFile), err)
@@ -216,8 +217,9 @@ func HandoverLink(a *Accord) (*treaty.Link, error) {
 	return treaty.DecodeLink(b)
 }
 
-// SetCurrent changes the active accord from the argument "from" to the argument "to", with effect from the next start.
-// It also copies the state of the sensor sources, such as the files already read and the owners of observers' links.
+// SetCurrent makes `to` the active accord in place of `from`, with effect from the next start. It also copies the state
+// of the sensor sources, such as the files already read and the owners of the web links through which human observers
+// report.
 func SetCurrent(dir string, from, to *Accord) error {
 	state := func(a *Accord) string { return SourcesState(dir, a.File) }
 	if err := copyFolder(state(from), state(to)); err != nil {
@@ -244,7 +246,7 @@ func SetEnded(dir string, accord treaty.Hash) error {
 	return durable.WriteFile(filepath.Join(dir, accordsDir, endedFile), []byte(strings.Join(list, "\n")+"\n"), 0o644)
 }
 
-// copyFolder copies the regular files in from, with their modification times. It is idempotent.
+// copyFolder copies the regular files in `from` to `to`, with their modification times. It is idempotent.
 func copyFolder(from, to string) error {
 	list, err := os.ReadDir(from)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -130,7 +130,7 @@ func readRunning(dir string) *Running {
 	return r
 }
 
-// KeyPlace resolves the setting "keys", a folder or agent:SOCKET, against dir.
+// KeyPlace resolves the setting "keys", which is a folder or agent:SOCKET (an ssh-agent), relative to dir.
 func KeyPlace(dir, keys string) string {
 	if socket, ok := strings.CutPrefix(keys, keyagent.Prefix); ok {
 		return keyagent.Prefix + term.Beside(dir, socket)
@@ -200,7 +200,7 @@ func lock(log *slog.Logger, nodeLocked bool, node, keys, data string) (unlock fu
 	}
 	dirs := []string{node, keys, data}
 	for i, d := range dirs {
-		// Skip a key agent, which cannot be locked. If a second node uses the same agent's keys, the other nations
+		// Skip an ssh-agent, which cannot be locked. If a second node uses the same agent's keys, the other nations
 		// detect it.
 		if i == 0 && nodeLocked || strings.HasPrefix(d, keyagent.Prefix) {
 			continue

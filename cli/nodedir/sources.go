@@ -40,7 +40,7 @@ func LeftOut(log *slog.Logger, inv *inventory.Inventory) {
 	}
 }
 
-// Inventory loads the sensor inventory file name, relative to dir. It returns nil if name is empty.
+// Inventory loads the sensor inventory from the file `name`, relative to dir. It returns nil if `name` is empty.
 func Inventory(dir, name string) (*inventory.Inventory, error) {
 	if name == "" {
 		return nil, nil

@@ -121,8 +121,8 @@ type Timing struct {
 	Stagger time.Duration `yaml:"stagger,omitempty"`
 }
 
-// Clock is a sensor clock that runs faster than real time: at the real time At it shows Base. All nodes of an
-// exercise must use the same values.
+// Clock is a sensor clock that runs faster than real time. When the real time is `At`, the clock shows `Base`. All
+// nodes of an exercise must use the same values.
 type Clock struct {
 	// A moment in real time.
 	At time.Time `yaml:"at"`

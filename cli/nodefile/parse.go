@@ -77,7 +77,7 @@ func strictYAML(b []byte, into any) error {
 // also checks the adjacent lines, because the library's line number may be off by one.
 func whitespaceHint(b []byte, problem string) string {
 	at, number := 0, 0
-	// If the error gives no line number, at stays 0, and the loop checks line 1.
+	// If the error gives no line number, `at` stays 0, and the loop checks line 1.
 	_, _ = fmt.Sscanf(strings.TrimSpace(problem), "line %d:", &at)
 	for line := range bytes.Lines(b) {
 		number++

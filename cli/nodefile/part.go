@@ -83,7 +83,7 @@ func NextPorts(addresses []string) []string {
 }
 
 // Taken returns the name of the HTTP listener setting whose TCP port conflicts with one of the multiaddresses in
-// listen, or "" if none does.
+// `listen`, or "" if none does.
 func (f *File) Taken(listen []string) string {
 	for _, own := range []struct{ setting, address string }{
 		{"observe", f.Observe}, {"operator", f.Operator}, {"sensors", f.Sensors},

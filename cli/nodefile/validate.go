@@ -82,7 +82,7 @@ func (a *Alerts) validate() error {
 	return nil
 }
 
-// checkSilence returns an error for each limit that names an unknown source or is negative.
+// checkSilence returns an error for each limit in the setting "silence" that names an unknown source or is negative.
 func (f *File) checkSilence() error {
 	var errs []error
 	for _, id := range slices.Sorted(maps.Keys(f.Silence)) {

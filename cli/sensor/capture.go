@@ -40,7 +40,7 @@ type captureView struct {
 	Flows    []*flowView   `json:"flows"` // the largest first
 	Others   int           `json:"others"`
 	Problems []lintProblem `json:"problems"`
-	// Refused counts the unreadable packets. The field Problems describes the first few.
+	// Refused counts the unreadable packets. `Problems` describes the first few.
 	Refused int `json:"refused"`
 }
 

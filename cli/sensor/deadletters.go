@@ -95,7 +95,7 @@ func lockStoppedNode(dir string, f *nodefile.File, log *slog.Logger) (data strin
 const letterWidth = 79
 
 // printLetter prints a dead letter's source, the reason for its rejection, and its first bytes. If the letter was
-// decoded again (a redrive), the argument became describes the outcome, and is printed too.
+// decoded again (a redrive), `became` describes the outcome, and is printed too.
 func printLetter(c *ucli.Context, l *sensorio.DeadLetter, became string) {
 	head := l.Time.Std().Format(time.RFC3339) + " " + l.Source
 	if l.Peer != "" {

@@ -115,7 +115,8 @@ func sensorDelay(c *ucli.Context) error {
 	return showDelays(c, views)
 }
 
-// pickOnsets finds the wave onsets of a node's seismic stations in recordings, in the same way as the node.
+// pickOnsets finds the onsets (arrival times) of waves at a node's seismic stations in recordings, in the same way as
+// the node.
 func pickOnsets(
 	c *ucli.Context, file string, recordings []string,
 ) (rock blast.Rock, out []configuredStation, err error) {
@@ -192,7 +193,8 @@ func addRecording(c *ucli.Context, name string, all []*blast.Recordings) error {
 	return nil
 }
 
-// delays returns the station's P and S delays for each blast, and their means.
+// delays measures how much later than predicted the seismic P and S waves reached the station. It returns the delays
+// for each blast, and their means.
 func (l *configuredStation) delays(rock blast.Rock, blasts []knownBlast) *delayView {
 	v := &delayView{Source: l.source, Sensor: l.entry.Sensor, Channel: pickedChannel(l.entry)}
 	var p, s []waveform.Delay

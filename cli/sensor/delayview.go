@@ -14,7 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// delayView holds one seismic station's delays, as measured from the known blasts.
+// delayView holds one seismic station's delays (how much later than predicted the waves arrive), as measured from the
+// known blasts.
 type delayView struct {
 	Source  string          `json:"source"`
 	Sensor  treaty.SensorID `json:"sensor"`

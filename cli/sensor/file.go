@@ -100,7 +100,7 @@ func (f *sensorFile) readAhead(in io.Reader) (head []byte) {
 	return head
 }
 
-// chooseFormat sets up the decoder for --format, or for the format detected from head.
+// chooseFormat sets up the decoder for --format, or for the format detected from `head`, the file's first bytes.
 func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 	list := sources.Builtin()
 	switch f.format = c.String("format"); {
@@ -194,14 +194,15 @@ type item struct {
 	err  error
 }
 
-// triedMessages is the number of unreadable messages at the start of a file after which reading stops: the format or an
-// option must be wrong. Once a message has been read, the limit is ten times as many in a row.
+// triedMessages limits unreadable messages. If a file begins with this many, reading stops, because the format or an
+// option must be wrong. Once a message has been read successfully, reading stops only after ten times as many
+// unreadable messages in a row.
 const triedMessages = 10_000
 
 var errNoneReadable = errors.New("too many consecutive messages are unreadable, so the rest was skipped")
 
-// each calls do for every detection and every problem, in file order. It returns do's error, or an error that prevents
-// further reading.
+// each calls `do` for every detection and every problem, in file order. It returns the error from `do`, or an error
+// that prevents further reading.
 func (f *sensorFile) each(do func(item) error) error {
 	bad, most := 0, triedMessages
 	err := f.all(func(it item) error {
@@ -308,8 +309,8 @@ func (d *datagrams) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return sensorio.Raw{Recv: d.last.Time, Bytes: d.last.Bytes}, nil, err
 }
 
-// reassemble returns a function that reads a capture's messages, reassembled by wrap as on a node. Each message gets
-// the position and time of its last datagram.
+// reassemble returns a function that reads a packet capture's messages. `wrap` reassembles each message from its
+// datagrams, as on a node. Each message gets the position in the capture, and the time, of its last datagram.
 func reassemble(
 	cut sensorio.Cutter, wrap func(sensorio.Source) (sensorio.Source, error),
 ) (func() (sensorio.Piece, error), error) {

@@ -122,9 +122,9 @@ func timeFlag(c *ucli.Context, name string) (t treaty.Time, err error) {
 	return t, nil
 }
 
-// load reads a whole file onto the tape for a replay. It rejects a file with problems, and REAL detections, because a
-// replay must not pass for a live event. If a capture's last packet is truncated, it calls torn and keeps the other
-// packets.
+// load reads a whole file into a temporary file (the tape) for a replay. It rejects a file with problems, and REAL
+// detections, because a replay must not pass for a live event. If a capture's last packet is truncated, it calls `torn`
+// and keeps the other packets.
 func (f *sensorFile) load(to *tape, mode treaty.Mode, torn func(item)) error {
 	err := f.each(func(it item) error {
 		switch {
@@ -166,7 +166,7 @@ func move(d *treaty.Detection, by time.Duration) {
 	}
 }
 
-// One POST carries the detections that are due within the interval gather, up to maxPost bytes and maxPostLine lines.
+// One POST carries the detections that are due within one `gather` interval, up to maxPost bytes and maxPostLine lines.
 // Both limits are well below those of the node.
 const (
 	gather      = 100 * time.Millisecond
@@ -211,7 +211,7 @@ func (r *replay) progress(done int, end time.Time) {
 	r.disp.Progress(b)
 }
 
-// maxBusy is how long post keeps retrying while the node responds with HTTP 503.
+// maxBusy is how long `post` keeps retrying while the node responds with HTTP 503.
 const maxBusy = 2 * time.Minute
 
 // post sends lines, and retries while the node is busy. Resending is safe, because the node ignores duplicates.

@@ -74,7 +74,8 @@ func interruptible(do ucli.ActionFunc) ucli.ActionFunc {
 	return func(c *ucli.Context) error { return untilCancelled(c.Context, func() error { return do(c) }) }
 }
 
-// untilCancelled runs do, but returns as soon as ctx is done, because do may be blocked reading a pipe or a terminal.
+// untilCancelled runs `do`, but returns as soon as ctx is done, because `do` may be blocked reading a pipe or a
+// terminal.
 func untilCancelled(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()

@@ -8,7 +8,7 @@ const maxProblemKinds = 1000
 
 // similarProblems groups problems whose messages differ only in numbers and quoted text.
 type similarProblems struct {
-	seen  map[string]int // index in kinds, by normalized message
+	seen  map[string]int // index in `kinds`, by normalized message
 	kinds []problemKind
 	key   []byte
 }
@@ -40,7 +40,7 @@ func (a *similarProblems) add(line int, reason string) bool {
 	return a.kinds[i].number <= maxSimilar
 }
 
-// rest calls tell for each kind of problem that occurred more than maxSimilar times. It passes the line of the first
+// rest calls `tell` for each kind of problem that occurred more than maxSimilar times. It passes the line of the first
 // occurrence, and the number of occurrences that were not shown.
 func (a *similarProblems) rest(tell func(line, more int)) {
 	for _, k := range a.kinds {

@@ -20,7 +20,8 @@ type passedFor struct {
 	Reason   string `json:"reason"`
 }
 
-// maxReasons limits the reasons listed, because there may be a different one for each client of a server.
+// maxReasons limits how many reasons for unused messages are listed, because each client of a server may cause a
+// different reason.
 const maxReasons = 20
 
 func (p *unusedMessages) add(reason string) {

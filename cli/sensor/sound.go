@@ -19,10 +19,12 @@ func (f *sensorFile) unplacedSound() bool {
 	return f.reading.MediaType == wav.MediaType && len(f.reading.Stations) == 0
 }
 
-// isOpenGap reports whether d only announces the start of a gap. A later detection gives the whole gap.
+// isOpenGap reports whether d only announces the start of a gap in the recording. A later detection gives the whole
+// gap.
 func isOpenGap(d *treaty.Detection) bool { return d.Gap != nil && d.Gap.Cause == wav.OpenGapCause }
 
-// soundView is a pulse or a gap in a WAV recording without microphone positions. It has either Time or AfterS.
+// soundView is a pulse (a sudden sound) or a gap in a WAV recording without microphone positions. It has either Time or
+// AfterS.
 type soundView struct {
 	Sensor    treaty.SensorID `json:"sensor"`
 	Kind      string          `json:"kind"`
@@ -60,7 +62,7 @@ func (v soundView) String() string {
 	return fmt.Sprintf("%s: pulse at %s, %.1f dB over noise", v.Sensor, when, v.SNRdB)
 }
 
-// soundAdvice describes the options that a source in node.yaml needs to use this recording. found is the number of
+// soundAdvice describes the options that a source in node.yaml needs to use this recording. `found` is the number of
 // pulses and gaps shown.
 func (f *sensorFile) soundAdvice(found int) string {
 	var lines []string

@@ -18,8 +18,8 @@ type tape struct {
 	file *os.File
 	out  *bufio.Writer
 	end  int64
-	all  []tapeLine    // ordered by time once sort has been called
-	by   time.Duration // time shift that read applies to each detection
+	all  []tapeLine    // ordered by time once `sort` has been called
+	by   time.Duration // time shift that `read` applies to each detection
 }
 
 type tapeLine struct {
@@ -49,7 +49,7 @@ func (t *tape) add(it item) error {
 	return err
 }
 
-// sort orders the lines by time, and flushes the file. Call it after the last add.
+// sort orders the lines by time, and flushes the file. Call it after the last `add`.
 func (t *tape) sort() error {
 	slices.SortStableFunc(t.all, func(a, b tapeLine) int { return cmp.Compare(a.at, b.at) })
 	return t.out.Flush()

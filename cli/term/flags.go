@@ -40,8 +40,8 @@ func RequireFlags(c *ucli.Context, names ...string) error {
 	return nil
 }
 
-// ArgCount returns a usage error unless there are between least and most positional arguments. A negative most means no
-// limit. what describes the expected arguments.
+// ArgCount returns a usage error unless there are between `least` and `most` positional arguments. If `most` is
+// negative, there is no upper limit. `what` describes the expected arguments.
 func ArgCount(c *ucli.Context, least, most int, what string) error {
 	n := c.Args().Len()
 	if n < least || most >= 0 && n > most {

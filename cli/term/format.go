@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Count formats n with the noun what, adding "s" unless n is 1.
+// Count formats n with the noun `what`, adding "s" unless n is 1.
 func Count(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
@@ -40,7 +40,8 @@ func Outcome(v *treaty.Verdict) string {
 	return Finding(v.Outcome, v.Party, v.Clause)
 }
 
-// Basis returns measured, presumed or inquiry, or a dash for a withdrawal.
+// Basis returns the word for how a verdict was established: "measured", "presumed" or "inquiry". It returns a dash for
+// a withdrawal.
 func Basis(v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return "-"
@@ -62,7 +63,7 @@ func Minute(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04") }
 // Join formats trusted words, such as nation codes, as a list.
 func Join[T ~string](words []T) string { return plain.List(words) }
 
-// ExerciseMark returns " (EXERCISE)" if yes is true, and "" otherwise.
+// ExerciseMark returns " (EXERCISE)" if `yes` is true, and "" otherwise.
 func ExerciseMark(yes bool) string {
 	if yes {
 		return " (EXERCISE)"

@@ -54,7 +54,7 @@ func fitsHelp(lines []string) bool {
 	return true
 }
 
-// indented wraps text, with the prefix first on its first line, and the other lines indented to match.
+// indented wraps text. It puts the prefix `first` before the first line, and indents the other lines to match.
 func indented(first, text string) []string {
 	lines := Folded(text, helpWidth-len(first))
 	for i := range lines {

@@ -73,7 +73,7 @@ func PrintableLines(s string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Indent prefixes every line of block with by.
+// Indent prefixes every line of `block` with `by`.
 func Indent(by, block string) string { return by + strings.ReplaceAll(block, "\n", "\n"+by) }
 
 // ReadFile reads a file of at most limit bytes. Its errors have exit code 2.
@@ -105,7 +105,7 @@ func MakeDir(dir string, perm fs.FileMode) error {
 	return nil
 }
 
-// Beside resolves the relative path name against dir. It returns an empty or absolute name unchanged.
+// Beside resolves the relative path `name` against dir. If `name` is empty or absolute, it is returned unchanged.
 func Beside(dir, name string) string {
 	if name == "" || filepath.IsAbs(name) {
 		return name

@@ -161,7 +161,7 @@ type Bar struct {
 	Done  int64
 	Total int64 // 0 if unknown
 	Unit  string
-	// Note is shown at the end, such as the time left.
+	// Note is a remark at the end of the bar, such as the time left.
 	Note string
 }
 

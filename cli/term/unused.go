@@ -8,9 +8,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 )
 
-// watchFlags instruments the command that args name. It returns a function that lists the flags that were given but
-// never read by the command. Such flags cause a warning and not an error, because scripts for earlier releases may pass
-// them.
+// watchFlags instruments the command that `args` selects. It returns a function that lists the flags that were given
+// but never read by the command. Such flags cause a warning and not an error, because scripts for earlier releases may
+// pass them.
 func watchFlags(commands []*ucli.Command, args []string) (unused func() []string) {
 	var command *ucli.Command
 	for _, word := range args {

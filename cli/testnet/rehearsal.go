@@ -37,7 +37,7 @@ func hideHelp(commands []*ucli.Command) {
 const violationsShown = 3
 
 // printStory prints a rehearsal's timeline, and then the violations of the promises that the rehearsal checks. Unless
-// the argument whole is true, the timeline stops at the first violation that no known, documented fault excuses.
+// `whole` is true, the timeline stops at the first violation that no known, documented fault excuses.
 func printStory(d *term.Display, r sim.Result, whole bool) {
 	var failures, known []string
 	until := ""

@@ -347,18 +347,19 @@ func testnetEvaluate(c *ucli.Context) error {
 
 // seatStatus is one node's line of status.
 type seatStatus struct {
-	Number   int           `json:"number"`
-	Nation   treaty.Nation `json:"nation"`
-	Name     string        `json:"name"`
-	Running  bool          `json:"running"`
-	Nodes    int           `json:"nodes"` // running processes; 2 for a hostile nation that runs a copy of its node
-	Observe  string        `json:"observe"`
-	Operator string        `json:"operator"`
-	Leader   string        `json:"leader,omitempty"`
-	Final    uint64        `json:"final_size"`
-	Margin   int           `json:"margin"`
-	Problem  string        `json:"problem,omitempty"`
-	Hostile  string        `json:"hostile,omitempty"` // the nation's hostile behaviours
+	Number  int           `json:"number"`
+	Nation  treaty.Nation `json:"nation"`
+	Name    string        `json:"name"`
+	Running bool          `json:"running"`
+	// Nodes is the number of running processes. It is 2 if a hostile nation runs a second copy of its node.
+	Nodes    int    `json:"nodes"`
+	Observe  string `json:"observe"`
+	Operator string `json:"operator"`
+	Leader   string `json:"leader,omitempty"`
+	Final    uint64 `json:"final_size"`
+	Margin   int    `json:"margin"`
+	Problem  string `json:"problem,omitempty"`
+	Hostile  string `json:"hostile,omitempty"` // the nation's hostile behaviours
 }
 
 // statusWithin is the timeout for one node's status request.

@@ -17,7 +17,7 @@ import (
 
 // anchorOf returns the encoded anchor proof of a verdict, which proves the verdict with a later accord's keys. It uses
 // the newest accord that has vouched for the log of the verdict's accord. It also returns the post-quantum proof of
-// that anchor. Either result is nil if it does not exist. cl is a client of the verdict's accord.
+// that anchor. Each result is nil if no such proof exists. cl must read the log of the verdict's accord.
 func anchorOf(
 	c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte,
 ) (anchor, postQuantum []byte, err error) {

@@ -97,8 +97,8 @@ func verdictExport(c *ucli.Context) error {
 			}
 		}
 	}
-	// Do not add the post-quantum proofs to the slice files, because scripts pass that list to older programs. `verdict
-	// verify` finds the proofs by their file names.
+	// Do not add the post-quantum proofs to `files`, because scripts pass that list to older programs. `verdict verify`
+	// finds the proofs by their file names.
 	for key, proof := range map[string][]byte{"entry": ownProof, "anchor": anchorProof} {
 		if proof == nil {
 			continue

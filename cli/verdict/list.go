@@ -129,7 +129,7 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 		class := v.Class.String()
 		if events.IsBlast(v) {
 			blasts = true
-			if !isWide(c) { // scripts read the signed class from the wide table
+			if !isWide(c) { // the wide table keeps the class that was signed, because scripts read it
 				class = blast
 			}
 		}

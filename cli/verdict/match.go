@@ -67,7 +67,7 @@ type matcher struct {
 	places   *gazetteer.List
 	rules    *match.Matcher
 
-	tooRecent int // number of unconfirmed allegations whose period extends past the field end
+	tooRecent int // number of unconfirmed allegations whose period extends past `end`
 }
 
 func verdictMatch(c *ucli.Context) error {

@@ -137,8 +137,8 @@ func withProgress(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) 
 	}
 }
 
-// noteFailure wraps the function remember, so that a failure to save the checkpoint is only a warning. The user did not
-// ask for the checkpoint file, and the list of verdicts is verified without it.
+// noteFailure wraps `remember`, which saves a checkpoint, so that a failure to save the checkpoint is only a warning.
+// The user did not ask for the checkpoint file, and the list of verdicts is verified without it.
 func noteFailure(c *ucli.Context, remember func([]byte, bool) error) func([]byte, bool) error {
 	return func(checkpoint []byte, other bool) error {
 		if err := remember(checkpoint, other); err != nil {

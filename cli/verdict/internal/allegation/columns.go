@@ -70,7 +70,7 @@ func normalize(s string) string { return strings.Join(wordsOf(s), " ") }
 
 var brackets = regexp.MustCompile(`\(.*?\)|\[.*?\]`)
 
-// roleOf returns the role that a heading suggests, and a score that is 0 if it suggests none.
+// roleOf returns the role that a heading suggests, and a score. The score is 0 if the heading suggests no role.
 func roleOf(heading string) (role string, score int) {
 	words := wordsOf(zoneNames.ReplaceAllString(strings.ReplaceAll(heading, "_", " "), " "))
 	var specific, generic []string
@@ -130,8 +130,8 @@ type Columns struct {
 var errNoHeader = errors.New("the header needs the columns time and place (or lat and lon); " +
 	"name other headings with --column, such as --column place=HEADING")
 
-// columnsOf assigns roles to a header's columns. chosen maps roles to the headings that the user gave with --column; an
-// empty heading disables the role.
+// columnsOf assigns roles to a header's columns. `chosen` maps roles to the headings that the user gave with --column;
+// an empty heading disables the role.
 func columnsOf(header []string, chosen map[string]string) (*Columns, error) {
 	c := &Columns{Header: header, byRole: map[string]int{}, byHeading: map[string]int{}}
 	for i, heading := range slices.Backward(header) {
@@ -173,7 +173,7 @@ func (c *Columns) guess() {
 		}
 	}
 	if c.has("date") && normalize(c.cell(c.Header, "time")) == "timestamp" {
-		delete(c.byRole, "time") // it is the time of data entry, not of the event
+		delete(c.byRole, "time") // beside a date column, "timestamp" is the time of data entry, not of the event
 	}
 }
 

@@ -62,7 +62,7 @@ func (r *Reader) conventions() *dateConventions {
 	return r.dates
 }
 
-// orderOf returns the order that the first two numbers of a date prove, or 0.
+// orderOf returns the order of day and month that a date's first two numbers prove, or 0 if they prove neither order.
 func orderOf(first, second int) DateOrder {
 	switch {
 	case first > 12 && first <= 31 && second <= 12:

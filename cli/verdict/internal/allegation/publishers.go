@@ -13,8 +13,8 @@ type publisher struct {
 	about     string
 	signature []string          // the headings that identify the dataset; "|" separates alternatives
 	roles     map[string]string // by heading
-	extra     map[string]string // the headings that adjust reads, with their use
-	// adjust applies the dataset's conventions to a row. cell returns the row's text under a heading.
+	extra     map[string]string // the headings that `adjust` reads, with their use
+	// adjust applies the dataset's conventions to a row. `cell` returns the row's text under a heading.
 	adjust func(f *fields, cell func(heading string) string)
 }
 
@@ -124,7 +124,8 @@ var (
 	viinaHarms     = []string{"t property", "t hospital", "t civcas", "t milcas"}
 )
 
-// isSet reports whether a VIINA label is true. It also accepts the forms that R and pandas write, such as 1.0.
+// isSet reports whether a label in the VIINA conflict dataset is true. It also accepts the forms that R and pandas
+// write, such as 1.0.
 func isSet(label string) bool {
 	return slices.Contains([]string{"1", "1.0", "1,0", "true"}, strings.ToLower(label))
 }

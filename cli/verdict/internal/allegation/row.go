@@ -50,7 +50,7 @@ type fields struct {
 
 func (f *fields) note(text string) { f.notes = append(f.notes, text) }
 
-// Allegation parses a row. notes describes any assumptions made, and any text that was not used.
+// Allegation parses a row. `notes` describes any assumptions made, and any text that was not used.
 func (r *Reader) Allegation(row Row) (a *match.Allegation, notes []string, err error) {
 	f := &fields{text: map[string]string{}}
 	for role := range r.byRole {
@@ -134,7 +134,8 @@ var (
 	// still means that state. Other words are kept: "Freedom of Northland Legion" may be Northland's enemy.
 	stateOrgan = regexp.MustCompile(`^(?:(?:(?:military|armed|police) )?forces|army|government) of (?:the )?|` +
 		` (?:(?:armed )?forces|army|military|government)$`)
-	// regimeYears matches the years and the unit that ACLED appends to a state's forces.
+	// regimeYears matches the years and the unit that the ACLED conflict dataset appends to the name of a state's
+	// forces.
 	regimeYears = regexp.MustCompile(`\(\d{4}-.*`)
 )
 

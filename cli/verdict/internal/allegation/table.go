@@ -37,8 +37,8 @@ type Row struct {
 	Err   error
 }
 
-// Read reads a list. codePage names the encoding of a CSV file that is not Unicode. chosen maps roles to headings, and
-// overrides the guess.
+// Read reads a list of allegations. codePage names the encoding of a CSV file that is not Unicode. `chosen` maps column
+// roles to headings, and overrides the roles guessed from the headings.
 func Read(b []byte, codePage string, chosen map[string]string) (t *Table, err error) {
 	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		t, err = readWorkbook(b, chosen)

@@ -24,7 +24,7 @@ var (
 	isoOffset = regexp.MustCompile(`(?:\dT\d\d:\d\d|:\d\d:\d\d(?:\.\d+)?) ?-\d\d:\d\d$`)
 )
 
-// number returns 0 unless s is an integer.
+// number parses s as an integer. It returns 0 if s is not one.
 func number(s string) int {
 	n, _ := strconv.Atoi(s)
 	return n

@@ -26,7 +26,7 @@ var (
 	}
 )
 
-// HeadingZone returns the time zone that the heading of the time or date names, or "".
+// HeadingZone returns the time zone that is named in the heading of the time column or the date column, or "".
 func (c *Columns) HeadingZone() string {
 	headings := c.cell(c.Header, "time") + " " + c.cell(c.Header, "date")
 	return cmp.Or(zoneNames.FindString(headings), zoneNames.FindString(strings.ReplaceAll(headings, "_", " ")))
