@@ -14,8 +14,8 @@ type Beside struct {
 	Accord  *treaty.Accord         `cbor:"1,keyasint"`
 	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
 
-	// withdrawn lists the findings withdrawn in that accord's ledger. It is neither stored nor sent, so it is set only
-	// if this nation runs its own node under that accord.
+	// withdrawn lists the findings withdrawn in that accord's ledger. The list is neither stored nor sent to peers, so
+	// it is set only if this nation runs its own node under that accord.
 	withdrawn []*treaty.Verdict
 }
 
@@ -28,8 +28,8 @@ func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
 }
 
 // TellBeside returns this accord with its notices and withdrawn findings, for this nation's node under the predecessor
-// or successor. change is the time of the change of accord. TellBeside returns nil until the notices that count at that
-// time are final. It is safe for concurrent use.
+// or successor. `change` is the time of the change of accord. TellBeside returns nil until the notices that count at
+// that time are final. It is safe for concurrent use.
 func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	through := cases.NoticesThrough(p.cfg.Net.Accord, change)
 	var d *treaty.Docket
@@ -39,7 +39,9 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	case last != nil && !decided:
 		root, err := p.cfg.Ledger.RootAt(last.Size)
 		if err != nil || root != last.Root || p.cfg.Ledger.Missing().Len() > 0 {
-			return nil // this ledger is incomplete or differs from the one handed over; another nation must answer
+			// This node's ledger is incomplete, or differs from the ledger that the governments passed on to the
+			// successor. Another nation must answer.
+			return nil
 		}
 		d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool {
 			at, _, ok := p.cfg.Ledger.Find(f.Record)

@@ -31,9 +31,9 @@ type span int64
 
 const (
 	spanLength = time.Minute
-	// maxBackfills bounds the number of backfills (searches of an older minute) whose evidence is held in memory. A
-	// backfill is not evicted within backfillLife, in real time, of its last use, so that its events can be proposed
-	// and attested. An evicted minute can be requested again.
+	// maxBackfills bounds the number of backfills (searches of an older minute) whose evidence is held in memory. After
+	// its last use, a backfill stays in memory for at least backfillLife of real time, so that its events can be
+	// proposed and attested. An evicted minute can be searched again.
 	maxBackfills = 12
 	backfillLife = 20 * time.Second
 )
@@ -57,7 +57,8 @@ type searchedEvidence struct {
 
 // backfill is the result of searching one older minute (a span) for events.
 type backfill struct {
-	// origin times up to here were searched; the live search covered the rest of the minute
+	// `until` is the end of the period that was searched for events. The live search (of the last few minutes) covered
+	// the rest of the minute.
 	until            treaty.Time
 	seq              uint64 // eventSearches.seq when the search began
 	events           []attribution.Event
@@ -70,7 +71,7 @@ type backfill struct {
 // the pipeline's goroutine uses eventSearches.
 type eventSearches struct {
 	liveFrom treaty.Time // start of the period of the live search, which covers the last few minutes
-	liveSeq  uint64      // seq when the last live search began
+	liveSeq  uint64      // the value of `seq` when the last live search began
 	seq      uint64
 	// requested holds, for each minute, the number (seq) of each nation's latest request to search it. A nation
 	// requests a search by revealing evidence from that minute, or by proposing an incident in it.
@@ -112,10 +113,10 @@ func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	}
 }
 
-// gaps checks whether the search for events around time t has seen all evidence that had arrived when the counter had
-// the value seq. It reports the result as covered, and also returns the minutes that still need a backfill (a search of
-// older evidence). It checks a few seconds to each side of t, because another nation may date the event slightly
-// differently.
+// gaps checks whether the searches for events around time t are up to date. `covered` is true if those searches have
+// seen all evidence that had arrived when the counter l.seq had the value `seq`. `spans` lists the minutes that still
+// need a backfill (a search of older evidence). The check extends a few seconds to each side of t, because another
+// nation may date the event slightly differently.
 func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered bool) {
 	const slack = 5 * time.Second
 	covered = true
@@ -123,9 +124,10 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 		s := spanOf(t)
 		if t >= l.liveFrom {
 			for _, at := range l.requested[s] {
-				// A request is satisfied if the last live search began after it. A request made after seq need not be
-				// satisfied, but it may have overwritten an earlier request of the same nation. So the last live search
-				// must then have begun no earlier than seq.
+				// Requests and searches are numbered by one counter. A request is satisfied if the last live search
+				// began after it. Only requests up to the number `seq` matter, but a later request may have overwritten
+				// such a request of the same nation. For an unsatisfied request, the last live search must therefore
+				// have begun no earlier than `seq`.
 				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
 			}
 			continue
@@ -138,8 +140,8 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 	return spans, covered
 }
 
-// requestGaps requests, on behalf of the given nation, a search of each minute that the method gaps returns. It skips
-// the minutes that the nation has already requested.
+// requestGaps requests, on behalf of the given nation, a search of each minute around t whose search is not up to date
+// (see eventSearches.gaps). It skips the minutes that the nation has already requested.
 func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64) {
 	spans, _ := l.gaps(t, seq)
 	for _, s := range spans {
@@ -175,8 +177,8 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 	return s, by, ok
 }
 
-// leastRecentlyUsed considers the backfills that hold evidence in memory. It returns the span of the least recently
-// used one, and the number of such backfills.
+// leastRecentlyUsed considers the backfills (searches of an older minute) that hold evidence in memory. It returns the
+// minute of the least recently used one, and the number of such backfills.
 func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	for _, k := range slices.Sorted(maps.Keys(l.backfills)) {
 		if l.backfills[k].Evidence == nil {
@@ -190,8 +192,8 @@ func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	return s, full
 }
 
-// beginBackfill records that a backfill begins at the request of the given nation, which uses up that nation's turn. It
-// returns the backfill's number (seq).
+// beginBackfill records that a backfill (a search of an older minute) begins at the request of the given nation, which
+// uses up that nation's turn. It returns the backfill's sequence number.
 func (l *eventSearches) beginBackfill(by treaty.Nation) uint64 {
 	l.seq++
 	l.lastTurn[by] = l.seq
@@ -213,7 +215,7 @@ func (l *eventSearches) keepBackfill(s span, o *backfill) {
 	}
 }
 
-// dropRequests deletes the requests for a span that are numbered seq or lower.
+// dropRequests deletes the requests to search the given minute whose sequence numbers are at most `seq`.
 func (l *eventSearches) dropRequests(s span, seq uint64) {
 	for n, at := range l.requested[s] {
 		if at <= seq {
@@ -234,7 +236,7 @@ func (l *eventSearches) finishLive(t treaty.Time) {
 	}
 }
 
-// forget drops the requests and backfills of spans before the horizon.
+// forget drops the search requests and the search results of all minutes that ended before the given time.
 func (l *eventSearches) forget(horizon treaty.Time) {
 	for s := range l.requested {
 		if s.ends() < horizon {
@@ -248,7 +250,7 @@ func (l *eventSearches) forget(horizon treaty.Time) {
 	}
 }
 
-// events returns the events of all backfills, in time order.
+// events returns the events that all backfills (searches of an older minute) have found, in time order.
 func (l *eventSearches) events() (out []attribution.Event) {
 	for _, s := range slices.Sorted(maps.Keys(l.backfills)) {
 		out = append(out, l.backfills[s].events...)

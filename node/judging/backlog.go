@@ -10,16 +10,18 @@ import (
 // A node that was down for minutes receives its sensors' backlog within seconds. Sealing all of it in the current
 // window would exceed the nation's share (the number of detections that a search considers), and the oldest detections
 // would count as possible copies of revealed ones. If the whole network was down, version 4 of the rules keeps the
-// original windows open, so the node seals the detections there. Windows are sealed in order, so the node must first
-// wait for the whole backlog. A node that was down alone finds those windows closed, and does not wait.
+// original windows open, so the node seals each detection in its original window. Windows are sealed in order, so the
+// node must first wait for the whole backlog. A node that was down while the others ran finds those windows closed, and
+// does not wait.
 const (
-	// backlogSilence is how long no old detection must arrive before the sensors' backlog counts as complete.
+	// backlogSilence is the time without a new delayed detection after which the sensors' backlog counts as fully
+	// delivered.
 	backlogSilence = 5 * time.Second
 	// maxSilences bounds the whole wait for the backlog, in multiples of backlogSilence. The bound is shorter than the
 	// default time for which other nodes wait for this nation's seals (Policy.SealWait).
 	maxSilences = 5
-	// maxBacklogStep caps the time between two checks that counts as waiting for the backlog. A longer gap means that
-	// the node was suspended, and could not receive any detections.
+	// maxBacklogStep is the most that the time between two checks can add to the measured wait for the sensors'
+	// backlog. A longer gap means that the node was suspended, and could not receive any detections.
 	maxBacklogStep = time.Second
 	// maxHeldBacklog is the number of unsealed detections at which the node stops waiting and seals. It is below the
 	// number at which the intake stops reading from the sensors.
@@ -35,7 +37,7 @@ type backlogWait struct {
 	backdated      bool // no detection was added since the last call of Sealer.Backdate
 }
 
-// note records that detections have arrived at now.
+// note records that detections have arrived at the given time.
 func (b *backlogWait) note(ds []treaty.Detection, now treaty.Time, policy *treaty.Policy) {
 	b.backdated = false
 	if slices.ContainsFunc(ds, func(d treaty.Detection) bool { return now.Sub(d.Time.Value) > policy.SealWait() }) {
@@ -43,8 +45,8 @@ func (b *backlogWait) note(ds []treaty.Detection, now treaty.Time, policy *treat
 	}
 }
 
-// resume reports whether sealing must wait for the sensors' backlog. When the wait is over, it moves the pending
-// detections to their own windows.
+// resume reports whether sealing must wait for the sensors' backlog. When the wait is over, it assigns the unsealed
+// detections to the past windows in which they belong.
 func (w *ownWindows) resume(now treaty.Time) (wait bool) {
 	policy, b := &w.cfg.Net.Accord.Policy, &w.backlog
 	overdue := treaty.WindowOf(now.Add(-policy.Heartbeat()-policy.SealWait()), policy.Window())
@@ -58,7 +60,8 @@ func (w *ownWindows) resume(now treaty.Time) (wait bool) {
 		b.total, b.silence = b.total+ran, b.silence+ran
 	}
 	b.checkedAt = time.Now()
-	// Wait at most one heartbeat of the sensor clock, which is shorter than backlogSilence if that clock runs fast.
+	// Require at most one heartbeat (the longest time between two seals) without delayed detections. A heartbeat is
+	// shorter than backlogSilence if the sensor clock runs faster than real time.
 	silence := min(backlogSilence, w.cfg.Until(w.cfg.Clock().Add(policy.Heartbeat())))
 	switch {
 	case w.sealer.Pending() >= maxHeldBacklog: // seal the oldest detections now, so that the intake can keep reading

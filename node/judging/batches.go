@@ -24,7 +24,7 @@ type batchCollector struct {
 	through      treaty.Window                    // the last complete window; see completeThrough
 	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
-	fetched      chan arrivedBatch                // the results of those fetches, for the method take
+	fetched      chan arrivedBatch                // carries the results of those fetches to batchCollector.take
 }
 
 // orderedSeal is a seal in the ledger, with the state of its batch.
@@ -62,11 +62,11 @@ func newBatchCollector(cfg *Config) *batchCollector {
 	}
 }
 
-// knows reports whether the method expect has registered the given seal.
+// knows reports whether batchCollector.expect has registered the given seal.
 func (c *batchCollector) knows(seal treaty.Hash) bool { return c.seals[seal] != nil }
 
-// expect registers an ordered seal with detections, and delivers its batch if that has already arrived. late means that
-// the seal was ordered after its window closed, so its batch is not independent evidence.
+// expect registers an ordered seal with detections, and delivers its batch if that has already arrived. `late` means
+// that the seal was ordered after its window closed, so its batch is not independent evidence.
 func (c *batchCollector) expect(r *treaty.Record, late bool) {
 	s := &orderedSeal{
 		id: r.ID, nation: r.Nation, window: r.Seal.Window, digest: r.Seal.Digest, root: r.Seal.Root,
@@ -127,8 +127,9 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	return nil
 }
 
-// deliver passes b on as evidence, under the seal whose nation and window match b. It gives up on all other seals with
-// the same digest. Such seals are possible because a digest is public before its batch is, so any nation can copy it.
+// deliver passes b on as evidence for the seal whose nation and window match b. Any other seal with the same digest
+// stops waiting for a batch. Such seals can exist because a digest is public before its batch is, so any nation can
+// copy the digest.
 func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 	for _, s := range c.missing[digest] {
 		if !s.matches(b) {
@@ -156,8 +157,8 @@ func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 }
 
 // findLocally looks for the batch of an ordered seal in the store, and among the batches that arrived before their
-// seal. It does not read a batch that is known to belong to another seal. A hostile nation could seal that digest in
-// every window, and reading a batch costs a thousand times as much as processing a seal.
+// seal. It does not read a batch that is known to belong to another seal. A hostile nation could copy that other seal's
+// digest in every window, and reading a batch costs a thousand times as much as processing a seal.
 func (c *batchCollector) findLocally(s *orderedSeal) {
 	own, err := c.cfg.Store.HasOf(s.nation, s.window, s.digest)
 	own = own || err != nil              // after an error, read the batch to find out
@@ -181,7 +182,7 @@ func (c *batchCollector) findLocally(s *orderedSeal) {
 	}
 }
 
-// forget drops the seals outside the windows first to last, which the tally has forgotten too.
+// forget drops the seals outside the windows `first` to `last`. The tally has forgotten those seals too.
 func (c *batchCollector) forget(first, last treaty.Window) {
 	for w, seals := range c.windows {
 		if w >= first && w <= last {
@@ -195,7 +196,7 @@ func (c *batchCollector) forget(first, last treaty.Window) {
 	}
 }
 
-// prune deletes the stored batches of windows before first, the oldest window that the tally remembers.
+// prune deletes the stored batches of windows before `first`, the oldest window that the tally remembers.
 //
 // No new incident can cite those batches. A batch that is already cited stays while its incident may still be attested
 // or amended (see retainCited), which is at most one horizon plus one attestation deadline longer. One nation's batches
@@ -216,7 +217,7 @@ type batchRef struct {
 	late         bool
 }
 
-// between returns the batches that have arrived for the windows first to last.
+// between returns the batches that have arrived for the windows `first` to `last`.
 func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 	for w := first; w <= last; w++ {
 		for _, s := range c.windows[w] {
@@ -228,7 +229,7 @@ func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 	return refs
 }
 
-// unseen returns the seals of the windows first to last that the collector does not know, because they were ordered
+// unseen returns the seals of the windows `first` to `last` that the collector does not know, because they were ordered
 // before the node started and were not replayed.
 func (c *batchCollector) unseen(first, last treaty.Window) (seals []tally.SealView) {
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })

@@ -30,13 +30,13 @@ type coverage struct {
 	ears  *cover.Ears        // compares each microphone's detections with its claimed range
 	alive []cover.Microphone // the microphones that worked within the last day
 
-	mu     sync.Mutex // guards latest, which other goroutines read
+	mu     sync.Mutex // guards `latest`, which other goroutines read
 	latest Listening
 }
 
 const (
 	readAfter         = 15 * time.Minute
-	undecidedQuarters = 3 // how many later quarter-hours are read before one's coverage is computed
+	undecidedQuarters = 3 // a quarter-hour's coverage is computed after this many later ones have been read
 	rememberHeard     = 24 * time.Hour
 )
 
@@ -104,8 +104,8 @@ func (c *coverage) readNext() bool {
 
 func quarterOf(t treaty.Time) treaty.Time { return t - t%treaty.Time(cover.Quarter) }
 
-// read adds the revealed detections of the windows first to last to all quarter-hours whose coverage is not computed
-// yet.
+// read adds the revealed detections of the windows `first` to `last` to all quarter-hours whose coverage is not
+// computed yet.
 func (c *coverage) read(first, last treaty.Window) {
 	var seals []tally.SealView
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
@@ -118,7 +118,8 @@ func (c *coverage) read(first, last treaty.Window) {
 		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(c.cfg.Net.Accord.Policy.Window())
 		for i := range b.Detections {
 			d := &b.Detections[i]
-			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind // a late detection does not count as coverage
+			// a detection that was sealed late does not count towards coverage
+			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind
 			c.ears.Hear(nation, d)
 			for _, r := range c.rolls {
 				r.Take(nation, d, late)

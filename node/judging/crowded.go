@@ -29,7 +29,7 @@ const (
 )
 
 // crowded returns the sounds in [from, until) that no event explains and that were detected by a group of neighbouring
-// microphones, each with many such sounds. unexplained must be in time order.
+// microphones, each with many such sounds. `unexplained` must be in time order.
 func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out []attribution.Evidence) {
 	type microphone struct {
 		nation treaty.Nation
@@ -89,8 +89,9 @@ func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	}))
 }
 
-// noteCrowded examines the sounds that the last live search could not assign to an event. It records those from crowded
-// microphones as unjudged, once they are too old for a later window to explain them.
+// noteCrowded examines the sounds that the last live search could not assign to an event. If neighbouring microphones
+// each have many such sounds, it records the sounds as unjudged. It does so only once they are too old for a later
+// window to explain them.
 func (f *eventFinder) noteCrowded() {
 	until := f.searchedTime().Add(-explainWithin)
 	f.overloads.note(Crowded, crowded(f.unexplained, 0, until))

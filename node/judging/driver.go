@@ -27,8 +27,8 @@ type caseDriver struct {
 	postponed     bool  // a Reconsider is due as soon as that pause ends
 }
 
-// reconsiderEvery is the minimum real time between two checks whether an incident needs an amendment. Amendments are
-// less urgent than attestations.
+// reconsiderEvery is the minimum real time between two checks whether an incident needs an amendment (a revised version
+// of the incident). Amendments are less urgent than attestations.
 const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
@@ -95,7 +95,7 @@ func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
 	return nil
 }
 
-// notify is like step, for an input that cannot lead to a signed record.
+// notify is like caseDriver.step, for an input that cannot lead to a signed record.
 func (d *caseDriver) notify(in cases.Input) {
 	for _, effect := range d.machine.Step(time.Now(), in) {
 		d.apply(effect)

@@ -35,8 +35,8 @@ type EventDesk struct {
 	recent []recentAnswer // oldest first
 }
 
-// recentAnswer is an attestation that was recently queued for review. The field decided is nil unless the officer's
-// decision on a whole event has covered it.
+// recentAnswer is an attestation that was recently queued for review. `decided` is nil unless the officer's decision on
+// a whole event has covered the attestation.
 type recentAnswer struct {
 	*treaty.Attestation
 	at      treaty.Time
@@ -62,8 +62,8 @@ func (d *eventDecision) covers(a *treaty.Assessment) bool {
 func (p *Pipeline) EventDesk() *EventDesk { return p.cases.desk }
 
 // Decide applies a decision to the attestations of one event, as they were shown to the officer, and returns the signed
-// records. The stored decisions on all later attestations refer to the first one. An attestation that cannot be decided
-// stays in the review queue, and the error reports it.
+// records. The decision is stored for the first incident, and recorded as carried over from there for the others
+// (evidence.Decision.Again). An attestation that cannot be decided stays in the review queue, and the error reports it.
 func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
 	decision := &eventDecision{Decision: d, made: e.officer.cfg.Clock()}
 	var records []*treaty.Record

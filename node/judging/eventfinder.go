@@ -44,7 +44,7 @@ type eventFinder struct {
 
 	job      *judgeJob        // the running job, or nil
 	jobs     chan judgeJob    // carries jobs to runJobs
-	results  chan judgeResult // carries results from runJobs, for the method finish
+	results  chan judgeResult // carries results from runJobs to eventFinder.finish
 	runJob   func(judgeJob) judgeResult
 	searcher search.Searcher // only runJobs uses it
 
@@ -56,12 +56,13 @@ type eventFinder struct {
 // incidents.
 const judgeEvery = 40 * time.Millisecond
 
-// largeSearch is the number of detections, including sensors' status reports, from which a live search counts as large.
-// Large searches begin at least search.Interval apart.
+// largeSearch is the number of detections, including sensors' status reports, from which a live search (of the last few
+// minutes) counts as large. Large searches begin at least search.Interval apart.
 const largeSearch = 8000
 
-// maxAssessments bounds the assessments that may run while a search is waiting. Thus a flood of incidents cannot starve
-// the searches, and a flood of noise cannot starve the assessments.
+// maxAssessments bounds the assessments that may run in a row while a search is waiting. A flood of incidents thus
+// cannot starve the searches. That many may run between two searches, so a flood of noise cannot starve the assessments
+// either.
 const maxAssessments = 32
 
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
@@ -121,9 +122,10 @@ func (f *eventFinder) noteNewEvidence() {
 	f.evidenceChanged = f.evidenceChanged || f.store.HasNews(f.batches.completeThrough())
 }
 
-// nextThrough returns the last window that the next live search includes. Nodes that are too slow to search after every
-// window should all stop at the same windows, so that they find the same events. It therefore picks, from the newer
-// half of the unsearched windows, one whose number is a multiple of a large power of two.
+// nextThrough returns the last window that the next live search (of the last few minutes) includes. Nodes that are too
+// slow to search after every window should all stop at the same windows, so that they find the same events. So
+// nextThrough rounds the last complete window down to a multiple of a power of two. That power is the largest that does
+// not exceed half the number of unsearched windows.
 func (f *eventFinder) nextThrough() treaty.Window {
 	complete := f.batches.completeThrough()
 	if complete < f.searchedThrough+2 || f.searchedThrough == 0 {
@@ -145,7 +147,7 @@ func (f *eventFinder) forget(final treaty.Time) {
 // liveSearchDue reports whether a window has become complete and there is new evidence to search.
 func (f *eventFinder) liveSearchDue() bool { return f.windowCompleted && f.evidenceChanged }
 
-// untilSearch returns the real time until a waiting search may begin, or forever if none is waiting.
+// untilSearch returns the real time until a waiting search may begin, or `forever` if none is waiting.
 func (f *eventFinder) untilSearch() time.Duration {
 	d := forever
 	if f.liveSearchDue() {
@@ -259,7 +261,7 @@ func (f *eventFinder) liveEvents() []attribution.Event {
 	return f.events[i:]
 }
 
-// markSearched records that all windows up to through have been searched.
+// markSearched records that all windows up to `through` have been searched.
 func (f *eventFinder) markSearched(through treaty.Window) {
 	f.searchedThrough = through
 	f.searches.finishLive(f.searchedTime())
@@ -275,8 +277,8 @@ type SearchProgress struct {
 	Backfilling bool
 }
 
-// TooSlow reports whether this machine cannot keep up with the evidence. The searches then lag so far that the next
-// search of the last few minutes may miss the oldest unsearched evidence.
+// TooSlow reports whether this machine cannot keep up with the evidence. The regular search covers only the last few
+// minutes, so if it lags too far, it may miss the oldest evidence that has not been searched yet.
 func (p *SearchProgress) TooSlow() bool {
 	return p.Complete.Sub(p.Searched) > search.LiveDepth/2
 }

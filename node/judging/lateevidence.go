@@ -30,8 +30,8 @@ const (
 // lateBatches indexes the batches with late detections, by each minute whose events they may concern and by nation.
 type lateBatches map[span]map[treaty.Nation][]batchRef
 
-// add indexes the late detections of a batch, and returns the minutes to search again. The function cases returns the
-// times of the known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
+// add indexes the late detections of a batch, and returns the minutes to search again. `cases` returns the times of the
+// known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
 func (l lateBatches) add(
 	ref batchRef, b *treaty.Batch, end, horizon treaty.Time, cases func() []treaty.Time,
 ) (again []span, overLimit bool) {
@@ -70,7 +70,7 @@ func (l lateBatches) add(
 	return again, overLimit || vague > maxVague
 }
 
-// lateDetections returns the late detections of a batch whose window ends at end.
+// lateDetections returns the late detections of a batch whose window ends at the given time.
 func lateDetections(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
 	for i := range b.Detections {
 		if d := &b.Detections[i]; search.IsLate(d, end) {
@@ -80,8 +80,8 @@ func lateDetections(b *treaty.Batch, end treaty.Time) (late []attribution.Eviden
 	return late
 }
 
-// nearestTimes returns up to maxNearCases of the times ts that lie within the time uncertainty of the detection d, the
-// nearest first. It modifies ts.
+// nearestTimes returns those of the times ts that lie within the time uncertainty of the detection d. It returns at
+// most maxNearCases of them, the nearest to the detection's time first. It modifies ts.
 func nearestTimes(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 	off := func(t treaty.Time) time.Duration { return t.Sub(d.Time.Value).Abs() }
 	ts = slices.DeleteFunc(ts, func(t treaty.Time) bool { return off(t) > search.TimeUncertainty(d) })

@@ -41,8 +41,8 @@ func (c *batchCollector) waits() bool {
 	return false
 }
 
-// advance fetches missing batches, and moves c.through forward over the windows that are complete, up to the window
-// last. It reports whether any window became complete. After a start or a long gap, it skips the windows before the
+// advance fetches missing batches, and moves c.through forward over the windows that are complete, as far as window
+// `last`. It reports whether any window became complete. After a start or a long gap, it skips the windows before the
 // given horizon.
 func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Window) (completed bool) {
 	if c.through == 0 || last > c.through+1<<20 {
@@ -67,10 +67,10 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 	return completed
 }
 
-// heldBack reports whether honest nations appear to be delaying their reveals, as they do during a change of accord
-// until the other accord's network has closed the same windows. It assumes so if batches are missing from more than f
-// nations that normally respond. A nation that is joining or leaving has no node in the other network, so it cannot
-// observe the delay directly.
+// heldBack reports whether honest nations appear to be delaying their reveals. They do so during a change of accord,
+// until the other accord's network has closed the same windows. A nation that is joining or leaving has no node in that
+// other network, so it must infer the delay. The sign is that batches are missing from more than f nations that
+// normally respond.
 func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
 	if len(c.missing) <= c.cfg.Net.F {
 		return false
@@ -89,7 +89,7 @@ func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
 	return yes
 }
 
-// firstWindow returns the initial value of c.through: the window before the earliest known seal, or last if that is
+// firstWindow returns the initial value of c.through: the window before the earliest known seal, or `last` if that is
 // earlier.
 func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 	first := last
@@ -99,9 +99,9 @@ func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 	return first
 }
 
-// fetchMissing fetches an overdue batch. After a timeout it gives up waiting for the batch, so that the window can
-// count as complete. It keeps fetching even then, because the fault may be this node's own connection, but only one
-// batch of each nation at a time and with exponential backoff.
+// fetchMissing fetches an overdue batch. After a timeout it stops waiting for the batch, so that the window can count
+// as complete. It keeps trying to fetch the batch even then, because the fault may be this node's own connection. Such
+// retries back off exponentially, and fetch only one batch of each nation at a time.
 func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldBack bool) {
 	if s.missingSince.IsZero() {
 		s.missingSince, s.askAfter = time.Now(), askAfter

@@ -13,7 +13,8 @@ type orphan struct {
 	window treaty.Window
 }
 
-// maxOrphans bounds the orphans of one peer, each of which is at most 2 MiB. The oldest is evicted first.
+// maxOrphans bounds the batches from one peer that wait for their seal to be ordered. Each batch has at most 2 MiB. The
+// oldest is evicted first.
 const maxOrphans = 8
 
 func (o orphans) keep(from treaty.Nation, digest treaty.Hash, raw []byte) {

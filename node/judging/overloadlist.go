@@ -39,7 +39,8 @@ func (v *Overload) add(nation treaty.Nation, m mark) {
 func (o *overloads) list(now treaty.Time) (out []Overload) {
 	for q := quarterOf(max(0, now.Add(-overloadShownFor))); q <= now; q = q.Add(cover.Quarter) {
 		marks := o.of(q)
-		// Drop the marks whose detections all lie in the next quarter-hour, which lists them itself.
+		// Drop the marks (summaries of unjudged detections) whose detections all lie in the next quarter-hour. They are
+		// listed under that quarter-hour.
 		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) })
 		out = append(out, marks.list(o.net, q)...)
 	}
@@ -47,11 +48,11 @@ func (o *overloads) list(now treaty.Time) (out []Overload) {
 }
 
 // list returns one Overload for each run of consecutive kilometres in which fire was too dense to judge. It adds one
-// for each nation whose detections were dropped elsewhere. Unexplained sounds at only one nation's microphones are not
-// listed, because the search has examined all of them.
+// Overload for each nation whose detections were dropped outside those runs. Unexplained sounds at only one nation's
+// microphones are not listed, because the search has examined all of them.
 func (q quarterMarks) list(net *treaty.Network, quarter treaty.Time) (out []Overload) {
 	dense := q.dense(net, quarter)
-	runNear := map[int]int{} // maps a kilometre to the index in out of a nearby Overload that is TooDense
+	runNear := map[int]int{} // maps a kilometre to the index in `out` of a nearby Overload that is TooDense
 	for km, is := range dense {
 		if !is {
 			continue

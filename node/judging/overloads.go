@@ -36,7 +36,7 @@ const (
 	// denseWithinKm is the distance along the line within which unjudged evidence affects a place. It is about the
 	// range at which a mortar is heard.
 	denseWithinKm = 5
-	// offLineCm is the distance from the line, 50 km, beyond which a detection is not marked.
+	// offLineCm is the distance from the line, 50 km, beyond which an unjudged detection is not recorded.
 	offLineCm = 5_000_000
 	// overloadShownFor is how long after the end of a quarter-hour, in ledger time, the status still lists its unjudged
 	// evidence.
@@ -103,7 +103,7 @@ func (o *overloads) line(t treaty.Time) kilometres {
 	return o.lines[day]
 }
 
-// note marks unjudged detections.
+// note records that the given detections were not judged, and why.
 func (o *overloads) note(cause OverloadCause, evidence []attribution.Evidence) {
 	o.mu.Lock()
 	since := o.since
@@ -123,8 +123,8 @@ func (o *overloads) note(cause OverloadCause, evidence []attribution.Evidence) {
 	}
 }
 
-// mark records an unjudged detection in the quarter-hour of its own time, and in the earlier one in which its shot may
-// have been fired.
+// mark records an unjudged detection under the quarter-hour of the detection's time. Sound travels slowly, so the shot
+// may have been fired in the previous quarter-hour. If so, the detection is recorded there too.
 func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -160,7 +160,7 @@ func (o *overloads) forget(t treaty.Time) {
 	maps.DeleteFunc(o.lines, func(day treaty.Time, _ kilometres) bool { return day < treaty.DayOf(o.since) })
 }
 
-// of returns a copy of a quarter-hour's marks.
+// of returns a copy of a quarter-hour's marks (summaries of unjudged detections, by nation and kilometre).
 func (o *overloads) of(quarter treaty.Time) quarterMarks {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -193,7 +193,7 @@ func (q quarterMarks) encode() (b []byte) {
 	return b
 }
 
-// merge adds the marks in b, a result of encode.
+// merge adds to q the marks that quarterMarks.encode has serialized in b.
 func (q quarterMarks) merge(b []byte) {
 	for ; len(b) >= markSize; b = b[markSize:] {
 		k := markKey{int(b[0]), int(binary.BigEndian.Uint32(b[1:]))}

@@ -127,9 +127,10 @@ func (w *ownWindows) seal(ctx context.Context) error {
 	}
 }
 
-// waited returns the value of Seal.Waited for this nation's seal of a window: the ledger time until which this node has
-// waited for other nations' seals. The tally times windows out by that value, so it is capped in order not to time out
-// any window after this one. Otherwise overloaded nations would close windows that they have yet to seal themselves.
+// waited returns the value of Seal.Waited for this nation's seal of the given window. That value is the ledger time
+// until which this node has waited for other nations' seals. The tally uses it to close windows whose seals are
+// overdue. The result is therefore capped, so that it cannot close any window after the given one. Otherwise overloaded
+// nations would close windows that they have yet to seal themselves.
 func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 	policy := &w.cfg.Net.Accord.Policy
 	if w.cfg.Waited == nil || !policy.SealsReportWait() {
@@ -139,9 +140,9 @@ func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 }
 
 // limitWindows postpones the sealing of windows that lie so far ahead of ledger time that the tally could reject their
-// seals. Without the limit, a hostile leader could invalidate a nation's backlog after an outage by ordering it before
-// ledger time has caught up. The limit applies only under version 4 of the rules, where the postponed windows do not
-// time out because finality has not passed them. Under older rules they would time out.
+// seals. Without the limit, a hostile leader could invalidate a nation's backlog after an outage by ordering the
+// backlog's seals before ledger time has caught up. The limit applies only under version 4 of the rules, where a window
+// cannot time out before FINAL ledger time has passed it. Under older rules the postponed windows would time out.
 func (w *ownWindows) limitWindows() {
 	policy := &w.cfg.Net.Accord.Policy
 	if !policy.SealsReportWait() {
@@ -166,8 +167,9 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	}
 	clock := w.cfg.Clock()
 	excess, stood := clock.Sub(now.Add(policy.SealAhead())), time.Since(w.ledgerMovedAt)
-	// excess is how far the clock is beyond the latest time that the tally accepts in a seal. If ledger time has stood
-	// still for at least that long, the clock was right when ledger time last moved, so the cause is an outage.
+	// `excess` is how far the clock is beyond the latest time that the tally accepts in a seal. Suppose that ledger
+	// time has stood still for at least that long. Then the clock was within the limit when ledger time last moved, so
+	// the cause is an outage of the network and not a wrong clock.
 	outage := excess > 0 && stood >= w.cfg.Until(clock.Add(excess))
 	// Before version 4 of the rules, a node that was itself down must wait for ledger time to catch up. Otherwise the
 	// tally would reject its first seals.
@@ -228,9 +230,10 @@ func (w *ownWindows) openInAdjacent(window treaty.Window) bool {
 }
 
 // keepSealing makes the sealer seal every window, even an empty one, while this nation has an unrevealed measurement or
-// otherwise needs ledger time to advance. The other nations answer each such seal with a seal of their own (see the
-// method ordered). An unrevealed batch of another nation is no reason to keep sealing. That batch may hold only
-// sensors' status reports, and each new seal would carry more of them, so the nations would never stop.
+// otherwise needs ledger time to advance. The other nations answer each such seal with a seal of their own (see
+// ownWindows.ordered). An unrevealed batch of another nation is no reason to keep sealing. That batch may hold only
+// sensors' status reports, and each new seal would carry more such reports, so the nations would keep each other
+// sealing for ever.
 func (w *ownWindows) keepSealing(elseWaits bool) {
 	urgent := slices.ContainsFunc(w.unrevealed, func(o *ownWindow) bool { return o.urgent })
 	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits() || w.holdsAdjacentStatuses())
@@ -243,8 +246,8 @@ func (w *ownWindows) holdsAdjacentStatuses() bool {
 	return w.sealer.Pending() > 0 && w.cfg.ClosedBeside != nil && w.cfg.ClosedBeside() != 0
 }
 
-// ordered handles any nation's ordered seal. taken reports whether the tally accepted it, and latest is the last seal
-// of this nation that the tally accepted.
+// ordered handles any nation's seal once it has been ordered. `taken` reports whether the tally accepted that seal.
+// `latest` is the id of this nation's last seal that the tally accepted.
 func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	if r.ID == w.lastSeal && latest != r.ID {
 		// The tally refused this nation's latest seal, so the next seal must refer to the last accepted one as its

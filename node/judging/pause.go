@@ -22,7 +22,7 @@ func (p *pause) start(shortest time.Duration) {
 }
 
 // end records that the search has ended. The pause then lasts pauseFactor times as long as the search took, but no
-// longer than the given limit. end never shortens the pause that the method start has set.
+// longer than the given limit. The pause is never shorter than the minimum that was passed to pause.start.
 func (p *pause) end(longest time.Duration) {
 	if until := time.Now().Add(min(pauseFactor*time.Since(p.startedAt), longest)); until.After(p.until) {
 		p.until = until

@@ -63,7 +63,7 @@ type Config struct {
 	Shared *SharedWork
 	Store  *evidence.Store
 	Ledger *ledger.Ledger
-	// Tally calls read with the tally of all ordered records, final or not.
+	// Tally calls `read` with the tally of all ordered records, final or not.
 	Tally func(read func(*tally.State))
 	// Leaves delivers the ledger's new leaves, in order.
 	Leaves <-chan []ledger.Leaf
@@ -217,9 +217,9 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		case <-p.wakeups:
 		case <-timer.C:
 		}
-		// Read all waiting inputs before working on them. Peers can send batches without end, so batches may delay the
-		// work by at most judgeEvery. The ledger's new entries are always read in full, because after a start they
-		// include this nation's earlier attestations.
+		// Read all waiting inputs before working on them. Peers can send batches without end, so reading batches may
+		// delay the work by at most judgeEvery. The ledger's new entries are always read in full first. After a start
+		// they include this nation's earlier attestations, which must be known before it attests again.
 		if (len(p.cfg.Leaves) > 0 || len(p.arrivals) > 0 && time.Since(worked) < judgeEvery) && !p.own.due() {
 			continue
 		}
@@ -283,8 +283,9 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	ask := func() {
 		p.cfg.Tally(func(s *tally.State) {
 			view, taken = s.Seal(r.ID)
-			// Of the seals without detections, the tally remembers only each nation's latest. An older one needs no
-			// action: when this node answers the newer seal with its own, that also closes the earlier window.
+			// For seals without detections, the tally remembers only the latest of each nation. An older such seal can
+			// be ignored: this node answers the newer seal by sealing the same window, and that also closes the earlier
+			// window.
 			if r.Seal.Count == 0 {
 				authorLatest, _, _ := s.LastSeal(r.Nation)
 				taken = authorLatest == r.ID
@@ -341,8 +342,8 @@ func (p *Pipeline) prune(final treaty.Time) {
 	policy := p.cfg.Net.Accord.Policy
 	p.finder.forget(final)
 	old := p.cfg.horizon(final)
-	// Until the ledger had a time, the tally accepted seals of any window. It has since forgotten those that lie in the
-	// far future, so forget them here too.
+	// Before the first ledger time was established, the tally accepted seals of any window. The tally has since
+	// forgotten the seals that lie in the far future, so forget them here too.
 	ahead := treaty.WindowOf(max(final, p.cfg.Ledger.TentativeLedgerTime()).Add(policy.SealAhead()), policy.Window())
 	p.batches.forget(old, ahead)
 	p.cases.notify(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})

@@ -26,7 +26,7 @@ type predecessor struct {
 const askEvery, askLater = 5 * time.Second, 10 * time.Minute
 
 // load reads the preceding accord and its notices from the store, if they are there. A corrupt value is logged and
-// ignored, so that the method run fetches it again.
+// ignored, so that predecessor.run fetches the data again.
 func (p *predecessor) load() error {
 	raw, err := p.cfg.Store.Before()
 	if err != nil || raw == nil {
@@ -134,7 +134,7 @@ func (p *Pipeline) LacksPredecessor() bool {
 }
 
 // Predecessor returns the encoded preceding accord with its notices, in reply to a peer. It returns nil if they are
-// unknown here, or if accord is not the predecessor's digest.
+// unknown here, or if `accord` is not the predecessor's digest.
 func (p *Pipeline) Predecessor(accord treaty.Hash) []byte {
 	b := p.predecessor.known.Load()
 	if b == nil || accord != p.cfg.Net.Accord.Follows {

@@ -17,17 +17,18 @@ import (
 
 // If a nation has review enabled, its attestations wait unsigned in a queue until the duty officer decides on them.
 //
-// A case is an incident with its amendments. When a case is reopened with more evidence, the officer's decision carries
-// over and the new attestation is signed at once, unless this node's finding has changed. If it has changed, the
-// officer is asked again, so the nation never makes an accusation that the officer has not approved. A decision also
-// applies to the other queued attestations of its case. The deadline does not force a signature, because a nation
-// attests to each incident only once, and a late attestation still counts. EventDesk extends a decision to the other
-// cases of an event.
+// A case is an incident with its amendments (revised versions). When a case is reopened with more evidence, the
+// officer's decision carries over and the new attestation is signed at once, unless this node's finding has changed. If
+// it has changed, the officer is asked again, so the nation never makes an accusation that the officer has not
+// approved. A decision also applies to the other queued attestations of its case. The deadline does not force a
+// signature, because a nation attests to each incident only once, and a late attestation still counts. EventDesk
+// extends a decision to the other cases of an event.
 
 // Decision is the duty officer's decision about a queued incident.
 type Decision struct {
-	// Action is "approve", "change" or "decline". "change" attests Finding instead, which must be INCONCLUSIVE or
-	// NO_BREACH: an officer may doubt the computed finding, but may not add an accusation. "decline" attests nothing.
+	// Action is "approve", "change" or "decline". With "approve" the nation attests the computed finding. With "change"
+	// it attests Decision.Finding instead, which must be INCONCLUSIVE or NO_BREACH: an officer may doubt the computed
+	// finding, but may not add an accusation. With "decline" it attests nothing.
 	Action  string         `json:"action"`
 	Finding treaty.Finding `json:"finding,omitzero"`
 	Why     string         `json:"why,omitempty"`
@@ -51,7 +52,7 @@ type officer struct {
 
 // decide executes a decision on an attestation in the review queue. It signs the attestation or, for "decline", removes
 // it and returns no record. The decision is stored first, so that after a crash it is executed when the incident is
-// assessed again. The argument again is the incident from which the decision was carried over, or zero. decide returns
+// assessed again. `again` is the incident from which the decision was carried over, or zero. decide returns
 // evidence.ErrNotFound if no attestation is queued.
 func (o *officer) decide(
 	ctx context.Context, incident treaty.Hash, d Decision, again treaty.Hash,
@@ -148,8 +149,8 @@ func (o *officer) decideRest(ctx context.Context, incident treaty.Hash) {
 	}
 }
 
-// review queues an attestation for the duty officer. If the officer has already decided on the same finding in this
-// case, it applies that decision instead of asking again.
+// review queues an attestation for the duty officer. If the officer has already decided on the same finding for this
+// incident or another version of it, review applies that decision instead of asking again.
 func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	id := e.Attestation.Incident
 	earlier, err := d.lastDecision(id)
@@ -197,7 +198,7 @@ func (d *caseDriver) restoreReview(incident treaty.Hash) {
 }
 
 // originalIncident returns the incident for which the officer first made the decision d. It returns zero if that is the
-// incident given as the second argument.
+// incident `on`.
 func originalIncident(d *evidence.Decision, on treaty.Hash) treaty.Hash {
 	switch {
 	case !d.Again.IsZero():
@@ -224,9 +225,9 @@ func (d *caseDriver) lastDecision(incident treaty.Hash) (last *evidence.Decision
 	return last, nil
 }
 
-// carryOver returns the decision that an earlier decision implies for a new assessment. holds is false if the officer
-// must be asked again. If the officer approved an accusation that this node can no longer confirm, the result approves
-// the node's new INCONCLUSIVE assessment instead.
+// carryOver returns the decision that an earlier decision implies for a new assessment. `holds` is false if the officer
+// must be asked again. If the officer approved an accusation that this node can no longer confirm, the returned
+// decision approves the node's new INCONCLUSIVE assessment instead.
 func carryOver(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, holds bool) {
 	d = Decision{Action: "approve", Officer: earlier.Officer, Why: earlier.Why}
 	found, unconfirmed := evidence.ClaimOf(a), slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)

@@ -18,8 +18,8 @@ import (
 const (
 	// oldestSightings bounds the age of the sightings that are read from disk, however long the horizon is.
 	oldestSightings = 2 * time.Hour
-	// holdOldSightings is how long, in ledger time, sightings that were read from disk stay cached. Old shots that need
-	// them tend to be judged in groups.
+	// holdOldSightings is how long, in ledger time, sightings that were read from disk stay cached. Old shots tend to
+	// be judged in groups, which need the same sightings.
 	holdOldSightings = 5 * time.Minute
 )
 
@@ -32,7 +32,7 @@ type sightings struct {
 	mu        sync.Mutex
 	cache     *search.Sightings
 	complete  treaty.Time // the cache has all stored sightings from this time on
-	final     treaty.Time // the final ledger time at the last call of forget
+	final     treaty.Time // the final ledger time at the last call of sightings.forget
 	heldUntil treaty.Time // no sighting is evicted before this ledger time
 }
 
@@ -80,9 +80,9 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 	depth := min(policy.Horizon(), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// Report the sightings as unknown if the event is so old that some have been pruned. An accord with a horizon of
-	// only minutes never keeps sightings for the whole lookback period, but must still find breaches. So an event of
-	// the last few minutes never counts as too old.
+	// Report the sightings as unknown if the event is so old that some sightings before it have been pruned. An event
+	// of the last few minutes never counts as too old, however. Otherwise an accord with a horizon of only minutes
+	// could find no breach, because it never keeps sightings for the whole period attribution.SightingLookback.
 	if s.final.Sub(t) > max(depth-attribution.SightingLookback, depth/2, search.EvidenceDepth) {
 		s.mu.Unlock()
 		return false
