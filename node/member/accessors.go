@@ -82,7 +82,7 @@ func (n *Member) Overloads() []judging.Overload { return n.pipeline.Overloads() 
 // evidence has passed.
 func (n *Member) Ended() bool { return n.pipeline.Ended() }
 
-// Tally calls read with the tally after the last applied record, which may not be final yet.
+// Tally calls `read` with the tally after the last applied record, which may not be final yet.
 func (n *Member) Tally(read func(*tally.State)) {
 	tallyledger.Read(n.ledger, read)
 }

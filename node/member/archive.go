@@ -10,8 +10,8 @@ import (
 	"truceline/node/member/internal/tallyledger"
 )
 
-// OpenArchive opens the ledger of a member that will not run again. Of cfg it uses the fields FS, Dir, Net, Archive and
-// Log. The caller closes the database.
+// OpenArchive opens the ledger of a member that will not run again. It uses only cfg.FS, cfg.Dir, cfg.Net, cfg.Archive
+// and cfg.Log. The caller closes the database.
 func OpenArchive(cfg Config) (*pebble.DB, *ledger.Ledger, error) { return openLedgerOnly(cfg, false) }
 
 func openLedgerOnly(cfg Config, create bool) (*pebble.DB, *ledger.Ledger, error) {

@@ -16,22 +16,23 @@ import (
 	"truceline/treaty"
 )
 
-// A backfiller fetches the older ledger entries that a node has skipped by continuing from a snapshot. It has two
-// methods, and tries the other if one fails.
+// A backfiller fetches the older ledger entries that a node has skipped by continuing from a snapshot. It has two ways
+// to fetch them, and tries the second if the first fails.
 type backfiller struct {
-	// retained fetches all entries except the seals that may be pruned, newest first. Other peers must confirm each
+	// `retained` fetches all entries except the seals that may be pruned, newest first. Other peers must confirm each
 	// download.
 	retained history.Client
-	// all fetches every entry, oldest first. It needs no confirmation, and peers of version 1.1.0 can serve it.
+	// `all` fetches every entry, oldest first. It needs no confirmation, and peers of version 1.1.0 can serve it.
 	all fetcher
-	// retainedAfter and allAfter are the times until which each method backs off after a failure. Until then the other
-	// method is tried first.
+	// After a failure, the other way of fetching is tried first for a while. retainedAfter is the end of that period
+	// for `retained`, and allAfter for `all`.
 	retainedAfter, allAfter time.Time
 }
 
-// A gap of up to shortGap missing entries, about 20 MB, is fetched with all its seals. If the store has entries before
-// the gap, the larger limit shortOutage applies, because a range without seals would force the store to archive those
-// earlier entries prematurely.
+// shortGap is the largest gap of missing entries (about 20 MB) that is fetched with all its seals. Larger gaps are
+// fetched without the seals that may be pruned. If the store has entries before the gap, the larger limit shortOutage
+// applies instead. The reason is that a range without seals would force the store to archive those earlier entries
+// prematurely.
 const shortGap, shortOutage = 1 << 16, 1 << 20
 
 // step stores some missing entries.
@@ -105,8 +106,8 @@ type backfillWorker struct {
 	// fs and dir locate the data folder, whose disk must keep backfillReserve free.
 	fs  vfs.FS
 	dir string
-	// cosigned and published are the callbacks Config.Cosigned and Config.Published, which wake the indexes of the
-	// ledger and of the public log.
+	// `cosigned` is Config.Cosigned, and `published` is Config.Published. They wake the indexes of the ledger and of
+	// the public log.
 	cosigned, published func(size uint64)
 
 	lastErr atomic.Pointer[error] // the result of the last step, for Status
@@ -142,7 +143,8 @@ func (w *backfillWorker) run(ctx context.Context) error {
 	return nil
 }
 
-// wakeIndexes makes the indexes read the range of missing entries again, without waiting for the next checkpoint.
+// wakeIndexes wakes the indexes of the ledger and of the public log, so that they read the newly fetched entries
+// without waiting for the next checkpoint.
 func (w *backfillWorker) wakeIndexes() {
 	w.cosigned(w.ledger.CosignedSize())
 	if public := w.ledger.Public(); public != nil {

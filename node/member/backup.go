@@ -23,12 +23,13 @@ import (
 //	starting ──q-1 replies, all consistent with this disk──────────────────► voting
 //	    └──a statement that this disk lacks──► backup ──► (reopens) ──► starting
 //
-// In backup mode the node applies certificates, and signs nothing. Let h be the height (the number of the certificate)
-// on which it was voting before it lost data. It then held a certificate of height h-1, with the commit votes of q-1
-// peers. Any q peers include f+1 of these voters, and so an honest one, which has stored a certificate of height h-2.
-// So if C is the highest certified height in q replies, h is at most C+2, and the mode ends once height C+2 is
-// certified. A hostile peer can withhold its reply, but cannot forge a certificate. An honest peer may have lost its
-// disk too, so it replies only while it is voting itself (see the type witness).
+// In backup mode the node applies certificates, and signs nothing until every height (certificate number) at which it
+// may have voted is decided. Let h be the height on which the node was voting before it lost data. The node then held a
+// certificate of height h-1, with the commit votes of q-1 peers. Any q peers include f+1 of these voters, and so an
+// honest voter. To vote at height h-1, that voter must have stored a certificate of height h-2. So if C is the highest
+// certified height in the replies of q peers, h is at most C+2. The mode therefore ends once height C+2 is certified. A
+// hostile peer can withhold its reply, but cannot forge a certificate. An honest peer may have lost its disk too, so it
+// replies only while it is voting itself (see witness.go).
 //
 // The check at the start misses a statement if all peers that received it are silent or have restarted. Most votes go
 // to only one peer, and one vote every 5 s goes to all. With n = 3f+1 and f silent peers, backup mode lasts until one

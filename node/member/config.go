@@ -77,8 +77,9 @@ type Config struct {
 	// RoundTimeouts, and at least 20 s. It grows with RoundTimeout because no leader can be faster than the rounds of
 	// finality, so replacing the leader sooner would only add delay.
 	Inclusion time.Duration
-	// This node requests another Raft leader if a record is not ordered within the duration Complain, or is not FINAL
-	// within the duration Progress. Complain defaults to half of Inclusion, and Progress to three times Complain.
+	// Complain and Progress are the timeouts after which this node requests another Raft leader. Complain is how long a
+	// record may wait to be ordered, and defaults to half of Inclusion. Progress is how long a record may wait to
+	// become FINAL, and defaults to three times Complain.
 	Complain, Progress time.Duration
 	// Tenure is the time after which leadership rotates. The default is 10 min.
 	Tenure time.Duration

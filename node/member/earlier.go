@@ -28,14 +28,14 @@ type Replica struct {
 	net    *treaty.Network
 	fetch  fetcher
 
-	peers     *Peers // the argument of the last call of CatchUp
+	peers     *Peers // the peers that were last passed to CatchUp
 	snapshots snapshot.Client
 	skipped   backfiller
 	offered   bool      // see Offered
 	current   time.Time // when the replica last reached the end of the peers' ledger
 }
 
-// OpenReplica opens or creates a replica. Of cfg it uses the fields FS, Dir, Net and Archive.
+// OpenReplica opens or creates a replica. It uses only cfg.FS, cfg.Dir, cfg.Net and cfg.Archive.
 func OpenReplica(cfg Config) (*Replica, error) {
 	cfg.Log = slog.New(slog.DiscardHandler) // Ledger.Graft would log a warning at every step
 	db, l, err := openLedgerOnly(cfg, true)
@@ -95,7 +95,7 @@ func (r *Replica) CatchUp(ctx context.Context, peers *Peers) (done bool, err err
 }
 
 // follow fetches the next entries towards the end of the ledger. A hostile peer could hide the last entries, so follow
-// reports done only when f+1 peers have no more entries, or no peer has a later certificate.
+// reports `done` only when f+1 peers have no more entries, or no peer has a later certificate.
 func (r *Replica) follow(ctx context.Context) (done bool, err error) {
 	mesh, net := r.peers.mesh, r.peers.net
 	if connected := len(mesh.Connected()) + 1; connected < net.Q {
@@ -210,8 +210,8 @@ func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
 	return c.Sizes[0], nil
 }
 
-// commit calls fill to stage a change of the ledger in a write batch. It syncs the batch, and only then lets the change
-// take effect in memory.
+// commit calls `fill` to stage a change of the ledger in a write batch. It syncs the batch, and only then lets the
+// change take effect in memory.
 func (r *Replica) commit(fill func(*pebble.Batch) (*ledger.Staged, error)) error {
 	b := r.DB.NewBatch()
 	defer func() { _ = b.Close() }()

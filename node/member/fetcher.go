@@ -30,7 +30,7 @@ const (
 // fetcher is not safe for concurrent use.
 type fetcher struct {
 	net *treaty.Network
-	// The function peers returns the connected nations, and the function call sends one of them a request.
+	// `peers` returns the connected nations, and `call` sends one of them a request.
 	peers func() []treaty.Nation
 	call  func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error)
 
@@ -51,14 +51,15 @@ const (
 	// timeoutsPerAttempt bounds the duration of an attempt that keeps making progress, in multiples of the timeout. At
 	// 1 Mbit/s that is enough if the entries average 2 kB.
 	timeoutsPerAttempt = 32
-	// maxFetchTimeout bounds the growth of the timeout. With it, one attempt can download maxFetchBytes at 27 kB/s.
+	// maxFetchTimeout bounds the growth of the timeout. At this timeout, one attempt lasts long enough to download
+	// maxFetchBytes at 27 kB/s.
 	maxFetchTimeout = 10 * time.Minute
 	// minPiece is the smallest number of received entries that counts as progress: about 80 kB of seals.
 	minPiece = 256
 )
 
-// fetch downloads the ledger entries from index from up to the given verified certificate. If they exceed the limits of
-// one fetch, it stops at an earlier certificate. It returns the certificate that covers the entries.
+// fetch downloads the ledger entries from index `from` up to the given verified certificate. If they exceed the limits
+// of one fetch, it stops at an earlier certificate. It returns the certificate that covers the entries.
 func (f *fetcher) fetch(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (cert *treaty.Certificate, entries [][]byte, err error) {
@@ -69,8 +70,8 @@ func (f *fetcher) fetch(
 	return cert, entries, err
 }
 
-// tryPeers calls try for each peer until one succeeds. The next call of tryPeers begins with the following peer. If f+1
-// peers time out, one of them is honest, so this node's own connection must be slow, and the timeout grows.
+// tryPeers calls `try` for each peer until one succeeds. The next call of tryPeers begins with the following peer. If
+// f+1 peers time out, one of them is honest, so this node's own connection must be slow, and the timeout grows.
 func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
 	f.timeout = max(f.timeout, minFetchTimeout)
@@ -97,7 +98,7 @@ func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty
 	return last
 }
 
-// attempt calls try for peer k, with a context that ends if the peer is too slow.
+// attempt calls `try` for peer k, with a context that ends if the peer is too slow.
 func (f *fetcher) attempt(
 	ctx context.Context, k treaty.Nation, try func(context.Context, treaty.Nation) error,
 ) (timedOut bool, err error) {
@@ -118,8 +119,8 @@ func (f *fetcher) attempt(
 // progressed restarts the timeout of the current attempt.
 func (f *fetcher) progressed() { f.watchdog.Reset(f.timeout) }
 
-// fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it returns only those up to the last
-// certificate that the received entries reach.
+// fetchFrom is like fetcher.fetch, but asks only peer k. If the entries exceed maxBytes, it stops downloading, and
+// returns the entries up to the last certificate that lies within the downloaded part.
 func (f *fetcher) fetchFrom(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
@@ -143,7 +144,8 @@ func (f *fetcher) stepTowards(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, error) {
 	if f.step > 0 && to.Checkpoint.Size-from > f.step {
-		// This may fail: a peer that has itself caught up in larger steps has no certificate so close to from.
+		// This may fail. A peer that has itself caught up in larger steps holds no certificate within f.step entries
+		// after index `from`.
 		if cert, err := f.certificate(ctx, k, from, from+f.step); err == nil {
 			return cert, nil
 		}
@@ -213,7 +215,7 @@ func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64)
 // reply would have had room for another entry.
 const minFullReply = peer.MaxReply - treaty.MaxRecord - 2
 
-// splitEntries decodes a reply of at most limit entries. Each has a 16-bit length prefix, as in C2SP tlog-tiles.
+// splitEntries decodes a reply of at most `limit` entries. Each has a 16-bit length prefix, as in C2SP tlog-tiles.
 func splitEntries(b []byte, limit uint64) (entries [][]byte, err error) {
 	for len(b) > 0 {
 		if len(b) < 2 || uint64(len(entries)) == limit {

@@ -120,7 +120,7 @@ func (v *recordVerifier) run(ctx context.Context) error {
 	}
 }
 
-// parseNew parses a received record, and appends it to rs and its sender to from. It skips a record that is malformed
+// parseNew parses a received record, and appends it to rs and its sender to `from`. It skips a record that is malformed
 // or already in the pool.
 func (v *recordVerifier) parseNew(
 	a arrival, rs []*treaty.Record, from []treaty.Nation,

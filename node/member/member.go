@@ -159,8 +159,7 @@ func New(cfg Config) (_ *Member, err error) {
 }
 
 // Run runs the member until ctx ends or a fatal error occurs. It then disconnects the peers, waits for its goroutines,
-// calls the function stopped, and closes Raft and the store. That function must end every other use of the member. It
-// may be nil.
+// calls `stopped`, and closes Raft and the store. `stopped` must end every other use of the Member, and may be nil.
 func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	if stopped == nil {
 		stopped = func() error { return nil }
@@ -242,7 +241,7 @@ func (n *Member) Close() error {
 	return n.Guard(n.closers.closeAll)
 }
 
-// Guard calls do and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
+// Guard calls `do` and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
 // because a call into a failed store never returns.
 func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) }
 

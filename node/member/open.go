@@ -84,7 +84,7 @@ func (n *Member) openEvidence() (err error) {
 }
 
 // caseOf returns the first incident of the case (an incident with its amendments) to which the given incident belongs.
-// It returns the argument if the tally no longer has that incident.
+// If the tally no longer has the given incident, caseOf returns that incident's id unchanged.
 func caseOf(l *ledger.Ledger, incident treaty.Hash) (first treaty.Hash) {
 	first = incident
 	tallyledger.Read(l, func(live *tally.State) {

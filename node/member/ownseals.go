@@ -12,8 +12,8 @@ import (
 )
 
 // LastSealed returns the detections of this nation's latest batches. A crash may have prevented the call of
-// Config.Sealed for them, and they must not be sealed twice. It finds their seals among this nation's records that are
-// not final yet, and also reads the last seal in the final ledger.
+// Config.Sealed for them, and they must not be sealed twice. LastSealed finds the batches' seals among this nation's
+// records that are not final yet, and also reads the last seal in the final ledger.
 func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 	add := func(r *treaty.Record) error {
 		if r.Seal == nil || r.Seal.Count == 0 {

@@ -84,7 +84,7 @@ func (p *Peers) askEarlier(
 	return p.mesh.Call(ctx, k, peer.MethodEarlier, append(append(accord[:], part), args...))
 }
 
-// askEachPeer calls try with the peers that serve earlier accords, in random order, until one succeeds.
+// askEachPeer calls `try` with the peers that serve earlier accords, in random order, until one succeeds.
 func (p *Peers) askEachPeer(try func(treaty.Nation) error) error {
 	peers, err := p.mesh.Serving(peer.MethodEarlier), errors.New("no connected nation serves earlier ledgers")
 	for _, i := range rand.Perm(len(peers)) {

@@ -114,7 +114,7 @@ func (rb *rollbacker) awaitSettled(ctx context.Context) {
 }
 
 // rollBackToCertificate discards the tentative entries. Raft must be stopped, and the call must run on the finalizer's
-// goroutine. The argument certified holds fetched entries whose certificate contradicts the applied entries, or is nil.
+// goroutine. `certified` holds fetched entries whose certificate contradicts the applied entries, or is nil.
 func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *finalize.Fetched) error {
 	// 1. Save the uncertified entries. Nations may have voted for them, so they may still be certified.
 	applied, err := rb.ledger.Unfinal()
@@ -191,7 +191,7 @@ func (rb *rollbacker) caughtUp(from, to, index uint64, beyond bool) {
 	}
 }
 
-// syncPool calls set with the sequence number of each nation's last record in the ledger.
+// syncPool calls `set` with the sequence number of each nation's last record in the ledger.
 func syncPool(l *ledger.Ledger, net *treaty.Network, set func(treaty.Nation, uint64)) {
 	tallyledger.Read(l, func(live *tally.State) {
 		for _, k := range net.Nations() {

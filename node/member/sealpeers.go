@@ -33,8 +33,8 @@ func (p SealPeers) Sources() []treaty.Nation {
 	return p.peers.mesh.Serving(peer.MethodEarlier)
 }
 
-// Entries fetches the range [from, to) from the nation k, which must be one that Sources returns. It returns fewer
-// entries if that nation has no more.
+// Entries fetches the range [from, to) from peer k, which must be one that Sources returns. It returns fewer entries if
+// that nation has no more.
 func (p SealPeers) Entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
 	for full := true; full && from < to; {
 		var reply []byte
@@ -57,7 +57,7 @@ func (p SealPeers) Entries(ctx context.Context, k treaty.Nation, from, to uint64
 }
 
 // Holding asks a nation which entries of the accord's ledger it can serve (peer.MethodHolding). The reply is empty if
-// the nation lacks that ledger. A nation whose release predates the method is not asked.
+// the nation lacks that ledger. A nation whose release predates this request is not asked.
 func (p SealPeers) Holding(ctx context.Context, k treaty.Nation) ([]byte, error) {
 	if !slices.Contains(p.peers.mesh.Serving(peer.MethodHolding), k) {
 		return nil, errors.ErrUnsupported

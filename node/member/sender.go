@@ -13,7 +13,7 @@ type sender struct {
 	mesh   *peer.Mesh // set when the mesh opens, which is before the first message
 }
 
-// send sends to one nation, or to all when to is empty.
+// send sends to one nation, or to all when `to` is empty.
 func (s *sender) send(to treaty.Nation, c peer.Class, msg []byte) {
 	switch {
 	case s.tamper == nil && to == "":
@@ -33,5 +33,5 @@ func (s *sender) send(to treaty.Nation, c peer.Class, msg []byte) {
 	}
 }
 
-// sendVote sends a message of class peer.Votes to one nation, or to all when to is empty.
+// sendVote sends a message of class peer.Votes to one nation, or to all when `to` is empty.
 func (s *sender) sendVote(to treaty.Nation, msg []byte) { s.send(to, peer.Votes, msg) }

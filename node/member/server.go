@@ -109,7 +109,7 @@ const (
 	earlierPublicNote
 )
 
-// EarlierFunc calls read with the founding document and ledger of another accord, if this machine has them.
+// EarlierFunc calls `read` with the founding document and ledger of another accord, if this machine has them.
 type EarlierFunc func(accord treaty.Hash, read func(founding []byte, l *ledger.Ledger) error) error
 
 // serveEarlier returns an earlier accord's founding document, or a part of its ledger.

@@ -107,8 +107,8 @@ func (g *signingGuard) run(ctx context.Context) error {
 			return ErrElsewhere
 		case allowed:
 		case g.backup != nil:
-			// Compute the target only once. Peers' later certificates do not raise it, because this node has not voted
-			// for them.
+			// Compute only once the height (certificate number) at which backup mode ends. Peers' later certificates do
+			// not raise that target, because this node has not voted for them.
 			if target == 0 {
 				g.noteWitnesses(len(answers), g.net.Q, inBackupMode)
 				if len(answers) < g.net.Q {
@@ -157,14 +157,16 @@ func (g *signingGuard) run(ctx context.Context) error {
 	}
 }
 
-// askAll queries all connected peers concurrently. before holds their previous answers.
+// askAll queries all connected peers concurrently. `before` holds their previous answers.
 func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peermemory.Answer) (replies []peerReply) {
 	peers := g.mesh.Connected()
 	got := make(chan peerReply, len(peers))
 	var brief []treaty.Nation // the peers that are asked only whether another process uses this nation's keys
 	select {
 	case <-g.allowed:
-		brief = g.mesh.Serving(peer.MethodSnapshot) // releases that serve snapshots also accept peermemory.Signing
+		// Only newer releases accept requests in the mode peermemory.Signing. They are the releases that serve
+		// snapshots.
+		brief = g.mesh.Serving(peer.MethodSnapshot)
 	default:
 	}
 	for _, k := range peers {
@@ -182,7 +184,7 @@ func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peer
 			if err == nil {
 				last, _ := g.store.Last()
 				select {
-				case <-g.allowed: // only a second process matters now, so skip the signature checks
+				case <-g.allowed: // this node may sign, and looks only for a second process; skip the signature checks
 					a.Answer, err = peermemory.ParseReply(raw)
 				default:
 					a.Answer, err = peermemory.VerifyReply(g.net, g.nation, raw, g.final.Voted(), last)

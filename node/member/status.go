@@ -23,14 +23,15 @@ import (
 
 // Status describes a member's progress and what it knows about the other nations.
 type Status struct {
-	// Leader is the Raft leader, or "". Term is Raft's term. Index is the last index of the Raft log, and First is the
-	// oldest index that the log retains.
-	Leader             string
+	// Leader is the Raft leader, or "".
+	Leader string
+	// Term is Raft's term. Index is the last index of the Raft log, and First is the oldest index that the log retains.
 	Term, Index, First uint64
 	Lead               LeadStatus
-	// Height and Round identify the current vote on finality. Final, Cosigned and Tentative are the sizes of the ledger
-	// at the last certificate, at the last cosigned checkpoint, and with all applied entries.
-	Height, Round              uint64
+	// Height and Round identify the current vote on finality.
+	Height, Round uint64
+	// Final is the ledger's size at the last certificate, and Cosigned its size at the last cosigned checkpoint.
+	// Tentative is its size with all entries that Raft has applied.
 	Final, Cosigned, Tentative uint64
 	LedgerTime                 treaty.Time
 	// Searched is the progress of the search for events.

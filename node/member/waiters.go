@@ -26,7 +26,7 @@ type awaitedRecord struct {
 	end uint64
 }
 
-// addNew arranges for done to be closed once a record is FINAL. The record must not have been sent to any peer yet.
+// addNew arranges for `done` to be closed once a record is FINAL. The record must not have been sent to any peer yet.
 func (fw *finalWaiters) addNew(id treaty.Hash, done chan struct{}) {
 	fw.mu.Lock()
 	defer fw.mu.Unlock()
@@ -54,7 +54,7 @@ func (fw *finalWaiters) wait(ctx context.Context, id treaty.Hash) error {
 	return fw.awaitDone(ctx, id, done)
 }
 
-// awaitDone blocks until done is closed. If ctx ends first, it unregisters done.
+// awaitDone blocks until `done` is closed. If ctx ends first, it unregisters `done`.
 func (fw *finalWaiters) awaitDone(ctx context.Context, id treaty.Hash, done chan struct{}) error {
 	select {
 	case <-done:

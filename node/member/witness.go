@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// witness tells a peer which of that peer's signed statements this node has seen last. The peer uses the reply to learn
-// how far it may have signed. That is sound only if this node still has all its own certificates, so a node that may
-// have lost some refuses to answer.
+// witness tells a peer which of that peer's signed statements this node has seen last. The peer, whose disk may be
+// stale, learns from the reply which votes and records it may already have signed. The reply is reliable only if this
+// node still has every certificate that it stored, so a node that may have lost some refuses to answer.
 type witness struct {
 	memory         *peermemory.Memory
 	ledger         *ledger.Ledger
@@ -21,9 +21,9 @@ type witness struct {
 	wakePipeline   func()
 }
 
-// serve answers a peer that asks what it last signed (peer.MethodMemory).
+// serve answers a peer that asks for the latest statements that the peer itself has signed (peer.MethodMemory).
 func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
-	mode := w.mode() // read the mode first, so that the certificate in the reply is at least as recent
+	mode := w.mode() // read first, so that the reply's certificate is no older than the mode
 	reply, inBackupMode, err := w.memory.Reply(from, req, w.ledger.Certified())
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]by
 }
 
 // mode returns the mode in which this node answers peers. It is Signing only if the node votes, and its ledger has
-// caught up with its own stored votes. After a repair the ledger may be behind them.
+// caught up with its own stored votes. After a repair the ledger may be behind those votes.
 func (w *witness) mode() peermemory.Mode {
 	if w.inBackupMode {
 		return peermemory.Backup

@@ -157,7 +157,7 @@ func (s submission) isCancelled() bool {
 	}
 }
 
-// dropUnsigned fails the unsigned submissions that drop selects.
+// dropUnsigned fails the unsigned submissions that `drop` selects.
 func (a *Author) dropUnsigned(drop func(submission) bool) {
 	a.unsigned = slices.DeleteFunc(a.unsigned, func(s submission) bool {
 		if !drop(s) {

@@ -57,7 +57,7 @@ const (
 	maxRepeat   = 30 * time.Second
 )
 
-// NewRelay returns a Relay. queue returns the state of the send queue to a peer.
+// NewRelay returns a Relay. `queue` returns the state of the send queue to a peer.
 func NewRelay(net *treaty.Network, self treaty.Nation, p *pool.Pool, queue func(treaty.Nation) peer.QueueState,
 	send func(treaty.Nation, []byte),
 ) *Relay {
@@ -114,7 +114,7 @@ func (r *Relay) sendOwnTo(p *relayPeer) (idle bool) {
 	return q.Empty
 }
 
-// step sends the records that are due at now.
+// step sends the records that are due at the given time.
 func (r *Relay) step(now time.Time, leader treaty.Nation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -151,8 +151,8 @@ func (p *relayPeer) cursor(author treaty.Nation) *relayCursor {
 	return p.authors[author]
 }
 
-// repeatDue reports whether it is time to repeat the author's first unordered record, whose sequence number is next. If
-// so, it doubles the interval.
+// repeatDue reports whether it is time to repeat the author's first unordered record, whose sequence number is `next`.
+// If so, it doubles the interval.
 func (c *relayCursor) repeatDue(now time.Time, next uint64) bool {
 	if c.next != next {
 		// The record has already waited for ForwardAfter, which counts towards the first interval.

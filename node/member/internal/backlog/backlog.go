@@ -47,7 +47,7 @@ type Tracker struct {
 	running time.Duration // the time since the start, without the periods in which the node was suspended
 	recent  [][]uint64    // Sample.Held of the last lostAfter samples
 	pending []pending     // samples with records that are not FINAL, the oldest first
-	cleared []reading     // samples whose records are all FINAL, going back sealWait, the oldest first
+	cleared []reading     // samples of the last sealWait whose records are all FINAL, the oldest first
 
 	clearedAt time.Duration
 	waited    treaty.Time
@@ -63,7 +63,7 @@ type pending struct {
 	reading
 	at   time.Duration
 	held []uint64 // Sample.Held, or nil once all those records are certified
-	size uint64   // once held is nil, a ledger size that covers those records
+	size uint64   // once `held` is nil, a ledger size that covers those records
 }
 
 // New returns a Tracker for a node that has just started. sealWait is how long the accord's nodes wait for a nation's
@@ -108,9 +108,9 @@ func (t *Tracker) Add(s Sample) {
 	t.updateWaited(s.LedgerTime)
 }
 
-// updateWaited computes the result of Waited. It takes the latest sample whose records are all FINAL, and finds the
-// ledger time that was certified sealWait before that sample. The result is that ledger time plus sealWait, but no
-// later than now.
+// updateWaited computes the result of [Tracker.Waited]. It starts from the latest sample whose records are all FINAL,
+// and goes back by sealWait of running time. The result is the certified ledger time at that earlier moment plus
+// sealWait. It is capped at `now`, the current ledger time.
 func (t *Tracker) updateWaited(now treaty.Time) {
 	if len(t.cleared) == 0 {
 		return
@@ -124,7 +124,9 @@ func (t *Tracker) updateWaited(now treaty.Time) {
 	}
 }
 
-// covers reports whether each record up to the sequence numbers in held is either certified or lost (see lostAfter).
+// covers reports whether all records that the node held at an earlier sample are now either certified or lost (see
+// lostAfter). For each author, `held` gives the last sequence number held then, and `certified` the last one certified
+// now.
 func (t *Tracker) covers(certified, held []uint64) bool {
 	for i, seq := range held {
 		if seq > certified[i] && slices.ContainsFunc(t.recent, func(h []uint64) bool { return h[i] > certified[i] }) {

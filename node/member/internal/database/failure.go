@@ -33,7 +33,7 @@ type Failure struct {
 	report func(*Error)
 }
 
-// NewFailure returns a Failure that calls report once, with the cause.
+// NewFailure returns a Failure that calls `report` once, with the cause.
 func NewFailure(report func(*Error)) *Failure {
 	return &Failure{failed: make(chan struct{}), report: report}
 }
@@ -49,7 +49,7 @@ func (f *Failure) Raise(text string) {
 	select {}
 }
 
-// Guard calls do and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
+// Guard calls `do` and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
 // because a call into a failed store never returns.
 func (f *Failure) Guard(do func() error) error {
 	done := make(chan error, 1)

@@ -37,8 +37,8 @@ type Config struct {
 	Log      *slog.Logger
 	// EvidenceCopy is the second copy of cited evidence, or nil.
 	EvidenceCopy *kept.Copy
-	// Index, if set, checks the observers' index. Its argument derived reports whether the tally has derived a ledger
-	// entry, such as a verdict.
+	// Index, if set, checks the observers' index. `derived` reports whether the ledger entry at an index was derived by
+	// the tally, as a verdict is.
 	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
 	// ReadLedger, if set, is called before any repair, provided that the ledger can be opened.
 	ReadLedger func(db *pebble.DB, entry func(uint64) ([]byte, error))

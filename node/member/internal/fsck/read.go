@@ -59,8 +59,8 @@ func firstLine(err error) string {
 // maxBadRanges bounds the unreadable ranges that are reported separately.
 const maxBadRanges = 1024
 
-// scan calls do for every readable key in [from, to), and returns the unreadable ranges. Pass nil for a missing bound,
-// because Pebble's invariant checks reject an empty slice.
+// scan calls `do` for every readable key in [from, to), and returns the unreadable ranges. Pass nil for a missing
+// bound, because Pebble's invariant checks reject an empty slice.
 func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) error) (bad []keyRange, err error) {
 	at := from
 	for n := uint64(0); ; {
@@ -99,8 +99,9 @@ func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) erro
 	}
 }
 
-// nextReadable returns the first readable key after a corrupt block, or nil. It runs an exponential and then a binary
-// search over the first ten bytes of the key, with at most 160 reads.
+// nextReadable returns the first readable key after a corrupt block, or nil. It treats the first ten bytes of a key as
+// a number, and probes with doubling steps until a read succeeds. A binary search then narrows the result down. That
+// takes at most 160 reads.
 func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 	const bits = 80
 	head := make([]byte, bits/8)

@@ -43,7 +43,8 @@ type Client struct {
 	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
 
 	accounts map[treaty.Nation]*account
-	// sealersTo is the ledger size up to which the daily summaries of which nations sealed have been fetched.
+	// sealersTo is the ledger size up to which fetchSealers has fetched the daily summaries. A summary lists the
+	// nations that sealed on one day.
 	sealersTo uint64
 }
 
@@ -89,8 +90,8 @@ func (c *Client) leastSpentFirst(peers []treaty.Nation) []treaty.Nation {
 		}
 		known = append(known, c.accounts[k].spent)
 	}
-	// Raise the time spent on each peer to near the median, so that a peer cannot gain priority by staying
-	// disconnected. A hostile minority cannot choose the median.
+	// Peers are asked in the order of the time spent on them, the least first. Raise each peer's total to near the
+	// median, so that a peer cannot gain priority by staying disconnected. A hostile minority cannot choose the median.
 	slices.Sort(known)
 	for _, k := range peers {
 		c.accounts[k].spent = max(c.accounts[k].spent, known[(len(known)-1)/2]-firstTimeout)
@@ -149,8 +150,8 @@ func (c *Client) download(ctx context.Context, k treaty.Nation) ([]byte, error) 
 	return raw, err
 }
 
-// poll sends a request to all peers at once, and passes each reply to the function enough until it returns true. poll
-// reports whether that happened.
+// poll sends a request to all peers at once, and passes each reply to `enough` until that returns true. poll reports
+// whether that happened.
 func (c *Client) poll(ctx context.Context, peers []treaty.Nation, req []byte, enough func([]byte) bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	var calls sync.WaitGroup

@@ -24,7 +24,7 @@ type Reporter struct {
 	mu       sync.Mutex
 	recent   map[treaty.Nation]*[maxRecent]*treaty.Record // the latest ordered records, by sequence number
 	reported map[offence]bool
-	// reportedOfKind counts the reports for each nation and kind of misbehaviour. The field about is zero in its keys.
+	// reportedOfKind counts the reports for each nation and kind of misbehaviour. In its keys, offence.about is zero.
 	reportedOfKind map[offence]int
 }
 
@@ -112,8 +112,8 @@ func (rp *Reporter) CheckOrdered(r *treaty.Record) {
 	}
 }
 
-// checkSequence reports misbehaviour if r differs from the other record, which has the same author and sequence number.
-// If other is nil, it uses the pool's record with that number.
+// checkSequence reports misbehaviour if r differs from `other`, a record with the same author and sequence number. If
+// `other` is nil, r is compared with the pool's record of that number.
 func (rp *Reporter) checkSequence(r, other *treaty.Record) {
 	if other == nil {
 		other = rp.cfg.Pool.Held(r.Nation, r.Seq)

@@ -17,18 +17,19 @@ import (
 
 // Abandoned keeps the entries that a rollback has discarded, until the vote in progress has produced a certificate.
 // They may still be needed: if a quorum has cast prepare votes for a checkpoint of the discarded log, an honest nation
-// may be locked on it. No other checkpoint may then be able to win that vote, so the nations that prepared it must
-// still have its entries (rule R4 in docs/developers/finality.md). The entries go into Pebble's write-ahead log before
-// the Raft log is discarded, so a power cut cannot lose both copies. Abandoned is safe for concurrent use.
+// may be locked on that checkpoint (insist on it in later rounds). No other checkpoint may then be able to win that
+// vote, so the nations that prepared it must still have its entries (rule R4 in docs/developers/finality.md). The
+// entries go into Pebble's write-ahead log before the Raft log is discarded, so a power cut cannot lose both copies.
+// Abandoned is safe for concurrent use.
 type Abandoned struct {
 	db *pebble.DB
 
 	mu       sync.Mutex
 	layers   []abandonedLayer // the oldest first
 	prepared []preparedCheckpoint
-	// logged lists the checkpoints that were saved at startup and whose entries are still in the Raft log.
+	// `logged` lists the checkpoints that were saved at startup and whose entries are still in the Raft log.
 	logged  []treaty.Checkpoint
-	hasRows bool // the store may have keys under AbandonedPrefix, perhaps of an incomplete layer
+	hasRows bool // the store may have keys under AbandonedPrefix, perhaps from an interrupted write
 }
 
 // abandonedLayer holds the tentative entries that one rollback has discarded, and their checkpoints in ascending order.
@@ -60,10 +61,10 @@ const (
 	// AbandonedPrefix and AbandonedEnd delimit the keys of Abandoned.
 	AbandonedPrefix = "s/"
 	AbandonedEnd    = "s0"
-	// maxLayers bounds the saved layers (the entries of one rollback each) for whose checkpoints this nation has cast
-	// no prepare vote. Beyond it the oldest is evicted. Layers with a prepare vote are never evicted, but they
-	// accumulate slowly: there is at most one per round, and from the fifth round on a round lasts 16 times the initial
-	// timeout.
+	// maxLayers bounds the saved layers without a prepare vote of this nation. A layer holds the entries that one
+	// rollback has discarded. Beyond the limit, the oldest such layer is evicted. Layers with a prepare vote are never
+	// evicted, but they accumulate slowly. There is at most one for each round of voting, and from the fifth round on,
+	// a round lasts 16 times the initial timeout.
 	maxLayers = 64
 	// maxBounds bounds the checkpoints that are saved in one rollback. The smallest are kept, since the next
 	// certificate can cover only a limited number of entries (ledger.Reach).
@@ -83,7 +84,8 @@ func (l *abandonedLayer) row(kind byte, i int) []byte {
 	return binary.BigEndian.AppendUint64(append(l.key(), kind), uint64(i))
 }
 
-// OpenAbandoned loads the complete layers from db.
+// OpenAbandoned loads from db the entries that earlier rollbacks have saved. It skips a rollback's entries if they were
+// not saved completely.
 func OpenAbandoned(db *pebble.DB) (*Abandoned, error) {
 	s := &Abandoned{db: db}
 	const headerKeyLen = len(AbandonedPrefix) + 8 + len(treaty.Hash{})

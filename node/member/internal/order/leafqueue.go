@@ -14,7 +14,7 @@ type LeafQueue struct {
 	disabled atomic.Bool
 }
 
-// NewLeafQueue returns a queue that stops blocking when done is closed.
+// NewLeafQueue returns a queue that stops blocking when `done` is closed.
 func NewLeafQueue(done <-chan struct{}) *LeafQueue {
 	return &LeafQueue{queue: make(chan []ledger.Leaf, 4096), done: done}
 }

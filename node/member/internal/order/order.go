@@ -38,7 +38,7 @@ type Applier struct {
 	restore atomic.Pointer[restoreContext]
 }
 
-// NewApplier returns an Applier whose Restore gives up when running ends.
+// NewApplier returns an Applier whose Restore gives up when the given context ends.
 func NewApplier(running context.Context, cfg Config) *Applier {
 	a := &Applier{cfg: cfg, running: running}
 	a.AllowRestore()

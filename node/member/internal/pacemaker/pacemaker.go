@@ -61,7 +61,7 @@ type Config struct {
 	Connected func() []treaty.Nation
 	// Backlog returns how long records have waited to become FINAL at this node.
 	Backlog func() time.Duration
-	// Send sends to one nation, or to all when to is empty.
+	// Send sends to one nation, or to all when `to` is empty.
 	Send      func(to treaty.Nation, msg []byte)
 	Violation func(from treaty.Nation, reason string)
 	// DiskSlowsLeader reports whether this node's disk is slow while a quorum of other disks is not.
@@ -73,8 +73,8 @@ type Config struct {
 
 	// Record, Finality, Silence and Tenure are the timeouts of the same names in view.Config.
 	Record, Finality, Silence, Tenure time.Duration
-	// ForwardAfter is the age by which a record has been forwarded to the leader. The leader is not blamed for omitting
-	// a younger record.
+	// ForwardAfter is the delay after which a node forwards a waiting record to the leader. The leader is not blamed
+	// for omitting a younger record, which it may not have received.
 	ForwardAfter time.Duration
 	// Entries is the number of Raft entries after which the leader is replaced, even before Tenure has passed.
 	Entries uint64
@@ -95,13 +95,14 @@ type Status struct {
 	// Tenure is the age of the view in seconds. Complaining lists the nations that want a view change.
 	Tenure      float64         `json:"tenure_seconds"`
 	Complaining []treaty.Nation `json:"complaining,omitempty"`
-	// Deposed is the previous leader. The fields About and At give the reason and the time of its replacement, as this
-	// node saw them.
+	// Deposed is the previous leader.
 	Deposed treaty.Nation `json:"deposed,omitempty"`
-	About   string        `json:"deposed_about,omitempty"`
-	At      time.Time     `json:"deposed_at,omitzero"`
+	// About is the reason why the previous leader was replaced, as this node saw it.
+	About string `json:"deposed_about,omitempty"`
+	// At is when this node saw the previous leader replaced.
+	At time.Time `json:"deposed_at,omitzero"`
 	// Slow is the last leader under which records waited to become FINAL for more than half of Config.Finality.
-	// SlowSince is when that wait began. Both are zero while records wait less long.
+	// SlowSince is when that wait began. Both are zero while the current wait is shorter than that.
 	Slow      treaty.Nation `json:"slow,omitempty"`
 	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
@@ -249,7 +250,7 @@ func (p *Pacemaker) processInbox() (effects []view.Effect) {
 	return effects
 }
 
-// verifyChanges decodes signed view changes. It verifies and returns those for which the function want returns true.
+// verifyChanges decodes signed view changes. It verifies and returns those for which `want` returns true.
 func (p *Pacemaker) verifyChanges(raw []byte, want func(treaty.Nation, uint64) bool) (cs []view.Change, err error) {
 	proof, err := treaty.DecodeViewProof(raw)
 	if err != nil {

@@ -54,8 +54,9 @@ type signedStatement struct {
 type instanceSeen struct {
 	id                    Instance
 	firstHeard, lastHeard time.Time
-	// aliveAt is a time at which the instance was certainly running: the time of the last reply whose token it has sent
-	// back. Unlike lastHeard, it cannot be advanced by a request that was delayed in transit.
+	// aliveAt is a time at which the instance was certainly running. Each reply carries a token with the reply's time,
+	// and the instance echoes that token in its next request. aliveAt is the time in the last echoed token. Unlike
+	// lastHeard, it cannot be advanced by a request that was delayed in transit.
 	aliveAt      time.Time
 	olderHeardAt time.Time // when an older instance last proved that it runs at the same time as this one
 }
@@ -104,8 +105,8 @@ func (m *Memory) RememberRecord(r *treaty.Record) {
 	}
 }
 
-// Mode tells whether a node is starting, in backup mode or signing. The last byte of a request is the caller's Mode,
-// except that Starting is omitted.
+// Mode tells whether a node is starting, in backup mode or signing. A request ends with the caller's Mode as one byte.
+// For the mode Starting, that byte is omitted.
 type Mode byte
 
 // The values of Mode are part of the wire format.
@@ -126,7 +127,7 @@ func (m *Memory) BackupNodeWaits() bool {
 
 // noteInstance records a request, and reports whether other processes (instances) run with the same nation's keys. A
 // killed process's last request may arrive after its replacement has started. So an older instance counts as running
-// only if it sends back a token that this node issued after the newer instance's first request.
+// only if it echoes the token (a timestamp) of a reply that this node sent after the newer instance's first request.
 func (m *Memory) noteInstance(k treaty.Nation, id Instance, token uint64, now time.Time) OtherInstances {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -171,7 +172,8 @@ func (m *Memory) noteInstance(k treaty.Nation, id Instance, token uint64, now ti
 	return others
 }
 
-// token returns the token for a reply that is sent at the given time. It is the time since this Memory was created.
+// token returns the token for a reply that is sent at the given time. The token is a timestamp: the nanoseconds since
+// this Memory was created.
 func (m *Memory) token(now time.Time) uint64 { return uint64(max(0, now.Sub(m.started))) }
 
 // RunsTwice reports whether two instances of a nation's node were recently active at the same time.
@@ -183,7 +185,7 @@ func (m *Memory) RunsTwice(k treaty.Nation, now time.Time) bool {
 	})
 }
 
-// Request encodes a request. token comes from the same peer's previous Answer, or is 0.
+// Request encodes a request. `token` comes from the same peer's previous Answer, or is 0.
 func Request(id Instance, token uint64, mode Mode) []byte {
 	req := binary.BigEndian.AppendUint64(id[:], token)
 	if mode != Starting {
@@ -205,8 +207,8 @@ func modeOf(req []byte) (Mode, error) {
 	return mode, nil
 }
 
-// Reply answers a request, and reports whether the caller is in backup mode. The argument last is this node's last
-// certificate, or nil.
+// Reply answers a request, and reports whether the caller is in backup mode. `last` is this node's last certificate, or
+// nil.
 func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
 	mode, err := modeOf(req)
 	if err != nil {

@@ -31,7 +31,7 @@ type Answer struct {
 
 var errMalformedReply = fmt.Errorf("%w: peer memory reply", treaty.ErrMalformed)
 
-// ParseReply returns only the Instances and Token of a reply, which need no verification.
+// ParseReply decodes a reply, but fills in only Answer.Instances and Answer.Token. Neither needs a signature check.
 func ParseReply(raw []byte) (answer Answer, err error) {
 	var r reply
 	if err := treaty.Decode(raw, peer.MaxMemory, &r); err != nil {

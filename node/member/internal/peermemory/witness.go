@@ -15,8 +15,8 @@ var (
 	errNotVoting  = errors.New("this node does not vote yet")
 )
 
-// CheckWitness returns an error if this node, whose mode is the first argument, must refuse a request. It refuses if
-// its disk may have lost certificates on which the caller would rely.
+// CheckWitness returns an error if this node, whose mode is `own`, must refuse to tell a peer what that peer last
+// signed. The node refuses if its disk may have lost certificates on which the caller would rely.
 //
 // A node that is still starting may yet find its disk stale. It therefore refuses a caller in backup mode, which has to
 // wait for a quorum of voting nodes anyway. It does answer other starting nodes, because otherwise a network could

@@ -36,7 +36,7 @@ func Config(db *pebble.DB, net *treaty.Network, log *slog.Logger) ledger.Config 
 	}
 }
 
-// Read calls read with the tally after the last applied record. The restrictions of ledger.Ledger.With apply.
+// Read calls `read` with the tally after the last applied record. The restrictions of ledger.Ledger.With apply.
 func Read(l *ledger.Ledger, read func(*tally.State)) {
 	l.With(func(live ledger.Machine, _ uint64) { read(live.(machine).State) })
 }
