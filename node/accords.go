@@ -48,7 +48,8 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 		return s
 	}
 	n.proxiedRequests.whileOpen(func() {
-		// Guard returns even if the store of n has failed, so that the node that asks for this status keeps running.
+		// Read the status through Guard, which returns even if the store of n has failed. A direct call would then
+		// block for ever, and hang the other accord's node that asks for this status.
 		err := n.member.Guard(func() error {
 			local := n.localStatus()
 			_, next := n.succession()
@@ -63,9 +64,9 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 	return s
 }
 
-// succession returns the nations' support for proposed successors, including records that are not FINAL yet. next is
-// the successor that the nations have chosen in the ledger or, failing that, to which the governments have handed over.
-// next is zero until there is such a decision.
+// succession returns the nations' support for proposed successors, including records that are not FINAL yet. `next` is
+// the successor that the nations have chosen in the ledger. If they have chosen none, `next` is the accord that the
+// governments have named to replace a stopped network (Config.HandedOver), or else zero.
 func (n *Node) succession() (s *succession.State, next treaty.Support) {
 	n.member.Tally(func(t *tally.State) { s = t.Succession() })
 	if h := n.cfg.HandedOver; s.Entry.IsZero() && h != nil {
@@ -83,10 +84,10 @@ func (n *Node) consultsElsewhere(now treaty.Time) bool {
 		})
 }
 
-// TakenOverBy reports whether the accord of the node next has replaced this node's accord. The new accord's start time
-// must have passed in its own ledger, which shows that its network works. If the members have chosen no successor, this
-// node's network must also have stopped before that start time. Otherwise the new accord is only a draft that the
-// members did not adopt.
+// TakenOverBy reports whether this node's accord has been replaced by the accord under which `next` runs. The new
+// accord's start time must have passed in the new ledger, which shows that the new network works. If this node's ledger
+// names no successor, this node's network must also have stopped before that start time. If it kept running, the new
+// accord is only a draft that the nations did not adopt.
 func (n *Node) TakenOverBy(next *Node) bool {
 	a, now := next.cfg.Net.Accord, next.member.Ledger().FinalLedgerTime()
 	if a.Follows != n.cfg.Net.Digest || now < a.Founded {
@@ -103,7 +104,7 @@ func (n *Node) TakenOverBy(next *Node) bool {
 // longest time between two seals of a nation, so ledger time advances that often even when nothing is detected.
 const stalledHeartbeats = 10
 
-// lagsBehind reports whether this node's ledger time is more than stalledHeartbeats behind that of other.
+// lagsBehind reports whether this node's ledger time is more than stalledHeartbeats heartbeats behind the given node's.
 func (n *Node) lagsBehind(other *Node) bool {
 	last := n.member.Ledger().FinalLedgerTime()
 	return other.member.Ledger().FinalLedgerTime() > last.Add(stalledHeartbeats*n.cfg.Net.Accord.Policy.Heartbeat())
@@ -112,7 +113,7 @@ func (n *Node) lagsBehind(other *Node) bool {
 // proxiedRequests keeps a store open while another accord's node reads it.
 type proxiedRequests struct{ sync.RWMutex }
 
-// whileOpen calls read and returns true, unless close has been called.
+// whileOpen calls `read` and returns true. After proxiedRequests.close it returns false without calling `read`.
 func (p *proxiedRequests) whileOpen(read func()) bool {
 	if !p.TryRLock() {
 		return false

@@ -40,8 +40,8 @@ type Archive struct {
 	observers
 }
 
-// OpenArchive opens the data folder of a node that will not run again. Of cfg it uses the fields Dir, Net, Nation, Log
-// and Siblings, and the settings of the public API.
+// OpenArchive opens the data folder of a node that will not run again. It uses only cfg.Dir, cfg.Net, cfg.Nation,
+// cfg.Log, cfg.Siblings and the settings of the public API.
 func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default

@@ -31,8 +31,8 @@ var (
 // Backup writes a backup of a stopped node's data folder. The caller holds the folder's lock.
 func Backup(w io.Writer, dir string, info BackupInfo) error { return backup.WriteStopped(w, dir, info) }
 
-// CheckBackup verifies a backup, and returns ErrNotWhole or ErrStoreDamaged if it is unusable. If accept is not nil, it
-// may reject the backup.
+// CheckBackup verifies a backup, and returns ErrNotWhole or ErrStoreDamaged if it is unusable. `accept`, if not nil,
+// can reject the backup by returning an error.
 func CheckBackup(r io.Reader, accept func(BackupInfo) error) (BackupInfo, BackupSize, error) {
 	return backup.Check(r, accept)
 }
@@ -42,8 +42,8 @@ func RestoreBackup(r io.Reader, data string, accept func(BackupInfo) error) (Bac
 	return backup.Restore(r, data, accept)
 }
 
-// RestoreBackups extracts each accord's backup into the data folder that place returns, and skips an accord for which
-// place returns "". On an error it restores nothing.
+// RestoreBackups extracts each accord's backup into the data folder that `place` returns, and skips an accord for which
+// `place` returns "". On an error it restores nothing.
 func RestoreBackups(r io.Reader, place func(BackupInfo) (data string, err error)) (BackupInfo, BackupSize, error) {
 	return backup.RestoreAll(r, place)
 }

@@ -17,8 +17,8 @@ const diskReserve = 256 << 20
 // openKeeper opens the permanent store of cited evidence.
 func (n *Node) openKeeper() (err error) {
 	store := n.member.Evidence()
-	// sharedLog returns the raw log of this nation's node under the predecessor or successor. If it is set, the keeper
-	// waits for that log after a start.
+	// sharedLog returns the raw log of this nation's node under the predecessor or successor. If sharedLog is set, the
+	// keeper of cited evidence waits after a start until that other node is running.
 	var sharedLog func() *rawlog.Log
 	if n.cfg.siblings().HasAdjacent() {
 		sharedLog = n.cfg.siblings().RawLog

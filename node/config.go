@@ -50,20 +50,21 @@ type Config struct {
 	// Dir is the node's data folder, with store/ (Pebble) and raw/ (the sensors' messages). Only one process may use it
 	// at a time.
 	Dir string
-	// Founding is the founding document from which Net was loaded, for observers. If it is nil, they get only the
-	// accord.
+	// Founding is the founding document from which Net was loaded. It is served to observers. If Founding is nil,
+	// observers get only the accord.
 	Founding []byte
 	// Observe is the address of the public read-only API, such as "127.0.0.1:8080". Operator is the address of the
 	// operator's listener, for sensors and review; keep it on loopback or a guarded network. An empty address disables
 	// its listener.
 	Observe, Operator string
-	// TrustedProxies are the reverse proxies of the observers' listener whose X-Forwarded-For is trusted.
+	// TrustedProxies lists the reverse proxies in front of the public listener. The node trusts their X-Forwarded-For
+	// headers.
 	TrustedProxies []netip.Prefix
-	// ObserversPerSecond limits each address's requests to the observers' listener; 0 means 50.
+	// ObserversPerSecond limits the requests per second from one IP address to the public listener; 0 means 50.
 	ObserversPerSecond int
 	// Observers holds the addresses of the other nations' public sites, so that readers can compare them.
 	Observers map[treaty.Nation]string
-	// Sensors is the address of an optional listener that accepts only sensors' input and observers' reports. The
+	// Sensors is the address of an optional listener that accepts only sensors' input and human observers' reports. The
 	// operator's listener accepts those too.
 	Sensors string
 	// OpenListener replaces net.Listen for Observe, Operator and Sensors. The simulator uses it to serve in virtual
@@ -96,9 +97,9 @@ type Config struct {
 	Places *gazetteer.List
 	// DataLicence states on the public pages under which terms their data may be reused.
 	DataLicence string
-	// Silence maps a source's id to the longest time, on the sensor clock, for which the source may be silent without
-	// an alarm. 0 means no limit. The default is 15 minutes for live sources, and for the source of posted detections
-	// (sensorio.PushID) if it is the only source. Other sources have no limit by default.
+	// Silence maps the id of a source of sensor data to the longest time, on the sensor clock, for which the source may
+	// be silent without an alarm. 0 means no limit. The default is 15 minutes for live sources, and for the source of
+	// posted detections (sensorio.PushID) if it is the only source. Other sources have no limit by default.
 	Silence map[string]time.Duration
 	// Receivers get the alerts for the duty officer.
 	Receivers []alert.Receiver
@@ -116,8 +117,8 @@ type Config struct {
 	// If it is empty, the store keeps every seal.
 	ArchiveDir string
 	KeepSeals  time.Duration
-	// SkipOldSeals limits the archive to the period from its oldest file on. Older files are neither fetched from peers
-	// nor reported as lost.
+	// SkipOldSeals stops the node from extending its archive of seals into the past. Files older than the archive's
+	// oldest file are then neither fetched from peers nor reported as lost.
 	SkipOldSeals bool
 	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper

@@ -41,13 +41,14 @@ var waitingDesc = prometheus.NewDesc(
 var alertsDesc = prometheus.NewDesc("truceline_alerts_waiting",
 	"Alerts that a receiver of node.yaml has not accepted yet.", nil, nil)
 
-// verdictsDesc counts the verdicts in the whole ledger, so that a restart does not reset it.
+// verdictsDesc describes the metric that counts verdicts. The count covers the whole ledger, so that a restart does not
+// reset it.
 var verdictsDesc = prometheus.NewDesc(
 	"truceline_verdicts_total", "FINAL verdicts in the ledger, by outcome.", []string{"outcome"}, nil,
 )
 
-// breachDesc has a series for each breach, because a counter would miss breaches that became FINAL while the
-// node or Prometheus was down.
+// breachDesc describes a metric with one time series for each breach. A plain counter would miss breaches that became
+// FINAL while the node or Prometheus was down.
 var breachDesc = prometheus.NewDesc(
 	"truceline_breach_timestamp_seconds",
 	"When a breach of the last 24 hours became FINAL, in Unix time; one that was withdrawn is left out.",
@@ -162,7 +163,8 @@ func (n *Node) updateConditions(context.Context) {
 // It stops if the ledger, the store, the sensor intake or the peer table is blocked, so a watchdog can detect a hang.
 func (n *Node) SelfChecks() uint64 { return n.checks.Load() }
 
-// logDisconnected logs which nations are disconnected, if that has changed. before is the result of the previous call.
+// logDisconnected logs which nations are disconnected, if that has changed. `before` is the result of the previous
+// call.
 func logDisconnected(log *slog.Logger, before string, all []alert.Condition) string {
 	var messages []string
 	for _, c := range all {

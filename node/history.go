@@ -35,8 +35,8 @@ type History struct {
 }
 
 // NewHistory returns a History that keeps its replicas in dir. cfg is the configuration of the active node (the one
-// with the sensors and listeners), and its Siblings must list all accords of the machine. The function active returns
-// that node, or nil while it is not running. The ledgers are fetched through its connections.
+// with the sensors and listeners), and its Siblings must list all accords of the machine. `active` returns the active
+// node, or nil while it is not running. The ledgers are fetched through that node's connections.
 func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -82,7 +82,8 @@ func (h *History) Accords() []AccordNode {
 // afterwards. pollStart is the pause after a failed step.
 const pollStart, pollRunning, pollEnded = 2 * time.Second, 5 * time.Second, time.Hour
 
-// Run keeps a replica of each accord before the given one that the machine has no node for, until ctx ends.
+// Run keeps replicas of earlier ledgers until ctx ends. It considers every accord before the given one, and copies the
+// ledger if this machine runs no node for that accord.
 func (h *History) Run(ctx context.Context, next *treaty.Network) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -135,7 +136,8 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	return cfg, errors.Join(disk.MkdirAll(cfg.Dir, 0o700), vfsfile.Replace(disk, cfg.Dir, name, cfg.Founding))
 }
 
-// replicate serves one replica and keeps it up to date. replaced is the time at which the accord's successor took over.
+// replicate serves one replica and keeps it up to date. `replaced` is the time at which the accord's successor took
+// over.
 func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Time) error {
 	r, err := member.OpenReplica(cfg.member())
 	if err != nil {
@@ -150,8 +152,8 @@ func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Tim
 	a.growing.Store(true)
 	closing := make(chan struct{})
 	a.beforeClose = func() { stop(); <-closing }
-	// The copy on disk can be shown before any peer has answered, if it extends past the time by which the accord's
-	// last regular verdict was due.
+	// The copy on disk can be shown before any peer has answered, if it is nearly complete. It counts as such if its
+	// ledger time has passed the change of accord by the horizon plus the attestation deadline.
 	policy := &cfg.Net.Accord.Policy
 	stored := r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
 	publish := func(complete bool, failure error) {
@@ -215,8 +217,8 @@ func (h *History) set(a AccordNode) {
 	slices.SortFunc(h.replicas, func(a, b AccordNode) int { return int(a.Net.Accord.Epoch) - int(b.Net.Accord.Epoch) })
 }
 
-// earlierLedger calls read with the founding document and the ledger of an earlier accord, if this machine has them. It
-// implements member.EarlierFunc.
+// earlierLedger calls `read` with the founding document and the ledger of an earlier accord, if this machine has them.
+// It implements member.EarlierFunc.
 func (c *Config) earlierLedger(accord treaty.Hash, read func([]byte, *ledger.Ledger) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		switch {

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// IncompleteCopy describes an earlier accord whose ledger a History has not fully copied yet. An implementation of
-// Siblings can list these with the optional method IncompleteCopies() []IncompleteCopy.
+// IncompleteCopy describes an earlier accord whose ledger a History has not fully copied yet. To list such accords, an
+// implementation of Siblings can add the optional method `IncompleteCopies() []IncompleteCopy`.
 type IncompleteCopy struct {
 	Accord treaty.Hash
 	Epoch  uint32
@@ -28,10 +28,10 @@ type IncompleteCopy struct {
 type copyProgress struct {
 	epoch   uint32
 	failure error // the error of the last step, or nil
-	offered bool  // a peer had the ledger when it was last asked
-	// archive is set once the replica has caught up with its peers. The fields size and public are the cosigned sizes
-	// of the ledger and of the public log at that moment.
-	archive      *Archive
+	offered bool  // at least one peer had the ledger when the peers were last asked
+	// archive is set once the replica has caught up with its peers.
+	archive *Archive
+	// `size` is the cosigned size of the ledger when `archive` was set, and `public` is that of the public log.
 	size, public uint64
 }
 

@@ -36,7 +36,8 @@ func (n *Node) earlierIndexes() (earlier []inquiries.EarlierAccord) {
 	return earlier
 }
 
-// overturned reports whether the tally lists a verdict as overturned, for status.Recent.Overturned.
+// overturned reports whether a recent inquiry has overturned or rebutted the given BREACH verdict. It implements
+// status.Recent.Overturned.
 func (n *Node) overturned(verdict treaty.Hash) (yes bool) {
 	n.member.Tally(func(s *tally.State) { yes = slices.Contains(s.Overturned(), verdict) })
 	return yes

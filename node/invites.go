@@ -9,8 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// invitedSource opens the book of invitations and returns the source for invited observers' reports. If that source
-// conflicts with a configured one, it disables invitations and returns nil.
+// invitedSource opens the list of invited observers (people with a personal link to the report form), and returns the
+// source for their reports. If that source conflicts with a configured source, invitedSource disables invitations and
+// returns nil.
 func (n *Node) invitedSource(others []sensorio.SourceConfig) (*sensorio.SourceConfig, error) {
 	var err error
 	n.invites, err = invite.Open(n.cfg.FS, n.cfg.FS.PathJoin(n.cfg.Dir, "sources"))

@@ -59,8 +59,8 @@ func (n *Node) operatorListener() http.Handler {
 		operator.Config{Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log})
 }
 
-// routeByAccord returns a handler for all accords of the process. The arguments select the handler of a running accord
-// and of an ended one.
+// routeByAccord returns a handler for all accords of the process. `running` returns the handler for an accord whose
+// node runs, and `ended` the handler for an accord that has ended.
 func (n *Node) routeByAccord(running func(*Node) http.Handler, ended func(*Archive) http.Handler) http.Handler {
 	others := func() (all []accordmux.Accord) {
 		for _, a := range n.cfg.siblings().Accords() {

@@ -38,7 +38,8 @@ type audience func(*observers) *observe.Server
 func forMembers(o *observers) *observe.Server { return o.observer }
 func forPublic(o *observers) *observe.Server  { return o.public }
 
-// openObservers opens the two servers. shared holds the settings that do not depend on the audience.
+// openObservers opens an accord's two servers: one for the members and one for the public. `shared` holds the settings
+// that are the same for both.
 func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
 	shared.Places, shared.Licence = c.Places, c.DataLicence
 	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
@@ -62,8 +63,8 @@ func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observ
 	}
 	public.Net, public.Ledger = c.Net, l.Public()
 	if settled := shared.Settled; settled != nil {
-		// Show no verdict as settled (stable) to the public until the attestation deadline has passed. The moment at
-		// which a verdict settles would reveal when its incident was proposed.
+		// Do not show the public that a verdict is settled (no longer likely to be amended) until the attestation
+		// deadline has passed. Otherwise the moment of settling would reveal when the verdict's incident was proposed.
 		public.Settled = func(id treaty.Hash, v *treaty.Verdict) bool {
 			return l.Public().FinalLedgerTime() >= v.LedgerTime.Add(c.Net.Accord.Policy.Deadline()) && settled(id, v)
 		}
@@ -89,8 +90,8 @@ func (n *Node) Observer() http.Handler { return n.public.Handler() }
 // serves below /ledger. Under an accord that publishes everything, it is the same as Observer.
 func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
 
-// previousViews calls read with the view.Reader of the previous accord. It does nothing if that accord's ledger cannot
-// be read.
+// previousViews calls `read` with the view.Reader of the previous accord. It does nothing if that accord's ledger
+// cannot be read.
 func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		if a.Accord == c.Net.Accord.Follows {
@@ -100,8 +101,8 @@ func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err
 	return err
 }
 
-// withObserver calls read with the accord's server for the given audience. It does nothing if the accord's ledger
-// cannot be read.
+// withObserver calls `read` with the accord's server for the given audience (the members or the public). It does
+// nothing if the accord's ledger cannot be read.
 func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
 	switch {
 	case a.Node != nil:

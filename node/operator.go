@@ -84,8 +84,8 @@ func (n *Node) Briefing(incident treaty.Hash) (*Briefing, error) {
 // Why explains what the network detected at a time and place, and what verdict followed, if any.
 func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) { return n.inspector.Why(at, near) }
 
-// Exhibit returns the recording of one sensor that a verdict rests on. If public is set, the result discloses only the
-// measurement and its time.
+// Exhibit returns the recording of one sensor that a verdict rests on. If `public` is set, the result discloses only
+// the measurement and its time.
 func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	return n.recordings.Exhibit(verdict, sensor, public)
 }

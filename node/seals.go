@@ -19,8 +19,9 @@ import (
 
 // This file connects each accord's archiver to the peers and to the machine's other accords.
 
-// StartArchive marks an existing folder as the archive of seals, in place of any earlier one. A node whose
-// Config.ArchiveDir names it fetches the files that it lacks. The node may be running. It returns the marker's path.
+// StartArchive marks an existing folder as the archive of seals, in place of any earlier archive, and returns the path
+// of the marker file. A node whose Config.ArchiveDir names this folder then fetches the archive files that the folder
+// lacks. StartArchive may be called while the node runs.
 func StartArchive(dir string) (marker string, err error) {
 	return archiver.Mark(vfs.Default, dir, time.Now())
 }
@@ -34,8 +35,8 @@ func (n *Node) openArchiver() {
 	n.member.Mesh().Handle(peer.MethodHolding, n.serveHolding)
 }
 
-// newArchiver returns the archiver of a ledger in db. The third argument returns the time against which the age of
-// seals is measured. It is nil for a ledger that this node still extends.
+// newArchiver returns the archiver of a ledger in db. `now` returns the time against which the age of seals is
+// measured. `now` is nil for a ledger that this node still extends.
 func (c *Config) newArchiver(
 	db *pebble.DB, l *ledger.Ledger, now func() treaty.Time, peers func() archiver.Peers,
 ) *archiver.Archiver {

@@ -7,11 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// amendmentDelay is the real time that nations with more evidence need to search it and propose an amendment.
+// amendmentDelay is the real time that a nation with more evidence needs to search that evidence and propose an
+// amendment (a revised version of an incident).
 const amendmentDelay = 5 * time.Second
 
-// settled reports whether a current verdict is stable: no pending attestation or amendment can replace it. Late
-// evidence still can.
+// settled reports whether a current verdict is stable, which means that no outstanding attestation or revised incident
+// can replace it. Evidence that arrives late can still replace a settled verdict.
 func (n *Node) settled(id treaty.Hash, v *treaty.Verdict) bool {
 	var c tally.IncidentView
 	known := false

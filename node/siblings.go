@@ -8,21 +8,21 @@ import (
 // Siblings connects a node to the same nation's nodes under other accords in the same process. An accord is adjacent
 // if it is the predecessor or a successor of the node's own. Any goroutine may call any method, and none may block.
 type Siblings interface {
-	// Accords returns the other accords, oldest first. The node's listeners answer for their nodes too.
+	// Accords returns the other accords, oldest first. This node's listeners also serve the requests for those accords.
 	Accords() []AccordNode
 	// HasAdjacent reports whether the process has an adjacent accord, even if its node is not running. The answer must
 	// not change while the node is open.
 	HasAdjacent() bool
 	// Share passes detections from the node's sensors on to Node.Take of the siblings.
 	Share([]treaty.Detection)
-	// ClosedUntil returns the time up to which the networks of all running adjacent nodes have closed their windows
-	// (see Node.ClosedUntil). It returns 0 if no such node is running.
+	// ClosedUntil returns the time up to which the networks of all running nodes of adjacent accords (the predecessor
+	// or a successor) have closed their windows (see Node.ClosedUntil). It returns 0 if no such node is running.
 	ClosedUntil() treaty.Time
 	// Notices returns the result of Node.TellBeside for the given adjacent accord, or nil if that accord's node is not
 	// running.
 	Notices(accord treaty.Hash, change treaty.Time) *Beside
-	// RawLog returns the raw log with the messages behind the detections that a sibling has shared, or nil if that
-	// sibling is not running.
+	// RawLog returns the raw log of the sibling node that shares its detections with this node. That log holds the
+	// sensor messages behind the detections. RawLog returns nil while that sibling is not running.
 	RawLog() *rawlog.Log
 	// SetUnfinished publishes the consultations and verdicts that the node's accord leaves to its successor.
 	SetUnfinished(*Unfinished)

@@ -13,9 +13,9 @@ type Instance = member.Instance
 // NewInstance returns a new identity for a process.
 func NewInstance() Instance { return member.NewInstance() }
 
-// Supervise opens a node and calls the function live, which must call Node.Run. It reopens the node whenever live
-// returns ErrAgain, as when backup mode begins or ends. Config.FromBackup and VoteAnyway apply only to the first start.
-// So does Config.Registry, because a registry accepts each metric only once.
+// Supervise opens a node and passes it to `live`, which must call Node.Run. Supervise reopens the node whenever `live`
+// returns ErrAgain, as when backup mode begins or ends. Config.FromBackup and Config.VoteAnyway apply only to the first
+// start. So does Config.Registry, because a registry accepts each metric only once.
 func Supervise(cfg Config, live func(*Node) error) error {
 	for {
 		n, err := New(cfg)

@@ -9,12 +9,12 @@ import (
 const (
 	// pollInterval is the time between two runs of most periodic tasks.
 	pollInterval = 5 * time.Second
-	// strikePollInterval is the time between two checks for a withdrawn verdict on a passage, after which the verdict
-	// on its strike must be withdrawn too.
+	// strikePollInterval is the time between two checks whether the verdict on a passage (a flight across the line) has
+	// been withdrawn. If so, the verdict on the strike that ended the passage must be withdrawn too.
 	strikePollInterval = 2 * time.Second
-	// inquiryPollInterval is the time between two checks of the open inquiries. It is short because, under version 3 of
-	// the rules, a determination still counts after the verdict under inquiry has changed, until the node replaces the
-	// determination.
+	// inquiryPollInterval is the time between two checks of the open inquiries. It is short because the verdict under
+	// inquiry can change. Under version 3 of the rules, this nation's outdated determination then keeps counting until
+	// the node replaces it.
 	inquiryPollInterval = 250 * time.Millisecond
 )
 

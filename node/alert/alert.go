@@ -14,11 +14,11 @@ import (
 type Config struct {
 	// File is the path of the file that stores the sent alerts and the undelivered events.
 	File string
-	// Source and Nation identify this node in its events.
+	// Source and Nation identify this node in its alerts.
 	Source, Nation string
 	// Exercise labels all alerts as part of an exercise.
 	Exercise bool
-	// Receivers get every event. Their names must be distinct.
+	// Receivers get every alert. Their names must be distinct.
 	Receivers []Receiver
 	Log       *slog.Logger
 }
@@ -53,7 +53,8 @@ type failure struct {
 type Status struct {
 	Receivers []string `json:"receivers"`
 	Waiting   int      `json:"waiting"` // the events that some receiver has not accepted
-	// Failing is the time since which all deliveries to a receiver have failed. Error is the last failure.
+	// Failing is when the longest current series of failed deliveries to one receiver began, or zero if none is
+	// failing. Error names that receiver and its last error.
 	Failing time.Time `json:"failing_since,omitzero"`
 	Error   string    `json:"error,omitempty"`
 }
@@ -193,8 +194,8 @@ func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	}
 }
 
-// next returns the first event that the receiver named to has not accepted. The search begins after the event with the
-// id last, and wraps around.
+// next returns the first event that the given receiver has not accepted. The search begins after the event whose id is
+// `last`, and wraps around.
 func (a *Alerter) next(to, last string) (o outgoing, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

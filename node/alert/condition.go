@@ -35,7 +35,7 @@ const (
 // Kind is the machine-readable name of a condition. Its meaning never changes.
 type Kind string
 
-// The kinds of condition.
+// The kinds of condition. docs/operators/alarms.md explains them.
 const (
 	Finality      Kind = "finality"    // records are pending, but none becomes FINAL
 	LeaderSlow    Kind = "leader-slow" // records have waited too long to become FINAL under one leader
@@ -55,7 +55,7 @@ const (
 	EvidenceLost  Kind = "evidence-lost"
 	EvidenceCopy  Kind = "evidence-copy"
 	Archive       Kind = "archive"
-	FewArchives   Kind = "few-archives" // fewer than f+1 nations hold some old seals
+	FewArchives   Kind = "few-archives" // some old seals are held by fewer than f+1 nations
 	KeysGone      Kind = "keys-gone"
 	DiskLow       Kind = "disk-low"
 	DiskFilling   Kind = "disk-filling"
@@ -69,13 +69,12 @@ const (
 	Review        Kind = "review"
 	AnswerDue     Kind = "answer-due"
 	Successor     Kind = "successor" // another accord takes over, and this nation's node is not ready for it
-	// The next five kinds are the stages of a change of accord: the new accord lacks support, the change has failed,
-	// the change is decided, the new accord excludes this nation, and the old accord has ended.
-	SupportMissing  Kind = "support-missing"
-	ChangeFailed    Kind = "change-failed"
-	Takeover        Kind = "takeover"
-	Leaving         Kind = "leaving"
-	AccordEnded     Kind = "accord-ended"
+	// The next five kinds describe a change of accord.
+	SupportMissing  Kind = "support-missing" // the new accord lacks support
+	ChangeFailed    Kind = "change-failed"   // the change has failed
+	Takeover        Kind = "takeover"        // the change is decided
+	Leaving         Kind = "leaving"         // the new accord excludes this nation
+	AccordEnded     Kind = "accord-ended"    // the old accord has ended
 	NextUnconnected Kind = "successor-unconnected"
 	EarlierStalled  Kind = "earlier-stalled"
 	Inquiry         Kind = "inquiry"

@@ -17,7 +17,7 @@ type sentAlert struct {
 	At        time.Time `json:"at"`
 }
 
-// outgoing is an event that some receiver has not accepted yet.
+// outgoing is an alert, encoded as a CloudEvent, that some receiver has not accepted yet.
 type outgoing struct {
 	ID    string          `json:"id"`
 	Event json.RawMessage `json:"event"`
@@ -97,7 +97,7 @@ type change struct {
 type presence struct{ seen, missed time.Time }
 
 // compare updates the list of sent alerts from the current conditions, and returns the conditions that have begun or
-// ended. presences is in-memory state that the caller keeps between calls. started is the node's start time.
+// ended. `presences` is in-memory state that the caller keeps between calls. `started` is the node's start time.
 func (b *journal) compare(
 	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
 ) (changes []change) {

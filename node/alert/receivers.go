@@ -26,7 +26,7 @@ type webhook struct {
 	http         *http.Client
 }
 
-// NewWebhook returns a receiver that POSTs each event, and treats any 2xx status as success. header is empty or one
+// NewWebhook returns a receiver that POSTs each event, and treats any 2xx status as success. `header` is empty or one
 // line, such as "Authorization: Bearer abc".
 func NewWebhook(address, header string) (Receiver, error) {
 	if err := CheckWebhook(address); err != nil {
@@ -157,7 +157,7 @@ func (c *command) Deliver(ctx context.Context, event []byte) error {
 	return nil
 }
 
-// prefixWriter keeps the first limit bytes written to it.
+// prefixWriter keeps the first `limit` bytes written to it.
 type prefixWriter struct {
 	kept  []byte
 	limit int

@@ -4,7 +4,8 @@ package casefile
 
 import "truceline/treaty"
 
-// File is a short name for CaseFile. The long name remains because node.Briefing embeds a field of that name.
+// File is a short name for CaseFile. The long name must stay, because node.Briefing embeds the type and so has a field
+// named CaseFile.
 type File = CaseFile
 
 // CaseFile holds all data on one incident: the proposal, this node's assessment, the nations' attestations, the cited

@@ -55,8 +55,8 @@ func (m *LineMap) Draw() []byte {
 	return c.Document(fmt.Sprintf("%s: the contact line at %s", a.Name, m.At), m.Words, legend...)
 }
 
-// tintSides colours each party's land as a node would judge it, in squares that shrink towards the lines. The sea and
-// third states stay blank.
+// tintSides colours each party's land, assigning places to parties as a node does when it judges. It draws squares,
+// which are smaller near the lines. The sea and third states stay blank.
 func (m *LineMap) tintSides(c *svgmap.Canvas) {
 	type sample struct {
 		party  int     // index of the party that holds the point, or -1 for neither

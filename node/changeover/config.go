@@ -84,8 +84,8 @@ type Part interface {
 	NodeConfig() (cfg node.Config, release func(), err error)
 	// ArchiveConfig is like NodeConfig, for node.OpenArchive. It must work after the keys were destroyed.
 	ArchiveConfig() (cfg node.Config, release func(), err error)
-	// Serve runs n, and returns when n has stopped. It must call n.Run even if one of its other steps fails. active is
-	// the node whose listeners also answer the requests for n. It is nil if n is itself the active node.
+	// Serve runs n, and returns when n has stopped. Serve must call n.Run even if one of its other steps fails.
+	// `active` is the node whose listeners also answer the requests for n, or nil if n is itself the active node.
 	Serve(ctx context.Context, n, active *node.Node) error
 	// MarkEnded durably records that the accord has ended.
 	MarkEnded() error

@@ -31,7 +31,7 @@ type instance struct {
 	unfinished atomic.Pointer[node.Unfinished] // consultations and verdicts left to the successor
 
 	fromBackup, voteAnyway bool      // cleared by the first start
-	readySince             time.Time // when watch first saw the accord ready to become active
+	readySince             time.Time // when group.watch first saw the accord ready to become active
 }
 
 func newInstance(a Accord, cfg Config) *instance {
@@ -42,7 +42,7 @@ func newInstance(a Accord, cfg Config) *instance {
 	}
 }
 
-// follows reports whether this instance's accord is a direct successor of the accord of other.
+// follows reports whether this instance's accord is a direct successor of the given instance's accord.
 func (in *instance) follows(other *instance) bool { return in.Net.Accord.Follows == other.Net.Digest }
 
 // awaitNode returns the node once it is running, or nil if ctx ends first.

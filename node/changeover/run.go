@@ -18,7 +18,7 @@ const pollInterval = 5 * time.Second
 var errReopen = errors.New("the nodes are being reopened")
 
 // process holds the state that is kept when all nodes are closed and reopened. Its fields change only while no node
-// runs. The exception is the field pending, which only the goroutine of Run uses.
+// runs. The exception is `pending`, which only the goroutine of Run uses.
 type process struct {
 	Config
 	id       node.Instance
@@ -70,7 +70,7 @@ type group struct {
 	active      *instance
 	withoutNode []node.AccordNode
 	history     *node.History // nil if earlier ledgers are not fetched
-	successor   *instance     // set by watch when it stops the group for a changeover
+	successor   *instance     // set by group.watch when it stops the group for a changeover
 }
 
 func newGroup(p *process, c *Contents) *group {
@@ -89,7 +89,7 @@ func newGroup(p *process, c *Contents) *group {
 	return g
 }
 
-// run runs all nodes until ctx ends, the active node stops, or watch asks for a reopening.
+// run runs all nodes until ctx ends, the active node stops, or group.watch requests that all nodes be reopened.
 func (g *group) run(ctx context.Context, activeConfig node.Config) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	var wg sync.WaitGroup
@@ -115,7 +115,7 @@ func (g *group) run(ctx context.Context, activeConfig node.Config) error {
 	return err
 }
 
-// supervise opens the node of an instance, connects it to its siblings and calls serve; see node.Supervise.
+// supervise opens the node of an instance, connects it to its siblings and calls `serve`; see node.Supervise.
 func (g *group) supervise(in *instance, cfg node.Config, serve func(*node.Node) error) error {
 	cfg.Instance, cfg.FromBackup, cfg.VoteAnyway = g.id, in.fromBackup, in.voteAnyway
 	cfg.Siblings, cfg.HandedOver = g.siblingsOf(in), g.handover(in)

@@ -62,8 +62,8 @@ func (g *group) runStandby(ctx context.Context, in *instance) error {
 	return g.supervise(in, in.standbyConfig(cfg), serve)
 }
 
-// standbyConfig returns cfg without the machine's sensors and listeners. The sources keep their decoders, because
-// messages may still wait in the node's own raw log.
+// standbyConfig returns cfg without the machine's sensors and listeners. The configured sources of sensor data keep
+// their decoders, because messages may still wait in the node's own raw log.
 func (in *instance) standbyConfig(cfg node.Config) node.Config {
 	cfg.Sources = slices.Clone(cfg.Sources)
 	for i := range cfg.Sources {

@@ -51,13 +51,13 @@ func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 		return digest, fmt.Errorf("store batch %s: %w: %s", digest.Short(), treaty.ErrUnknownNation, b.Nation)
 	}
 	if !own && b.Nation == s.nation {
-		// A peer has sent this nation's own batch back. If the batch is already stored, it must stay hidden or revealed
-		// as it is.
+		// A peer has sent this nation's own batch back. If the batch is already stored, do not store it again, so that
+		// an unrevealed batch stays hidden from peers.
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
 	}
-	if own { // storing the batch again after a crash must not hide it if it was revealed
+	if own { // after a crash the batch may be stored again; if it was revealed meanwhile, it must not be hidden
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
@@ -138,8 +138,8 @@ func splitWindowKey(k []byte) (treaty.Window, treaty.Nation, treaty.Hash, error)
 const pruneStep = 1024
 
 // Cite protects a batch that an incident cites from pruning, until the horizon has passed the given window. The nation
-// can thus reassess the incident, answer an amendment and show auditors its evidence. After several calls for one
-// batch, the latest window applies. The write is not synced.
+// can thus reassess the incident, attest to a revised version of it, and show auditors its evidence. After several
+// calls for one batch, the latest window applies. The write is not synced.
 func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	old, err := s.citedUntil(digest)
 	if err != nil || old >= until {
@@ -212,7 +212,8 @@ func (s *Store) Drop(b *treaty.Batch) error {
 	return nil
 }
 
-// refused marks a batch whose seal was refused. It is stored in place of the window in the key that hides the batch.
+// refused marks a batch whose seal the tally refused. The key that hides an unrevealed batch from peers normally has
+// the batch's window as its value. For a refused batch it has this value instead.
 const refused = 0
 
 // Refused returns the digests of the refused batches whose detections must still be sealed again.
@@ -226,11 +227,11 @@ func (s *Store) Refused() (ds []treaty.Hash, err error) {
 	return ds, err
 }
 
-// PruneFrom sets a limit for Prune. The function first returns the earliest window whose batches Prune must keep,
-// because they may still have to be copied to another store.
+// PruneFrom sets a limit for Prune. `first` returns the earliest window whose batches Prune must keep, because they may
+// still have to be copied to another store.
 func (s *Store) PruneFrom(first func() treaty.Window) { s.pruneFrom = first }
 
-// Prune deletes the batches of windows before horizon, and returns their number. It keeps the batches that are not
+// Prune deletes the batches of windows before `horizon`, and returns their number. It keeps the batches that are not
 // revealed yet, and those that Cite protects. The write is not synced: batches that reappear after a crash are pruned
 // again.
 func (s *Store) Prune(horizon treaty.Window) (int, error) {

@@ -60,7 +60,8 @@ func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 // ForgetCoverage deletes the coverage and overloads of all quarter-hours before a time. The write is not synced: values
 // that reappear after a crash are deleted again.
 func (s *Store) ForgetCoverage(before treaty.Time) error {
-	// Delete the overloads last. If a crash leaves the coverage in place, the day is reported again and needs them.
+	// Delete the overloads (the places where evidence went unjudged) last. If a crash leaves the coverage in place, the
+	// day's coverage is reported again, and that report needs the overloads.
 	for _, kind := range []byte{kindCoverage, kindOverloads} {
 		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), pebble.NoSync); err != nil {
 			return fmt.Errorf("delete coverage before %s: %w", before, err)

@@ -33,8 +33,9 @@ type Decision struct {
 	// Found is this node's computed claim. Signed is the claim that the nation attests, or nil if the officer declined.
 	Found  Claim  `cbor:"5,keyasint" json:"found"`
 	Signed *Claim `cbor:"6,keyasint,omitempty" json:"signed,omitempty"`
-	// Again is zero if the officer decided on this incident itself. Otherwise it is the related incident (of the same
-	// case or event) on which the officer decided, and from which the decision was carried over.
+	// Again is zero if the officer decided on this incident directly. Otherwise the decision was carried over from
+	// another incident, whose id Again holds. That incident is another version of this one, or belongs to the same
+	// event, such as a barrage.
 	Again treaty.Hash `cbor:"7,keyasint,omitzero" json:"again,omitzero"`
 }
 

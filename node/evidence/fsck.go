@@ -87,15 +87,15 @@ func (s *Store) read(k, v []byte) (x value, err error) {
 
 func known(k []byte) bool { return len(k) > 1 && keyFormats[k[1]].key == len(k) }
 
-// Check validates every key, and adds the damage that it finds to out. ordered is the sequence number of this nation's
-// last record in the ledger. Check writes nothing, so the database may be read-only.
+// Check validates every key, and adds the damage that it finds to `out`. `ordered` is the sequence number of this
+// nation's last record in the ledger. Check writes nothing, so the database may be read-only.
 func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("check evidence: %w", err)
 	}
 	s := &Store{db: cfg.DB, net: cfg.Net, nation: cfg.Nation}
-	// batches holds the batches seen so far. unlisted holds the keys that they must have in the index by window, until
-	// the scan finds these keys.
+	// `batches` holds the batches seen so far. Each batch must also have a key in the index of batches by window.
+	// `unlisted` holds those index keys that the scan has not found yet.
 	batches, unlisted := map[treaty.Hash]bool{}, map[string]bool{}
 	var n numbers
 	var hasSchema, others, unsure bool
@@ -167,15 +167,15 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 }
 
 // Keep copies to a new store, during a repair, the data that only this nation has: its batches, records, sequence
-// numbers, attestations, reviews, decisions and notes. The function read visits the keys of a range in order, and
-// reports whether all were readable. The function set writes to the new store. A key with a corrupt value is dropped,
-// unless the key's mere existence prevents a conflicting signature.
+// numbers, attestations, reviews, decisions and notes. `read` visits the keys of a range in order, and reports whether
+// all were readable. `set` writes to the new store. A key with a corrupt value is dropped, unless the key's mere
+// existence prevents a conflicting signature.
 func Keep(
 	cfg Config, read func(from, to []byte, do func(k, v []byte) error) (all bool, err error),
 	set func(k, v []byte) error,
 ) error {
 	s := &Store{net: cfg.Net, nation: cfg.Nation}
-	// batches holds this nation's batches. marked holds those that are marked as not yet revealed.
+	// `batches` holds this nation's batches. `marked` holds the batches that are marked as not yet revealed.
 	batches, marked := map[treaty.Hash]treaty.Window{}, map[treaty.Hash]bool{}
 	var n numbers
 	sealed := treaty.Window(0) // the latest batch's window, in case the stored numbers are lost

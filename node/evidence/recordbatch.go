@@ -10,11 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// NextRecords signs this nation's next n records, and stores them with one sync. A record for which sign fails consumes
-// no sequence number. Attestations must go through NextRecord instead, because each one restricts what the nation may
-// attest later.
+// NextRecords signs this nation's next n records, and stores them with one sync. A record for which `sign` fails
+// consumes no sequence number. Attestations must go through NextRecord instead, because each one restricts what the
+// nation may attest later.
 //
-// The two slices have one element for each call of sign. After a failed write the store refuses to sign.
+// Both returned slices have one element for each call of `sign`. After a failed write the store refuses to sign.
 func (s *Store) NextRecords(
 	n int, sign func(i int, seq uint64) (*treaty.Record, error),
 ) ([]*treaty.Record, []error, error) {

@@ -60,7 +60,7 @@ func (s *Store) Sealed() treaty.Window {
 //
 // NextRecord returns ErrAttested, and consumes no number, in two situations. The first is a second attestation to an
 // incident. The second is a BREACH that cites a detection which this nation has already used for a BREACH in another
-// case (an incident with its amendments), unless that use has been released (see BoundBy).
+// case (an incident with its amendments), unless that BREACH no longer reserves its detections (see BoundBy).
 func (s *Store) NextRecord(sign Sign) (*treaty.Record, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,7 +142,7 @@ func (s *Store) checkRepeat(r *treaty.Record) error {
 }
 
 // addBindings adds to w the keys that stop this nation from later contradicting the attestation in r. It returns an
-// error if r itself contradicts an earlier attestation. dequeued reports whether w also removes the incident from the
+// error if r itself contradicts an earlier attestation. `dequeued` reports whether w also removes the incident from the
 // review queue.
 func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, err error) {
 	if r.Attestation == nil {
@@ -167,9 +167,10 @@ func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, e
 	return dequeued, errors.Join(errs...)
 }
 
-// checkMayAttest returns ErrAttested if the given attestation conflicts with an earlier one. The nation may attest a
-// BREACH on the same detections again if the incident amends the earlier incident. This is safe because only one
-// verdict on an incident and its amendments stands, and without this nation's vote the wrong one might.
+// checkMayAttest returns ErrAttested if the given attestation conflicts with an earlier attestation of this nation. A
+// detection may support only one BREACH, except that it may be used again in an amendment (a revised version) of the
+// same incident. The exception is safe because only one verdict on an incident and its amendments stands. It is needed
+// because, without this nation's vote on the amendment, the wrong verdict might stand.
 func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	if id, err := s.Attested(a.Incident); err == nil {
 		return fmt.Errorf("%w: incident %s, with record %s", ErrAttested, a.Incident.Short(), id.Short())
@@ -193,9 +194,9 @@ func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	return nil
 }
 
-// breachElsewhere looks for another case (an incident with its amendments) in which this nation has used the detection
-// ref for a BREACH. It returns the incident of that BREACH, or zero if there is none or if it no longer reserves its
-// detections (see BoundBy). first is the first incident of the current case.
+// breachElsewhere looks for another case (an incident with its amendments) in which this nation has used the given
+// detection for a BREACH. It returns the incident of that BREACH, or zero if there is none or if that BREACH no longer
+// reserves its detections (see BoundBy). `first` is the first incident of the current case.
 func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash, error) {
 	other, err := s.BreachOn(ref)
 	if errors.Is(err, ErrNotFound) ||
@@ -205,9 +206,9 @@ func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash,
 	return other, err
 }
 
-// BoundBy sets the function binds, which reports whether the detections that this nation used for a BREACH on an
-// incident are still reserved, so that they cannot support a BREACH in another case. By default they stay reserved for
-// ever. Call BoundBy before signing. binds may run under the store's lock, and must not call the store.
+// BoundBy sets the test of whether an earlier BREACH attestation of this nation still reserves its detections. Reserved
+// detections cannot support a BREACH on an unrelated incident. By default they stay reserved for ever. Call BoundBy
+// before signing. `binds` may run under the store's lock, and must not call the store.
 func (s *Store) BoundBy(binds func(incident treaty.Hash) bool) { s.binds = binds }
 
 // Unspent returns the given citations without the detections that this nation has already used for a BREACH in another
@@ -234,7 +235,8 @@ func (s *Store) Attested(incident treaty.Hash) (treaty.Hash, error) {
 }
 
 // BreachOn returns the incident in which this nation last used a detection for a BREACH, or ErrNotFound. If that
-// incident amends another, some stores return the first incident of the chain of amendments instead.
+// incident is a revised version of an earlier one, the result may be the original incident instead, depending on how
+// the store was written.
 func (s *Store) BreachOn(r treaty.Ref) (treaty.Hash, error) {
 	return s.getHash(key(kindCited, r.Seal[:], be32(r.Index)))
 }

@@ -126,7 +126,7 @@ func decodeNote(b []byte) (*Note, error) {
 	return n, nil
 }
 
-// addNote stores a note in one synced write. The callback adds further changes to that write. The caller holds s.mu.
+// addNote stores a note in one synced write. `also` adds further changes to that write. The caller holds s.mu.
 func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	if n.Text == "" || len(n.Text) > treaty.MaxText {
 		return fmt.Errorf("note: a text has 1 to %d bytes, this has %d", treaty.MaxText, len(n.Text))

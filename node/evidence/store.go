@@ -47,7 +47,7 @@ var (
 	// ErrDoubleSign means that a record reuses the sequence number of another record. Such a record must never be sent.
 	ErrDoubleSign = errors.New("refused to sign twice")
 	// ErrAttested means that this nation has already attested to the incident, or has already used a cited detection
-	// for a BREACH in another case (see Config.Case).
+	// for a BREACH on an unrelated incident (see Config.Case).
 	ErrAttested = errors.New("already attested")
 	// ErrFull means that the review queue is full.
 	ErrFull = errors.New("queue is full")
@@ -60,8 +60,9 @@ type Config struct {
 	Nation treaty.Nation
 	Log    *slog.Logger
 	// Case returns the first incident of the case to which an incident belongs. A case consists of an incident and its
-	// amendments. For an unknown incident it returns the argument. It runs under the store's lock, and must not call
-	// the store. If Case is nil, each incident is its own case, so a BREACH cannot be repeated on an amendment.
+	// amendments (revised versions). Case returns an unknown incident unchanged. It runs under the store's lock, and
+	// must not call the store. If Case is nil, each incident is its own case, so a BREACH cannot be repeated on an
+	// amendment.
 	Case func(incident treaty.Hash) treaty.Hash
 }
 

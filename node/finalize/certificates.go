@@ -196,14 +196,14 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 	return nil
 }
 
-// contradicted reports whether the applied entries or the Raft log have diverged from cert.
+// contradicted reports whether the ledger's tentative entries or the Raft log have diverged from cert.
 func (f *Finalizer) contradicted(cert *treaty.Certificate) bool {
 	_, diverged := f.cfg.Aside(cert.Checkpoint)
 	return diverged || !f.cfg.Ledger.Holds(cert.Checkpoint) && f.cfg.Ledger.Frontier().Size >= cert.Checkpoint.Size
 }
 
-// takeFetched stores fetched entries. If they contradict the applied ones, it passes them to Config.Contradicted
-// instead, because Raft must stop first.
+// takeFetched stores fetched entries. If they contradict the entries that this node has applied from its Raft log, it
+// passes them to Config.Contradicted instead, because Raft must stop first.
 func (f *Finalizer) takeFetched(got Fetched) ([]finality.Effect, error) {
 	if got.err == nil && f.contradicted(got.cert) {
 		f.cfg.Contradicted <- got // never blocks: no further fetch starts before TakeCertified

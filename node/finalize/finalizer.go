@@ -23,7 +23,7 @@ import (
 //	Raft ──applied (signal), also when another leads ──────────────┤
 //	Raft's FSM goroutine ──Reach (request, waits)──────────────────┼──► Run ──► disk, then mesh
 //	fetcher goroutine ──fetched───────────────────────────────────┤
-//	runOrder ──Alone (request, waits)──────────────────────────────┤
+//	rollbacker ──Alone (request, waits)────────────────────────────┤
 //	time ──timer──────────────────────────────────────────────────┘
 //
 // commitCertificate and perform ensure that no statement is sent before the state behind it is synced.
@@ -44,8 +44,8 @@ type Finalizer struct {
 	pendingSince time.Time
 	fetching     bool
 	fetchAfter   time.Time // the end of the backoff after a failed fetch; owned by Run
-	// voted is the vote state at startup. It is empty if the stored votes were for a checkpoint that is already
-	// certified, because such votes no longer matter.
+	// voted is the vote state at startup. It omits stored votes for a checkpoint that is already certified, because
+	// such votes no longer matter.
 	voted         finality.State
 	uncosigned    *treaty.Certificate // the last certificate, if the key failed to cosign it; owned by Run
 	cosignRetryAt time.Time           // when to retry that cosignature
@@ -71,18 +71,19 @@ type Config struct {
 	DB     *pebble.DB
 	Ledger *ledger.Ledger
 	Pool   *pool.Pool
-	// Send sends to one nation, or to all when to is empty.
+	// Send sends to one nation, or to all when `to` is empty.
 	Send func(to treaty.Nation, msg []byte)
 	// Equivocated is called with a nation's two conflicting votes for one height, round and step.
 	Equivocated func(finality.Equivocation)
-	// Fetch downloads the ledger entries from index from up to the given verified certificate. If that certificate is
+	// Fetch downloads the ledger entries from index `from` up to the given verified certificate. If that certificate is
 	// far ahead, Fetch may stop at an earlier one. It returns the certificate that covers the entries.
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
 	// FetchSnapshot, if set, returns a snapshot of the ledger that precedes the given certificate and that f+1 nations
 	// confirm. It returns nil if all entries must be fetched instead.
 	FetchSnapshot func(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot
-	// Aside looks up a checkpoint among the entries that this node saved during rollbacks. held reports whether they
-	// were saved, in which case Fetch needs no peer. diverged reports whether the Raft log now differs from them.
+	// Aside looks up a checkpoint among the entries that this node saved when it rolled its ledger back. `held` reports
+	// whether the checkpoint's entries were saved, in which case Fetch needs no peer. `diverged` reports whether the
+	// Raft log now differs from those entries.
 	Aside func(treaty.Checkpoint) (held, diverged bool)
 	// Prepared is called for each checkpoint for which this nation casts a prepare vote (the first of the two votes),
 	// before the vote is sent.
@@ -90,12 +91,13 @@ type Config struct {
 	// Violation counts a protocol violation against a peer.
 	Violation func(from treaty.Nation, reason string)
 	// CaughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer.
-	// beyond reports whether this node had already applied later entries.
+	// `beyond` reports whether this node had already applied later entries.
 	CaughtUp func(from, to, index uint64, beyond bool)
-	// Contradicted receives certified entries that contradict the applied ones. The receiver must stop Raft and call
-	// TakeCertified.
+	// Contradicted receives certified entries that contradict the entries that this node has applied from its Raft log.
+	// The receiver must stop Raft and call TakeCertified.
 	Contradicted chan<- Fetched
-	// Forked is called when f+1 other nations hold a different Raft log in a view, so its leader has equivocated.
+	// Forked is called when f+1 other nations hold a different Raft log in the given view, which shows that the view's
+	// leader has sent conflicting logs.
 	Forked func(view uint64)
 	// Settled is called after every certificate, Cosigned after every cosigned checkpoint.
 	Settled  func(c treaty.Checkpoint)

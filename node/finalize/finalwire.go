@@ -52,8 +52,9 @@ func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 	return effects
 }
 
-// open parses a frame. It returns a signed message, whose signature the caller must still verify. For a certificate or
-// a cosignature it returns nil, because it verifies these itself and passes them to the state machine at once.
+// open parses a frame. If the frame holds a signed message, open returns the message, and the caller must still verify
+// its signature. If the frame holds a certificate or a cosignature, open verifies that itself, passes it to the state
+// machine, and returns nil.
 func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.Opened {
 	if len(m.raw) < 2 {
 		return nil
@@ -132,9 +133,9 @@ func (f *Finalizer) refuse(from treaty.Nation, err error) {
 	f.cfg.Violation(from, "bad finality frame")
 }
 
-// perform executes the state machine's effects in order, and then the effects that they cause. If several effects
-// persist the vote state, it writes only the newest state, and does so in place of the first of these effects. That is
-// safe because each state includes the earlier ones.
+// perform executes the state machine's effects in order, and then the effects that they cause. If several effects ask
+// to store the vote state, perform stores only the newest state, when it reaches the first of these effects. That is
+// safe because each state includes the earlier states.
 func (f *Finalizer) perform(ctx context.Context, effects []finality.Effect) error {
 	for len(effects) > 0 {
 		var state *finality.State
@@ -185,9 +186,9 @@ func (f *Finalizer) persist(state *finality.State) error {
 	return nil
 }
 
-// broadcastInterval is how often a vote goes to all nations, instead of only to the one nation that collects the votes.
-// All peers thus know a recent vote of this nation. Any q-1 of them can tell it if its disk, restored from a backup,
-// lacks votes. Conflicting votes also become visible.
+// broadcastInterval is how often this nation sends a vote to all nations, instead of only to the nation that collects
+// the votes. Every peer thus knows a recent vote of this nation. If this node is later restored from a backup, any q-1
+// peers can show that its disk lacks votes. Broadcasts also expose conflicting votes.
 const broadcastInterval = 5 * time.Second
 
 // signAndSend signs and sends one finality message. It also passes this nation's votes and wishes to its own state

@@ -11,16 +11,17 @@ import (
 // If f+1 nations differ, at least one of them is honest, so the node requests the next view. The new view restarts all
 // logs from the last certificate.
 //
-// Every fork is detected. It splits the n-f ≥ 2f+1 honest nations into groups, and at least f+1 of them differ from the
-// smallest group.
+// Every fork is detected. A fork splits the honest nations, of which there are at least 2f+1, into groups with
+// different logs. At least f+1 honest nations lie outside the smallest group, so the nations in that group see f+1
+// differing logs.
 //
-// It is owned by the finalizer's goroutine.
+// Only the finalizer's goroutine uses a forkDetector.
 type forkDetector struct {
 	last map[treaty.Nation]treaty.Status // by sender, so that no nation can displace another's status
 }
 
-// forkRounds is the first round of the vote on a checkpoint in which status messages are sent to all nations and
-// compared.
+// forkRounds is the round of voting on a checkpoint from which on a node looks for diverging Raft logs. From that round
+// on, it sends its status message to all nations, and compares their status messages with its own log.
 const forkRounds = 1
 
 // record stores a nation's latest status.
@@ -31,8 +32,8 @@ func (f *forkDetector) record(from treaty.Nation, s *treaty.Status) {
 	f.last[from] = *s
 }
 
-// countDiverged counts the nations that have applied different entries than this node in the same view. The argument
-// mine is this node's latest checkpoint, and final is the Raft index of the last certificate.
+// countDiverged counts the nations that have applied different entries than this node in the same view. `mine` is this
+// node's latest checkpoint, and `final` is the Raft index of the last certificate.
 func (f *forkDetector) countDiverged(
 	height uint64, mine treaty.Checkpoint, final uint64, holds func(treaty.Checkpoint) bool,
 ) (n int) {

@@ -19,16 +19,16 @@ type futureMessage struct {
 	height uint64
 }
 
-// These limits are one peer's quota in the buffer. It covers 16 heights (certificates), each with a status, a proposal,
-// two votes and some slack. All these messages are small in the first round of a height. Dropping the excess is safe,
-// because senders retransmit.
+// These limits bound the messages for later certificates that are buffered for one peer. They allow for 16
+// certificates, each with a status, a proposal, two votes and some slack. All these messages are small in the first
+// round of voting on a certificate. Dropping the excess is safe, because senders retransmit.
 const (
 	futureHeights = 16
 	futureCount   = 6 * futureHeights
 	futureBytes   = 2 << 10
 )
 
-// add buffers a message of the given height, unless it exceeds its sender's quota. now is this node's height.
+// add buffers a message of the given height, unless it exceeds its sender's quota. `now` is this node's height.
 func (a *futureBuffer) add(m inboxMessage, height, now uint64) {
 	if height > now+futureHeights || len(m.raw) > futureBytes || len(a.by[m.from]) >= futureCount {
 		return

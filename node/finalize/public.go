@@ -47,9 +47,9 @@ func (p *publicCosignatures) wants(c *treaty.Cosignature) bool {
 	return len(have) == 0 || have[len(have)-1].Size < c.Size
 }
 
-// largestQuorum returns the cosignatures of the largest checkpoint with a size in (above, upTo] that a quorum has
-// cosigned, or nil. It returns exactly q cosignatures, so that the published checkpoint does not show which nations are
-// absent.
+// largestQuorum returns the cosignatures of the largest checkpoint that a quorum has cosigned, or nil. It considers
+// only sizes greater than `above` and at most upTo. It returns exactly q cosignatures, so that the published checkpoint
+// does not show which nations are absent.
 func (p *publicCosignatures) largestQuorum(net *treaty.Network, above, upTo uint64) (best []*treaty.Cosignature) {
 	groups := map[treaty.Checkpoint][]*treaty.Cosignature{}
 	for _, k := range net.Nations() {

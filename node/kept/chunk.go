@@ -22,9 +22,9 @@ type chunk struct {
 	needsSync bool                       // b holds evidence, and must be synced
 	frames    frames                     // the same evidence, encoded for the copy on a second disk
 	wanted    map[string]*citedDetection // by detectionKey
-	// The field last is the seal that was opened last, and the field batch caches its batch. batch is nil if the batch
-	// has been pruned.
-	last  *sealed
+	// `last` is the seal that was opened last.
+	last *sealed
+	// `batch` caches the batch of the seal that was opened last. It is nil if that batch has been pruned.
 	batch *treaty.Batch
 }
 
@@ -92,7 +92,7 @@ func (p *chunk) addDetection(by treaty.Nation, s *sealed, index uint32) error {
 }
 
 // open loads a seal's batch into p.batch. If the batch is not stored yet, open stores it together with the first
-// checkpoint that covers the seal. known is false if the citing nation has exhausted its quota.
+// checkpoint that covers the seal. `known` is false if the citing nation has exhausted its quota.
 func (p *chunk) open(by treaty.Nation, s *sealed) (known bool, err error) {
 	b, err := p.k.store.Batch(&treaty.Seal{Window: s.window, Digest: s.digest})
 	if errors.Is(err, ErrNotKept) {
@@ -163,9 +163,9 @@ func (p *chunk) commit() error {
 	return nil
 }
 
-// lookBack is how many bytes of the raw log before a window's own messages a second pass searches. It finds the
-// messages of detections whose seal the ledger refused. These are sealed again in a later window, usually within a
-// minute.
+// lookBack is how many bytes further back the raw log is searched if a message is not among those of its seal's window.
+// This finds the messages of detections whose first seal the ledger refused. Such detections are sealed again in a
+// later window, usually within a minute.
 const lookBack = 64 << 20
 
 // storeMessages stores the sensor messages of all detections in p.wanted, and marks the missing ones as lost.

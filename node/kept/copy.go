@@ -69,7 +69,8 @@ func (c *Copy) fileOf(from []byte) string {
 	return c.fs.PathJoin(c.dir, hex.EncodeToString(from)+copySuffix)
 }
 
-// frames buffers encoded frames before they are appended. Its key is the first key of their file's range.
+// frames buffers encoded frames until they are appended to their files. Each file holds a range of database keys, and
+// the map is indexed by the first key of that range.
 type frames map[string][]byte
 
 func (f frames) add(k, v []byte) {
@@ -106,8 +107,8 @@ func (c *Copy) write(f frames) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// read calls do with each intact key and value in the file whose range begins at from. The slices are valid only during
-// the call of do.
+// read calls `do` with each intact key and value in the file whose range of keys begins at `from`. The slices are valid
+// only during the call of `do`.
 func (c *Copy) read(from []byte, do func(k, v []byte) error) error {
 	file, err := c.fs.Open(c.fileOf(from))
 	if err != nil {

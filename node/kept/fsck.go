@@ -53,7 +53,7 @@ func Sound(k, v []byte) error {
 	return nil
 }
 
-// Check validates every key, and adds the damage that it finds to out. It writes nothing.
+// Check validates every key, and adds the damage that it finds to `out`. It writes nothing.
 func Check(db *pebble.DB, out *fsck.Report) error {
 	if err := kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
 		if len(k) < 2 || keyFormats[k[1]].key == 0 { // another release's key, which is harmless

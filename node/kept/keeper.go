@@ -30,7 +30,7 @@ type Config struct {
 	Ledger *ledger.Ledger
 	Raw    *rawlog.Log
 	// Beside returns the raw log of the adjacent node: this nation's node under another accord, which shares its
-	// detections. It returns nil while that node is not running, and is itself nil if there is no such node.
+	// detections. It returns nil while that node is not running. Beside is nil if there is no such node.
 	Beside func() *rawlog.Log
 	// Batch returns one of this nation's batches from the evidence store, or nil if it has been pruned.
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
@@ -56,7 +56,7 @@ type Keeper struct {
 	lost        []Loss
 	copyProblem string
 
-	before           location  // in each raw log, where the sealed messages ended at the last call of Sealed
+	before           location  // where the sealed messages ended in each raw log when Keeper.Sealed last ran
 	adjacentDeadline time.Time // when to stop waiting for this nation's node under the other accord
 
 	// Run owns the remaining fields.
@@ -64,8 +64,8 @@ type Keeper struct {
 	seals        map[treaty.Hash]*sealed // a cache by record id; nil for records other than own seals with detections
 	diskLow      bool                    // the last result of Config.Room was false
 	refused      treaty.Nation           // the last nation that was logged as over its quota
-	cut          treaty.Window           // the raw log locations of windows before this one have been deleted
-	afterMissing uint64                  // see unread
+	cut          treaty.Window           // the stored raw log positions of all earlier windows have been deleted
+	afterMissing uint64                  // a second read position; see Keeper.unread
 	// targetSize is the ledger size that the keeper is reading towards, and targetTime is the ledger time at that size.
 	// Once the keeper has reached targetSize, the result of PruneFrom advances according to targetTime.
 	targetTime treaty.Time
@@ -158,7 +158,8 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if !k.diskLow && k.state.Next < k.targetSize { // on a full disk, let pruning continue so that it frees space
+	// If the disk is full, go on even with unread entries, so that the evidence store can prune batches and free space.
+	if !k.diskLow && k.state.Next < k.targetSize {
 		return nil
 	}
 	k.until.Store(int64(k.targetTime))
@@ -166,10 +167,11 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	return k.pruneLocations(k.targetTime)
 }
 
-// unread returns the ledger position to read from next, and the position at which to stop. A ledger that continued from
-// a snapshot has a gap of missing entries. The stored position then waits at the gap, so that no batch is pruned. A
-// second position, afterMissing, reads the entries after the gap before the raw log deletes the messages that they
-// cite.
+// unread returns the ledger position to read from next, and the position at which to stop.
+//
+// A ledger that continued from a snapshot has a gap of missing entries. The stored position then waits at the gap, so
+// that no batch is pruned that those entries may cite. The entries after the gap cannot wait, because the raw log will
+// delete the messages that they cite. So they are read meanwhile from a second position, afterMissing.
 func (k *Keeper) unread() (cursor *uint64, size uint64) {
 	size, missing := k.cfg.Ledger.CosignedSize(), k.cfg.Ledger.Missing()
 	if k.state.Next >= missing.To {
@@ -192,7 +194,7 @@ func (k *Keeper) hasRoom() bool {
 	return !diskLow
 }
 
-// read processes one chunk of the ledger, at most up to size. The cited evidence is synced before PruneFrom advances.
+// read processes one chunk of the ledger, at most up to `size`. The cited evidence is synced before PruneFrom advances.
 // After a power cut the chunk is read again, and evidence that is already stored is skipped.
 func (k *Keeper) read(cursor *uint64, size uint64) error {
 	if len(k.seals) > maxSeals {

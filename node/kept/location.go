@@ -40,9 +40,9 @@ func (k *Keeper) awaitsAdjacent() bool {
 	return k.cfg.Beside != nil && time.Now().Before(k.adjacentDeadline) && k.cfg.Beside() == nil
 }
 
-// Sealed records where the raw logs hold the messages of a newly sealed window. They follow the messages of the
-// previously sealed window. If a power cut loses this write, the locations of the neighbouring windows bound the search
-// instead. Calls must not overlap.
+// Sealed records where the raw logs hold the messages of a newly sealed window. These messages follow those of the
+// previously sealed window. If a power cut loses this write, the messages are searched for between the locations of the
+// neighbouring windows. Calls must not overlap.
 func (k *Keeper) Sealed(w treaty.Window) error {
 	if k.awaitsAdjacent() {
 		return nil
@@ -53,8 +53,8 @@ func (k *Keeper) Sealed(w treaty.Window) error {
 			continue
 		}
 		sealed := log.Checkpoint().Sealed
-		// On the first call, start further back in the other accord's raw log, because that node may already have
-		// sealed these messages.
+		// On the first call, start further back in the other accord's raw log, because the other accord's node may
+		// already have marked this window's messages as sealed.
 		if i == 1 && k.before[1].from == 0 {
 			k.before[1].from = sealed - min(lookBack, sealed)
 		}

@@ -96,8 +96,8 @@ func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, l
 	return restored, lost, err
 }
 
-// removeDangling removes the detections whose batch or message is missing. It returns these losses, and how many of
-// them are batches.
+// removeDangling removes the detections whose batch or message is missing. It returns the losses, and the number of
+// missing batches among them.
 func removeDangling(db *pebble.DB, window time.Duration) (lost []Loss, batches uint64, err error) {
 	store := Open(db)
 	var named []byte // the last batch that was found missing
@@ -129,7 +129,7 @@ func loadState(db *pebble.DB) (state, error) {
 	return decodeState(raw)
 }
 
-// updateState counts the usage again, applies a change and syncs the store.
+// updateState recomputes the totals of the stored evidence, applies `change` to the stored state, and syncs the store.
 func updateState(db *pebble.DB, change func(*state)) error {
 	s, err := loadState(db)
 	if err != nil {

@@ -128,8 +128,8 @@ func (s *Store) Message(seal *treaty.Seal, index uint32) (*Message, error) {
 	return decodeMessage(treaty.Hash(hash), raw)
 }
 
-// Checkpoint returns the first cosigned checkpoint that covers entry, which must be the index of a seal with a stored
-// batch. It may return ErrNotKept.
+// Checkpoint returns the first cosigned checkpoint that covers the ledger index `entry`, which must be the index of a
+// seal with a stored batch. It may return ErrNotKept.
 func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{
 		LowerBound: key(kindCheckpoint, kv.Uint64(entry+1)), UpperBound: key(kindCheckpoint + 1),

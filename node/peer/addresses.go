@@ -37,7 +37,7 @@ type addressRecord struct {
 	peer.PeerRecord
 	accord  treaty.Hash
 	signed  []byte
-	payload []byte // the part of the field signed that the signature covers
+	payload []byte // the part of `signed` that the signature covers
 }
 
 func (r *addressRecord) Domain() string { return "truceline-addresses/" + r.accord.String() }
@@ -108,8 +108,8 @@ func (b *addressBook) add(signed []byte) (newer bool, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	// If two address records have the same sequence number, prefer the greater payload. libp2p's RFC 0003 has no such
-	// rule, but with it all address books agree even if a nation signs one number twice. Compare only the signed
-	// payloads, because any member can alter the rest of an envelope.
+	// rule, but the rule makes all nodes keep the same record even if a nation signs two with one number. Compare only
+	// the signed payloads, because any nation that relays a record can alter its unsigned parts.
 	r.payload = envelope.RawPayload
 	old := b.records[k]
 	if old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(r.payload, old.payload)) <= 0 {

@@ -25,8 +25,8 @@ func appendFrame(b []byte, kind uint8, body []byte) []byte {
 // of a longer body grows as its bytes arrive.
 const maxPrealloc = 64 << 10
 
-// readHeader reads a frame's header, and checks the body's length. The function limit returns the maximum length for a
-// frame type, or a negative number for an unknown type.
+// readHeader reads a frame's header, and checks the body's length. `limit` returns the maximum length for a frame type,
+// or a negative number for an unknown type.
 func readHeader(r io.Reader, limit func(kind uint8) int) (kind uint8, size int, err error) {
 	var h [frameHeader]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
@@ -44,7 +44,7 @@ func readHeader(r io.Reader, limit func(kind uint8) int) (kind uint8, size int, 
 	return kind, int(n), nil
 }
 
-// readBody reads size bytes. The caller has checked size against a limit.
+// readBody reads `size` bytes. The caller has checked `size` against a limit.
 func readBody(r io.Reader, size int) ([]byte, error) {
 	if size <= maxPrealloc {
 		b := make([]byte, size)

@@ -91,7 +91,7 @@ const (
 
 // newResourceManager limits connections, streams and memory, in total and for each peer. Several nations may share one
 // IP address (a data centre, a NAT, a test machine), so each address may carry the connections of all nations. The
-// configured peers' addresses, passed as known, have separate limits that other hosts cannot exhaust.
+// configured peers' addresses, passed as `known`, have separate limits that other hosts cannot exhaust.
 func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, error) {
 	var allowed []ma.Multiaddr
 	var rates []rate.PrefixLimit

@@ -28,8 +28,8 @@ const (
 	pingEvery   = 20 * time.Second
 	// deadPings is the number of consecutive unanswered pings after which a connection is closed.
 	deadPings = 3
-	// longOutage is the number of failed dials after which the backoff lasts several seconds, so that redialAfterOutage
-	// may cut it short.
+	// longOutage is the number of failed dials from which redialAfterOutage may cut a peer's backoff short. By then the
+	// backoff lasts several seconds.
 	longOutage = 5
 )
 
@@ -190,8 +190,8 @@ func (l *link) keepConnected() {
 }
 
 // redialAfterOutage is called when a peer connects. If this node had no quorum of connections until then, it redials
-// all other peers at once, without backoff. Finality resumes as soon as a quorum is connected, so the seals of a nation
-// that reconnects only later may be late.
+// all other peers at once, without backoff. Speed matters because finality resumes as soon as a quorum is connected. A
+// nation that reconnects after that may find that its seals count as late.
 func (m *Mesh) redialAfterOutage() {
 	if len(m.Connected()) >= m.cfg.Net.Q {
 		return
@@ -370,7 +370,8 @@ func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 			_ = out.stream.Reset()
 			out.stream = nil
 		}
-		// Advance the epoch to show that messages may be lost, unless connEnded has already done so.
+		// Increment the queue's epoch, which tells senders that earlier messages may be lost. Skip this if connEnded
+		// has already done so.
 		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1)
 		if l.m.ctx.Err() != nil {
 			return false

@@ -98,12 +98,12 @@ type Mesh struct {
 	notify  *network.NotifyBundle
 
 	addresses   *addressBook
-	maxScope    int         // how private the most private configured address is; see scope
+	maxScope    int         // the highest result of scope (0 public, 1 private, 2 loopback) for a configured address
 	reconnected atomic.Bool // a peer has connected since the last poll for addresses
 
 	ctx    context.Context // ends at Close
 	cancel context.CancelFunc
-	mu     sync.Mutex // guards state, and wg.Add against Close
+	mu     sync.Mutex // guards `state`, and keeps wg.Add from racing with Close
 	state  meshState
 	wg     sync.WaitGroup
 }
@@ -240,7 +240,7 @@ func (m *Mesh) enter() bool {
 	return true
 }
 
-// connChanged updates a link after one of its connections has opened or closed.
+// connChanged updates a peer's state after one of its connections has opened or closed.
 func (m *Mesh) connChanged(c network.Conn) {
 	if l := m.links[m.roster.nation[c.RemotePeer()]]; l != nil {
 		l.connChanged()

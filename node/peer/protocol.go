@@ -24,7 +24,7 @@ func (m *Mesh) protocol(what string) protocol.ID {
 }
 
 // supportsName is the name of a libp2p protocol that carries no messages. It must be advertised because nodes of
-// release 2b6a075 declare support for a successor accord only while a quorum of nodes advertises it.
+// release 2b6a075 declare support for a successor accord only while a quorum of nodes advertises this protocol.
 const supportsName = "supports"
 
 // rulesName, followed by a number, is a protocol without messages that advertises the newest rules that a node
@@ -89,7 +89,7 @@ func (m *Mesh) markerProtocols() []protocol.ID {
 	return all
 }
 
-// followProtocols updates the links when peers advertise their protocols, as they do on each new connection.
+// followProtocols updates the peers' states when peers advertise their protocols, as they do on each new connection.
 func (m *Mesh) followProtocols(events event.Subscription) {
 	defer func() { _ = events.Close() }()
 	for {

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// A peer that commits maxViolations protocol violations within violationWindow is ignored for the duration barFor.
+// A peer that commits maxViolations protocol violations within violationWindow is ignored for a time, which is barFor.
 const (
 	maxViolations   = 3
 	violationWindow = 10 * time.Minute
@@ -92,8 +92,8 @@ func (m *Mesh) Connected() []treaty.Nation {
 
 // Violation counts a protocol violation against a nation. Callers report the violations that the mesh cannot see
 // itself, such as a malformed record. After maxViolations within violationWindow, the nation's messages are ignored for
-// the duration barFor. This node keeps sending to the nation, because the nation still votes independently, and the
-// messages may help it recover.
+// `barFor`. This node keeps sending to the nation, because the nation still votes independently, and the messages may
+// help it recover.
 func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	l := m.links[n]
 	if l == nil {

@@ -18,12 +18,12 @@ import (
 // that, because after an outage each author's backlog arrives in one piece. An author that backdates its records moves
 // ahead only within their group.
 //
-// An author whose waiting records exceed Share belongs to no group. It may add one record in each pass over the
+// An author whose waiting records exceed [Share] bytes belongs to no group. It may add one record in each pass over the
 // authors, and so delays only itself.
 func (p *Pool) Pack() []byte { return p.PackWithout(nil) }
 
-// PackWithout is like Pack, but leaves out each record for which omit returns true, together with the later records of
-// its author. omit may be nil, and must not call the pool. Hostile leaders use this method in exercises.
+// PackWithout is like Pack, but leaves out each record for which `omit` returns true, together with the later records
+// of its author. `omit` may be nil, and must not call the pool. Hostile leaders use this method in exercises.
 func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -40,7 +40,7 @@ type Pool struct {
 	nations   []treaty.Nation
 	byID      map[treaty.Hash]*treaty.Record
 	firstTurn int // the queue with which the next entry begins
-	// arrivals counts the records that were added. batchEnd is the value that arrivals had when Pack began its current
+	// `arrivals` counts the records that were added. batchEnd is the value of that counter when Pack began its current
 	// group of records.
 	arrivals, batchEnd uint64
 	added              chan struct{}
@@ -52,7 +52,7 @@ type authorQueue struct {
 	proposed  uint64 // the last sequence number that this node has proposed as the leader
 	held      map[uint64]heldRecord
 	bytes     int
-	appliedAt time.Time // when the field applied last increased
+	appliedAt time.Time // when `applied` last increased
 }
 
 type heldRecord struct {
@@ -175,9 +175,9 @@ func (p *Pool) Repropose() {
 	p.signal()
 }
 
-// Overdue returns a record that is next in its author's sequence and has waited longer than limit, or nil. If the
-// author's waiting records exceed Share, the wait counts only from when the previous record was applied. A nation
-// therefore cannot make the leader look like a censor by flooding it.
+// Overdue returns a record that is next in its author's sequence and has waited longer than `limit`, or nil. If the
+// author's waiting records exceed [Share] bytes, the wait counts only from when the previous record was applied. A
+// nation therefore cannot make the leader look like a censor by flooding it.
 func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -196,15 +196,16 @@ func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 }
 
 // NextRecord is an author's first unordered record, with its time of arrival. Flooded means that the author's waiting
-// records exceed Share, so a delay is expected.
+// records exceed [Share] bytes, so a delay is expected.
 type NextRecord struct {
 	Record  *treaty.Record
 	Since   time.Time
 	Flooded bool
 }
 
-// Share is the total size in bytes of an author's waiting records up to which the author can expect timely ordering.
-// The shares of 40 nations total 20 MiB, which the slowest measured network orders within seconds.
+// Share is the number of bytes that an author's waiting records may total before the author counts as flooding. Up to
+// that size, the author can expect timely ordering. The shares of 40 nations total 20 MiB, which the slowest measured
+// network orders within seconds.
 const Share = 512 << 10
 
 // NextRecords returns the next record of each author that has one.
@@ -253,8 +254,8 @@ func (p *Pool) After(author treaty.Nation, seq uint64) (rs []*treaty.Record) {
 }
 
 // Waiting returns the records that have been in the pool for at least the given age, as one list for each author that
-// has any. A list begins with the author's next record. Its size is limited to Share divided by the number of nations,
-// so that one author cannot saturate a connection.
+// has any. A list begins with the author's next record. The size of a list in bytes is limited to [Share] divided by
+// the number of nations, so that one author cannot saturate a connection.
 func (p *Pool) Waiting(now time.Time, age time.Duration) (byAuthor [][]*treaty.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
