@@ -24,8 +24,8 @@ type night struct {
 
 const lineNations = 7
 
-// lineNight generates random fire along 100 km with 60 microphones of seven nations. 30 % of the sound arrivals that
-// they report are false. The function change, if not nil, edits the scenario first.
+// lineNight generates random fire along a line of 100 km, with 60 microphones of seven nations. Of the sound arrivals
+// that the microphones report, 30 % are false. If `change` is not nil, it edits the scenario first.
 func lineNight(seed uint64, perHour float64, length time.Duration, change func(*feed.Scenario)) (*night, error) {
 	s, err := feed.Rate(seed, perHour, length, 60, 100)
 	if err != nil {
@@ -69,13 +69,13 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	return n, nil
 }
 
-// verdicts returns one honest node's findings on the night's evidence.
+// verdicts returns one honest node's findings on the evidence of this simulated run.
 func (n *night) verdicts() []feed.Judged {
 	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.Docket))
 	return verdicts
 }
 
-// score compares the night's verdicts with the truth.
+// score compares the verdicts of this simulated run with its true events.
 func (n *night) score() *feed.Table {
 	return feed.Score(n.truth, n.verdicts())
 }
@@ -126,7 +126,8 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 	return append(rows, c.row("F1 in ten minutes of the busiest day: 10,000 sensors on 1,000 km").reported()), nil
 }
 
-// associationCount accumulates the found, false and missed events of association runs.
+// associationCount accumulates the numbers of found, false and missed events, over runs that group detections into
+// events.
 type associationCount struct {
 	found, spurious, missed, picks int
 	errorsM                        []float64
@@ -157,7 +158,9 @@ func (c *associationCount) row(what string) Row {
 	}
 	tp, wrong := float64(c.found), float64(c.spurious+c.missed)
 	den := 2*tp + wrong
-	// F1 = 2 tp / (2 tp + wrong). Its standard deviation follows by the delta method, with Poisson counts.
+	// The score is F1 = 2·tp / (2·tp + wrong), where tp counts the events found, and `wrong` the false and the missed
+	// events. Its standard deviation follows by error propagation (the delta method), with both counts taken as Poisson
+	// distributed.
 	sd := 2 * math.Sqrt(tp*wrong*wrong+tp*tp*wrong) / den / den
 	f1 := 2 * tp / den
 	return Row{

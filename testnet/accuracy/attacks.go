@@ -75,14 +75,14 @@ func attackRows(ctx context.Context, r *run, kind battle.Kind, step func()) (row
 // accusations counts verdicts separately for scenes in which enough nations detected the attacker, and for the rest.
 type accusations struct {
 	witnessed, unwitnessed verdictCount
-	step                   func() // called after each scene that is counted in witnessed
+	step                   func() // called after each scene in which enough nations detected the attacker
 }
 
 // verdictCount counts scenes by the parties that were found in breach.
 type verdictCount struct {
 	scenes, attacker int
-	// victim lists the scenes in which B is accused. despiteException lists those in which B is accused even if the
-	// accord excepts air defence.
+	// `victim` lists the scenes in which B, the attacked party, is accused. despiteException lists the scenes in which
+	// B is accused even if the accord excepts air defence.
 	victim, despiteException []int
 }
 
@@ -114,8 +114,8 @@ func (c *verdictCount) exceptedRow(what string) Row {
 	return row
 }
 
-// play judges scenes until it has judged n scenes in which enough nations detected the attacker. Without liars, it also
-// judges up to n/20 scenes in which too few nations did.
+// play simulates and judges attacks of one kind, until it has judged n scenes in which enough nations detected the
+// attacker. If no nation lies, it also judges up to n/20 scenes in which too few nations detected the attacker.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
 	j, err := battleJudge(nations, false)
 	if err != nil {
@@ -234,8 +234,8 @@ func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []
 	return accused
 }
 
-// battleJudge returns a judge for the test accord with added clauses against missiles, crossings and drones. If
-// excepted is set, the accord excepts air defence.
+// battleJudge returns a judge for the test accord, with added clauses against missiles, crossings and drones. If
+// `excepted` is true, the accord permits fire in air defence.
 func battleJudge(nations int, excepted bool) (*attribution.Judge, error) {
 	net, err := treaty.NewNetwork(treatytest.Accord(nations, func(a *treaty.Accord) {
 		if excepted {

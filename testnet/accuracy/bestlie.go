@@ -15,11 +15,11 @@ import (
 // rifleHeard is the typical detection range of a rifle shot, in metres.
 const rifleHeard = 2500
 
-// bestLie returns the most plausible false position for a shot that was really fired at the position from. That is the
-// position beyond the line which best fits the arrival times at the honest microphones.
+// bestLie returns the most plausible false position for a shot that was really fired at `from`: the position beyond the
+// line that best fits the arrival times at the honest microphones.
 //
-// The argument ears holds those microphones' positions, and across is the vector from the shot to its mirror image
-// across the line. The result later is the shift of the firing time, in seconds, that goes with the false position.
+// `ears` holds the positions of those microphones. `across` is the vector from the shot to its mirror image across the
+// line. `later` is the shift of the firing time, in seconds, that goes with the false position.
 func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (at treaty.Position, later float64) {
 	wide, least := math.Hypot(across[0], across[1]), math.Inf(1)
 	e, n := across[0]/wide, across[1]/wide

@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// cost measures the CPU time of association and assessment. Run it on an otherwise idle machine.
+// cost measures the CPU time of grouping detections into events, and of assessing the events. Run it on an otherwise
+// idle machine.
 func cost(ctx context.Context, r *run) ([]Row, error) {
 	_, length := r.hours(1)
 	n, err := lineNight(r.seed(7), 400, length, nil)
@@ -32,8 +33,8 @@ func cost(ctx context.Context, r *run) ([]Row, error) {
 	}, err
 }
 
-// Solving holds the cost of associating and locating events. Times are this process's CPU time, including garbage
-// collection. So the figures are per core, and exclude time spent waiting for a free core.
+// Solving holds the cost of grouping detections into events and locating those events. Times are this process's CPU
+// time, including garbage collection. So the figures are per core, and exclude time spent waiting for a free core.
 type Solving struct {
 	Arrivals int `json:"arrivals"`
 	Events   int `json:"events"` // number of events found in the arrivals
@@ -64,8 +65,8 @@ func Solve(ctx context.Context) (Solving, error) {
 	return n.solve(ctx, 50, func(int, int) {})
 }
 
-// solve times the association of all the night's evidence, and the assessment of the events found. The argument most
-// limits the number of events assessed.
+// solve measures the CPU time that it takes to group all of n's evidence into events, and to assess those events. It
+// assesses no more than `most` events.
 func (n *night) solve(ctx context.Context, most int, progress func(done, of int)) (Solving, error) {
 	progress(0, 3)
 	runtime.GC()

@@ -82,7 +82,8 @@ var firedAs = map[treaty.EventClass]feed.Kind{
 // shotEvery is the interval between shots. It is long enough that none is taken for an echo of another.
 const shotEvery = 45 * time.Second
 
-// coverageNight returns a scenario of single shots, and the coverage cell of each shot.
+// coverageNight returns a scenario of single shots and, for each shot, the cell of the coverage map from which it is
+// fired.
 func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	s, rng := feed.Default(), rand.New(rand.NewPCG(seed, 36))
 	s.Seed, s.Faults, s.Events = seed, nil, nil
@@ -104,9 +105,9 @@ func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	return s, cells
 }
 
-// play counts the shots of one simulated night. The liars send their sensors' status reports. Unless mute is set, they
-// also report every shot as if it had come from the other side of the line. A shot counts only if the judge tolerates
-// the number of liars near it.
+// play simulates one scenario, and counts its shots and their right verdicts. The lying nations send their sensors'
+// status reports. Unless `mute` is true, they also report every shot as if it had come from the other side of the line.
+// A shot is counted only if the liars near it are no more than the judge tolerates.
 func (s *shots) play(seed uint64, liars int, mute bool) error {
 	scenario, cells := coverageNight(seed)
 	n, err := nightOf(scenario, 7)
@@ -162,7 +163,7 @@ func (s *shots) play(seed uint64, liars int, mute bool) error {
 	return nil
 }
 
-// hearing returns the microphones' coverage in the quarter-hour that begins at quarter.
+// hearing returns the microphones' coverage in the quarter-hour that begins at `quarter`.
 func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	roll, h := cover.NewRoll(n.net.Accord, quarter), cover.NewHearing(n.net, day)
 	for i := range n.ev {
@@ -174,8 +175,8 @@ func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	return h
 }
 
-// tooManyLie reports whether more nations with microphones near a coverage cell are liars than the local fault bound e
-// allows.
+// tooManyLie reports whether the lying nations with microphones near a cell of the coverage map exceed the local fault
+// bound e. `liars` is the number of lying nations, which come first in the list of members.
 func tooManyLie(h *cover.Hearing, cell, liars int) bool {
 	e := h.Resilience(cell)
 	for edge, counts := range h.Near(cell) {

@@ -13,8 +13,8 @@ type bound struct {
 	sigma      func(travel float64) float64
 }
 
-// of returns the bound, as a covariance in m², for a source at src. The slice at holds the sensors' positions.
-// nation(i) returns the owner of sensor i, from 0 to nations-1.
+// of returns the bound for a source at src, as a covariance in m². `at` holds the sensors' positions. nation(i) returns
+// the index of the nation that owns sensor i, from 0 to nations-1.
 func (b bound) of(src place, at []place, nation func(i int) int, nations int) (ee, en, nn float64) {
 	dim := 6 + nations
 	f := make([][]float64, dim)

@@ -15,8 +15,8 @@ const deepFireGroup = "deep-fire"
 const deepFireScenes = 4
 
 // deepFire measures how many shots go unattributed under the rule that fire names a party only if its round is tracked
-// or heard to land. The guns are within earshot, but their shells land up to 15 km beyond the line, often too far for
-// microphones.
+// or heard to land. The microphones hear the guns, but the shells land up to 15 km beyond the line, where the
+// microphones often do not hear them.
 func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, radars := range []bool{true, false} {
 		for _, excepted := range []bool{false, true} {

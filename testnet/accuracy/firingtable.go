@@ -131,8 +131,8 @@ func trackShell(r *rand.Rand, c firing.Row, k float64) (w witnesses, gun place) 
 	return w, gun
 }
 
-// firingTable compares the ballistic model, with one fitted form factor, with the 155 mm gun's firing table. It then
-// measures how well association locates the gun from simulated radar tracks.
+// firingTable compares the ballistic model with the 155 mm gun's firing table, after fitting one parameter: the form
+// factor that scales the shell's drag. It then measures how well the judge locates the gun from simulated radar tracks.
 func firingTable(ctx context.Context, r *run) ([]Row, error) {
 	w, table := standardWorld(ballistic.G7()), firing.M107()
 	form, err := table.BestForm(w)
@@ -167,7 +167,9 @@ func firingTable(ctx context.Context, r *run) ([]Row, error) {
 			q := placeOf(e.Position)
 			d := mahalanobis(e, q.e-gun.e, q.n-gun.n)
 			off, nees = append(off, math.Hypot(q.e-gun.e, q.n-gun.n)), append(nees, d)
-			if d < 4*chi2at95/3.841 { // two sigma in one dimension (95.4 %), scaled to two dimensions
+			// Count the gun as inside the error ellipse if it is within about two standard deviations. The threshold is
+			// that of a 95 % ellipse, scaled by the ratio of 2² to 1.96².
+			if d < 4*chi2at95/3.841 {
 				in++
 			}
 		}

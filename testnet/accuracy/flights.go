@@ -32,7 +32,8 @@ func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// eachScene plays n scenes in parallel, and passes their scores to take one at a time, in any order.
+// eachScene calls `play` for n scenes in parallel. It passes each scene's score to `take`, one call at a time and in
+// any order.
 func eachScene(ctx context.Context, n int, play func(i int) (*night, error), take func(i int, t *feed.Table)) error {
 	var mu sync.Mutex
 	workers, ctx := errgroup.WithContext(ctx)
@@ -59,18 +60,20 @@ func eachScene(ctx context.Context, n int, play func(i int) (*night, error), tak
 // flightCount counts the true passages and strikes of some scenes.
 type flightCount struct {
 	passages, strikes trial.Count
-	// origins counts all true passages. wrongOrigins and withOrigin count those whose verdict names the wrong and the
-	// right side of origin (came_from).
+	// `origins` counts all true passages. withOrigin counts the passages whose verdict names the right side of origin
+	// (came_from), and wrongOrigins those whose verdict names the wrong side.
 	origins, wrongOrigins, withOrigin int
 	wrong, extra                      int // wrong verdicts; spurious or duplicate verdicts
 }
 
-// take adds the rows of a table that compares verdicts with true events. honest is true if no nation lied.
+// take adds the rows of a table that compares verdicts with true events. `honest` is true if no nation lied.
 func (c *flightCount) take(t *feed.Table, honest bool) {
 	c.wrong += t.Count[feed.ResultWrong] + t.Count[feed.ResultTwice]
 	for _, row := range t.Rows {
 		switch e, v := row.Event, row.Verdict; {
-		case e == nil && (v.Passage || honest): // liars can always cause an INCONCLUSIVE verdict on a blast
+		// A verdict without a true event counts as spurious. Verdicts on blasts are left out if some nations lied,
+		// because liars can always cause an INCONCLUSIVE verdict on a blast.
+		case e == nil && (v.Passage || honest):
 			c.extra++
 		case e == nil:
 		case e.Kind == feed.KindPassage:
@@ -126,8 +129,8 @@ func munitions(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-// playTraffic plays n scenes of flights, and cycles through the numbers of nations and liars in rosters. The liars
-// report each flight as if it had come from the other side.
+// playTraffic plays n scenes of flights. Each scene takes its numbers of nations and of liars from the next entry of
+// `rosters`. The liars report each flight as if it had come from the other side.
 func playTraffic(ctx context.Context, r *run, n int, draw func(*airScene)) (c flightCount, err error) {
 	err = eachScene(ctx, n, func(i int) (*night, error) {
 		s := newAirScene(r.seed(i), trafficKm, trafficTime)

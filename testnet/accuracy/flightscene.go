@@ -57,8 +57,8 @@ func (s *airScene) add(
 	return &s.Flights[len(s.Flights)-1]
 }
 
-// over returns a straight path that crosses the line at km, up to 45 degrees from the perpendicular. The arguments
-// before and beyond are the distances of its start and its end from the line, in metres.
+// over returns a straight path that crosses the line at km, up to 45 degrees from the perpendicular. The path starts
+// `before` metres from the line, and ends `beyond` metres on the other side.
 func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
 	slant := s.between(-1, 1) / 1000
 	return []feed.FlightPoint{
@@ -67,8 +67,8 @@ func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
 	}
 }
 
-// home extends a path with a return flight. The return crosses the line within 3 km of the outbound crossing, which is
-// at km.
+// home extends a drone's path with a return flight. The outbound flight crossed the line at kilometre `km`, and the
+// return flight crosses within 3 km of that point.
 func (s *airScene) home(path []feed.FlightPoint, km, height float64) []feed.FlightPoint {
 	turn := path[len(path)-1]
 	back := km + s.between(-3, 3)
@@ -105,8 +105,8 @@ func (s *airScene) drone(side string, at time.Duration, km float64) {
 	f.Strikes, f.Silent = fate > 1, s.IntN(10) == 0
 }
 
-// munition adds a missile or a glide bomb that crosses the line at km. The argument deepest is the greatest distance
-// beyond the line at which it may land, in metres.
+// munition adds a missile or a glide bomb that crosses the line at km. It lands at most `deepest` metres beyond the
+// line.
 func (s *airScene) munition(kind feed.FlyerKind, side string, at time.Duration, km, deepest float64) {
 	path, speed := s.over(km, 20_000, s.between(1000, deepest), 0), s.between(200, 280)
 	path[0].HeightM = s.between(3000, 5000)
@@ -132,8 +132,8 @@ func (r roster) String() string {
 
 var rosters = []roster{{4, 0}, {4, 1}, {7, 0}, {7, 2}}
 
-// play simulates the scene with the numbers of nations and liars in r. The liars' sensors report the false scenario in
-// the argument lie, instead of the true scene.
+// play simulates the scene with the numbers of nations and liars in r. The liars' sensors report the false scenario
+// `lie` instead of the true scene.
 func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 	n, err := nightOf(s.Scenario, r.nations)
 	if err != nil || r.liars == 0 {
@@ -142,8 +142,8 @@ func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 	return n, n.replace(r.liars, lie)
 }
 
-// replace makes the given number of nations lie, starting with the first. It replaces their evidence with what their
-// sensors would detect in the false scenario story.
+// replace makes the first `liars` nations lie. It replaces their evidence with what their sensors would detect in the
+// false scenario `story`.
 func (n *night) replace(liars int, story *feed.Scenario) error {
 	told, err := story.PlayThinned(n.net.Nations())
 	if err != nil {

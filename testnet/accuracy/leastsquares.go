@@ -11,8 +11,8 @@ import (
 // belonging to it. It assumes the reported temperature and no wind, and returns the horizontal distance from the
 // shooter's surveyed position. The result is the baseline for the solver, which does not see the labels.
 func leastSquaresErrorM(t *livefire.Test, s livefire.Shot) float64 {
-	// heard is one pulse. It holds the sensor's offset from the shooter, and the delay after the first pulse times the
-	// speed of sound, all in metres.
+	// A `heard` is one recorded sound pulse. x, y and z are the sensor's offset from the shooter. `late` is the pulse's
+	// delay after the first pulse, multiplied by the speed of sound. All are in metres.
 	type heard struct{ x, y, z, late float64 }
 	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 	var all []heard
@@ -23,7 +23,9 @@ func leastSquaresErrorM(t *livefire.Test, s livefire.Shot) float64 {
 			all = append(all, heard{q.X - o.X, q.Y - o.Y, q.Z - o.Z, p.Time.Sub(t.Pulses[0].Time).Seconds() * c})
 		}
 	}
-	var at [3]float64 // east, north, and emission time times c; the height is fixed at the shooter's
+	// The unknowns, in metres: the shooter's offset east and north, and the time of the shot multiplied by the speed of
+	// sound. The height is fixed at the shooter's true height.
+	var at [3]float64
 	for i, h := range all {
 		at[2] += (h.late - math.Sqrt(h.x*h.x+h.y*h.y+h.z*h.z) - at[2]) / float64(i+1)
 	}

@@ -67,7 +67,7 @@ func shaded(seed uint64, nations int) (outcome, error) {
 }
 
 // playMirrorLie judges a scene in which f nations withhold the true shot and report its mirror image across the line.
-// Each liar has the given number of sensors. The function claim may move those sensors to false positions.
+// Each liar has the given number of sensors. `claim` may move those sensors to false positions.
 func playMirrorLie(s *scene, sensors int, claim func(at place, lies func(int) bool)) (outcome, error) {
 	first := s.r.IntN(s.nations)
 	lies := func(i int) bool { return (i%s.nations-first+s.nations)%s.nations < treaty.Faulty(s.nations) }

@@ -18,8 +18,9 @@ import (
 )
 
 // firingPositions lists the shooters' positions in the recorded live-fire test. Each has the 2-D RMS error in metres
-// that ShotSpotter TN 098 published, computed from pulses labelled with their shot. Only the positions that were not
-// used to design our solver are an independent test of it.
+// that the technical note ShotSpotter TN 098 published; that error was computed with knowledge of which sound pulses
+// belong to which shot. Only the positions that were not used to design our solver are an independent test of the
+// solver.
 var firingPositions = []struct {
 	name      string
 	published float64
@@ -41,12 +42,12 @@ const (
 // positionResult accumulates the results for the shots at one firing position.
 type positionResult struct {
 	shots, found, spurious int
-	sq, labelled           []float64 // squared errors of the solver, and of least squares on labelled pulses
-	// held counts the events whose 95 % confidence ellipse contains the shooter's surveyed position. heldLoosely counts
-	// the same after the ellipse is widened by surveyError.
+	sq, labelled           []float64 // squared position errors: of our solver; of plain least squares
+	// `held` counts the events whose 95 % confidence ellipse contains the shooter's surveyed position. heldLoosely
+	// counts the same after the ellipse is widened by surveyError.
 	held, heldLoosely int
-	// six counts the attempts to locate a shot with six sensors, and sixIn the attempts that came within 15 m. fewer
-	// counts the shots that fewer than six sensors heard.
+	// `six` counts the attempts to locate a shot with only six sensors, and sixIn the attempts that came within 15 m.
+	// `fewer` counts the shots that fewer than six sensors heard.
 	six, sixIn, fewer int
 }
 
@@ -144,8 +145,8 @@ func (f *positionResult) add(j *attribution.Judge, t *livefire.Test, seed uint64
 	return nil
 }
 
-// withSix locates shot k repeatedly from all pulses of six random sensors that heard it. It returns the number of
-// results within 15 m, and the number of trials.
+// withSix locates shot k repeatedly, each time from all sound pulses of six random sensors that heard the shot. It
+// returns the number of results within 15 m of the true position, and the number of attempts.
 func withSix(
 	j *attribution.Judge, t livefire.Test, k int, truth time.Time, draws int, rng *rand.Rand,
 ) (in, n int, err error) {
@@ -179,14 +180,15 @@ func isDir(name string) bool {
 	return err == nil && st.IsDir()
 }
 
-// placement maps a recorded test into a scene. at is the shooter's position, 300 m north of the line. first is the
-// recorded time of the first pulse, which maps to one second after sceneStart.
+// placement maps a recorded live-fire test into a simulated scene. `at` is the shooter's position, 300 m north of the
+// line. `first` is the recorded time of the first sound pulse, which maps to one second after sceneStart.
 type placement struct {
 	at    treaty.Position
 	first time.Time
 }
 
-// fireEvidence converts one test's pulses to evidence. If keep is not nil, it uses only the sensors in keep.
+// fireEvidence converts the sound pulses of one live-fire test to evidence. If `keep` is not nil, it uses only the
+// sensors in that set.
 func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence, placement, error) {
 	if keep != nil {
 		t.Pulses = slices.DeleteFunc(slices.Clone(t.Pulses), func(p livefire.Pulse) bool { return !keep[p.Serial] })

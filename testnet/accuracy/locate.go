@@ -47,7 +47,8 @@ func efficiency(ctx context.Context, r *run) ([]Row, error) {
 		nees = append(nees, mahalanobis(e, de, dn))
 	}
 	v := math.Sqrt(sum / best)
-	// The squared errors are heavy-tailed across geometries, so derive the interval from the ratios of single scenes.
+	// A few scenes with a poor sensor geometry dominate the squared errors. So derive the confidence interval from each
+	// scene's own ratio of squared error to bound, not from the sums.
 	in := mean(ratio)
 	return []Row{
 		Row{
@@ -87,7 +88,7 @@ const chi2at95 = 5.991464547
 type regions struct {
 	nees []float64
 	in   int
-	// far counts the events located more than pairMetre from the true position. farIn counts those of them whose
+	// `far` counts the events located more than pairMetre from the true position. farIn counts the far events whose
 	// ellipse still contains the true position.
 	far, farIn int
 	madeUp     int // events that mix several shots' arrivals, and so have no true position

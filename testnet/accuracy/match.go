@@ -10,7 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// pair is a found event with its match: the nearest true event within 3 s and 1 km that is not matched yet.
+// pair is an event that the search found, with its match: the nearest true event within 3 s and 1 km that is not
+// matched yet.
 type pair struct {
 	found *attribution.Event
 	true  *feed.Event

@@ -134,8 +134,8 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// Measure runs the selected groups, one per processor at a time, and passes each group's rows to show in the order of
-// Groups. It reports whether every row meets its requirement.
+// Measure runs the selected groups of measurements in parallel, one per processor. It passes each group's rows to
+// `show`, in the order of [Groups]. It reports whether every row meets its requirement.
 func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err error) {
 	if err := c.Validate(); err != nil {
 		return false, err
@@ -151,7 +151,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	// next is the index in wanted of the group whose results are shown next. Only that group reports progress.
+	// `next` is the index in `wanted` of the group whose results are shown next. Only that group reports progress.
 	var next atomic.Int64
 	done := make([]chan measured, len(wanted))
 	for i := range done {
@@ -170,7 +170,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 				}
 			}
 			if g.alone {
-				_ = running.Wait() // errors are delivered through done
+				_ = running.Wait() // errors are delivered through the channels in `done`
 			}
 			running.Go(func() error {
 				rows, err := g.run(ctx, &run{c, g.name})

@@ -72,11 +72,11 @@ const (
 )
 
 // These tables keep related parts of the scenario "movement" together when drawMovement shifts them along the line.
-// company maps the ID of a moving person or vehicle to the ID of its companion, which gets the same shift. woods gives,
-// for each entry of Scenario.Cover, the ID of the mover that it hides.
 var (
+	// `company` maps the ID of a moving person or vehicle to the ID of its companion, which gets the same shift.
 	company = map[string]string{"p2": "p1", "m2": "m1", "h2": "h1"}
-	woods   = []string{"h1", "k1"}
+	// `woods` gives, for each entry of Scenario.Cover, the ID of the person or vehicle that the cover hides.
+	woods = []string{"h1", "k1"}
 )
 
 // drawMovement returns a random variant of the scenario "movement". The acts are the same, but their positions along
@@ -114,8 +114,8 @@ func drawMovement(seed uint64) (*feed.Scenario, error) {
 	return s, nil
 }
 
-// scoreMovement compares the verdicts on one scenario from drawMovement with the truth. The given number of nations,
-// counted from the last, lie: they report every movement on the other side of the line.
+// scoreMovement compares the verdicts on one scenario from drawMovement with the truth. The last `liars` nations lie:
+// they report every movement on the other side of the line.
 func scoreMovement(seed uint64, liars int) (*feed.Table, error) {
 	s, err := drawMovement(seed)
 	if err != nil {

@@ -2,15 +2,15 @@ package accuracy
 
 import "math"
 
-// part is a proportion within one night: k of n shots.
+// part is a proportion within one simulated run: k of n shots.
 type part struct{ k, n int }
 
-// shareOverNights returns the share of all shots in percent. Its 95 % interval treats the nights as the independent
-// samples, because the shots of one night share weather, sensors and liars.
+// shareOverNights returns k as a percentage of n, summed over several simulated runs ("nights"). Its 95 % interval
+// treats the runs as the independent samples, because the shots of one run share weather, sensors and liars.
 //
-// The variance between nights gives an effective sample size, which is reduced for the uncertainty of that variance.
-// The interval is the Clopper-Pearson interval for this size (Korn and Graubard 1998). If the variance is zero, each
-// night counts as one sample.
+// The variance between runs gives an effective sample size. That size is then reduced, because the variance is itself
+// only an estimate. The interval is the Clopper-Pearson interval for the reduced size (Korn and Graubard 1998). If the
+// variance is zero, each run counts as one sample.
 func shareOverNights(nights []part) Row {
 	var all part
 	played := 0

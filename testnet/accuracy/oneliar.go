@@ -15,8 +15,9 @@ import (
 // liarScenes is the number of scenes played with each kind of lying watcher, at the default sample size.
 const liarScenes = 200
 
-// crossfire returns a scene with much radar clutter in which A fires two howitzers and a mortar. B fires an autocannon,
-// which sounds like a mortar, and a missile at a drone that no radar sees. A hunter shoots too.
+// crossfire returns a scene with much radar clutter, in which party A fires two howitzers and a mortar. Party B defends
+// itself against a drone that no radar sees, with a missile and with an autocannon that sounds like a mortar. A hunter
+// shoots too.
 func crossfire(seed uint64) *airScene {
 	s := newAirScene(seed, trickKm, 9*time.Minute)
 	s.listen()

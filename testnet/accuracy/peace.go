@@ -28,7 +28,8 @@ const chanceOfBlastAcross = (demolitionsPerMonth + minesPerMonth) / 2.0 * 50 / 1
 type peaceSource struct {
 	name     string
 	perMonth float64
-	// scenes is the number of scenes at the default sample size. cases is how often the source occurs in each scene.
+	// `scenes` is the number of scenes at the default sample size. `cases` is how often the source of false verdicts
+	// occurs in each scene.
 	scenes, cases int
 	draw          func(s *airScene, cases int)
 }
@@ -99,7 +100,8 @@ func (r *run) silent() *run {
 	return &step
 }
 
-// falseBreaches returns the monthly number of false breaches from a source that was played in these scenes.
+// falseBreaches extrapolates the false breaches in the simulated scenes to a month. `source` is the harmless cause,
+// such as thunder, that the scenes contained.
 func (nights nightCounts) falseBreaches(source peaceSource) Row {
 	wrong, verdicts, cases := 0, 0, len(nights)*source.cases
 	for i := range nights {
@@ -113,13 +115,14 @@ func (nights nightCounts) falseBreaches(source peaceSource) Row {
 	return row.reported()
 }
 
-// verdictsOnNoise returns the monthly number of verdicts, from nights in which nothing happened.
+// verdictsOnNoise extrapolates the number of verdicts to a month, from simulated runs in which the sensors reported
+// only noise.
 func (nights nightCounts) verdictsOnNoise() Row {
 	var halves [2]int
 	for i := range nights {
 		halves[i%2] += nights[i].onNothing.n
 	}
-	// Each minute of a night is one trial of a rare event.
+	// For the confidence interval, treat each simulated minute as one binomial trial, which rarely yields a verdict.
 	const minutes = 30
 	found, trials := halves[0]+halves[1], minutes*len(nights)
 	low, high := clopperPearson(min(found, trials), trials)

@@ -13,8 +13,8 @@ import (
 // higher than in the reference night, because classifiers are trained on shots and impacts.
 const misheardCharges = 0.25
 
-// peaceScene returns a scenario with the line, sensors and noise rates of the reference night. The function draw adds
-// its events.
+// peaceScene returns a scenario with the line, sensors and noise rates of the reference night. `draw` adds the
+// scenario's events.
 func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
@@ -109,7 +109,8 @@ func (s *airScene) fastFlocks(n int) {
 	}
 }
 
-// landingFlocks adds flocks that cross the line and land within 200 m and 10 s of a mine's blast.
+// landingFlocks adds flocks of birds that cross the line. Each lands within 200 m and 10 s of a mine's blast, and so
+// resembles a drone strike.
 func (s *airScene) landingFlocks(n int) {
 	s.Duration = 5 * time.Minute
 	from := s.IntN(2)
@@ -144,7 +145,7 @@ func (s *airScene) road(side string, km, offM float64) {
 	}
 }
 
-// clutter places sources of radar clutter 100 m to 2 km from the line, by calling add for each. Each source lasts for
+// clutter places sources of radar clutter 100 m to 2 km from the line, by calling `add` for each. Each source lasts for
 // the whole scene, and their durations sum to the given hours.
 func (s *airScene) clutter(add func(s *airScene, side string, km, offM float64), hours int) {
 	s.Duration = 6 * time.Minute
@@ -174,9 +175,9 @@ func (s *airScene) trainingRange(n int) {
 	}
 }
 
-// pairs adds n pairs of blasts. The function first adds the first blast of a pair. A demolition or a mine follows on
-// the other side, within 110 s and within 25 km along the line. The pairs are spaced so that they cannot be confused
-// with each other.
+// pairs adds n pairs of blasts. It calls `first` to add the first blast of each pair. A demolition or a mine follows on
+// the other side of the line, within 110 s and within 25 km along the line. The pairs are spaced so that they cannot be
+// confused with each other.
 func (s *airScene) pairs(n int, first func(side string, at time.Duration, km float64)) {
 	const lanes, every = 2, 2 * time.Minute
 	s.Duration = time.Duration(n/lanes)*every + time.Minute
@@ -221,7 +222,8 @@ var mortarSurroundings = []struct {
 }
 
 // mortarsBeside adds mortars whose rounds only microphones hear, each with a source of radar clutter within 2 km. The
-// mortars take their random numbers first, so they are the same for every kind of clutter.
+// mortars' random values are drawn before those of the clutter, so that the mortars are the same for every kind of
+// clutter.
 func (s *airScene) mortarsBeside(clutter func(s *airScene, side string, km, offM float64)) {
 	const mortars = 10
 	s.Duration, s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 6*time.Minute, 0, nil

@@ -201,8 +201,8 @@ func ellipsoid(context.Context, *run) ([]Row, error) {
 	}, nil
 }
 
-// measured returns g's length and azimuth from attribution.Offset. It converts the chord to an arc with the ellipsoid's
-// curvature in that direction.
+// measured returns g's length and azimuth as computed with attribution.Offset. That function gives a straight chord,
+// which is converted to an arc with the ellipsoid's curvature in the chord's direction.
 func (g geodesic) measured() (length, azimuth float64) {
 	at := func(lat, lon float64) treaty.Position {
 		return treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}

@@ -17,14 +17,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// witnesses collects the nations' evidence in the replay of a real event.
+// witnesses collects the evidence of all nations in the replay of a real event.
 type witnesses struct {
 	ev   []attribution.Evidence
 	next map[treaty.Nation]uint32
 }
 
-// put adds a detection by a sensor of nation i. The argument from is the sensor's position, and the function set fills
-// in the measurement.
+// put adds a detection by a sensor of nation i. `from` is the sensor's position, and `set` fills in the measurement.
 func (w *witnesses) put(
 	i int, m treaty.Modality, from treaty.Position, at treaty.Time, sigma time.Duration, set func(*treaty.Detection),
 ) {
@@ -99,9 +98,9 @@ const borderSigmaMm = 300_000
 // strikeNations is the number of nations that examine the same craters and images.
 const strikeNations = 5
 
-// strike judges one crater field, and returns the accused party of each breach found. Five nations report the direction
-// from which the shells came. They also report a battery's traces at the position gun, seen in satellite images of
-// about the same day.
+// strike judges one field of craters, and returns the accused party of each breach found. Five nations report the
+// direction from which the shells came. They also report traces of an artillery battery at `gun`, seen in satellite
+// images of about the same day.
 func strike(j *attribution.Judge, field treaty.Position, azimuth float64, gun treaty.Position) (blamed []treaty.Party) {
 	var w witnesses
 	const day = 24 * time.Hour
@@ -176,7 +175,7 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 		// to that direction.
 		var gun *treaty.Position
 		sector, best := crater.NewSector(field, az, 0, 0, 0), math.Inf(1)
-		sector.NearM = 3000 // the published positions are those of artillery
+		sector.NearM = 3000 // skip nearer firing positions, as the published ones are of artillery
 		for k := range m {
 			p := degrees(guns["lat"][k], guns["lon"][k])
 			if off, inside := sector.Deviation(p); inside && off < best {

@@ -18,8 +18,9 @@ import (
 // fix is one point of a recorded flight.
 type fix struct{ second, lat, lon, height float64 }
 
-// readFlights reads a CSV file of recorded positions. The arguments after path are the headings of its columns. Rows
-// with the same value in the column given by name form one flight. If that column is missing, all rows form one flight.
+// readFlights reads a CSV file of recorded positions. The arguments after `path` are the headings of the file's
+// columns. Rows with the same value in the column headed `name` form one flight. If that column is missing, all rows
+// form one flight.
 func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -54,15 +55,15 @@ func readFlights(path, name, second, lat, lon, height string) (flights [][]fix, 
 	return flights, nil
 }
 
-// A survey is a straight contact line laid across recorded flights. The field km is its length, and lat and lon are its
-// centre. It runs east, or north if that field is set.
+// A survey is a straight contact line laid across recorded flights. It is `km` kilometres long, and is centred on lat
+// and lon. It runs northwards if `north` is true, and otherwise eastwards.
 type survey struct {
 	lat, lon, km float64
 	north        bool
 }
 
-// fly adds a recorded flight to s, with times relative to start and heights relative to ground. It skips stale fixes,
-// which repeat the previous position.
+// fly adds a recorded flight to s. It subtracts `start` from the recorded times, and `ground` from the heights. It
+// skips stale points, which repeat the previous position.
 func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground float64) {
 	const kmPerDegree = 111.25
 	var path []feed.FlightPoint
@@ -86,7 +87,7 @@ func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground
 	}
 }
 
-// play simulates the flights that the function add supplies. It returns the number of true crossings of the line that
+// play simulates the flights that `add` puts into the scene. It returns the number of true crossings of the line that
 // were found as passages, the number of all true crossings, and the number of other passages found.
 func (v survey) play(seed uint64, radars int, add func(*airScene)) (found, crossings, others int, err error) {
 	s := newAirScene(seed, v.km, 22*time.Minute)
@@ -102,7 +103,8 @@ func (v survey) play(seed uint64, radars int, add func(*airScene)) (found, cross
 		switch {
 		case row.Event == nil:
 			others++
-		case row.Event.Time < treaty.TimeOf(s.Start.Add(20*time.Second)): // the recording begins too near the line
+		// Skip a crossing in the first 20 s, because the recorded flight then begins too near the line.
+		case row.Event.Time < treaty.TimeOf(s.Start.Add(20*time.Second)):
 		case row.Verdict != nil && row.Verdict.CameFrom == row.Event.CameFrom:
 			found++
 			fallthrough

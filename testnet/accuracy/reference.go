@@ -58,7 +58,7 @@ func (o *Outcomes) take(row feed.Row) {
 	}
 }
 
-// The kinds of acts, in the order of the table.
+// The kinds of acts, in the order in which their results are listed.
 const (
 	gunKind = iota
 	rocketKind
@@ -120,8 +120,8 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 	return c
 }
 
-// playNights simulates n nights in parallel, with the nations and sensors of the reference night. The function draw
-// returns each night's scenario. In every second night some nations lie.
+// playNights simulates n scenarios in parallel, with the nations and sensors of the reference night. `draw` returns
+// each scenario. In every second scenario some nations lie.
 func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*feed.Scenario, error)) (nightCounts, error) {
 	counts := make(nightCounts, n)
 	var done atomic.Int64
@@ -183,7 +183,8 @@ func (nights nightCounts) attributed(what string, kinds ...int) Row {
 	})
 }
 
-// share returns a proportion over all nights. Its note gives the counts without and with liars.
+// share returns a proportion over all simulated nights. The row's note gives the counts separately for the nights
+// without liars and the nights with liars.
 func (nights nightCounts) share(what string, of func(*nightCount) part) Row {
 	var parts []part
 	var halves [2]part

@@ -110,8 +110,8 @@ func (s *airScene) assault(party int, at time.Duration, km float64) {
 	})
 }
 
-// playReference plays a scenario on the reference layout. If liars is set, up to e watchers of each stretch are
-// hostile, each with a random strategy.
+// playReference plays a scenario with the nations and sensors of the reference night. If `liars` is true, up to e
+// watchers of each stretch are hostile, each with a random strategy.
 func playReference(s *feed.Scenario, liars bool) (*night, error) {
 	played, err := nightOf(s, sectorNations)
 	if err != nil || !liars {

@@ -60,8 +60,8 @@ func apart(a, b place) float64 {
 	return math.Sqrt(e*e + n*n + u*u)
 }
 
-// newScene places sensors at random along length metres of the line, up to depth metres to either side. Sensor i
-// belongs to nation i modulo nations.
+// newScene places sensors at random along `length` metres of the line, up to `depth` metres to either side. The sensors
+// are assigned to the nations in turn.
 func newScene(seed uint64, nations, sensors int, length, depth float64) *scene {
 	s := &scene{
 		r: rand.New(rand.NewPCG(seed, 5)), p: attribution.DefaultParams(), nations: nations,
@@ -108,7 +108,7 @@ func (s *scene) shoot(from place, at float64, hear func(i int) bool) (by []int) 
 	return by
 }
 
-// report adds one arrival at sensor i. t and period are in seconds, and level is in dB.
+// report adds one sound arrival at sensor i. t and `period` are in seconds, and `level` is in dB.
 func (s *scene) report(i int, t, level, period float64) {
 	k := treatytest.Names[i%s.nations]
 	s.ev = append(s.ev, attribution.Evidence{

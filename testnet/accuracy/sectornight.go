@@ -18,8 +18,9 @@ const (
 	// shotsPerNight is the number of shots on the whole line in four minutes: about a fifth of the peak wartime rate.
 	shotsPerNight = 30
 	nightLength   = 5 * time.Minute
-	// outsidersPerSector is the number of nations that claim sensors in a sector which they do not watch. That many
-	// nations could invent a breach in any stretch of the scenario, if they were its watchers.
+	// outsidersPerSector is the number of nations that claim sensors in a sector which they do not watch. The number is
+	// large enough to invent a breach in any stretch of the scenario, if the judge wrongly counted these nations as
+	// watchers.
 	outsidersPerSector = 7
 )
 
@@ -30,12 +31,12 @@ type sectorNight struct {
 	rng      *rand.Rand
 	// hostile holds the indexes of the nations that lie or withhold their detections.
 	hostile []int
-	// invented are false shots, reported only by nations that do not watch the sector.
+	// `invented` holds false shots, reported only by nations that do not watch the sector.
 	invented []feed.Event
 }
 
-// newSectorNight simulates a night in which the nations behave as c describes. portion, from 0 to 1, is the fraction of
-// the line to use.
+// newSectorNight simulates one run of the scenario "sectors", in which the nations behave as c describes. `portion`,
+// from 0 to 1, is the fraction of the line to use.
 func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, error) {
 	s, err := feed.Builtin("sectors")
 	if err != nil {
@@ -101,8 +102,8 @@ func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
 	return shots
 }
 
-// chooseHostile marks random nations as hostile, until one more would give some sector more than e hostile watchers. A
-// hostile nation is hostile in all its sectors, so a few sectors end with fewer than e.
+// chooseHostile marks as many random nations as hostile as it can without giving any sector more than e hostile
+// watchers. A hostile nation is hostile in all the sectors that it watches, so a few sectors end with fewer than e.
 func (n *sectorNight) chooseHostile() {
 	for _, nation := range n.rng.Perm(sectorNations) {
 		full := func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }

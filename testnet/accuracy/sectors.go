@@ -15,7 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// sectorNights is the number of nights played for each entry of conditions, at the default sample size.
+// sectorNights is the number of simulated runs for each behaviour of the nations in `conditions`, at the default sample
+// size.
 const sectorNights = 20
 
 // A condition is the nations' behaviour in a night of the scenario "sectors".
@@ -74,8 +75,8 @@ type sectorResult struct {
 	heavy, rifles, covered trial.Count
 	// wrong describes each wrong verdict anywhere on the line, including those on impacts and on invented shots.
 	wrong []string
-	// invented counts the false shots that only nations from outside the sector reported. believed counts those of them
-	// that got a BREACH verdict.
+	// `invented` counts the false shots that only nations from outside the sector reported. `believed` counts the
+	// invented shots that got a BREACH verdict.
 	invented, believed int
 }
 

@@ -104,8 +104,8 @@ func moreRounds(s *feed.Scenario) *feed.Scenario {
 	return &o
 }
 
-// mislead makes the given number of nations lie, starting with the first. It replaces their evidence with what their
-// sensors would detect in the given false scenario.
+// mislead makes the first `liars` nations lie. It replaces their evidence with what their sensors would detect in the
+// given false scenario.
 func (n *night) mislead(as *feed.Scenario, liars int) error {
 	lie, err := nightOf(as, len(n.net.Nations()))
 	if err != nil {

@@ -93,7 +93,7 @@ func (q *quarry) learn(rock blast.Rock) {
 }
 
 // correct returns a copy of ev in which some of the seven nations have corrected their arrival times for their
-// stations' estimated delays. The argument nations is how many have done so, starting with the first.
+// stations' estimated delays. `nations` is how many have done so, starting with the first.
 func (q *quarry) correct(ev []attribution.Evidence, nations int) []attribution.Evidence {
 	ev = slices.Clone(ev)
 	for i := range q.stations {
@@ -126,7 +126,7 @@ func knownBlast(ctx context.Context, r *run) ([]Row, error) {
 	rock := blast.RockOf(treatytest.Accord(7, nil).Policy)
 	total := r.scaled(1000)
 	know := [...]int{0, 4, 7}          // numbers of nations that apply the delays
-	var off, size [len(know)][]float64 // position errors in km, and areas of the regions in km²
+	var off, size [len(know)][]float64 // position errors in km; areas of the 95 % ellipses in km²
 	var in [len(know)]int
 	for seed := range total {
 		if ctx.Err() != nil {

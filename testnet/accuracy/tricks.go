@@ -26,7 +26,8 @@ var allTricks = []trick{
 	{"air defence: the defender is accused", (*airScene).airDefence},
 }
 
-// trickScenes is the number of scenes for each trick at the default sample size. trickKm is the length of their line.
+// trickScenes is the number of scenes of each kind in allTricks, at the default sample size. trickKm is the length of
+// the line in those scenes.
 const trickScenes, trickKm = 1000, 16
 
 // homecoming adds a drone that flies out at a height of 3 to 300 m, and returns too high and fast to pass for a bird.
@@ -103,7 +104,7 @@ func (s *airScene) airDefence() *feed.Scenario {
 	return s.with()
 }
 
-// play plays n scenes of the trick, and returns the indices of those with a wrong verdict.
+// play plays n scenes of this kind, and returns the indices of the scenes with a wrong verdict.
 func (k *trick) play(ctx context.Context, r *run, n int) (wrong []int, err error) {
 	err = eachScene(ctx, n, func(i int) (*night, error) {
 		s := newAirScene(r.seed(i), trickKm, 4*time.Minute)
@@ -117,8 +118,8 @@ func (k *trick) play(ctx context.Context, r *run, n int) (wrong []int, err error
 	return wrong, err
 }
 
-// measure plays the trick's scenes, cycling through the numbers of nations and liars in rosters. It returns the share
-// of scenes with a wrong verdict.
+// measure plays this kind of scene repeatedly, and returns the share of scenes with a wrong verdict. Each scene takes
+// its numbers of nations and of liars from the next entry of `rosters`.
 func (k *trick) measure(ctx context.Context, r *run) ([]Row, error) {
 	n := max(len(rosters), r.scaled(trickScenes))
 	wrong, err := k.play(ctx, r, n)

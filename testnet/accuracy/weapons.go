@@ -67,8 +67,8 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 // findings counts the verdicts on heavy weapons' shots.
 type findings struct {
 	played int // true breaches that at least clearlyHeard sensors heard
-	// breaches counts the breaches found. Of these, right cite the clause for the true weapon, and wrong cite the
-	// clause for another weapon.
+	// `breaches` counts the breaches found. Of these, `right` counts the ones that cite the clause for the true weapon,
+	// and `wrong` the ones that cite the clause for another weapon.
 	breaches, right, wrong int
 	blamed                 int // breaches attributed to a party that did not fire
 	why                    losses
@@ -82,7 +82,7 @@ func (l losses) String() string {
 		"%d could be a shell that landed, %d be on the other side; %d others", l.few, l.landed, l.side, l.other)
 }
 
-// addNight judges a night and adds its results to t.
+// addNight judges the evidence of one simulated run, and adds the results to t.
 func (t *findings) addNight(ctx context.Context, n *night) error {
 	for k := range n.truth {
 		if e := &n.truth[k]; e.Expect == feed.ExpectBreach && e.Heard >= clearlyHeard {
@@ -117,8 +117,8 @@ func (t *findings) addNight(ctx context.Context, n *night) error {
 	return nil
 }
 
-// add classifies why a breach was not found, from the evidence that remains without the two nations that contribute
-// most.
+// add counts a breach that was not found under its likely cause. A finding must hold without any two nations, so `add`
+// asks what evidence could remain after two nations are left out.
 func (l *losses) add(n *night, e *attribution.Event, got *treaty.Assessment) {
 	heard, says := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for i := range n.ev {
@@ -178,9 +178,9 @@ func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) 
 	return n, nil
 }
 
-// extraLevelSigmaDB is a standard deviation in dB. The function duel varies a blast's level between sensors by this
-// much, on top of the variation that package feed simulates. A gun is louder ahead than behind, and the loss over open
-// country differs between paths.
+// extraLevelSigmaDB is the standard deviation, in dB, by which `duel` varies a blast's level between sensors, on top of
+// the variation that package feed simulates. It models that a gun is louder ahead than behind, and that the loss over
+// open country differs between paths.
 const extraLevelSigmaDB = 6
 
 // swapWeapons makes the liars report every gun as a mortar and every mortar as a gun, in class, period and level.

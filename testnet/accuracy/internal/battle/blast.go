@@ -15,7 +15,8 @@ type blast struct {
 	fired  bool    // the source is a muzzle or a launcher, not a detonation
 }
 
-// smallBlast is a period of the sound wave, in seconds. Classifiers take a blast with a shorter period for small arms.
+// smallBlast is a threshold on the period of a sound wave, in seconds. Classifiers take a blast with a shorter period
+// for small arms.
 const smallBlast = 0.012
 
 func (f *field) muzzle(at point, time, level, period float64) blast {
@@ -33,8 +34,8 @@ func (f *field) detonation(at point, time, kg float64) blast {
 	return blast{at, time, 171 + 20*math.Log10(scale), 0.013 * scale * math.Exp(0.14*f.NormFloat64()), false}
 }
 
-// classify returns the class that a microphone or a person gives a blast. The argument recognized is the share of true
-// launches that are classified as launches.
+// classify returns the class that a microphone or a person gives a blast. `recognized` is the share of true launches
+// that are classified as launches.
 func (f *field) classify(b blast, recognized float64) treaty.EventClass {
 	small := b.period < smallBlast
 	switch {

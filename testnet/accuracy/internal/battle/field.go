@@ -67,8 +67,8 @@ type field struct {
 
 	falseLaunch float64 // share of the reports of a detonation that call it a launch
 	falseShot   float64 // share of the reports of a grenade that call it a shot
-	// namesImpacts is the share of a detonation's reports that call it an impact, among those that do not call it a
-	// launch or a shot.
+	// namesImpacts is the probability that a sensor classifies a detonation as an impact, given that it does not
+	// mistake the detonation for a launch or a shot.
 	namesImpacts float64
 	namesLaunch  float64 // share of the microphones' reports of a launch that classify it correctly
 	namesPhase   bool    // microphones derive an arrival's phase (muzzle or impact blast) from its class
@@ -107,8 +107,8 @@ func (f *field) blurred(p point, sigma float64) point {
 	return p.plus(point{f.NormFloat64(), f.NormFloat64(), f.NormFloat64()}.times(sigma))
 }
 
-// deploy returns a sensor at a random position. The arguments along and across are its greatest distances, in metres,
-// from the origin along the line and from the line itself.
+// deploy returns a sensor at a random position. It stands at most `along` metres from the origin, measured along the
+// line, and at most `across` metres from the line.
 func (f *field) deploy(nation int, m treaty.Modality, along, across float64) *sensor {
 	return &sensor{
 		id: treaty.SensorID(fmt.Sprintf("%v:%08x", m, f.Uint32())), nation: nation, modality: m,

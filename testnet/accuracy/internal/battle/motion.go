@@ -18,7 +18,7 @@ type path []waypoint
 func (p path) begin() float64 { return p[0].time }
 func (p path) end() float64   { return p[len(p)-1].time }
 
-// to returns p extended by a straight leg to at, with the given speed in m/s.
+// to returns p extended by a straight leg that ends at the given point, with the given speed in m/s.
 func (p path) to(at point, speed float64) path {
 	last := p[len(p)-1]
 	return append(p, waypoint{last.time + at.minus(last.at).length()/speed, at})
@@ -63,16 +63,16 @@ func lob(gun, target point, time, elevation float64) path {
 	return p
 }
 
-// target is a moving object that sensors plot, with the parameters of its detection.
+// target is a moving object whose position sensors measure, with the parameters of its detection.
 type target struct {
 	path     path
 	class    treaty.EventClass
 	markings treaty.Party
 	reach    float64 // the sensors' detection range in metres
-	sigma    float64 // standard deviation of a plot in metres
-	mistaken float64 // share of the plots that are misclassified as a launch
-	// before is a time in seconds. A nation that detects the target earlier is added to field.witnesses. For a flying
-	// target, only detections in the last 5 minutes before that time count.
+	sigma    float64 // standard deviation of a measured position in metres
+	mistaken float64 // share of the measurements that are misclassified as a launch
+	// `before` is a time in seconds. A nation that detects the target before this time is noted in field.witnesses as
+	// having sensed the attacker. For a flying target, only detections in the last 5 minutes before this time count.
 	before float64
 }
 
@@ -100,9 +100,9 @@ func (f *field) plot(sensors []*sensor, t target) {
 	}
 }
 
-// track generates weapon radars' tracks, each of which covers 4 to 10 s of path p. The argument from is the fraction of
-// the flight that has passed when tracking begins. In half of the scenes, the radars also report a launch and an
-// impact: the points on the ground below the start and the end of p.
+// track generates weapon radars' tracks, each of which covers 4 to 10 s of path p. `from` is the fraction of the flight
+// that has passed when tracking begins. In half of the scenes, the radars also report a launch and an impact: the
+// points on the ground below the start and the end of p.
 func (f *field) track(radars []*sensor, p path, from float64) {
 	extrapolates := f.chance(0.5)
 	for _, s := range radars {

@@ -74,9 +74,9 @@ func (s *Scene) Frame(liars int) {
 	}
 }
 
-// Shot simulates one gun or mortar round of party A that only microphones report. The argument recognized is the share
-// of reports that classify it as a launch. The argument spoofed is the share of microphones, taken from the east, whose
-// clocks are wrong by offset seconds.
+// Shot simulates one gun or mortar round of party A that only microphones report. `recognized` is the share of reports
+// that classify the round as a launch. `spoofed` is the share of microphones whose clocks are wrong by `offset`
+// seconds; they are the easternmost ones.
 func Shot(seed uint64, nations int, recognized, spoofed, offset float64) Scene {
 	f := newField(seed, nations)
 	f.namesLaunch = recognized
@@ -89,7 +89,7 @@ func Shot(seed uint64, nations int, recognized, spoofed, offset float64) Scene {
 	return Scene{Evidence: f.reports}
 }
 
-// inA and inB draw a point on the ground of A or B, between low and high metres from the line.
+// inA and inB draw a point on the ground of party A or B, between `low` and `high` metres from the line.
 func (f *field) inA(low, high float64) point {
 	return point{e: f.between(-2000, 2000), n: f.between(low, high)}
 }
@@ -148,7 +148,7 @@ func droppedBomb(f *field) {
 
 func droppedGrenade(f *field) { f.drop(f.between(20, 150), f.logBetween(0.03, 0.4)) }
 
-// inbound returns the path of a cruise missile, a glide bomb or a ballistic missile that lands at hit.
+// inbound returns the path of a cruise missile, a glide bomb or a ballistic missile that lands at the given point.
 func (f *field) inbound(hit point) path {
 	from := hit.plus(heading(f.between(-0.6, 0.6), f.between(0, 8000)+1.3*math.Abs(hit.n)+4000))
 	switch f.IntN(3) {
