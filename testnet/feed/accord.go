@@ -11,8 +11,8 @@ import (
 )
 
 // Accord returns the scenario's exercise accord for the given members. The accord has the invented line, a withdrawal
-// zone on each side, the exercise zones, a few clauses with subclauses, and the sectors' watchers. The time founded
-// must not be after s.Start.
+// zone on each side, the exercise zones, a few clauses with subclauses, and the sectors' watchers. `founded` must not
+// be after s.Start.
 func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty.Accord, error) {
 	t := &s.Terms
 	if founded > treaty.TimeOf(s.Start) {
@@ -173,8 +173,9 @@ func (t *Terms) forbidFlights(a *treaty.Accord) {
 	}
 }
 
-// ring returns the closed outline of a band along the line; along and depth are ranges in km. Its corners follow the
-// line's vertices, so that a band from depth 0 touches the line without crossing it.
+// ring returns the closed outline of a band along the line. `along` is the band's range along the line, and `depth` its
+// range of distances from the line, both in km. The outline has a corner at each vertex of the line, so that a band
+// that starts at depth 0 touches the line without crossing it.
 func (t *Terms) ring(side string, along, depth [2]float64) []treaty.Position {
 	stops := []float64{along[0]}
 	sum := 0.0

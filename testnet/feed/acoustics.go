@@ -32,11 +32,11 @@ const (
 type source struct {
 	class    treaty.EventClass
 	level    float64 // peak level in dB re 20 µPa at 1 m
-	levelSD  float64 // standard deviation of level between rounds, in dB
+	levelSD  float64 // standard deviation of the level between rounds, in dB
 	period   float64 // dominant period in seconds
-	periodSD float64 // relative standard deviation of period
+	periodSD float64 // relative standard deviation of the period
 	onset    float64 // factor on the error of the measured onset time; 1 for a sharp blast
-	// reported lists the classes that microphones give this source. For a heavy weapon the first is LAUNCH, and the
+	// `reported` lists the classes that microphones give this source. For a heavy weapon the first is LAUNCH, and the
 	// others come from microphones that do not recognize the launch.
 	reported []treaty.EventClass
 }
@@ -84,8 +84,8 @@ var kinds = map[Kind]source{
 	},
 }
 
-// charged returns s for an explosive charge that is the given multiple of the usual one; 0 leaves s unchanged. A
-// blast's duration and pressure scale with the cube root of the charge.
+// charged returns s adjusted for an explosive charge that is `part` times the usual one. If `part` is 0, s is
+// unchanged. A blast's duration and pressure scale with the cube root of the charge.
 func (s source) charged(part float64) source {
 	if part > 0 {
 		by := math.Cbrt(part)

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// The durations of a radar's false tracks are log-normal. In 98 minutes of a counter-drone radar's recordings, 9 of 156
-// false tracks lasted over 20 s, and the longest 62 s. These two figures determine the median, in seconds, and the
-// sigma of the logarithm.
+// The durations of a radar's false tracks are log-normal: strayMedian is their median in seconds, and straySigma the
+// standard deviation of their logarithm. Both are derived from 98 minutes of a counter-drone radar's recordings, in
+// which 9 of 156 false tracks lasted over 20 s, and the longest 62 s.
 const strayMedian, straySigma = 4, 1.05
 
 // angels reports a radar's angel echoes: short tracks of insects, single birds and weather, which no other radar sees.
@@ -30,8 +30,8 @@ func (p *player) strays(rng *rand.Rand, x *airSensor) {
 	})
 }
 
-// falseTracks generates slow, straight false tracks at a rate of perHour. The function draw returns the class and
-// duration of each.
+// falseTracks generates slow, straight false tracks at a rate of perHour. `draw` returns the class and duration of each
+// track.
 func (p *player) falseTracks(
 	rng *rand.Rand, x *airSensor, name string, perHour float64, draw func() (treaty.EventClass, time.Duration),
 ) {

@@ -18,8 +18,8 @@ type airSensor struct {
 	north  float64       // azimuth bias in radians
 	output radarOutput
 	salt   uint64 // seeds the sensor's terrain masking and its other random draws
-	// fast marks a radar that reports each track every fastStep. It still loses or reacquires a track only once per
-	// scan.
+	// `fast` marks a radar that reports each track every fastStep. Whether such a radar loses or reacquires a track is
+	// still decided only once per scan.
 	fast bool
 }
 
@@ -40,7 +40,7 @@ type radarOutput int
 const (
 	barePlots    radarOutput = iota // range, azimuth and elevation
 	flatPlots                       // range and azimuth only
-	numbered                        // plots with the radar's own track number
+	numbered                        // single measurements with the radar's own track number
 	trajectories                    // 20 s of a track in one message
 )
 
@@ -116,8 +116,8 @@ func (p *player) playAirSensor(x *airSensor) {
 	}
 }
 
-// eachScanInSight calls the function see for each scan in which flying object f is visible to sensor x. It passes f's
-// offset from the sensor.
+// eachScanInSight calls `see` for each scan in which flying object f is visible to sensor x. It passes f's offset from
+// the sensor.
 func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
 	step := x.step()
 	for at := (f.At/step+1)*step + time.Duration(x.salt%uint64(step)); at <= min(f.ends(), p.s.Duration); at += step {
@@ -171,7 +171,7 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 			d.Class = f.mistaken[rng.IntN(len(f.mistaken))]
 		}
 		if at-last > 15*time.Second {
-			number += maxFlights // the radar has dropped the track
+			number += maxFlights // the radar has lost the track, and gives it a new number
 			flush()
 		}
 		switch x.output {
@@ -198,7 +198,7 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 	flush()
 }
 
-// airPlot returns a radar's noisy plot of a target at offset o from it, in metres.
+// airPlot returns a radar's noisy measurement of a target. o is the target's offset from the radar, in metres.
 func (p *player) airPlot(rng *rand.Rand, x *airSensor, at time.Duration, o vec, class treaty.EventClass) treaty.Detection {
 	d := p.base(x.sensor, at+seconds(clockSigmaS*rng.NormFloat64()), clockSigmaS)
 	d.Class, d.Confidence = class, 850_000

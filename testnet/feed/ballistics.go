@@ -8,7 +8,7 @@ import (
 // projectile holds the ballistic parameters of a heavy weapon's round. The nodes assume the standard G7 drag curve in
 // still air. The simulated rounds deliberately have another curve, and rockets have a motor.
 type projectile struct {
-	areaPerMass float64    // m²/kg, times a form factor
+	areaPerMass float64    // cross-section per mass in m²/kg, times a factor for the shape
 	elevation   [2]float64 // lowest and highest firing elevation in degrees
 	burn        float64    // burn time of the motor in seconds; 0 for a shell
 	reachM      float64    // range at which a weapon radar detects the round

@@ -32,7 +32,8 @@ const (
 type FlightSpec struct {
 	ID   string    `yaml:"id"`
 	Kind FlyerKind `yaml:"kind"`
-	// Side is the owning party. Birds have no owner: for them it only says on which side Path's distances are positive.
+	// Side is the party that owns the flying object. Birds have no owner: for birds, Side only says on which side of
+	// the line the distances in Path are positive.
 	Side    string        `yaml:"side"`
 	At      time.Duration `yaml:"at"`
 	SpeedMS float64       `yaml:"speed_ms"`

@@ -11,7 +11,7 @@ import (
 type vec struct{ x, y, z float64 }
 
 // at converts a point in the scenario's flat, local coordinates to a geodetic position. Those coordinates serve only to
-// place sensors and events. Distances are measured on the ellipsoid, by the function offset.
+// place sensors and events. Distances are measured on the ellipsoid instead, with offset().
 func (t *Terms) at(p vec) treaty.Position { return t.Place.at(t.HeightM, p) }
 
 // at converts a point in flat, local coordinates centred on o to a geodetic position. heightM is the ground's height
@@ -76,7 +76,8 @@ func (t *Terms) fromPlane(p vec) (alongKm, off float64) {
 	return alongKm, off
 }
 
-// onSide converts a distance from the line on the given side to a signed distance to the left. It is its own inverse.
+// onSide converts a distance from the line on the given party's side to a signed distance, which is positive on the
+// left of the line. The same call also converts back.
 func (t *Terms) onSide(side string, off float64) float64 {
 	if t.side(side) == 1 {
 		return -off

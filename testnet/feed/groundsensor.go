@@ -18,7 +18,7 @@ type groundSensor struct {
 	every time.Duration // scan period
 	north float64       // azimuth bias in radians
 	hill  float64       // azimuth in radians at which a hill or house hides ground targets
-	sigma float64       // standard deviation of a radio fix in metres
+	sigma float64       // standard deviation of a position located by radio, in metres
 }
 
 // The error model of ground sensors. A sensor's azimuth bias is constant, so averaging its measurements does not remove
@@ -123,7 +123,7 @@ func (p *player) inSight(e *groundSensor, m *mover, at time.Duration) (vec, bool
 	return o, true
 }
 
-// playMovers generates the ground sensors' reports, and the true events of all movers.
+// playMovers generates the ground sensors' reports, and the true events of all moving people, vehicles and drones.
 func (p *player) playMovers() {
 	for _, m := range p.s.Movers {
 		p.movers = append(p.movers, p.s.Terms.mover(m))
@@ -145,7 +145,7 @@ func (p *player) playMovers() {
 	}
 }
 
-// seenAt is a detected mover: its index in player.movers, and its offset from the sensor in metres.
+// seenAt is a detected person, vehicle or drone: its index in player.movers, and its offset from the sensor in metres.
 type seenAt struct {
 	mover int
 	from  vec
@@ -157,7 +157,8 @@ type seenAt struct {
 func (p *player) observeMovers(e *groundSensor) {
 	rng := p.s.stream("look", e.id)
 	lost := make([]bool, len(p.movers))
-	// drift holds the error of each target's radio position, in sigmas. Successive errors are correlated.
+	// `drift` holds the error in each target's position as located by radio, in standard deviations. Successive errors
+	// are correlated.
 	drift := make([]vec, len(p.movers))
 	turn := 0
 	for at := seconds(e.every.Seconds() * rng.Float64()); at < p.s.Duration; at += e.every {
@@ -218,7 +219,8 @@ func (p *player) markings(e *groundSensor, m *mover, far float64) treaty.Party {
 	}
 }
 
-// sighting reports a target at offset o from sensor e, in metres, with measurement noise.
+// sighting generates sensor e's detection of a target, with measurement noise. o is the target's offset from the
+// sensor, in metres.
 func (p *player) sighting(rng *rand.Rand, e *groundSensor, at time.Duration, o vec, class treaty.EventClass, drift vec) {
 	d := p.base(e.sensor, at+seconds(clockSigmaS*rng.NormFloat64()), clockSigmaS)
 	d.Class = class
@@ -250,7 +252,7 @@ func (p *player) sighting(rng *rand.Rand, e *groundSensor, at time.Duration, o v
 	p.out = append(p.out, report{e.sensor, at, at + seconds(late), d})
 }
 
-// fix returns the location at offset o from the sensor's surveyed position. The arguments across and along are the
+// fix returns a measured location at offset o from the sensor's surveyed position. `across` and `along` are the
 // location's standard deviations in metres, perpendicular and parallel to azimuth az.
 func (e *groundSensor) fix(o vec, across, along, az float64) *treaty.Location {
 	lat, lon := e.pose.Position.Degrees()

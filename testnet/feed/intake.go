@@ -68,8 +68,8 @@ func (p *player) decode(format wire.Format, reports []report) []report {
 	return out
 }
 
-// receiveWeaponRadars passes each weapon radar's reports through the method receive. The radars use ASTERIX, SAPIENT
-// and CoT in rotation.
+// receiveWeaponRadars passes each weapon radar's reports through the steps of a node's sensor intake (player.receive).
+// The radars use the formats ASTERIX, SAPIENT and CoT in rotation.
 func (p *player) receiveWeaponRadars() {
 	own := map[*sensor][]report{}
 	p.out = slices.DeleteFunc(p.out, func(r report) bool {

@@ -16,10 +16,10 @@ const (
 	MoverVehicle MoverKind = "vehicle"
 	MoverPerson  MoverKind = "person"
 	MoverTank    MoverKind = "tank"
-	MoverDrone   MoverKind = "drone" // exists only from At until the end of its path
+	MoverDrone   MoverKind = "drone" // exists only from MoverSpec.At until the end of its path
 )
 
-// MoverSpec describes a person, vehicle, tank or drone that follows a path, starting at the time At. Before that time
+// MoverSpec describes a person, vehicle, tank or drone that follows a path. It starts moving at `At`. Before that time
 // it waits at the path's first point, and at the end it stays at the last point. A drone exists only while it flies.
 type MoverSpec struct {
 	ID      string        `yaml:"id"`
@@ -29,8 +29,8 @@ type MoverSpec struct {
 	SpeedMS float64       `yaml:"speed_ms"`
 	Path    []Waypoint    `yaml:"path"`
 	Strikes bool          `yaml:"strikes"` // the drone explodes at its last point
-	// With is the ID of another mover that this one accompanies. Only that other mover gets true events, which stand
-	// for both.
+	// With is the ID of another person or vehicle that this one accompanies. True events, such as a crossing, are
+	// generated only for that other one, and stand for both.
 	With string `yaml:"with"`
 }
 
@@ -58,8 +58,8 @@ type body struct {
 	radarWrong, cameraWrong float64 // probabilities of misclassification
 }
 
-// bodies holds the properties of each kind of ground sensors' target. A radar distinguishes a tank from a lorry hardly
-// better than by chance. A radar that measures no elevation may take a low drone for a car.
+// bodies holds the properties of each kind of target that ground sensors detect. A radar distinguishes a tank from a
+// lorry hardly better than by chance. A radar that measures no elevation may take a low drone for a car.
 var bodies = map[MoverKind]body{
 	MoverVehicle: {treaty.ClassVehicle, treaty.ClassTank, 35, 5000, 3500, 0, 0.10, 0.04},
 	MoverPerson:  {treaty.ClassPerson, treaty.ClassVehicle, 4, 3200, 2500, 0, 0.08, 0.02},
@@ -84,7 +84,7 @@ type leg struct {
 type mover struct {
 	MoverSpec
 	body
-	legs []leg // contiguous in time, starting at At
+	legs []leg // contiguous in time, starting at MoverSpec.At
 	seen []observation
 }
 

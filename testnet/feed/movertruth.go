@@ -11,10 +11,10 @@ import (
 // The kinds of events that movers (people, vehicles, tanks and drones) cause. They are derived from a mover's path and
 // the accord, and cannot be written in a scenario file.
 const (
-	KindCrossing Kind = "crossing" // a mover is on the other side of the line
+	KindCrossing Kind = "crossing" // a person or vehicle is on the other side of the line
 	KindFlight   Kind = "flight"   // a drone is in the no-fly zone
 	KindPresence Kind = "presence" // a tank is in its own side's withdrawal zone
-	KindMovement Kind = "movement" // a mover breaks no clause
+	KindMovement Kind = "movement" // a person, vehicle or drone moves, and breaks no clause
 )
 
 const (
@@ -66,9 +66,9 @@ func (p *player) recordActs(m *mover) {
 	}
 }
 
-// penetration returns the first time at which m is past a boundary, and m's greatest depth past it in metres. It
-// ignores times before the argument from. The boundary runs boundM from the line on m's own side. If m never passes it,
-// begins is -1.
+// penetration returns the first time at which m is past a boundary, and m's greatest depth past that boundary in
+// metres. The boundary runs boundM from the line on m's own side. Times before `from` are ignored. If m never passes
+// the boundary, `begins` is -1.
 func (p *player) penetration(m *mover, boundM float64, from time.Duration) (begins time.Duration, deepest float64) {
 	begins, deepest = -1, math.Inf(-1)
 	for at := from; at <= p.s.Duration; at += 500 * time.Millisecond {

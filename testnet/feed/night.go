@@ -22,8 +22,8 @@ type Timed struct {
 // Night is the result of playing a scenario: the true events, and each nation's detections.
 type Night struct {
 	Truth []Event // sorted by time
-	// Feed has an entry for every nation, sorted by At. A detection's own time comes from its sensor's clock, and may
-	// be after At if that clock is wrong.
+	// Feed holds every nation's detections, sorted by the time at which the node receives them (Timed.At). A
+	// detection's own timestamp comes from its sensor's clock, and may be later than Timed.At if that clock is wrong.
 	Feed map[treaty.Nation][]Timed
 	// Ends is the arrival time of the last report, or the scenario's end if that is later.
 	Ends treaty.Time
@@ -51,8 +51,8 @@ type player struct {
 	err   error
 }
 
-// report is a detection d by sensor x. The field real is the true time of the measurement, and the field at is the time
-// at which the node receives it. Both count from the start of the scenario.
+// report is a detection d by sensor x. `real` is the true time of the measurement, and `at` the time at which the node
+// receives it. Both count from the start of the scenario.
 type report struct {
 	x    *sensor
 	real time.Duration
@@ -92,7 +92,7 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 }
 
 // PlayThinned is like Play, but thins the radars' tracks as a node does before sealing. It is for callers that pass the
-// detections directly to a judge. The argument except lists nations whose reports are not thinned.
+// detections directly to a judge. The reports of the nations in `except` are not thinned.
 func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Night, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
@@ -243,7 +243,7 @@ func (p *player) faults() {
 		case FaultBacklog:
 			for i := range p.out {
 				if r := &p.out[i]; r.x.nation == hit && r.at >= f.From && r.at < f.To {
-					r.at = f.To + (r.at-f.From)/100 // a backlog is read a hundred times as fast
+					r.at = f.To + (r.at-f.From)/100 // delayed reports then arrive a hundred times as fast
 				}
 			}
 		case FaultClock:

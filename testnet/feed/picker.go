@@ -74,8 +74,8 @@ func (p *player) classOf(rng *rand.Rand, reported []treaty.EventClass) treaty.Ev
 	return reported[1+int(u/p.s.Noise.Undecided*float64(len(reported)-1))]
 }
 
-// pick generates microphone x's detection of the sound wave h. Its class is drawn from the list reported. The factor
-// vague multiplies the error of the onset time.
+// pick generates microphone x's detection of the sound wave h. The detection's class is drawn from `reported`. The
+// error of its onset time is multiplied by `vague`.
 func (p *player) pick(rng *rand.Rand, x *sensor, h waveArrival, vague float64, reported []treaty.EventClass) {
 	sigma := onsetSigmaS(h.snr) * vague
 	at := h.at + seconds(rng.NormFloat64()*sigma)
@@ -93,7 +93,8 @@ func (p *player) pick(rng *rand.Rand, x *sensor, h waveArrival, vague float64, r
 		Phase: phaseOf(d.Class), SNRmB: round(100 * h.snr), AmplitudeMB: round(100 * level),
 		PeriodUs: max(1, round(1e6*h.period*math.Exp(0.08*rng.NormFloat64()))),
 	}
-	if x.recorder { // a recorder reports only time and SNR, as sensorio/picker does
+	// A microphone without a classifier reports only time and signal-to-noise ratio, as package sensorio/picker does.
+	if x.recorder {
 		d.Class, d.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown, SNRmB: d.Arrival.SNRmB}
 	}
 	if x.array && !math.IsNaN(h.from) {
@@ -108,7 +109,7 @@ func bearing(rad, sigma float64) *treaty.Angle {
 }
 
 // picks generates microphone x's detections of one event's sound waves, earliest first, with occasional echoes. After
-// each detection the microphone ignores further waves for one second. picks returns false if waves is empty.
+// each detection the microphone ignores further waves for one second. The result is false if there are no waves.
 func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArrival) bool {
 	slices.SortStableFunc(waves, func(a, b waveArrival) int { return cmp.Compare(a.at, b.at) })
 	free := time.Duration(math.MinInt64)

@@ -22,7 +22,8 @@ func usePack(a *treaty.Accord, name string) error {
 		return err
 	}
 	maps.Copy(file, pack)
-	delete(file, "members") // the pack's triggers would demand government keys
+	// Leave the members out. The parser would otherwise demand their government keys, because the pack has triggers.
+	delete(file, "members")
 	text, err = yaml.Marshal(file)
 	if err != nil {
 		return err

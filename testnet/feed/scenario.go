@@ -100,7 +100,7 @@ type Terms struct {
 	NoPassage bool `yaml:"no_passage"`
 	// Rules is the accord's set of rules; 0 means treaty.DefaultRules.
 	Rules uint32 `yaml:"rules"`
-	// OpenFor and OpenWithinKm set the time and the distance from its passage within which a flying object may fly back
+	// OpenFor and OpenWithinKm limit how long after a passage, and how far from it, the same flying object may fly back
 	// over the line (treaty.FlightLimit). They affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`
 	OpenWithinKm float64       `yaml:"open_within_km"`
@@ -158,8 +158,8 @@ type Noise struct {
 	Misheard float64 `yaml:"misheard"`
 	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
 	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
-	// StrayTracks is the number of false tracks per hour of each radar that Sensors.FastRadars affects. Some of these
-	// tracks last a minute.
+	// StrayTracks is the number of false tracks per hour of each radar that reports ten times a second (see
+	// Sensors.FastRadars). Some of these tracks last a minute.
 	StrayTracks float64 `yaml:"stray_tracks"`
 }
 
@@ -184,8 +184,8 @@ type EventSpec struct {
 	ImpactOffM    float64 `yaml:"impact_off_m"`
 	// Seen, if not 0, is the delay after which a satellite detects the heat.
 	Seen time.Duration `yaml:"seen"`
-	// AirDefence marks fire at an intruding drone or missile. Intruder marks fire by a soldier of the other party who
-	// stands on the territory of Side.
+	// AirDefence marks fire at an intruding drone or missile. Intruder marks fire by an intruder: a soldier who stands
+	// on the territory of the party in Side, but belongs to the other party.
 	AirDefence bool `yaml:"air_defence"`
 	Intruder   bool `yaml:"intruder"`
 	// Harmless marks fire for which no party is responsible, such as a salute or a hunter's shot. Side then only says
@@ -223,7 +223,7 @@ type FaultKind string
 const (
 	FaultSilent  FaultKind = "silent"  // all reports are lost; a gap is reported afterwards
 	FaultBacklog FaultKind = "backlog" // reports are delayed until the fault ends, but keep their timestamps
-	FaultClock   FaultKind = "clock"   // one sensor's clock has an unreported offset of By
+	FaultClock   FaultKind = "clock"   // one sensor's clock has an unreported offset of Fault.By
 	FaultDog     FaultKind = "dog"     // one microphone has two false detections a minute, as near a barking dog
 )
 
@@ -242,7 +242,8 @@ type Link struct {
 	At     time.Duration `yaml:"at"`
 	Until  time.Duration `yaml:"until"`
 	Nation int           `yaml:"nation"`
-	Do     string        `yaml:"do"` // cut, kill, stop
+	// Do is the kind of fault: "cut", "kill" or "stop".
+	Do string `yaml:"do"`
 }
 
 // maxScenario is the size limit of a scenario file in bytes: enough for 1,000 events of 200 bytes.
@@ -301,9 +302,9 @@ func baseOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
-// addEventsOfBase adds the events, faults and later weather of the scenario that s.Like names. If s excepts air defence
-// and that scenario does not, a shot is a breach in s only if its round lands. So inherited shots that were breaches
-// get an impact beyond the line.
+// addEventsOfBase adds the events, faults and later weather of the base scenario, which s.Like names. If s excepts air
+// defence, a shot is a breach only if its round lands. So if the base scenario has no such exception, each inherited
+// shot that was a breach gets an impact beyond the line, and remains a breach.
 func (s *Scenario) addEventsOfBase(p *problems) {
 	m, err := Builtin(s.Like)
 	if err != nil {

@@ -30,7 +30,7 @@ type Judged struct {
 	Ground treaty.Party
 }
 
-// JudgedOf converts a verdict for scoring. final is the time at which it became FINAL, or 0 if unknown.
+// JudgedOf converts a verdict for scoring. `final` is the time at which the verdict became FINAL, or 0 if unknown.
 func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	j := Judged{
 		ID: id, Outcome: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
@@ -49,7 +49,8 @@ type Result string
 // The results. Only ResultWrong and ResultTwice make Table.OK false.
 const (
 	ResultRight Result = "right" // the expected verdict
-	// ResultUndecided is an INCONCLUSIVE on a clear breach, or a verdict that has a passage come from the wrong side.
+	// ResultUndecided is an INCONCLUSIVE verdict on a clear breach, or a verdict on a passage that names the wrong side
+	// of origin.
 	ResultUndecided Result = "undecided"
 	ResultDenied    Result = "denied"   // NO_BREACH on a breach
 	ResultMissed    Result = "missed"   // no verdict on a breach that enough sensors heard
@@ -82,8 +83,8 @@ type Row struct {
 type Table struct {
 	Rows  []Row
 	Count map[Result]int
-	// Matched is the number of events with a verdict. Of those verdicts, ClassRight have the true class and ClassCoarse
-	// a more general one; the rest have a wrong class.
+	// Matched is the number of events with a verdict. ClassRight counts those verdicts that state the event's true
+	// class, such as mortar, and ClassCoarse those that state a more general class. The rest state a wrong class.
 	Matched, ClassRight, ClassCoarse int
 }
 
@@ -99,8 +100,8 @@ func gate(e *Event) (time.Duration, float64) {
 	if e.extended() {
 		return 15 * time.Second, 8000
 	}
-	// No microphone heard the shot. A radar that reports only a round's origin gives it the time at which it first saw
-	// the round, which is later than the shot.
+	// If no microphone heard the shot, allow a larger difference in time. A radar that reports only a round's origin
+	// states the time at which it first saw the round, which is later than the shot.
 	if e.Heard == 0 {
 		return 20 * time.Second, 2500
 	}
@@ -177,9 +178,10 @@ func Score(truth []Event, verdicts []Judged) *Table {
 			t, d := verdicts[j].Time.Sub(truth[i].Time).Abs(), wgs84.Apart(truth[i].Position, verdicts[j].Position)
 			if d <= dm && sameCategory(&truth[i], &verdicts[j]) {
 				cost := t.Seconds()*speed + d
-				// A liar's own incident on the same event may end INCONCLUSIVE beside the honest nations' finding.
-				// Raise the cost of an INCONCLUSIVE verdict, so that the finding is matched instead. Raise it more for
-				// a movement, because verdicts on one movement lie farther apart.
+				// A liar may propose its own incident on the same event, which can end INCONCLUSIVE beside the honest
+				// nations' finding. Raise the matching cost of an INCONCLUSIVE verdict, so that the event is matched to
+				// the finding instead. Raise the cost more for a movement, because the verdicts on one movement lie
+				// farther apart.
 				switch {
 				case verdicts[j].Outcome != treaty.Inconclusive, verdicts[j].Passage:
 				case truth[i].moves():

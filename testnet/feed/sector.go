@@ -32,8 +32,8 @@ func (s *Scenario) SectorAt(km float64) int {
 	return len(s.Sectors) - 1
 }
 
-// WatchedBy returns a copy of s in which only the given number of nations, starting with the first, own sensors. They
-// watch the whole line. Their sensors report the same as they would in a network of these nations alone.
+// WatchedBy returns a copy of s in which only the first `nations` nations own sensors. These nations watch the whole
+// line. Their sensors report the same as they would in a network of these nations alone.
 func (s *Scenario) WatchedBy(nations int) *Scenario {
 	whole := Sector{ID: "line", ToKm: lineLength(s.Terms.LineKm), Resilience: uint32(treaty.Resilience(nations))}
 	for i := range nations {

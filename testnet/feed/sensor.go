@@ -88,8 +88,8 @@ func (s *Scenario) placeMicrophones(nations int) []*sensor {
 	return all
 }
 
-// site returns a sensor on the given side of the line. The argument along is its distance along the line in metres. Its
-// distance from the line is random, within the range depthKm. Its surveyed position has a random error.
+// site returns a sensor on the given side of the line, `along` metres from the line's start. The sensor's distance from
+// the line is random, within the range depthKm. The position that the sensor reports has a random error.
 func (s *Scenario) site(rng *rand.Rand, along float64, side int, depthKm [2]float64) *sensor {
 	off := 1000 * (depthKm[0] + rng.Float64()*(depthKm[1]-depthKm[0]))
 	along = min(max(along, 0), lineLength(s.Terms.LineKm)*1000)

@@ -22,8 +22,8 @@ type waveArrival struct {
 	dist   float64 // distance from the source in metres
 }
 
-// wave computes a sound's arrival at sensor x. The arguments from and up are the source's position and its height above
-// the ground in metres. The argument rough holds the turbulence terms that the paths to all sensors share.
+// wave computes a sound's arrival at sensor x. `from` is the source's position, and `up` its height above the ground in
+// metres. `rough` holds the turbulence terms that the paths to all sensors share.
 func (p *player) wave(
 	rng *rand.Rand, m Met, x *sensor, src source, level float64, from treaty.Position, up float64, at time.Duration, rough [3]float64,
 ) waveArrival {
@@ -39,7 +39,8 @@ func (p *player) wave(
 	snr := l - noiseFloor(m.WindMS)
 	odds := detectionProbability(snr)
 	picked := chance < odds
-	if !picked && odds < audible { // skip the costly travel time, which no caller needs here
+	// The sensor neither detects the sound nor is expected to, so skip the costly computation of the travel time.
+	if !picked && odds < audible {
 		return waveArrival{level: l, snr: snr, dist: dist}
 	}
 	secs := m.travel(ground, az, up, windM)
@@ -91,7 +92,8 @@ func (p *player) event(e EventSpec) {
 			truth.Party, truth.Expect = "", ExpectNoBreach
 		case e.Intruder:
 			truth.Party, truth.Expect = treaty.Party(t.Parties[1-t.side(e.Side)].Code), ExpectOpen
-		case truth.Expect == ExpectBreach && e.ImpactOffM == 0 && t.exceptsAirDefence(): // nothing crosses the line
+		// Where air defence is excepted, a shot whose round does not land beyond the line need not be found a breach.
+		case truth.Expect == ExpectBreach && e.ImpactOffM == 0 && t.exceptsAirDefence():
 			truth.Expect = ExpectOpen
 		}
 		if e.ImpactOffM != 0 {
@@ -114,8 +116,7 @@ func (p *player) event(e EventSpec) {
 	}
 }
 
-// blast describes one sound source. The fields charge and misheard mean the same as EventSpec.Charge and
-// EventSpec.Misheard.
+// blast describes one sound source. `charge` and `misheard` mean the same as EventSpec.Charge and EventSpec.Misheard.
 type blast struct {
 	id, side         string
 	kind             Kind

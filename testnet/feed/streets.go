@@ -22,7 +22,7 @@ type Streets struct {
 const (
 	streetSensors = 6
 	detourSD      = 0.0096 // sigma of a path's delay in seconds; 7.8 to 13.7 ms was measured at five positions
-	streetJitter  = 0.003  // sigma of the delay between shots, in seconds
+	streetJitter  = 0.003  // sigma of the change in a path's delay from shot to shot, in seconds
 	streetEchoes  = 0.6    // share of the paths that have an echo
 	quietStreet   = 0.01   // lowest rate of false detections, per second and microphone
 	loudStreet    = 0.3

@@ -38,13 +38,15 @@ type Event struct {
 	LineM    float64 // distance from the contact line
 	allowed  bool    // the event is outside the ceasefire zone
 	// Audible counts the microphones with a detection probability of at least 0.5. Heard counts the sensors that
-	// reported the event, and Nations their owners. For a movement, only detections within noticeWithin of Time count.
+	// reported the event. Nations counts the nations that own those sensors. For a movement, only detections within
+	// noticeWithin after Event.Time count.
 	Audible, Heard, Nations int
 	// Readers holds the indexes of the nations whose cameras correctly read the markings of the moving person or
 	// vehicle, within readWithin of Time.
 	Readers []int
-	// LastArrival is the time at which the sound reached the last microphone in range. For a movement, it is the time
-	// at which the last of the sensors that saw it first did so. The network's latency is measured from LastArrival.
+	// LastArrival is the time at which the sound reached the last microphone in range. For a movement, each sensor has
+	// a time at which it first saw the act, and LastArrival is the latest of these times. The network's latency is
+	// measured from LastArrival.
 	LastArrival treaty.Time
 	// Flyer is the kind of flying object in a passage or strike. CameFrom is the party from whose territory a passage
 	// came.

@@ -56,7 +56,7 @@ func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponR
 	}
 }
 
-// sees reports whether a place lies in the radar's field of view, above the terrain, and within the distance reach.
+// sees reports whether a place lies in the radar's field of view, above the terrain, and at most `reach` metres away.
 func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 	o := offset(x.pos, at)
 	level := math.Hypot(o.x, o.y)
@@ -64,9 +64,9 @@ func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 		math.Abs(math.Remainder(math.Atan2(o.x, o.y)-x.faces, 2*math.Pi)) <= weaponSector/2
 }
 
-// fire simulates a round's flight between the two given positions, and generates the weapon radars' reports of it. The
-// round explodes after the duration fuse, unless it lands earlier. fire returns the flight time, or 0 if the kind has
-// no projectile or the scenario has no weapon radars.
+// fire simulates a round's flight between the two given positions, and generates the weapon radars' reports of the
+// round. The round explodes when `fuse` has elapsed, unless it lands earlier. The result is the flight time, or 0 if
+// the kind of event has no projectile or the scenario has no weapon radars.
 func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
 	way := offset(from, to)
 	b, flies := projectiles[kind]

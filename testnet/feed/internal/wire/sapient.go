@@ -37,8 +37,8 @@ func (f fields) bytes(n protowire.Number, b []byte) fields {
 	return protowire.AppendBytes(protowire.AppendTag(f, n, protowire.BytesType), b)
 }
 
-// measured encodes a SAPIENT range_bearing or location message with values as its first fields. The units are degrees
-// and metres, and the datum is true north or the ellipsoid.
+// measured encodes a SAPIENT range_bearing or location message whose first fields are the given values. The units are
+// degrees and metres. Bearings refer to true north, and locations to the ellipsoid.
 func measured(values ...float64) (f fields) {
 	for i, v := range values {
 		f = protowire.AppendTag(f, protowire.Number(i+1), protowire.Fixed64Type)

@@ -32,7 +32,7 @@ type Message struct {
 	Detection treaty.Detection
 }
 
-// codec writes the messages of one radar. track is the radar's number of the target.
+// codec writes the messages of one radar. In its methods, `track` is the number that the radar has given the target.
 type codec interface {
 	plot(d *treaty.Detection, track int) ([]byte, error)
 	// ends returns the messages about a round's origin and impact.
@@ -64,8 +64,8 @@ func New(format Format, radar *treaty.Detection) (l *Link, err error) {
 // plotDelay is the transmission delay of one measurement of a weapon radar.
 const plotDelay = 300 * time.Millisecond
 
-// Send encodes d, decodes the resulting messages, and appends them to out. d is a radar measurement with a track
-// number, or a weapon radar's trajectory. The argument at is the time at which the radar completed d.
+// Send encodes d, decodes the resulting messages, and appends them to `out`. d is a radar measurement with a track
+// number, or a weapon radar's trajectory. `at` is the time at which the radar completed d.
 func (l *Link) Send(out []Message, at treaty.Time, d *treaty.Detection) (_ []Message, err error) {
 	if d.Trajectory == nil {
 		if l.numbers[d.Track()] == 0 {
