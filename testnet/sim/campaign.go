@@ -50,7 +50,7 @@ type Result struct {
 	OK      bool
 	Took    time.Duration
 	Figures Figures
-	// Story is the run's log for readers: one line for each occurrence, beginning with the time of day. Only a
+	// Story is a readable account of the run: one line for each occurrence, beginning with the time of day. Only a
 	// rehearsal sets Story and Promises.
 	Story    []string
 	Promises []Promise
@@ -98,7 +98,7 @@ func (c Campaign) Do(ctx context.Context, each func(Result)) (sum Summary, err e
 	}
 	seeds := make(chan uint64)
 	var wg sync.WaitGroup
-	var mu sync.Mutex // guards sum, err and each
+	var mu sync.Mutex // guards `sum`, `err` and the calls of `each`
 	for range c.Jobs {
 		wg.Go(func() {
 			for seed := range seeds {
@@ -216,7 +216,7 @@ func (r *Run) Alone(stdout io.Writer) {
 	})
 }
 
-// alone runs play under the test harness, and exits the process.
+// alone runs `play` under Go's test harness, and exits the process.
 func alone(name string, play func(*testing.T)) {
 	testing.Init()
 	if err := flag.CommandLine.Parse(nil); err != nil {
@@ -227,8 +227,8 @@ func alone(name string, play func(*testing.T)) {
 	}, []testing.InternalTest{{Name: name, F: play}}, nil, nil)
 }
 
-// limitedWriter keeps the bytes that are written to it up to a limit, and discards the rest. The field left is the
-// number of bytes that it will still keep.
+// limitedWriter keeps the bytes that are written to it up to a limit, and discards the rest. `left` is the number of
+// bytes that it will still keep.
 type limitedWriter struct {
 	to   *bytes.Buffer
 	left int

@@ -26,7 +26,7 @@ type computer struct {
 
 	t      testing.TB
 	nation treaty.Nation
-	say    func(format string, args ...any) // adds a line to the run's log for readers
+	say    func(format string, args ...any) // adds a line to the readable account of the run
 	// onError receives each error that package changeover logs. By default it fails the test.
 	onError func(line string)
 	// fromBackup passes the operator's flag --from-backup to the next start.
@@ -218,8 +218,8 @@ type part struct {
 	world *World
 	seat  *seat
 	ended bool
-	// handover is set if the governments named this accord as the successor, instead of the predecessor's ledger doing
-	// so.
+	// `handover` is set if the governments themselves named this accord as the successor. It is nil if the
+	// predecessor's ledger named the successor.
 	handover *treaty.Link
 }
 
@@ -244,8 +244,8 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	defer hide()
 	defer context.AfterFunc(ctx, hide)()
 	err := n.Run(ctx)
-	// A node that is closed for reopening returns the context's cause, which is not a failure. Compare the error texts,
-	// because errors.Is would also match a real error that is joined to the cause.
+	// When a node is closed in order to be reopened, Run returns the cause of ctx's cancellation, which is not a
+	// failure. Compare the error texts, because errors.Is would also match a real error that is joined to that cause.
 	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
 	if err != nil && err.Error() != reopening && !s.lostPower() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
 		p.world.t.Errorf("%s: %v", s.nation, err)
@@ -253,8 +253,8 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	return err
 }
 
-// errTooEarly is returned if package changeover tries to end an accord by itself, for which no run lasts long enough.
-// That package logs the error, which fails the run.
+// errTooEarly is returned if package changeover tries to end an accord by itself. No run lasts long enough for that to
+// be correct. Package changeover logs the error, which fails the run.
 var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
 
 func (p *part) MarkEnded() error                            { return errTooEarly }

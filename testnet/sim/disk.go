@@ -22,7 +22,7 @@ type disk struct {
 	mu    sync.Mutex
 	count map[string]int
 	kind  string // the kind of operation at which the power fails
-	// left is the number of operations of the armed kind that still succeed before the power fails.
+	// `left` counts down to a scheduled power cut: it is the number of operations of d.kind that still succeed.
 	left  int
 	after *vfs.MemFS // the disk's content after the cut; nil while it has power
 }

@@ -23,7 +23,7 @@ const sameAct = 2500 * time.Millisecond
 //   - An incident of a hostile nation, which chooses time and citations as it likes.
 //   - An incident that was already on its way: it was signed before the BREACH was decided, but ordered after the
 //     BREACH's incident. A signed record cannot be taken back. The order does not matter if the API shows the
-//     INCONCLUSIVE verdict as belonging to the BREACH (its field Standing).
+//     INCONCLUSIVE verdict as belonging to the BREACH (in view.Verdict.Standing).
 //   - An amendment of the BREACH itself, and a withdrawal. Both dispute the BREACH on purpose.
 func (w *World) checkDuplicates(i int, shots []feed.Event) {
 	w.t.Helper()
@@ -57,8 +57,8 @@ const crossingTime = 5 * time.Second
 func (w *World) unpreventable(i int, v, breach *view.Verdict) bool {
 	proposal := w.incident(i, v.Verdict.Incident).Records[0]
 	records := w.incident(i, breach.Verdict.Incident).Records
-	// The time of the decision is taken from the honest nations' records. Ledger time would not do, because it lags
-	// after an outage.
+	// Take the time at which the BREACH was decided from the honest nations' records. Ledger time is unsuitable,
+	// because it lags after an outage.
 	var decidedAt treaty.Time
 	for _, r := range records {
 		if r.Index < breach.Index && !w.isHostile(r.Nation) {

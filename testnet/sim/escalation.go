@@ -80,7 +80,8 @@ func scenes() []scene {
 			60 * hour, "five nations no longer stand by the first breach: it is withdrawn",
 			(*escalationRun).withdrawFirst, false,
 		},
-		answer(110*hour, 6, treaty.StanceAffirm, "B"), // after the full deadline, at about 99 hours
+		// This answer comes after the last deadline for answers, which passes at about 99 hours.
+		answer(110*hour, 6, treaty.StanceAffirm, "B"),
 		answer(200*hour, 0, treaty.StanceReject, "B"), // a retraction, which takes effect a day later
 	)
 	for i := range 5 {

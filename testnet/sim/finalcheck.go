@@ -52,7 +52,9 @@ func (w *World) settled() bool {
 		}
 		for _, m := range net.Members {
 			by := slices.IndexFunc(w.seats, func(s *seat) bool { return s.nation == m.Nation })
-			if m.Waiting != 0 && w.seats[by].tamper == nil { // a liar may skip a record number, and wait for ever
+			// Ignore a hostile nation's waiting records. It may have skipped a record number, and its later records
+			// then wait for ever.
+			if m.Waiting != 0 && w.seats[by].tamper == nil {
 				return false
 			}
 		}
@@ -302,7 +304,7 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 	}, func() { _ = db.Close() }, nil
 }
 
-// storedItems yields at(k) for k from 1 to last, and skips the numbers for which nothing is stored.
+// storedItems yields at(k) for k from 1 to `last`, and skips the numbers for which nothing is stored.
 func storedItems[T any](last uint64, at func(uint64) (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for k := uint64(1); k <= last; k++ {

@@ -23,7 +23,7 @@ func (w *World) self(i int) adversary.Self {
 	return self
 }
 
-// newTamper returns the adversary for nation i. The argument cast lists its behaviours, in the syntax of
+// newTamper returns the adversary for nation i. `cast` lists the adversary's behaviours, in the syntax of
 // adversary.ParseCast.
 func (w *World) newTamper(i int, cast string) node.Tamper {
 	c, err := adversary.ParseCast(cast, w.Net)

@@ -40,8 +40,7 @@ func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
 }
 
 // starvationBound is like censorshipBound, for f leaders that order the record but keep the finality vote from reaching
-// a quorum. The nations wait three times as long before they replace such a leader as before they replace one that
-// omits the record.
+// a quorum. The nations tolerate such a leader three times as long as a leader that omits the record.
 func starvationBound(f int, oneWay time.Duration) time.Duration {
 	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+4)
 }
@@ -107,7 +106,8 @@ func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 	go func() {
 		defer close(last)
 		for left := 1; left > 0 && late == nil && sleep.For(w.t.Context(), pace); {
-			over := false // whether finish was called, so that no more records come
+			// `over` is true once the caller has called `finish`, after which no more records are submitted.
+			over := false
 			select {
 			case <-ended:
 				over = true

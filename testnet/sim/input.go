@@ -65,8 +65,8 @@ func (w *World) Submit(i int, text string) treaty.Hash {
 	return r.ID
 }
 
-// SubmitFinal submits a remark at nation i, waits until it is FINAL there, and returns the time taken. It fails the
-// test if that takes longer than limit.
+// SubmitFinal submits a remark (a free-text record) at nation i, waits until the remark is FINAL there, and returns the
+// time taken. It fails the test if that takes longer than `limit`.
 func (w *World) SubmitFinal(i int, text string, limit time.Duration) time.Duration {
 	w.t.Helper()
 	s := w.seats[i]
@@ -83,7 +83,8 @@ func (w *World) SubmitFinal(i int, text string, limit time.Duration) time.Durati
 	return time.Since(began)
 }
 
-// Chatter submits a remark at a random honest nation that is up, about every d, until the returned function is called.
+// Chatter submits a remark (a free-text record) at a random running honest nation, at intervals of about d, until the
+// returned function is called.
 func (w *World) Chatter(d time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	rng := w.fork()
@@ -106,8 +107,8 @@ func (w *World) Chatter(d time.Duration) (stop func()) {
 	return func() { cancel(); done.Wait() }
 }
 
-// Junk posts an invalid detection to every running node every d, until stop is called. Each is synced to the raw log
-// and becomes a dead letter, which must not disturb the node.
+// Junk posts an invalid detection to every running node at intervals of d, until the returned function is called. Each
+// such detection is synced to the raw log and becomes a dead letter, which must not disturb the node.
 func (w *World) Junk(d time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var done sync.WaitGroup
@@ -122,15 +123,15 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 }
 
 // Play starts the scenario one second from now. Each nation's sensors post to its node's operator listener, and retry
-// every second until the node has stored their reports. The nations whose indexes are in mute have no sensors.
+// every second until the node has stored their reports. The nations whose indexes are in `mute` have no sensors.
 func (w *World) Play(mute ...int) *feed.Night {
 	w.t.Helper()
 	return w.playAs(nil, nil, mute...)
 }
 
-// playAs is like Play, with a modified scenario. The function truth modifies the real events. The function lie modifies
-// the scenario that the sensors of all hostile nations report, consistently and on time. Either function may be nil;
-// without lie, the hostile nations report the real events.
+// playAs is like Play, with a modified scenario. `truth` modifies the real events. `lie` modifies the scenario that the
+// sensors of all hostile nations report, consistently and on time. Either function may be nil. If `lie` is nil, the
+// hostile nations report the real events.
 func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Night {
 	w.t.Helper()
 	start := time.Now().Add(time.Second)
@@ -186,8 +187,8 @@ func (w *World) sensors(s *seat, items []feed.Timed) {
 	w.report(s.nation, items, func(lines []byte) bool { return w.post(s, lines) })
 }
 
-// report passes a nation's sensor reports to the function post, each at its time. It retries every second until post
-// returns true.
+// report passes a nation's sensor reports to `post`, each at its time. It retries every second until `post` returns
+// true.
 func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines []byte) bool) {
 	for len(items) > 0 {
 		time.Sleep(w.until(items[0].At))

@@ -37,7 +37,7 @@ func (w *World) mustPost(i int, path string, body, into any) {
 	raw, isFile := body.([]byte)
 	if !isFile {
 		media = "application/json"
-		raw, _ = json.Marshal(body) // the node refuses an empty body
+		raw, _ = json.Marshal(body) // on an error the body is empty, and the node refuses it
 	}
 	code, answer := w.operate(w.seats[i], w.seats[i].up(), path, media, raw)
 	if code != http.StatusOK || json.Unmarshal(answer, into) != nil {
@@ -104,7 +104,9 @@ func (q *inquiry) determine(i int, d api.Determine) {
 	raw, _ := json.Marshal(d)
 	_, answer := q.operate(q.seats[i], q.seats[i].up(), q.path("/determinations"), "application/json", raw)
 	var receipt api.Receipt
-	_ = json.Unmarshal(answer, &receipt) // if the node refused, await checks that the inquiry has ended
+	// If the node refused the determination, there is no receipt. The wait below then succeeds only if the inquiry has
+	// ended.
+	_ = json.Unmarshal(answer, &receipt)
 	q.await(i, "its vote after "+string(answer), func(k *api.Case) bool {
 		return !k.Pending() ||
 			slices.ContainsFunc(k.Determinations, func(o api.Determination) bool { return o.Record == receipt.Record })

@@ -266,8 +266,9 @@ func (h *rehearsal) draft(a *plot.Accord) *accord {
 	return next
 }
 
-// changeOver completes a change of accord. It ends the replaced accord's network or, if the successor's draft has
-// failed, the draft's network. Either way, all nations' processes restart.
+// changeOver completes a change of accord. Normally it ends the network of the replaced accord. If the drafted
+// successor has failed to get a quorum, it ends the successor's network instead. Either way, all nations' processes
+// restart.
 func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 	h.sleepUntil(a.Judged)
 	old := h.inForce

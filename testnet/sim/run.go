@@ -41,10 +41,10 @@ type Run struct {
 
 	plot     *plot.Plot // nil unless the run is a rehearsal
 	promises []Promise
-	story    io.Writer // receives the run's log for readers; nil means the test's output
+	story    io.Writer // receives the readable account of the run; nil means the test's output
 
 	peaceful   bool    // for tests of successive accords: no nation is hostile
-	firstRules *uint32 // for the same tests: the first accord's rules; nil means random rules
+	firstRules *uint32 // for tests of successive accords: the first accord's rules; nil means random
 }
 
 // Figures counts the activity in a run, as evidence that the run was not vacuous.
@@ -55,8 +55,8 @@ type Figures struct {
 	Verdicts     int    `json:"verdicts"`
 	Withdrawn    int    `json:"withdrawn"`
 	Convicted    int    `json:"convicted"`
-	// Witnessed counts the breaches that only a few nations heard, and that the network was required to find because
-	// those nations were connected.
+	// Witnessed counts the breaches that only a few nations heard, but that the network still had to find because those
+	// nations stayed connected.
 	Witnessed int           `json:"witnessed"`
 	Virtual   time.Duration `json:"virtualNs"`
 	// Included is the longest time that a record took to become FINAL everywhere, counted from its acknowledgement or

@@ -34,7 +34,7 @@ func (r *Run) newSuccession(t *testing.T) *succession {
 	return &succession{Run: r, t: t, computers: map[treaty.Nation]*computer{}}
 }
 
-// say adds a line to the run's log for readers. Any goroutine may call it.
+// say adds a line to the readable account of the run (Result.Story). Any goroutine may call it.
 func (d *succession) say(format string, args ...any) {
 	_, _ = fmt.Fprintf(d.story, "%s%s  %s\n", storyMark, plot.Clock(d.now()), fmt.Sprintf(format, args...))
 }

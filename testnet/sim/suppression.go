@@ -17,7 +17,8 @@ import (
 const leastWitnesses = 3
 
 // drawWitnesses chooses the few honest nations that watch the line. In half of the runs it first changes which nations
-// are hostile: they become those that lead Raft first, and each gets a behaviour that delays finality as leader.
+// are hostile. The hostile nations are then the first in the rotation of Raft leaders, and each gets a behaviour that
+// delays finality as leader.
 func (r *Run) drawWitnesses(rng *rand.Rand) {
 	if hostile := len(r.cast); rng.IntN(2) == 0 {
 		clear(r.cast)
@@ -45,7 +46,7 @@ func watchedBy(a *treaty.Accord, seats []int) {
 	a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(watchers...), Microphones: 200}}
 }
 
-// playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in witnesses
+// playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in `witnesses`
 // have sensors.
 func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Night {
 	w.t.Helper()

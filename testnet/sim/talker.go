@@ -41,7 +41,8 @@ func (w *World) checkTalkers(cast map[int]string) {
 	}
 	for _, i := range talkers {
 		if cast[i] != "talker" || w.opts.Offset[i] != 0 {
-			continue // a second behaviour or a wrong clock may keep its records out of the ledger
+			// Skip this talker, because a second behaviour or a wrong clock may keep its records out of the ledger.
+			continue
 		}
 		k := w.seats[i].nation
 		w.Wait("the flood of "+string(k)+" is reported", 10*time.Minute, func() bool {

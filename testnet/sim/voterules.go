@@ -52,8 +52,9 @@ func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatch
 		return errSecondVote
 	}
 	for _, w := range h.wishes {
-		// A node may crash between storing a commit vote and signing it, and then sends the vote after a wish for a
-		// later round. That is safe if the wish carried the prepare certificate on which the vote rests.
+		// A nation must not vote in a round that it has given up with a wish. The exception is a node that crashes
+		// between storing a commit vote and signing it, and so sends the vote after the wish. That is safe if the wish
+		// carried the prepare certificate on which the vote rests.
 		if w.by == k && w.round > v.round && (v.step == treaty.StepPrepare || w.lock < int64(v.round)) {
 			return errBelowWish
 		}
@@ -95,9 +96,10 @@ func (h *heightVotes) count(step treaty.Step, round uint64, c treaty.Checkpoint)
 	return n
 }
 
-// wishesAllow reports whether enough honest nations have sent wishes that allow a prepare vote. A wish allows the vote
-// if it is for the vote's round, and carries no prepare certificate from a later round than the last one in which the
-// vote's checkpoint could have had such a certificate.
+// wishesAllow reports whether at least `needed` honest nations have sent wishes that allow a prepare vote. It first
+// finds the latest earlier round in which the vote's checkpoint could have obtained a prepare certificate. A wish
+// allows the vote if the wish is for the vote's round, and carries no prepare certificate that is newer than the round
+// found.
 func (h *heightVotes) wishesAllow(prepare signedVote, needed int) bool {
 	highest := int64(noLock)
 	for r := range prepare.round {

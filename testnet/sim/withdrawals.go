@@ -23,7 +23,7 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 		if at < 0 {
 			continue
 		}
-		// biased towards short delays
+		// The product of two random numbers makes short delays more likely.
 		time.Sleep(time.Duration(rng.Float64() * rng.Float64() * float64(w.until(before))))
 		for _, k := range rng.Perm(len(honest)) {
 			w.withdraw(honest[k], &verdicts[at])

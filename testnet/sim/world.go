@@ -93,13 +93,13 @@ type World struct {
 	// filterReports, if not nil, drops or alters the reports of nation i's sensors.
 	filterReports func(i int, items []feed.Timed) []feed.Timed
 
-	// unload is set if simulated computers run the nodes, as they do when one accord succeeds another. Close then calls
-	// unload to stop the nodes.
+	// `unload` stops the nodes if simulated computers run them, as they do when one accord succeeds another. It is
+	// otherwise nil. Close calls it.
 	unload func()
 
 	closed    bool
 	finalSize uint64 // the ledger's size, set by End
-	// convicted holds the misbehaviour that the ledger proves of each nation. The method End sets it.
+	// `convicted` holds the misbehaviour that the ledger proves of each nation. World.End sets it.
 	convicted map[treaty.Nation][]treaty.MisbehaviourKind
 
 	mu      sync.Mutex
@@ -205,7 +205,8 @@ func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 	})
 }
 
-// archiveDir is the root of a node's archive. It exists on an empty disk too.
+// archiveDir is the root of a node's archive. The disk's root directory is used because it exists even on an empty
+// disk.
 const archiveDir = "/"
 
 // timing holds the simulator's Raft timeouts. A failed leader is detected after one to two seconds.
@@ -388,8 +389,8 @@ func (w *World) Leader() int {
 	return -1
 }
 
-// Wait advances virtual time until the function holds returns true. If that takes longer than limit, it fails the test
-// with the given description.
+// Wait advances virtual time until `holds` returns true. If that takes longer than `limit`, it fails the test with the
+// description `what`.
 func (w *World) Wait(what string, limit time.Duration, holds func() bool) {
 	w.t.Helper()
 	for end := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {

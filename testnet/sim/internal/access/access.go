@@ -54,7 +54,7 @@ func (f *Failure) Error() string {
 	return fmt.Sprintf("%s: exit code %d: %s", f.Command, f.Code, f.Messages)
 }
 
-// Run runs a command of truceline with --json, and decodes its output into result unless result is nil. It decodes the
+// Run runs a command of truceline with --json, and decodes its output into `result` unless that is nil. It decodes the
 // output even if the command fails.
 func (t *Tools) Run(ctx context.Context, result any, args ...string) error {
 	return t.run(ctx, t.Truceline, result, args)

@@ -39,8 +39,8 @@ type overlap struct {
 	Inquiry *treaty.Inquiry
 }
 
-// concerns reports whether the nearby verdict or inquiry x is about the given act. An honest officer is assumed to
-// recognize this correctly.
+// concerns reports whether the nearby verdict or inquiry x is about the given act. The simulation assumes that an
+// honest officer always recognizes this correctly.
 func (x overlap) concerns(act *plot.Act) bool {
 	if act.Kind != plot.DeepStrike {
 		return false
@@ -176,8 +176,8 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 	}
 }
 
-// sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, accuses the wrong party, joins
-// any vote that hides the breach, and finally retracts the exhibit.
+// sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, and accuses the wrong party. The
+// officer then copies any other nation's determination that finds no breach, and finally retracts the exhibit.
 func (p person) sabotage(k treaty.Nation, q inquiry) {
 	for try := range 4 {
 		f, pending := p.look(k, q, 20*time.Second, 3*time.Minute)

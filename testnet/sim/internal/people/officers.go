@@ -91,7 +91,9 @@ func (p person) withdraw(k treaty.Nation, v verdict) {
 // inLedgerOf returns the command-line flags that send a statement on verdict v to the previous accord's node. It
 // returns nil unless v belongs to that accord, and that accord is still running.
 func (p person) inLedgerOf(k treaty.Nation, v verdict) []string {
-	const closing = 20 * time.Second // the rehearsal ends an accord without the usual notice of 31 days
+	// A rehearsal ends the previous accord without the usual notice of 31 days. So officers stop using that accord's
+	// node this long before it ends.
+	const closing = 20 * time.Second
 	if a := p.accord(); v.Time < a.From && now() < a.Judged.Add(-closing) {
 		return []string{"--operator", p.Tools.Sites[k].Operator + "/accords/" + a.Before.Net.Digest.String()}
 	}
@@ -113,8 +115,8 @@ func (p person) obstruct(k treaty.Nation, v verdict) {
 	}
 }
 
-// review decides the assessments that await review at the reviewing nation. An honest officer approves them by event; a
-// hostile one declines or changes each.
+// review plays the officer of the one nation whose assessments need an officer's review. An honest officer approves the
+// assessments, with one command for each event. A hostile officer declines or changes each assessment.
 func (p person) review() {
 	k := p.Plot.Reviewer
 	for k != "" && p.pause(10*time.Second, 40*time.Second) {

@@ -30,7 +30,7 @@ type Config struct {
 	Checker *promise.Checker
 	// Dir is an empty folder for the people's files.
 	Dir string
-	// Say adds a line to the rehearsal's log for readers.
+	// Say adds a line to the readable account of the rehearsal.
 	Say func(format string, args ...any)
 }
 
@@ -100,7 +100,7 @@ func (p *People) person(ctx context.Context, stream uint64) person {
 	return person{p, rand.New(rand.NewPCG(p.Plot.Seed, stream)), ctx}
 }
 
-// spawn runs a task as a new person.
+// spawn runs a task concurrently, as a new simulated person with a separate random generator.
 func (p person) spawn(task func(person)) {
 	other := p.person(p.ctx, p.Uint64())
 	p.working.Go(func() { task(other) })

@@ -17,7 +17,7 @@ type Accord struct {
 	*treatytest.Fixture
 	Nations []treaty.Nation
 	Rules   uint32
-	// Before is the predecessor, which this accord is to replace at the time From. It is nil for the first accord.
+	// Before is the predecessor, which this accord is to replace at Accord.From. It is nil for the first accord.
 	Before *Accord
 	// Drafted is the time at which the members join this accord's network, and From the time at which it comes into
 	// force. Judged is the time by which all acts around the change must have been judged.
@@ -32,7 +32,7 @@ type Accord struct {
 type terms struct {
 	Publish treaty.Publish
 	Horizon time.Duration
-	// quarters is the number of quarter-hours with a breach by fire that it takes to open a consultation.
+	// `quarters` is the trigger: a consultation opens when this many quarter-hours contain a breach by fire.
 	quarters uint32
 }
 
@@ -42,10 +42,10 @@ const (
 	minWatchers = 4
 	// shortHorizon is so short that nodes prune their ledgers, and start from snapshots, within one rehearsal.
 	shortHorizon = 5 * time.Minute
-	// noticeAhead is the minimum time from when a notice takes effect until the exercise that it announces.
+	// noticeAhead is how long a notice must have been in effect before the exercise that it announces may begin.
 	noticeAhead = 10 * time.Second
-	// draftFor is the time from a successor's draft until the successor comes into force. judgeFor is the time after
-	// that within which the acts around the change are judged.
+	// draftFor is the time from a successor's draft until the successor comes into force. judgeFor is the further time
+	// within which the acts around the change of accord must be judged.
 	draftFor, judgeFor = 100 * time.Second, 180 * time.Second
 	// handOverEvery is the interval at which the nations hand their sensors over to a successor.
 	handOverEvery = 10 * time.Second
@@ -67,12 +67,14 @@ func (d *drawer) drawNetwork() {
 	}
 	d.drawLand()
 	d.drawHostile()
-	// Let a nation's officer review its assessments only if the quorum does not depend on that nation. Otherwise the
-	// check for prompt verdicts would measure the officer's pace.
+	// Give a nation an officer who reviews its assessments only if the quorum does not depend on that nation. Otherwise
+	// the check for prompt verdicts would measure the officer's pace.
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {
 		d.Reviewer = k
 	}
-	if d.chance(0.5) { // a node's traffic grows with its peers
+	// In half of the rehearsals one nation has a slow link. Its capacity grows with the number of nations, as a node's
+	// traffic does.
+	if d.chance(0.5) {
 		d.ThinLinks = map[treaty.Nation]int{pick(d.dice, d.Nations...): (1 + d.IntN(2)) * 1_000_000 * ((n + 6) / 7)}
 	}
 }

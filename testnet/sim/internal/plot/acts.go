@@ -42,7 +42,7 @@ type Act struct {
 	Place treaty.Position
 }
 
-// ExerciseAnnounced is the time by which the announcement of an exercise precedes it.
+// ExerciseAnnounced is how long before an exercise the exercise is announced.
 const ExerciseAnnounced = 50 * time.Second
 
 func (a *Act) String() string {
@@ -65,8 +65,8 @@ func (p *Plot) ActOfEvent(e *feed.Event) *Act {
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
-// ActOf returns the true act that a verdict is about: the one with the event nearest in time, among those near the
-// verdict's place and time. It returns nil if there is none.
+// ActOf returns the true act that a verdict is about, or nil if there is none. Among the true events near the verdict's
+// place and time, it takes the event nearest in time, and returns that event's act.
 func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 	const nearM, nearTime = 1000, 30 * time.Second
 	var nearest *feed.Event
@@ -133,8 +133,8 @@ func (d *drawer) drawRound(at treaty.Time) {
 	a := d.addAct(Round, at)
 	gun := d.fire(a)
 	next := d.Accords[len(d.Accords)-1]
-	// Do not put the gun on ground that changes hands within seconds of the change. Both accords judge such an act, and
-	// neither would name a party.
+	// The gun may stand on ground that changes hands, but not if it fires within seconds of the change of accord. Both
+	// accords would judge such a shot, and neither would name a party.
 	if next.Before == nil || next.NorthKm == next.Before.NorthKm || at.Sub(next.From).Abs() < 15*time.Second ||
 		d.chance(0.4) {
 		return

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// Plot is the true course of one simulated ceasefire. It is immutable once the method Stage has returned.
+// Plot is the true course of one simulated ceasefire. It is immutable once [Plot.Stage] has returned.
 type Plot struct {
 	Seed uint64
 	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
@@ -39,8 +39,7 @@ type Plot struct {
 	Acts      []*Act
 	Faults    []Fault
 
-	// Truth and Reports are set by the method Stage. Truth holds the true events, and Reports the messages of each
-	// nation's sensors.
+	// Truth holds the true events, and Reports the messages of each nation's sensors. [Plot.Stage] sets both.
 	Truth   []feed.Event
 	Reports map[treaty.Nation][]feed.Timed
 
@@ -64,11 +63,13 @@ type Options struct {
 const (
 	// Rehearsals with more than manyNations nations are shorter, because the cost grows with the square of the number
 	// of nations.
-	manyNations   = 20
-	episodeFor    = 150 * time.Second
-	firstQuiet    = time.Minute
-	lastQuiet     = 3 * time.Minute
-	faultsBetween = 20 * time.Second // the least time from the end of a fault to the next episode
+	manyNations = 20
+	episodeFor  = 150 * time.Second
+	firstQuiet  = time.Minute
+	lastQuiet   = 3 * time.Minute
+	// faultsBetween is the least time from the end of a fault to the next episode: a few acts, perhaps with another
+	// fault or a change of accord.
+	faultsBetween = 20 * time.Second
 )
 
 // epoch is the time at which the clock of a synctest bubble starts.
@@ -207,8 +208,8 @@ func Clock(t treaty.Time) string { return t.Std().Format(time.TimeOnly) }
 
 type dice struct{ *rand.Rand }
 
-// fork returns a separate generator, for a choice that consumes a varying amount of random numbers. Adding an option to
-// that choice then leaves the rest of the Plot unchanged.
+// fork returns a separate random generator, for a choice that consumes a varying amount of random numbers. A change to
+// that choice then does not alter the random numbers of the rest of the Plot.
 func (d dice) fork() *rand.Rand { return rand.New(rand.NewPCG(d.Uint64(), 44)) }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }

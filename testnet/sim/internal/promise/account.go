@@ -19,8 +19,8 @@ import (
 type reading struct {
 	nation treaty.Nation
 	at     treaty.Time
-	// accord is the accord whose node served the site. The field asOf is the ledger time up to which the site claims to
-	// be complete.
+	// `accord` is the digest of the accord whose node served the site. asOf is the ledger time up to which the site
+	// claims to be complete.
 	accord treaty.Hash
 	asOf   treaty.Time
 	figures
@@ -89,7 +89,8 @@ func (l eventList) shown() map[treaty.Hash]bool {
 	for _, e := range l.Events {
 		for _, v := range e.Verdicts {
 			ids[v.ID] = v.Outcome == treaty.Breach
-			for _, other := range v.Replaces { // around a change of accord, both accords judge the same act
+			// Around a change of accord, both accords judge the same act. The replaced verdict does not count again.
+			for _, other := range v.Replaces {
 				ids[other] = false
 			}
 		}
@@ -128,8 +129,8 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 	}
 }
 
-// publishedWithin is the maximum lag between the ledgers of successive accords that one site shows together. Each
-// ledger is published once a minute.
+// publishedWithin is how far the published part of one ledger may lag behind that of another, when a site shows the
+// ledgers of successive accords together. Each ledger is published once a minute.
 const publishedWithin = 90 * time.Second
 
 // expectComplete checks that a site, when it was read, showed every standing breach up to the time until which it

@@ -32,12 +32,13 @@ func (c *Checker) checkConsent(all ledgers) {
 	}
 }
 
-// staleVotesAllowed reports whether, under rules 3, an inquiry's verdict v may rest on votes that officers cast before
-// they saw the replaced verdict. Honest nodes cannot keep such votes out in two situations:
+// staleVotesAllowed reports whether, under rules 3, an inquiry's verdict v may replace another verdict although
+// officers cast their votes before they saw that other verdict. Honest nodes cannot keep such votes out in two
+// situations:
 //
 //   - v names the same party as the replaced verdict.
-//   - The replaced verdict is an INCONCLUSIVE from the sensors. Votes remain valid when one such verdict follows
-//     another.
+//   - The replaced verdict is an INCONCLUSIVE from the sensors. When one such verdict supersedes another, the
+//     officers' earlier votes remain valid.
 func staleVotesAllowed(v *treaty.Verdict, replaced treaty.Verdict) bool {
 	undecided := replaced.Outcome == treaty.Inconclusive && replaced.Basis != treaty.BasisInquiry && !replaced.Withdrawn
 	return v.Party == replaced.Party || undecided

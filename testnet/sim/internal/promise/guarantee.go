@@ -163,7 +163,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 		return
 	}
 	// Nodes add up the breaches under both accords only while the predecessor's node runs, so ignore later breaches.
-	// This gap exists only in a rehearsal: in reality the predecessor runs for longer than any trigger's period.
+	// Only a rehearsal needs this exemption: in reality the predecessor's node runs for longer than any trigger's
+	// period.
 	settled := slices.DeleteFunc(slices.Concat(previous, l.verdicts), func(v verdict) bool {
 		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
 	})
@@ -197,8 +198,8 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 }
 
 // triggersMet returns the ids of the triggers that a party's standing breaches meet, counting only the given verdicts.
-// It ignores the triggers' periods, which exceed the length of any rehearsal. It trusts Verdict.CountsAt, which
-// checkTriggerTimes has verified.
+// It ignores the triggers' periods, which exceed the length of any rehearsal. It trusts Verdict.CountsAt, the time at
+// which a breach counts towards a trigger, which checkTriggerTimes has verified.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	superseded := map[treaty.Hash]bool{}
 	for _, v := range verdicts {

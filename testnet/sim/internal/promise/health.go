@@ -22,7 +22,7 @@ func (a alarm) String() string { return a.Kind + ": " + a.What }
 
 func (a alarm) names(k treaty.Nation) bool { return strings.Contains(a.About+" "+a.What, string(k)) }
 
-// alarms returns the conditions of class "fault" in a nation's status.
+// alarms returns the alarms in a nation's status: the conditions whose class is "fault".
 func (c *Checker) alarms(ctx context.Context, k treaty.Nation) ([]alarm, error) {
 	var status struct{ Conditions []alarm }
 	// The command exits with 1 whenever there is an alarm, so an error counts only if there is no output.

@@ -60,9 +60,9 @@ type eventList struct {
 	Totals totals
 }
 
-// figures counts the breaches, acts and dead in the listed events. One round may have two BREACH verdicts with
-// different roles: one for its launch and one for its impact. So an event's verdicts are counted by role, and the
-// highest count is its number of acts.
+// figures counts the breaches, acts and dead in the listed events. One round may have two BREACH verdicts, one for its
+// launch and one for its impact, and is still one act. So an event's verdicts are counted separately for each role,
+// such as launch or impact, and the highest count is the event's number of acts.
 func (l eventList) figures() (f figures) {
 	for _, e := range l.Events {
 		if e.Status != "withdrawn" {

@@ -46,9 +46,9 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 	}
 }
 
-// provePostQuantum verifies post-quantum proofs with the independent library torchwood alone. It verifies the log's
-// last hourly entry that counts its verdicts, and all verdicts before that entry. If the log's network has stopped, it
-// also verifies the later verdicts, and the link to the successor.
+// provePostQuantum verifies post-quantum proofs using only the independent library torchwood. Every hour a log gets an
+// entry that counts its verdicts. provePostQuantum verifies the last such entry, and all verdicts before it. If the
+// log's network has stopped, it also verifies the later verdicts, and the link to the successor.
 func provePostQuantum(log *treaty.Network, get func(path string) ([]byte, error), stopped treaty.Time) error {
 	keys, err := postquantum.NewLog(log)
 	if err != nil {

@@ -44,8 +44,8 @@ type Outcome struct {
 	Promise Name `json:"promise"`
 	// Checks is the number of times that the promise was checked.
 	Checks int `json:"checks"`
-	// CloseCalls counts the rounds that the checker's own search found and the network missed, where that is tolerated
-	// because the sounds of several blasts overlapped.
+	// CloseCalls counts the rounds that the checker's own search found but the network missed. It includes only the
+	// misses that are tolerated because the sounds of several blasts overlapped.
 	CloseCalls int         `json:"close_calls,omitempty"`
 	Violations []Violation `json:"violations,omitempty"`
 }
@@ -74,7 +74,7 @@ type Checker struct {
 	history
 }
 
-// New returns a checker for a rehearsal. Call the method Stage of p first.
+// New returns a checker for a rehearsal. Call p.Stage first.
 func New(p *plot.Plot, tools *access.Tools) *Checker {
 	c := &Checker{plot: p, tools: tools, secrets: secretsOf(p), outcomes: map[Name]*Outcome{}}
 	c.sizes = map[copyKey][]sizeSample{}
@@ -99,8 +99,7 @@ func (c *Checker) Outcomes() (all []Outcome) {
 	return all
 }
 
-// expect counts one check of a promise, and records a violation if the argument holds is false. It returns that
-// argument.
+// expect counts one check of a promise, and records a violation if `holds` is false. It returns `holds`.
 func (c *Checker) expect(name Name, holds bool, at treaty.Time, format string, args ...any) bool {
 	return c.expectOr(name, "", holds, at, format, args...)
 }

@@ -14,10 +14,10 @@ import (
 // The promise Promptness limits the time from a breach to its FINAL verdict. The limit is the sum of these times, as
 // docs/governments/trust.md states.
 const (
-	// verdictWithin covers the waits for a round's landing (130 s), for the next search (20 s), for a nation that
-	// does not seal (30 s), and for the votes.
+	// verdictWithin is the limit without hostile nations. It covers the waits for a fired round to land (130 s), for
+	// the next search for events (20 s), for a nation that does not seal (30 s), and for the votes.
 	verdictWithin = 210 * time.Second
-	// hostileDelay applies once for each hostile nation.
+	// hostileDelay is added to the limit once for each hostile nation.
 	hostileDelay = 34 * time.Second
 )
 

@@ -23,7 +23,9 @@ func secretsOf(p *plot.Plot) []string {
 	for _, reports := range p.Reports {
 		for i := range reports {
 			id := string(reports[i].Detection.Sensor)
-			found[id[:strings.Index(id, ":")+2]] = true // an id is KIND:NUMBER, and the first digit is enough
+			// A sensor's id has the form KIND:NUMBER. Its prefix up to the first digit is enough to recognize it on a
+			// page.
+			found[id[:strings.Index(id, ":")+2]] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(found))
@@ -39,8 +41,8 @@ func (c *Checker) getPublic(ctx context.Context, k treaty.Nation, path string) (
 	return body, err
 }
 
-// crawledVerdicts is the number of verdicts in each ledger whose pages the method crawl reads. It also reads the pages
-// of all verdicts of inquiries.
+// crawledVerdicts is the number of verdicts in each ledger whose pages Checker.crawl reads. The pages of all verdicts
+// of inquiries are read in addition.
 const crawledVerdicts = 10
 
 // crawl reads the public routes of every accord from one node, and so checks that they reveal no secret. It does

@@ -95,10 +95,10 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 	return due
 }
 
-// Fire is dense if another blast is within denseWithin and denseWithinM, so that their sounds overlap. Whether the
-// search separates such a round from the others depends on when the search runs, and the nodes search at other moments
-// than the checker. So the network may miss one in five (roundsPerSpare) of an act's rounds in dense fire. A miss is
-// not excused if the network has marked the round's evidence as late.
+// A round is in dense fire if another blast is within denseWithin and denseWithinM of it, so that their sounds overlap.
+// Whether the search for events separates such a round from the others depends on when the search runs, and the nodes
+// search at other moments than the checker does. So the network may miss one in five (roundsPerSpare) of an act's
+// rounds in dense fire. A miss is not excused if the network has marked the round's evidence as late.
 const (
 	denseWithin    = 10 * time.Second
 	denseWithinM   = 15_000
@@ -142,8 +142,8 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
 
 // leaderMayReorder reports whether a hostile leader may have had a backlog of records to reorder at the time of e.
-// Before rules 4, such reordering can suppress a breach, as docs/governments/trust.md states. A backlog arises from a
-// loss of the quorum, or from another hostile leader.
+// Under rules older than rules 4, such reordering can suppress a breach, as docs/governments/trust.md states. A backlog
+// arises from a loss of the quorum, or from another hostile leader.
 func (c *Checker) leaderMayReorder(e *feed.Event) bool {
 	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
 	lostQuorum := slices.ContainsFunc(c.networkFaults(e, verdictWithin), func(f plot.Fault) bool {
