@@ -14,9 +14,11 @@ type backfillWatch struct {
 }
 
 const (
-	// proposeWithin is the real time that nodes may need after a backfill to propose its incidents.
+	// proposeWithin is the real time that nodes may need to propose incidents after a backfill, that is, after
+	// searching a period that they had skipped under overload.
 	proposeWithin = 3 * time.Second
-	// maxBackfillWait bounds the delay, because a hostile nation can request backfills for ever.
+	// maxBackfillWait bounds the wait for backfills (searches of periods that were skipped under overload), because a
+	// hostile nation can request them for ever.
 	maxBackfillWait = 2 * time.Minute
 )
 

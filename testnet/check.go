@@ -19,7 +19,8 @@ import (
 // nil if the reader cannot see that data, and Check then skips them.
 type Chain struct {
 	Nation treaty.Nation
-	// Size is the largest cosigned size. Entries yields the entries below it.
+	// Size is the largest ledger size that has a cosigned checkpoint. Entries yields the ledger's entries up to that
+	// size.
 	Size    uint64
 	Entries func() iter.Seq2[[]byte, error]
 	// Notes yields the nation's cosigned checkpoints in ascending order of size.
@@ -40,7 +41,8 @@ type Inspection struct {
 	Chains []Chain
 	// Acknowledged lists the records that some node has acknowledged. Each must be in the FINAL ledger.
 	Acknowledged []treaty.Hash
-	// Reach is the minimum size of every ledger in Chains: all nodes must have caught up to it.
+	// Reach is the size that every ledger in Chains must have reached. A shorter ledger shows that its node has not
+	// caught up.
 	Reach uint64
 }
 
@@ -80,11 +82,11 @@ func Check(in Inspection) []string {
 	return c.violations
 }
 
-// checker holds the state of one call of Check. The longest chain is the reference for all others.
+// checker holds the state of one call of Check. The longest of the nations' ledgers is the reference for all others.
 type checker struct {
 	Inspection
 	violations []string
-	entries    [][]byte               // the entries of the longest chain
+	entries    [][]byte               // the entries of the longest ledger
 	index      map[treaty.Hash]uint64 // position in entries, by entry id
 	stored     []tlog.Hash            // the Merkle tree over entries, in tlog's storage order
 	roots      map[uint64]treaty.Hash // cached Merkle roots, by tree size
@@ -97,7 +99,7 @@ func (c *checker) fail(format string, args ...any) {
 	c.violations = append(c.violations, fmt.Sprintf(format, args...))
 }
 
-// readLongest reads the entries of the longest chain, and builds their Merkle tree.
+// readLongest reads the entries of the longest of the nations' ledgers, and builds their Merkle tree.
 func (c *checker) readLongest() {
 	best := slices.MaxFunc(c.Chains, func(a, b Chain) int { return int(min(max(int64(a.Size)-int64(b.Size), -1), 1)) })
 	for e, err := range best.Entries() {
@@ -132,7 +134,8 @@ func (c *checker) ReadHashes(at []int64) ([]tlog.Hash, error) {
 	return out, nil
 }
 
-// root returns the Merkle root of the first size entries. It returns false if size is 0 or exceeds the longest chain.
+// root returns the Merkle root of the first `size` entries. It returns false if `size` is 0 or exceeds the longest
+// ledger.
 func (c *checker) root(size uint64) (treaty.Hash, bool) {
 	if size == 0 || size > uint64(len(c.entries)) {
 		return treaty.Hash{}, false
@@ -230,7 +233,7 @@ func (c *checker) checkSignatures() {
 		}
 		r, err := treaty.ParseRecord(e)
 		if err != nil {
-			continue // replay reports this error
+			continue // checker.replay reports this error
 		}
 		if msgs, at = append(msgs, r.Signed), append(at, i); len(msgs) == 1024 {
 			flush()

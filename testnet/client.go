@@ -113,7 +113,7 @@ func (c *Client) do(ctx context.Context, method, addr, path string, header http.
 	return nil, last
 }
 
-// doOnce sends a request once. A nonzero wait is the delay after which the request may be retried.
+// doOnce sends a request once. If `wait` is not zero, the request may be retried after that delay.
 func (c *Client) doOnce(
 	ctx context.Context, method, addr, path string, header http.Header, body []byte,
 ) (_ []byte, wait time.Duration, _ error) {
@@ -240,8 +240,8 @@ func (c *Client) Checkpoint(ctx context.Context) ([]byte, error) {
 // bundleSize is the number of entries in a full entry bundle of tlog-tiles.
 const bundleSize = 256
 
-// Entries returns the ledger entries in [from, to), read from tlog-tiles entry bundles. size must be the size of one of
-// the node's checkpoints, because it determines the width of the last, partial bundle.
+// Entries returns the ledger entries in [from, to), read from tlog-tiles entry bundles. `size` must be the size of one
+// of the node's checkpoints, because it determines the width of the last, partial bundle.
 func (c *Client) Entries(ctx context.Context, from, to, size uint64) ([][]byte, error) {
 	var out [][]byte
 	for k := from / bundleSize; k*bundleSize < to; k++ {
@@ -284,7 +284,8 @@ func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (sensorio.Answ
 	return decode[sensorio.Answer](c, "/v1/detections", b)
 }
 
-// Remark submits a remark in the nation's name, and returns its id once the node has stored it durably.
+// Remark submits a remark (a free-text record) in the nation's name, and returns its id once the node has stored it
+// durably.
 func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 	body, err := json.Marshal(treaty.Remark{Text: text})
 	if err != nil {
@@ -301,8 +302,8 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 	return treaty.ParseHash(a.Record)
 }
 
-// Stream calls the given function for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts
-// after the ledger index in the argument last. If that index is negative, it delivers only new verdicts.
+// Stream calls `each` for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts after the
+// ledger index `last`. If that index is negative, it delivers only new verdicts.
 func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
 	addr, header, err := c.observers()
 	if err != nil {

@@ -29,11 +29,12 @@ type DemoConfig struct {
 
 // Watch holds the callbacks that report a run's progress. They may be nil, and may be called from any goroutine.
 type Watch struct {
-	// Say receives a line of permanent output.
+	// Say receives a line of output that stays on the screen, unlike the progress that Step and Live receive.
 	Say func(line string)
 	// Step receives the progress of one step of the run, as the number of units done and their total.
 	Step func(label string, done, total int64, unit, note string)
-	// Live receives the incidents and verdicts so far, while a scenario plays. now is the time of the sensor clock.
+	// Live receives the incidents and verdicts so far, while a scenario plays. `now` is the time on the nodes' clock,
+	// which may run faster than real time.
 	Live func(now treaty.Time, done, total int64, cases []Case, verdicts []Sighting)
 }
 
@@ -64,9 +65,9 @@ func (c DemoConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// demoWatchers is the number of nations that own sensors if the demo has more nations than this and the scenario has no
-// sectors. On a real line only a few nations watch each place. If the same sensors were spread over 35 nations, too few
-// nations would hear a shot to outweigh 11 liars.
+// demoWatchers limits the number of nations that own sensors, in a scenario without sectors. On a real line only a few
+// nations watch each place. If the same sensors were spread over 35 nations, too few nations would hear a shot to
+// outweigh 11 liars.
 const demoWatchers = 7
 
 // Demo founds a network in this process, plays a scenario to it, and compares its verdicts with the true events. Wrong
@@ -99,8 +100,8 @@ func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 	return report, err
 }
 
-// runDemo runs a network in this process until the function play returns. If hostile is not nil, the last nation's node
-// runs with that hostile behaviour.
+// runDemo runs a network in this process until `play` returns. If `hostile` is not nil, the last nation's node runs
+// with that hostile behaviour.
 func runDemo(
 	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *feed.Scenario) error,
 ) (err error) {

@@ -24,7 +24,8 @@ type EvaluateConfig struct {
 	// LineM is the shooter's distance from the line, and Party the side on which the shooter stands.
 	LineM float64
 	Party treaty.Party
-	// Only thins out the recorded tests: a value k above 1 plays only every k-th test.
+	// Only thins out the recorded tests: if it is a value k above 1, every k-th test is played and the others are
+	// skipped.
 	Only int
 	// Dir keeps the networks' files, in one folder for each position. If it is empty, temporary folders are used.
 	Dir   string

@@ -56,16 +56,17 @@ type Follower struct {
 	order    []treaty.Hash
 	cases    map[treaty.Hash]*Case
 	opened   []treaty.Hash
-	tally    *tally.State // replays the entries, unverified, to find the open incidents
-	read     uint64       // number of ledger entries read
+	// `tally` replays the ledger's entries, without verifying them, to find the open incidents.
+	tally *tally.State
+	read  uint64 // number of ledger entries read
 }
 
 // maxStreams limits the number of nodes from which a Follower streams verdicts. One stream is enough. With several, a
 // verdict counts as FINAL when the first stream delivers it.
 const maxStreams = 4
 
-// Follow returns a Follower, which calls the function changed from its own goroutines after each update. That function
-// may be nil.
+// Follow returns a Follower. After each update the Follower calls `changed`, unless it is nil, from one of its own
+// goroutines.
 func Follow(net *treaty.Network, clients []*Client, now func() treaty.Time, changed func()) *Follower {
 	if changed == nil {
 		changed = func() {}
@@ -225,8 +226,8 @@ func (f *Follower) waiting() []tally.IncidentView {
 }
 
 // Standing returns the verdicts that currently stand. It omits superseded verdicts. It also omits an INCONCLUSIVE
-// verdict if another verdict on the event remains in force. If a verdict only confirms earlier ones, its field Final is
-// set to the time at which the earliest of them became FINAL.
+// verdict if another verdict on the same event remains in force. If a verdict only confirms earlier ones, its
+// Sighting.Final is set to the time at which the earliest of those verdicts became FINAL.
 func Standing(all []Sighting) []Sighting {
 	byID := map[treaty.Hash]Sighting{}
 	var verdicts standing.Set

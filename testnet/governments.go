@@ -34,7 +34,7 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 		}
 		for _, i := range g.Who {
 			if i < 0 || i >= len(n.Net.Seats) {
-				continue // the network is smaller than the scenario's
+				continue // the scenario names more governments than this network has
 			}
 			err := n.answer(ctx, i, g)
 			if errors.Is(err, errClosed) {
@@ -49,9 +49,9 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 	return nil
 }
 
-// errClosed reports that earlier answers have already closed a consultation, which then accepts no further answer. This
-// is expected: the number of answers needed depends on the size of the network, and a scenario names enough governments
-// for several sizes.
+// errClosed reports that earlier answers have already closed a consultation, which then accepts no further answer. The
+// error is expected: a scenario lists enough answers for networks of several sizes, and a small network needs fewer of
+// them.
 var errClosed = errors.New("the consultation is closed already")
 
 // answer signs one government's answer, and submits it through another nation's node. If that node is down, it tries

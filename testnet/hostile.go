@@ -53,7 +53,8 @@ const (
 // Behaviour describes one hostile behaviour to users.
 type Behaviour struct {
 	Name string `json:"name"`
-	// Takes is the argument that follows the name after a colon: "", "NATION", "[NATION]" or a duration.
+	// Takes describes the argument that follows the name after a colon: "" for none, "NATION" for a required nation,
+	// "[NATION]" for an optional one, or a duration.
 	Takes string `json:"takes,omitempty"`
 	// Does completes the sentence "a nation that ...".
 	Does string `json:"does"`

@@ -11,7 +11,7 @@ const retryEvery = 500 * time.Millisecond
 
 // awaitFinality waits until every node responds and finality advances. It submits one remark (a free-text record) at
 // each node, and waits until every node's cosigned ledger has grown by at least the number of remarks. It calls
-// progress after each step.
+// `progress` after each step.
 func awaitFinality(ctx context.Context, clients []*Client, text string, progress func(done int)) error {
 	base := uint64(0)
 	for _, c := range clients {
@@ -44,8 +44,8 @@ func awaitFinality(ctx context.Context, clients []*Client, text string, progress
 	return nil
 }
 
-// remark submits a remark through the operator's listener. It retries until ctx ends, as the node may still be
-// starting.
+// remark submits a remark (a free-text record) through the operator's listener. It retries until ctx ends, as the node
+// may still be starting.
 func remark(ctx context.Context, c *Client, text string) error {
 	var last error
 	for ctx.Err() == nil {

@@ -65,13 +65,13 @@ type LocalConfig struct {
 	Log     *slog.Logger
 }
 
-// Local founds a network and starts its nodes in this process. The returned context ends if a node fails. The function
-// stop stops all nodes, and returns the errors of those that failed.
+// Local founds a network and starts its nodes in this process. The returned context ends if a node fails. The returned
+// function stops all nodes, and returns the errors of the nodes that failed.
 func Local(ctx context.Context, c LocalConfig) (_ context.Context, _ *Session, stop func() error, err error) {
 	return foundLocal(ctx, nil, c)
 }
 
-// foundLocal is like Local. If hostile is not nil, the last nation's node runs with that hostile behaviour.
+// foundLocal is like Local. If `hostile` is not nil, the last nation's node runs with that hostile behaviour.
 func foundLocal(
 	ctx context.Context, hostile node.Tamper, c LocalConfig,
 ) (_ context.Context, _ *Session, stop func() error, err error) {
@@ -106,9 +106,9 @@ func startLocal(
 			err = errors.Join(err, l.close())
 		}
 	}()
-	// Long timeouts are safe here: a node that fails ends the whole process, so no failed leader needs replacing. They
-	// avoid costly changes of leader while all nodes wait for one of them to finish the shared computation on a
-	// barrage.
+	// Use long timeouts. During a barrage, all nodes wait while one of them does a computation that they share, and
+	// short timeouts would then cause costly changes of leader. Long timeouts are safe here: a node that fails ends the
+	// whole process, so no failed leader needs replacing.
 	pace := PaceFor(t.Net.N).scaled(3)
 	shared := new(node.SharedWork)
 	for i, s := range t.Seats {

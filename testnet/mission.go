@@ -43,8 +43,7 @@ type mission struct {
 // inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has confirmed
 // that step. A step that does not happen is an error.
 //
-// At the end Mission calls the function done, with the URL of one node's page. The nodes keep running until that
-// function returns.
+// At the end Mission calls `done` with the URL of one node's page. The nodes keep running until `done` returns.
 func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
 	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
@@ -64,7 +63,8 @@ func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r
 			return err
 		}
 		r.Took = time.Since(began).Round(time.Millisecond)
-		if err := n.Clock.SetSpeed(1); err != nil { // so that the web page stays on the scenario's day
+		// Slow the clock to real time, so that the web page keeps showing the day on which the scenario played.
+		if err := n.Clock.SetSpeed(1); err != nil {
 			return err
 		}
 		done(ctx, r, page)

@@ -22,8 +22,8 @@ const (
 	strikeClause = "7"
 	// strikeDepthE7 puts the strike about 100 km north of the line, beyond all sensors.
 	strikeDepthE7 = 9_000_000
-	// stepPatience is the timeout of one step of the demo. Even at speed 1, it exceeds an inquiry's hearing plus the
-	// accord's heartbeat, which is the longest time between two seals of a nation.
+	// stepPatience is the timeout of one step of the demo. Even if the clock runs in real time, it exceeds an inquiry's
+	// hearing plus the accord's heartbeat (the longest time between two seals of a nation).
 	stepPatience = 3 * time.Minute
 )
 

@@ -17,7 +17,7 @@ const artilleryClause = "1.3"
 
 // A liar is a node.Tamper that accuses a party of an invented shot, and denies a real one.
 type liar struct {
-	adversary.All // empty, so the node is otherwise honest
+	adversary.All // no behaviours, so the inherited methods change nothing
 
 	mu               sync.Mutex
 	nation           treaty.Nation

@@ -61,8 +61,8 @@ func searchLag(ctx context.Context, clients []*Client) (most time.Duration) {
 	return most
 }
 
-// The sensor clock slows down if more than maxLate incidents are late (see countLate), or if a node's search for events
-// lags behind ledger time by more than maxSearchLag.
+// The accelerated clock slows down if more than maxLate incidents are late (see countLate), or if a node's search for
+// events lags behind ledger time by more than maxSearchLag.
 const (
 	maxLate      = 8
 	maxSearchLag = 40 * time.Second

@@ -18,9 +18,9 @@ type Playback map[treaty.Nation][]feed.Timed
 // linesPerPost limits the detections in one POST, well below the limit of the sensor intake.
 const linesPerPost = 200
 
-// Play posts every detection to its nation's operator listener when the sensor clock reaches the detection's time. It
-// returns when the nodes have stored them all. A failed post is retried for half a minute. If the function down reports
-// that a nation is down on purpose, that nation's detections are dropped instead. The function may be nil.
+// Play posts every detection to its nation's operator listener when the given clock reaches the detection's time. It
+// returns when the nodes have stored all detections. A failed post is retried for half a minute, unless `down` reports
+// that the nation is down on purpose; that nation's detections are then dropped. `down` may be nil.
 func Play(
 	ctx context.Context, p Playback, clients []*Client, clock *sensorio.Clock, down func(treaty.Nation) bool,
 ) error {

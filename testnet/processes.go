@@ -43,7 +43,7 @@ type UpConfig struct {
 	Land []byte
 	// Speed is the rate of the sensor clock; 1 is real time.
 	Speed float64
-	// NodeFile returns a nation's node.yaml for `truceline node run`. Its argument clock is nil for real time.
+	// NodeFile returns a nation's node.yaml for `truceline node run`. `clock` is nil if the nodes run in real time.
 	NodeFile func(s Seat, accord treaty.Hash, pace Pace, clock *ClockBase) ([]byte, error)
 	// Adversaries have the form NATION=BEHAVIOUR+BEHAVIOUR; see ParseHostile. At most f are allowed, unless MoreThanF
 	// is set.

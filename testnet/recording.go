@@ -24,9 +24,10 @@ type RecordingConfig struct {
 	// stands.
 	LineM float64
 	Party treaty.Party
-	// Spacing is the sensor time between the starts of two tests. The default is a minute.
+	// Spacing is the time between the starts of two tests, on the nodes' clock. The default is a minute.
 	Spacing time.Duration
-	// Only thins out the recorded tests: a value k above 1 plays only every k-th test.
+	// Only thins out the recorded tests: if it is a value k above 1, every k-th test is played and the others are
+	// skipped.
 	Only int
 }
 

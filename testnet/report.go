@@ -68,9 +68,9 @@ func (o *Outcome) TooSlow() bool {
 	return o.Unfinished != "" && o.Proofs.Verified == o.Proofs.Verdicts && len(o.Violations) == 0
 }
 
-// TooFast reports whether the sensor clock ran too fast for the machine, so that evidence was late or nearly late. The
-// threshold is only half of treaty.MaxBehind, because the lag is measured at the end of the playback, and is greater
-// during it.
+// TooFast reports whether the accelerated clock ran too fast for the machine, so that evidence was late or nearly late.
+// The threshold is only half of the permitted lag of ledger time (treaty.MaxBehind), because the lag is measured when
+// the scenario has ended, and is greater while it plays.
 func (o *Outcome) TooFast() bool { return o.Behind > treaty.MaxBehind/2 }
 
 // Spread summarizes a distribution of durations by its median and 99th percentile.

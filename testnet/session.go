@@ -28,7 +28,7 @@ type Session struct {
 	Usage func() (Usage, error)
 
 	ownClock   bool          // no other process uses Clock, so it may be slowed down
-	expecting  bool          // the callback Watch.Live expects another verdict, so the playback waits
+	expecting  bool          // Watch.Live expects another verdict, so the playback waits
 	speed      float64       // the clock's mean speed during the last playback
 	unfinished string        // why the last playback did not finish
 	behind     time.Duration // lag of ledger time behind the sensor clock at the end
@@ -111,8 +111,8 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	return r, nil
 }
 
-// judgeNight plays a scenario's simulated detections to the nodes, beginning at the time start. It returns the
-// verdicts, and a Report whose Outcome is not filled in yet.
+// judgeNight plays a scenario's simulated detections to the nodes, beginning at `start`. It returns the verdicts, and a
+// Report whose Outcome is not filled in yet.
 func (n *Session) judgeNight(
 	ctx context.Context, s *feed.Scenario, night *feed.Night, start treaty.Time,
 ) (*Report, []Sighting, error) {
@@ -202,8 +202,8 @@ func (n *Session) checkAccordFits(s *feed.Scenario) error {
 				"found a testnet for it with truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
 		}
 	}
-	// Scenario.Accord leaves out the terms for consultations (Answers) if the members lack government keys. So also
-	// check whether the scenario lets governments answer.
+	// want.Answers holds the scenario's terms for consultations. It is nil if the members lack government keys, even
+	// when the scenario has such terms. So also check whether any government answers in the scenario.
 	needed := want.Answers != nil || len(s.Governments) > 0
 	if needed && (has.Answers == nil || want.Answers == nil || *has.Answers != *want.Answers) {
 		return fmt.Errorf("scenario %s needs consultations that this testnet's accord does not have: "+
@@ -216,8 +216,8 @@ func (n *Session) checkAccordFits(s *feed.Scenario) error {
 // travel 15 km.
 const settleTime = 50 * time.Second
 
-// play posts the detections between start and end, and reports progress to Watch. It waits until the network has judged
-// everything, and returns the verdicts on events at or after the time start.
+// play posts the detections between `start` and `end`, and reports progress to Watch. It waits until the network has
+// judged everything, and returns the verdicts on events at or after `start`.
 func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) ([]Sighting, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -250,8 +250,8 @@ func (n *Session) play(ctx context.Context, p Playback, start, end treaty.Time) 
 	return slices.DeleteFunc(all, func(s Sighting) bool { return s.Verdict.Time < start }), err
 }
 
-// wait returns when all detections are posted and no incident is open. Once the incidents' deadline has passed, it also
-// returns if the network makes no progress. In that case it sets n.unfinished.
+// wait returns when all detections are posted and no incident is open. After the incidents' deadline has passed, it
+// also gives up if the network makes no progress, and then stores the reason in n.unfinished.
 func (n *Session) wait(
 	ctx context.Context, f *Follower, until treaty.Time, played chan error, live func(now treaty.Time),
 ) error {

@@ -32,15 +32,16 @@ type seatState struct {
 	Hostile string `yaml:"hostile,omitempty"`
 }
 
-// ClockBase defines an accelerated sensor clock that several processes share. When the real time equals the field At,
-// the clock shows the field Base.
+// ClockBase defines an accelerated clock that several processes share. At the real time `At`, the clock shows the time
+// `Base`.
 type ClockBase struct {
 	At    time.Time `yaml:"at"`
 	Base  time.Time `yaml:"base"`
 	Speed float64   `yaml:"speed"`
 }
 
-// wrongBy returns c shifted by d. A nil ClockBase stands for real time, both as receiver and as result.
+// wrongBy returns a clock that differs from c by d. A nil *ClockBase stands for real time, both as receiver and as
+// result.
 func (c *ClockBase) wrongBy(d time.Duration, now time.Time) *ClockBase {
 	if d == 0 {
 		return c

@@ -26,8 +26,8 @@ type Proven struct {
 	Problems []string `json:"problems,omitempty"`
 }
 
-// Prove verifies every verdict as an observer who trusts no node does. It fetches the entry and the proof from the
-// nodes in turn, and checks them against the policy file alone. It calls progress after each verdict.
+// Prove verifies every verdict in the manner of an observer who trusts no node. It fetches each entry and its proof
+// from the nodes in turn, and checks them against the policy file alone. It calls `progress` after each verdict.
 func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighting, progress func(done int)) Proven {
 	p := Proven{Verdicts: len(verdicts)}
 	for i, v := range verdicts {

@@ -23,8 +23,8 @@ type Self struct {
 	// Government is the nation's government key, or nil if the adversary does not have it.
 	Government crypto.Signer
 	Seed       uint64
-	// Dir is a folder for state that must survive a restart of the process. It is empty if the adversary value itself
-	// survives the node's restarts.
+	// Dir is a folder for state that must survive a restart of the process. It is empty if the adversary stays in
+	// memory while its node restarts.
 	Dir string
 }
 
@@ -77,7 +77,7 @@ func (b *base) noise(n int) []byte {
 	return out
 }
 
-// every calls act about every d until ctx ends.
+// every calls `act` at intervals of about d until ctx ends.
 func (b *base) every(ctx context.Context, d time.Duration, act func()) error {
 	t := time.NewTicker(d)
 	defer t.Stop()
@@ -94,7 +94,7 @@ func (b *base) every(ctx context.Context, d time.Duration, act func()) error {
 // All combines several hostile behaviours in one node. The output of each behaviour is the input of the next.
 type All []node.Tamper
 
-// Author passes the body through each behaviour in turn.
+// Author passes the body of a record that the node is about to sign through each behaviour in turn.
 func (a All) Author(body treaty.Body) treaty.Body {
 	for _, t := range a {
 		body = t.Author(body)

@@ -15,7 +15,8 @@ type Behaviour struct {
 	Name string
 	// Does completes the sentence "a nation that ...".
 	Does string
-	// Takes is the argument that may follow the name after a colon: "", "NATION" or "[NATION]".
+	// Takes describes the argument that may follow the name after a colon: "" for none, "NATION" for a required nation,
+	// or "[NATION]" for an optional one.
 	Takes string
 	make  func(Self, treaty.Nation) (node.Tamper, error)
 }
@@ -237,7 +238,7 @@ func names() (out []string) {
 	return out
 }
 
-// String formats the cast in the syntax of ParseCast.
+// String formats the list of behaviours in the syntax of ParseCast.
 func (c Cast) String() string {
 	var parts []string
 	for _, r := range c {
@@ -250,7 +251,7 @@ func (c Cast) String() string {
 	return strings.Join(parts, "+")
 }
 
-// Play returns a Tamper that combines all behaviours of the cast.
+// Play returns a Tamper that combines all behaviours in c.
 func (c Cast) Play(s Self) (node.Tamper, error) {
 	var all All
 	for i, r := range c {

@@ -21,7 +21,7 @@ func NewCensor(s Self, victims ...treaty.Nation) *Censor {
 	return &Censor{base: newBase(s), victims: victims}
 }
 
-// Behave makes the Censor honest if well is true, and hostile again if it is false.
+// Behave makes the Censor honest if `well` is true, and hostile again if it is false.
 func (c *Censor) Behave(well bool) { c.off.Store(well) }
 
 // In drops the victims' records, whichever nation relays them.

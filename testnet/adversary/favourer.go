@@ -19,7 +19,8 @@ type Favourer struct {
 // NewFavourer returns a Favourer.
 func NewFavourer(s Self) *Favourer { return &Favourer{base: newBase(s)} }
 
-// Ask drops the entries and snapshots for all nations outside the favoured half.
+// Ask drops the Raft entries and snapshots that are addressed to nations outside the bare majority which the Favourer
+// supplies.
 func (f *Favourer) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	k := slices.Index(f.others(), treaty.Nation(to))
@@ -38,8 +39,8 @@ func (f *Favourer) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Mumbler, as Raft leader, sends every entry to every nation, but never advances the commit index. It also ignores each
-// nation in turn for a few seconds, so that no nation sees it lead without interruption.
+// Mumbler, as Raft leader, sends every entry to every nation, but never advances the commit index. It also sends
+// nothing to each nation in turn for a few seconds, so that no nation sees an uninterrupted leadership.
 type Mumbler struct {
 	base
 	toggle

@@ -35,7 +35,7 @@ func (f *framer) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	return true
 }
 
-// Run signs each distinct response once.
+// Run signs and submits the hostile records that respond to each queued record. It submits no record twice.
 func (f *framer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signed := map[string]bool{}
 	for {
@@ -67,7 +67,8 @@ func (f *framer) answers(r *treaty.Record) []treaty.Body {
 		rival.Question = pretext
 		return []treaty.Body{&rival}
 	case r.InquiryExhibit != nil:
-		return []treaty.Body{r.InquiryExhibit, invented} // the framer holds the file of neither exhibit
+		// Resubmit the other nation's exhibit, and add an invented one. The framer cannot supply the file of either.
+		return []treaty.Body{r.InquiryExhibit, invented}
 	case r.Determination.Reasons == pretext:
 		return nil
 	}

@@ -71,8 +71,9 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 	}
 }
 
-// Run signs a record every 300 ms, and submits most of them through the node. It sends the rest directly to the peers,
-// with an odd signing time and the nation's next record number. It does the same with a record that the node refuses.
+// Run generates a record every 300 ms, and submits most of these records through the node. The remaining records, and
+// those that the node refuses, it signs itself and sends directly to the peers, with an implausible signing time and
+// the nation's next record number.
 func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	signer, err := f.signer()
 	if err != nil {

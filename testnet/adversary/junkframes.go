@@ -11,10 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// maxKept is the maximum number of frames of one class that an adversary stores.
+// maxKept is the maximum number of frames that an adversary stores for one message class, such as votes or records.
 const maxKept = 256
 
-// frameStore holds captured frames by class. When a class is full, a new frame replaces a random one.
+// frameStore holds captured frames by message class, such as votes or records. When a class is full, a new frame
+// replaces a random one.
 type frameStore map[peer.Class][][]byte
 
 func (b *base) keep(in frameStore, c peer.Class, msg []byte) {
@@ -46,8 +47,8 @@ type Replayer struct {
 	foreign *treaty.Signer
 }
 
-// NewReplayer returns a Replayer. The other accord for which it signs records has the same text as the real one, but
-// was founded an hour later.
+// NewReplayer returns a Replayer. The Replayer signs some records for a different accord, which has the same text as
+// the real one but was founded an hour later.
 func NewReplayer(s Self) (*Replayer, error) {
 	later := *s.Net.Accord
 	later.Founded = later.Founded.Add(time.Hour)
@@ -71,7 +72,8 @@ func (r *Replayer) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	return [][]byte{msg}
 }
 
-// Run sends a frame every 50 ms. Five in six are replayed frames; the rest are records of the other accord.
+// Run sends a frame every 50 ms. Five in six are replayed frames; the rest are records that are signed for a different
+// accord.
 func (r *Replayer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	seq := uint64(0)
 	return r.every(ctx, 50*time.Millisecond, func() {

@@ -10,9 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// oddBodies generates record bodies of every type that pass their Check method, but that no honest node would sign. It
-// starts from a plausible body, and sets up to three fields to boundary values. oddBodies is not safe for concurrent
-// use.
+// oddBodies generates record bodies of every type. The bodies pass their Check method, but no honest node would sign
+// them. Each is a plausible body in which up to three fields have been given boundary values. oddBodies is not safe for
+// concurrent use.
 type oddBodies struct {
 	Self
 	rng *rand.Rand
@@ -52,7 +52,7 @@ func (o *oddBodies) recent(ids []treaty.Hash) treaty.Hash {
 func (o *oddBodies) verdict() (*treaty.Verdict, treaty.Hash) {
 	v := treaty.Verdict{Outcome: treaty.NoBreach}
 	if len(o.verdicts) > 0 {
-		// Copy the verdict deeply by encoding it, so that distort cannot change the original's slices.
+		// Copy the verdict deeply by encoding it, so that oddBodies.distort cannot change the original's slices.
 		raw := treaty.Encode(oneOf(o.rng, o.verdicts...))
 		_ = treaty.Decode(raw, len(raw), &v) // cannot fail on the output of Encode
 	}
@@ -152,7 +152,7 @@ func (o *oddBodies) answer(now treaty.Time) []byte {
 	return raw
 }
 
-// distort sets up to three fields of *pointer to boundary values.
+// distort gives boundary values to as many as three fields of the value that `pointer` points to.
 func (o *oddBodies) distort(pointer any, now treaty.Time) {
 	fields := leafFields(reflect.ValueOf(pointer))
 	for range o.rng.IntN(4) {

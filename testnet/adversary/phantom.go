@@ -14,9 +14,9 @@ import (
 	"truceline/treaty"
 )
 
-// phantom reports ghosts: microphones that do not exist. It places a few ghosts beside each microphone that another
-// nation reveals. A search that believed in the ghosts would treat every true microphone as part of a tiny array, and
-// such an array cannot locate a gun.
+// phantom reports microphones that do not exist ("ghosts"). It places a few ghosts beside each microphone that another
+// nation reveals. If the search for events believed in the ghosts, it would treat each true microphone and its ghosts
+// as one tiny array, which cannot locate a gun.
 type phantom struct {
 	base
 	known map[phantomKey]bool // guarded by mu

@@ -28,7 +28,7 @@ func (b *base) broadcast(ctx context.Context, h node.AdversaryAPI, m *raftnet.Me
 	return sent
 }
 
-// TermBomber claims a later Raft term in every response, and claims to be the leader of such terms.
+// TermBomber claims a later Raft term in every response, and also poses as the leader of such later terms.
 type TermBomber struct {
 	base
 	toggle
@@ -76,7 +76,8 @@ type FalseAcker struct {
 // NewFalseAcker returns a FalseAcker.
 func NewFalseAcker(s Self) *FalseAcker { return &FalseAcker{base: newBase(s)} }
 
-// Hear responds to requests with entries or snapshots itself, so that only heartbeats reach the node's Raft instance.
+// Hear intercepts the Raft requests that carry entries or snapshots, and answers them in place of the node. Only
+// heartbeats reach the node's Raft instance.
 func (f *FalseAcker) Hear(_ string, frame []byte) []byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || f.off.Load() || m.Kind != raftnet.Snapshot && (m.Kind != raftnet.Append || m.Index == 0) {

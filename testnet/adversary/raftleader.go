@@ -20,7 +20,7 @@ type toggle struct {
 	lies atomic.Int64
 }
 
-// Behave makes the adversary honest if well is true, and hostile again if it is false.
+// Behave makes the adversary honest if `well` is true, and hostile again if it is false.
 func (m *toggle) Behave(well bool) { m.off.Store(well) }
 
 // Lies returns the number of hostile acts so far. Tests use it to verify that the attack took place.
@@ -47,7 +47,8 @@ type rewriter struct {
 // maxChanged limits the entries that a rewriter remembers. Further entries are sent unchanged.
 const maxChanged = 1 << 16
 
-// rewrite applies change to the entries of the leader's own term, and reports whether it has changed any.
+// rewrite applies `change` to the data of each entry from the leader's own term, and reports whether any entry was
+// changed.
 func (r *rewriter) rewrite(m *raftnet.Message, change func([]byte) []byte) (lied bool) {
 	if m.Term != r.term || r.changed == nil {
 		r.term, r.changed = m.Term, map[uint64][]byte{}
@@ -79,8 +80,9 @@ type Forker struct {
 // NewForker returns a Forker. The error is always nil.
 func NewForker(s Self) (*Forker, error) { return &Forker{base: newBase(s)}, nil }
 
-// Ask removes the records from the entries that go to one half of the nations. It passes the requests to all nations
-// through the rewriter, so that the false log is the same for that whole half.
+// Ask removes the records from the Raft entries that go to one half of the nations. It passes every request through the
+// rewriter, whoever the recipient is. The rewriter remembers each change, so all nations in that half receive the same
+// false log.
 func (f *Forker) Ask(to string, frame []byte) [][]byte {
 	m, err := raftnet.ReadMessage(frame)
 	if err != nil || m.Kind != raftnet.Append || len(m.Entries) == 0 {

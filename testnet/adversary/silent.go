@@ -17,9 +17,9 @@ func (*Silent) Out(treaty.Nation, peer.Class, []byte) [][]byte { return nil }
 // Serve refuses every request.
 func (*Silent) Serve(treaty.Nation) bool { return false }
 
-// Unheeding changes no message. It exists because a node with any Tamper skips the signing guard, the check that keeps
-// a node with a stale disk from signing. Such a node does not ask its peers what it last signed, signs at once, and
-// keeps running if its nation has a second node.
+// Unheeding changes no message. Its only effect is that a node with any Tamper skips the signing guard, the check that
+// keeps a node with a stale disk from signing. So the node does not ask its peers what it last signed. It signs at
+// once, and keeps running even if its nation has a second node.
 type Unheeding struct{ base }
 
 // NewUnheeding returns an Unheeding.
@@ -32,7 +32,8 @@ type Withholder struct {
 	friend treaty.Nation // the only nation that receives batches; may be empty
 }
 
-// NewWithholder returns a Withholder. If friend is empty, no nation receives its batches.
+// NewWithholder returns a Withholder that reveals its batches only to `friend`. If `friend` is empty, no nation
+// receives them.
 func NewWithholder(s Self, friend treaty.Nation) *Withholder { return &Withholder{newBase(s), friend} }
 
 // Out drops the batches for all nations except w.friend.

@@ -51,8 +51,8 @@ const (
 	entryEvery = 400 * time.Millisecond
 )
 
-// Out drops the timely proposals that the node's own finality code makes as leader, and the node's prepare votes for
-// them.
+// Out drops the proposals that the node itself makes on time as leader, and the node's prepare votes for those
+// proposals. Run sends delayed proposals instead.
 func (s *SlowLeader) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c != peer.Votes || len(msg) < 2 || msg[0] != wireSigned || s.off.Load() || !s.leader.leading.Load() {
 		return [][]byte{msg}
@@ -101,9 +101,9 @@ func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// CosignatureKeeper collects cosignatures and relays none. Nations broadcast their cosignatures themselves after half a
-// finality round. To prevent that, a CosignatureKeeper that leads starts the vote on the next checkpoint before half a
-// round has passed.
+// CosignatureKeeper collects the nations' cosignatures and relays none. Normally the nations would then broadcast their
+// cosignatures to each other after half a finality round. To prevent that broadcast, a CosignatureKeeper that is the
+// Raft leader starts the vote on the next checkpoint before half a round has passed.
 type CosignatureKeeper struct {
 	base
 	toggle
@@ -131,9 +131,9 @@ func (k *CosignatureKeeper) Run(ctx context.Context, h node.AdversaryAPI) error 
 	})
 }
 
-// Reorderer, as Raft leader, orders selected records after all others, but just before the nations would treat the
-// delay as censorship. If there is a backlog, the other records have by then advanced ledger time minutes past the
-// selected ones.
+// Reorderer, as Raft leader, holds selected records back and orders all others first. It releases the selected records
+// just before the nations would treat the delay as censorship. If many records were waiting, ledger time has by then
+// advanced to minutes after the times of the selected records.
 type Reorderer struct {
 	base
 	toggle
@@ -155,8 +155,8 @@ func NewReorderer(s Self, last func(*treaty.Record) bool) *Reorderer {
 	return &Reorderer{base: newBase(s), postpones: last}
 }
 
-// newReordererOf returns a Reorderer that postpones the victim's records or, if victim is empty, all seals with
-// detections.
+// newReordererOf returns a Reorderer that postpones the records of the given nation. If no nation is given, it
+// postpones all seals with detections.
 func newReordererOf(s Self, victim treaty.Nation) *Reorderer {
 	return NewReorderer(s, func(r *treaty.Record) bool {
 		return r.Nation == victim || victim == "" && r.Seal != nil && r.Seal.Count > 0

@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// SnapshotBomber, as Raft leader, sends invalid snapshots in turn: one that claims a gigabyte, random bytes, a wrong
-// roster, an outdated snapshot, and a valid certificate at a wrong index. The slow variant sends a well-formed snapshot
-// byte by byte.
+// SnapshotBomber, as Raft leader, sends five kinds of invalid snapshot in turn: a snapshot that claims a size of a
+// gigabyte, one of random bytes, one with a wrong list of Raft members, an outdated one, and one with a valid
+// certificate at a wrong index. The slow variant instead sends a well-formed snapshot byte by byte.
 type SnapshotBomber struct {
 	base
 	toggle
@@ -22,7 +22,7 @@ type SnapshotBomber struct {
 	sent [5]int64            // count of each kind of snapshot; guarded by mu
 }
 
-// NewSnapshotBomber returns a SnapshotBomber. slow selects the variant that sends byte by byte.
+// NewSnapshotBomber returns a SnapshotBomber. If `slow` is true, it sends its snapshots byte by byte.
 func NewSnapshotBomber(s Self, slow bool) *SnapshotBomber {
 	return &SnapshotBomber{base: newBase(s), slow: slow}
 }

@@ -16,14 +16,15 @@ const TalkerRemarks = 1100
 type talker struct {
 	base
 	reports map[treaty.Hash]map[treaty.Nation]bool // guarded by mu
-	events  chan treaty.Hash                       // holds one event for Run; further ones are dropped
+	// `events` queues the id of one event whose harm Run is to deny. Further ids are dropped while the queue is full.
+	events chan treaty.Hash
 }
 
 func newTalker(s Self) *talker {
 	return &talker{newBase(s), map[treaty.Hash]map[treaty.Nation]bool{}, make(chan treaty.Hash, 1)}
 }
 
-// In counts the other nations' remarks that report harm, such as deaths, by event.
+// In notes, for each event, which other nations have reported harm such as deaths in a remark (a free-text record).
 func (t *talker) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
 	if c != peer.Records || treaty.PeekType(msg) != treaty.TypeRemark {
 		return true

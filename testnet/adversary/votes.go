@@ -98,7 +98,7 @@ func (a *Amnesiac) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if a.Dir != "" && !bytes.Equal(a.last, msg) {
-			_ = os.WriteFile(a.memory(), msg, 0o600) // at worst, the next start contradicts no vote
+			_ = os.WriteFile(a.memory(), msg, 0o600) // if this fails, the next start merely has no vote to contradict
 		}
 		a.last = msg
 	}
@@ -129,8 +129,8 @@ func (a *Amnesiac) Run(ctx context.Context, h node.AdversaryAPI) error {
 func (a *Amnesiac) Again() int64 { return a.again.Load() }
 
 // Teaser withholds its commit votes, and shows its prepare votes and prepare certificates to only one nation. That
-// nation alone sees a quorum of prepare votes, and so binds itself to a checkpoint for which the other nations may
-// never see a quorum.
+// nation alone sees a quorum of prepare votes for the checkpoint, and so locks on it. The other nations may never see a
+// quorum for that checkpoint.
 type Teaser struct{ base }
 
 // NewTeaser returns a Teaser.

@@ -200,8 +200,8 @@ func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 	})
 }
 
-// start starts all nodes, and returns a function that waits for them to end. If a node fails, or only asks to be
-// reopened (node.ErrAgain), start calls stop: figures from a network with a missing signer would be invalid.
+// start starts all nodes, and returns a function that waits for them to end. If a node fails, or merely asks to be
+// reopened (node.ErrAgain), `stop` is called, because figures from a network with a missing signer would be invalid.
 func start(
 	ctx context.Context, cfg Config, made *testnet.Testnet, stop context.CancelCauseFunc,
 ) (nodes []*node.Node, wait func(), err error) {

@@ -170,7 +170,8 @@ func grows(hours []SoakHour) bool {
 	return last > before+before/6+16<<20
 }
 
-// watch records peak memory use in h and calls tick, every 50 ms until stop is called.
+// watch records the peak memory use in h, and calls `tick`. It does both every 50 ms, until the returned function is
+// called.
 func (h *SoakHour) watch(tick func()) (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup

@@ -49,7 +49,8 @@ type soakNode struct {
 	out         *os.File // the current hour's batches, each with a length prefix
 	digests     []treaty.Hash
 
-	// Counts of the detections read back. seen and twice cover the whole run; the others cover the current hour.
+	// Counts of the detections read back from disk. `seen` and `twice` cover the whole run; the other fields cover the
+	// current hour.
 	seen        bitSet
 	twice       int
 	kept, seals int
@@ -131,7 +132,8 @@ func (s soakSource) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error
 	}
 }
 
-// hour runs virtual hour h. If restart is set, the intake restarts before the first window with detections is sealed.
+// hour runs virtual hour h. If `restart` is true, the sensor intake restarts before the first window with detections is
+// sealed.
 func (l *soakNode) hour(ctx context.Context, h int, restart bool) (err error) {
 	l.digests, l.kept, l.seals, l.bytes = nil, 0, 0, 0
 	path := filepath.Join(l.dir, "batches")
@@ -170,8 +172,7 @@ func (l *soakNode) hour(ctx context.Context, h int, restart bool) (err error) {
 // stall.
 const intakeTimeout = 5 * time.Minute
 
-// take sends the raw messages to the intake, and waits until the intake has delivered as many detections as the
-// argument fresh says.
+// take sends the raw messages to the sensor intake, and waits until the intake has delivered `fresh` detections.
 func (l *soakNode) take(ctx context.Context, raws []sensorio.Raw, fresh int) (ds []treaty.Detection, err error) {
 	late := time.NewTimer(intakeTimeout)
 	defer late.Stop()

@@ -197,7 +197,7 @@ func measurePeer(ctx context.Context, o options) error {
 	return nil
 }
 
-// list joins numbers with commas, in the format that the function numbers parses.
+// list joins integers with commas, in the format that numbers() parses.
 func list(numbers []int) string {
 	var out []string
 	for _, n := range numbers {

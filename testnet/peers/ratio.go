@@ -61,8 +61,8 @@ func ratios(o options, got map[key][]Point) (out []Ratio) {
 		}
 	}
 	if len(o.flat) > 1 && most > 0 {
-		// The target: the cost at every network size is within 30 % of the midpoint between the lowest and highest
-		// cost.
+		// The target is that the CPU cost hardly depends on the network's size: at every size, the cost is within 30 %
+		// of the midpoint between the lowest and the highest cost.
 		add(fmt.Sprintf("CPU per record and node, n=%d..%d, spread around the middle", o.flat[0],
 			o.flat[len(o.flat)-1]), (most-least)/(most+least), 0.3, false)
 	}

@@ -38,8 +38,8 @@ type Options struct {
 	Speed float64
 }
 
-// Net is a running network. Its field Clients has a client for each node, whose fields Observe and Operator hold the
-// HOST:PORT of the node's listeners. Detections must be timestamped by the network's Clock.
+// Net is a running network. Net.Clients has a client for each node. Client.Observe and Client.Operator hold the
+// HOST:PORT of that node's listeners. Detections must be timestamped by Net.Clock.
 type Net struct {
 	*testnet.Session
 	t testing.TB
@@ -141,9 +141,9 @@ func (n *Net) Play(name string) {
 	}
 }
 
-// Wait returns the first FINAL verdict that is not superseded and for which the function takes returns true. The
-// verdict's field Settled is true if no open incident could still supersede it. If no such verdict appears within the
-// given real time, Wait fails the test with a message that includes the given description.
+// Wait returns the first FINAL verdict that is not superseded and for which `takes` returns true. In the result,
+// `Settled` is true if no open incident could still supersede the verdict. If no such verdict appears within the given
+// real time, Wait fails the test with a message that includes the description `what`.
 func (n *Net) Wait(what string, within time.Duration, takes func(v *observe.VerdictView) bool) *observe.VerdictView {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.ctx, within)
