@@ -43,9 +43,9 @@ type asterixSensor struct {
 	Source    string `yaml:"source"` // the sensor's ASTERIX address, written SAC/SIC, such as 25/201
 	Unit      *uint8 `yaml:"unit"`   // the direction finder's number in data item I205/170
 	timedSite `yaml:",inline"`
-	// North is the direction that the sensor takes for north, in degrees clockwise from true north. RangeBiasM is the
-	// amount by which the sensor overstates ranges, in metres.
-	North      float64 `yaml:"north"`
+	// North is the direction that the sensor takes for north, in degrees clockwise from true north.
+	North float64 `yaml:"north"`
+	// RangeBiasM is the amount by which the sensor overstates ranges, in metres.
 	RangeBiasM float64 `yaml:"range_bias_m"`
 	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
 	AngleSigma  float64 `yaml:"angle_sigma"`
@@ -54,9 +54,9 @@ type asterixSensor struct {
 	Confidence  float64 `yaml:"confidence"`
 	// ReachM is the range at which the sensor detects a small drone.
 	ReachM float64 `yaml:"reach_m"`
-	// Class is the class of unclassified targets, by default UNDETERMINED. Classes maps the codes of data item I015/300
-	// to classes.
-	Class   treaty.EventClass           `yaml:"class"`
+	// Class is the event class for targets that the sensor does not classify. The default is UNDETERMINED.
+	Class treaty.EventClass `yaml:"class"`
+	// Classes maps the sensor's classification codes (ASTERIX data item I015/300) to event classes.
 	Classes map[int64]treaty.EventClass `yaml:"classes"`
 	// Aircraft, if set, keeps the targets that identify themselves by transponder. By default they are not reported.
 	Aircraft bool `yaml:"aircraft"`
@@ -155,7 +155,8 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 }
 
 // asterixSpeakers returns a function that reports whether a sender may report for the radar with a given ASTERIX
-// address (SAC/SIC). That function looks up the sensor ids with that address, and asks speaksFor about each.
+// address (SAC/SIC). The returned function looks up the configured sensors with that address, and checks each with
+// speaksFor.
 func asterixSpeakers(sensors []asterix.Sensor, speaksFor func(string, treaty.SensorID) bool) asterix.Speakers {
 	if speaksFor == nil {
 		return nil

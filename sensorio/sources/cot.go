@@ -143,10 +143,12 @@ func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
 	return Input{Source: s, Live: new(sensorio.Live)}, err
 }
 
-// noTLS is a placeholder for Validate, which must not read the PEM files. They are loaded when the source is built.
+// noTLS stands in for the real TLS configuration while options are validated, because validation must not read the PEM
+// files. The files are loaded when the source is built.
 var noTLS = &tls.Config{MinVersion: tls.VersionTLS12}
 
-// checkPEMFiles returns an error unless ca, cert and key are all empty, or are all set and TLS is allowed.
+// checkPEMFiles returns an error unless the paths ca, cert and key are all empty, or are all set while `allowed`
+// permits TLS.
 func checkPEMFiles(ca, cert, key string, allowed bool) error {
 	if ca == "" && cert == "" && key == "" {
 		return nil

@@ -17,7 +17,7 @@ import (
 // datedDecoder decodes each message with the sensor positions that the inventory gives for the message's own time. A
 // recording from last month is thus placed where its microphone stood then, even if it has moved since.
 type datedDecoder struct {
-	sensorio.Decoder // the decoder with the positions that are valid at the time in the field now
+	sensorio.Decoder // the decoder for the sensor positions that are valid at the time `now`
 	now              treaty.Time
 	inv              *inventory.Inventory
 	placed           []treaty.SensorID
@@ -32,8 +32,8 @@ type datedDecoder struct {
 }
 
 // asOf returns a decoder that uses the sensor positions that were valid at each message's own time. It returns d itself
-// unless one of the source's sensors has inventory entries that are limited in time. The first argument is the source
-// as configured, before positions were filled in from the inventory.
+// unless one of the source's sensors has inventory entries that are limited in time. `given` is the source as
+// configured, before positions were filled in from the inventory.
 func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, env Env) sensorio.Decoder {
 	m := &datedDecoder{Decoder: d, now: env.At, inv: env.Inventory, byPeriod: map[treaty.Time]sensorio.Decoder{}}
 	if env.Inventory == nil || given.Format.options == nil || len(f.Placed) == 0 {
@@ -102,7 +102,7 @@ func (m *datedDecoder) periodStart(t treaty.Time) treaty.Time {
 	return m.changes[i-1]
 }
 
-// Decode decodes r with the configuration that was valid at the time of its first detection.
+// Decode decodes r with the sensor positions that were valid at the time of the message's first detection.
 func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	ds, err := m.Decoder.Decode(r)
 	if len(ds) == 0 {
@@ -143,8 +143,8 @@ func (m *datedDecoder) PassedOver(r sensorio.Raw) string { return sensorio.Passe
 // Unused returns the parts of a message that the wrapped decoder does not use.
 func (m *datedDecoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(m.Decoder, r) }
 
-// decoderFor returns the decoder for one period in which no sensor's position changes, and builds it on first use. The
-// arguments are the start of the period and any time within it.
+// decoderFor returns the decoder for one period in which no sensor's position changes, and builds it on first use.
+// `from` is the start of the period, and `at` is any time within it.
 func (m *datedDecoder) decoderFor(from, at treaty.Time) (sensorio.Decoder, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -13,12 +13,13 @@ type gmtiOptions struct {
 	TimeSigma  time.Duration     `yaml:"time_sigma"` // uncertainty of the aircraft's clock
 	TimeSource treaty.TimeSource `yaml:"time_source"`
 	Confidence float64           `yaml:"confidence"` // probability that a reported moving target is real
-	// PoseSigmaM, SlantSigmaM and CrossSigma (degrees) are the standard deviations of the radar's position, and of a
-	// target's range and direction. They apply if neither the message's dwell segment nor its job definition segment
-	// states them.
-	PoseSigmaM  float64 `yaml:"pose_sigma_m"`
+	// PoseSigmaM is the standard deviation of the radar's position. It and the next two options apply only if the
+	// STANAG 4607 message states no uncertainty, in either its dwell segment or its job definition segment.
+	PoseSigmaM float64 `yaml:"pose_sigma_m"`
+	// SlantSigmaM is the default standard deviation of a target's range.
 	SlantSigmaM float64 `yaml:"slant_sigma_m"`
-	CrossSigma  float64 `yaml:"cross_sigma"`
+	// CrossSigma is the default standard deviation of a target's direction, in degrees.
+	CrossSigma float64 `yaml:"cross_sigma"`
 }
 
 // gmtiDefaults returns the options for an unknown radar, with deliberately large errors.

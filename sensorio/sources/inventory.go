@@ -22,8 +22,8 @@ var (
 )
 
 // Placed returns a copy of specs in which each sensor's omitted fields, such as its position, are filled in from the
-// inventory's entry for the given time. If inv is nil, it fills in placeholders, so that Check can validate the other
-// fields before the inventory is loaded.
+// inventory's entry for the given time. If inv is nil, it fills in placeholders, so that [Registry.Check] can validate
+// the other fields before the inventory is loaded.
 func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time) ([]Spec, error) {
 	specs = slices.Clone(specs)
 	var errs []error

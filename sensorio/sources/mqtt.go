@@ -32,7 +32,8 @@ type mqttOptions struct {
 	Topics map[string][]treaty.SensorID `yaml:"topics"`
 	// Presence lists the topics on which clients are announced as online or offline (MQTT birth and last will).
 	Presence []mqttPresence `yaml:"presence"`
-	// Share is the group of a shared subscription.
+	// Share is the group name of an MQTT shared subscription, in which the broker gives each message to only one client
+	// of the group.
 	Share         string        `yaml:"share"`
 	SessionExpiry time.Duration `yaml:"session_expiry"`
 	KeepAlive     time.Duration `yaml:"keep_alive"`
@@ -49,8 +50,8 @@ type mqttPresence struct {
 	// message's arrival time. The default is 90 s, because a broker waits that long for a silent client whose
 	// keep-alive is one minute.
 	Sigma time.Duration `yaml:"sigma"`
-	// Mode says whether the resulting status reports are REAL or, for example, part of an EXERCISE. The one-word
-	// payload cannot state that.
+	// Mode says whether the sensors' online and offline reports are REAL or, for example, part of an EXERCISE. The MQTT
+	// payload is only one word, and cannot state the mode.
 	Mode    treaty.Mode `yaml:"mode"`
 	Sensors []site      `yaml:"sensors"`
 }

@@ -20,8 +20,8 @@ type observerOptions struct {
 	Offset string `yaml:"offset"`
 	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string `yaml:"zone"`
-	// Hidden and Struck select whether a workbook's hidden and struck-out rows are read or skipped. By default they are
-	// refused.
+	// `hidden` and `struck` select whether a workbook's hidden and struck-out rows are read or skipped. By default such
+	// rows are refused.
 	Hidden observer.Rows `yaml:"hidden"`
 	Struck observer.Rows `yaml:"struck"`
 	// Watch is the standard deviation of the error of observers' watches.

@@ -30,11 +30,11 @@ type Format struct {
 	Sample string
 	// Extensions are the format's file name extensions, in lower case and with the dot.
 	Extensions []string
-	// Sniff reports whether a file or message that begins with head, of up to SniffBytes, has this format. It is nil if
-	// the format cannot be recognised by its content.
+	// Sniff reports whether a file or message has this format, given up to SniffBytes of its first bytes. Sniff is nil
+	// if the format cannot be recognised by its content.
 	Sniff func(head []byte) bool
-	// Files means that files and streams of this format can be split into messages with OpenFormat.Cut. Folder means
-	// that a recording of this format is a whole folder, which OpenFormat.Folder reads.
+	// `Files` is true if files and streams of this format can be split into messages with OpenFormat.Cut. `Folder` is
+	// true if a recording of this format is a whole folder, which OpenFormat.Folder reads.
 	Files, Folder bool
 	// NeedsMode means that the messages do not state whether they are real or, for example, from an exercise. The
 	// source's configuration must then set the key "mode".
@@ -42,9 +42,9 @@ type Format struct {
 	// Signs means that the decoder verifies sensors' signatures, and sets each detection's trust level itself. Only
 	// such a format can mark a detection as signed by its sensor.
 	Signs bool
-	// Placed lists the YAML fields of a sensor, such as "lat" and "lon", that the inventory can fill in. An empty,
-	// non-nil list means that the format configures positions in another way. nil means that each message states its
-	// sensor's position.
+	// Placed lists the YAML fields of a sensor, such as "lat" and "lon", that the nation's sensor inventory can fill
+	// in. If Placed is empty but not nil, the format's options give the sensors' positions in another way. If it is
+	// nil, each message states its sensor's position.
 	Placed []string
 	// Options returns the default options. It is nil if the format has none.
 	Options func() Options
@@ -66,8 +66,9 @@ type Params struct {
 	Trust treaty.Trust
 	// Look means that a file is only being inspected, not sent to a node. Sensors and positions may then be omitted.
 	Look bool
-	// Undated lets a sound file be inspected although its start time is unknown and no microphones are configured. It
-	// is used only if Look is set, and returns the start time to assume. If Undated is nil, such a file is refused.
+	// Undated returns the start time to assume for a sound file whose start time is unknown. It is called only if the
+	// file is merely being inspected (see `Look`) and no microphones are configured. If Undated is nil, such a file is
+	// refused.
 	Undated func(cause error) treaty.Time
 	// File means that the input is a file. The end of a file must not be reported as a sensor falling silent.
 	File bool
@@ -77,8 +78,8 @@ type Params struct {
 	Log *slog.Logger
 
 	// speaksFor reports whether a sender may report for a sensor. Formats that keep state between messages need this
-	// check, because they update their state before the intake checks the sender. It is nil for a file that is only
-	// inspected.
+	// check, because they update their state before the intake checks the sender. speaksFor is nil for a file that is
+	// only inspected.
 	speaksFor func(peer string, sensor treaty.SensorID) bool
 }
 
@@ -107,8 +108,8 @@ type OpenFormat struct {
 	Folder func(path string) (sensorio.Cutter, error)
 
 	airborne bool // all sensors are on aircraft, so their positions are not checked for jumps
-	// surveyed holds the configured positions of sensors whose messages also state a position. The stated positions are
-	// checked against these.
+	// `surveyed` holds the configured positions of sensors whose messages also state a position. The intake checks each
+	// stated position against the configured position.
 	surveyed map[treaty.SensorID]treaty.Pose
 }
 
@@ -119,7 +120,8 @@ type Reading = OpenFormat
 
 // A Transport describes one way in which messages arrive.
 type Transport struct {
-	// Name, About and Sample are as in Format.
+	// `Name` is the transport's name in node.yaml, `About` is a one-sentence description, and `Sample` is an example
+	// value for the key "transport".
 	Name, About, Sample string
 	// Streams means that the transport delivers a byte stream. It can then carry only formats that can split a stream
 	// into messages (Format.Files).
@@ -149,18 +151,18 @@ type Input struct {
 	// Decoder, if not nil, replaces the format's decoder, for example to enforce which topic may report for which
 	// sensor.
 	Decoder sensorio.Decoder
-	// Stations are the sensors whose input the node reports as lost after lost messages or an outage. If it is nil,
-	// OpenFormat.Stations is used.
+	// Stations are the sensors for which the node reports lost input when messages are lost or the transport is
+	// disconnected. If the list is nil, OpenFormat.Stations is used.
 	Stations []sensorio.Station
 	// Lossy means that the transport can lose messages even while connected. The source must then list the sensors
 	// (stations) for which such losses are reported.
 	Lossy bool
-	// Live is set if messages are lost while the transport is disconnected, and nil if senders wait for the transport.
-	// Registry.Build fills in Live.Memory.
+	// Live is set if messages are lost while the transport is disconnected, and is nil if senders wait or resend. The
+	// transport need not set the path Live.Memory, because Registry.Build fills it in.
 	Live *sensorio.Live
 	// Sensors are the sensors that the transport's options admit, in addition to those of the source's Identity.
 	Sensors []treaty.SensorID
-	// Anybody means that the transport does not authenticate senders.
+	// Anybody is true if the transport accepts messages from anybody, without authenticating the sender.
 	Anybody bool
 	// Authenticate identifies the sender of a request to a push source.
 	Authenticate func(*http.Request) (peer string, err error)
@@ -177,10 +179,11 @@ type Env struct {
 	// State is the folder for the sources' persistent state. It exists while the node runs.
 	State string
 	Stdin io.ReadCloser
-	// Inventory is the nation's list of sensors, or nil. The field At is the time for which its entries are looked up.
+	// Inventory is the nation's list of sensors, or nil.
 	Inventory *inventory.Inventory
-	At        treaty.Time
-	Log       *slog.Logger
+	// At is the time for which the inventory's entries are looked up.
+	At  treaty.Time
+	Log *slog.Logger
 }
 
 // Registry is a list of formats and transports.
@@ -213,7 +216,7 @@ func (r *Registry) Transport(name string) (*Transport, error) {
 	return nil, fmt.Errorf("transport %q is unknown: use one of %s", name, strings.Join(names, ", "))
 }
 
-// Open sets up the named format for reading files. The argument options is a YAML mapping, and may be empty.
+// Open sets up the named format for reading files. `options` is a YAML mapping, and may be empty.
 func (r *Registry) Open(name, options string, p Params) (OpenFormat, error) {
 	f, err := r.Format(name)
 	if err != nil {

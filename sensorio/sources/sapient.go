@@ -27,11 +27,12 @@ type sapientOptions struct {
 type sapientNode struct {
 	NodeID    string `yaml:"node_id"`
 	timedSite `yaml:",inline"`
-	// Declination and Heading are in degrees clockwise from true north, and GeoidM is the geoid's height above the
-	// ellipsoid. Each is nil if unknown.
+	// Declination is the direction of magnetic north, in degrees clockwise from true north. It is nil if unknown.
 	Declination *float64 `yaml:"declination"`
-	Heading     *float64 `yaml:"heading"`
-	GeoidM      *float64 `yaml:"geoid_m"`
+	// Heading is the direction in which the sensor faces, in degrees clockwise from true north. It is nil if unknown.
+	Heading *float64 `yaml:"heading"`
+	// GeoidM is the geoid's height above the ellipsoid. It is nil if unknown.
+	GeoidM *float64 `yaml:"geoid_m"`
 	// SigmaPerError is the factor that converts the errors in this sensor's reports to standard deviations.
 	SigmaPerError float64 `yaml:"sigma_per_error"`
 	// AngleSigma, RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
@@ -130,8 +131,8 @@ func (o *sapientLink) validate() (errs []error) {
 	return errs
 }
 
-// nodes maps the id of each SAPIENT sensor that the format lists to the only sender that may report for it, or to "" if
-// any sender may. If the argument all is true, every sensor must have such a sender, as a TLS server requires.
+// nodes maps the id of each configured SAPIENT sensor to the only sender that may report for it, or to "" if any sender
+// may. If `all` is true, every sensor must be bound to a sender, as a TLS server requires.
 func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 	d, ok := formatOf(r.Decoder).(sapient.Decoder)
 	if !ok {

@@ -35,8 +35,8 @@ type sensorThingsStream struct {
 	// AngleSigma (degrees) and PlaceSigmaM are the standard deviations of directions and positions.
 	AngleSigma  float64 `yaml:"angle_sigma"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	// Units are the SensorThings server's own names for the units of the quantities in Results. They are needed only if
-	// the server does not use the standard names of UCUM or QUDT.
+	// Units are the SensorThings server's own names for the units of the quantities listed under "results". They are
+	// needed only if the server does not use the standard unit names of UCUM or QUDT.
 	Units []string `yaml:"units"`
 }
 

@@ -30,12 +30,12 @@ type soundOptions struct {
 	Zone string `yaml:"zone"`
 	// Clock is the recorder's time source and its accuracy.
 	Clock soundClock `yaml:"clock"`
-	// Before and After are the lengths of sound before and after a pulse that are kept as evidence, by default 0.1 s
-	// and 0.4 s. For live sound, the second is at most 1 s, because the detection must wait until that sound has
-	// arrived.
+	// Before is the length of sound before a pulse that is kept as evidence. The default is 0.1 s.
 	Before time.Duration `yaml:"before"`
-	After  time.Duration `yaml:"after"`
-	// Channels are the microphones, in the order of the channels.
+	// After is the length of sound after a pulse that is kept as evidence. The default is 0.4 s. For live sound it is
+	// at most 1 s, because the detection must wait until that sound has arrived.
+	After time.Duration `yaml:"after"`
+	// Channels lists the microphones, in the order of the recording's audio channels.
 	Channels []microphone `yaml:"channels"`
 }
 
@@ -177,8 +177,8 @@ func (u unreadable) Next() (sensorio.Piece, error) { return sensorio.Piece{}, u.
 // maxSidecar bounds the .json file of metadata beside a recording.
 const maxSidecar = 64 << 10
 
-// start returns the time of the first sample in r. It uses the option Start, or else the file's name or comments, or
-// else a .json file of the same name.
+// start returns the time of the first sample in r. It uses o.Start, or else the file's name or comments, or else a
+// .json file of the same name.
 func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	if o.Start != "" {
 		return parseStart(o.Start)
@@ -228,8 +228,8 @@ func parseStart(text string) (at wav.Start, err error) {
 	return at, err
 }
 
-// openRegular opens name if it is a regular file, which unlike a pipe can be read twice. Otherwise it returns nil, and
-// leaves any error for the reader of the sound to report.
+// openRegular opens the named file if it is a regular file, which unlike a pipe can be read twice. Otherwise it returns
+// nil. It reports no error, because the code that reads the sound reports any problem with the file.
 func openRegular(name string) *os.File {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 		return nil

@@ -20,31 +20,32 @@ import (
 
 // Spec is the configuration of one source of sensor messages: one entry of the list "sources" in node.yaml.
 type Spec struct {
-	// The source's name in metrics and logs. Never change it: stored messages find their decoder by it.
+	// The source's name in metrics and logs. Never change it: stored messages are matched to their decoder by this
+	// name.
 	ID string `yaml:"id"`
-	// What the bytes mean. `truceline sensor sources` lists the formats and their options.
+	// The format of the messages. `truceline sensor sources` lists the formats and their options.
 	Format TypedOptions `yaml:"format"`
-	// How the bytes arrive. The same command lists the transports.
+	// How the messages reach the node. `truceline sensor sources` lists the transports and their options.
 	Transport TypedOptions `yaml:"transport"`
 	// Who may send for which sensor (docs/integrators/README.md#identity).
 	Identity Identity `yaml:"identity,omitempty"`
-	// The mode of the detections, if the format has no exercise flag.
+	// Whether the detections are REAL or, for example, from an EXERCISE. Set it only if the format does not state this.
 	Mode treaty.Mode `yaml:"mode,omitempty"`
-	// Marks a recording, so that none of its detections is REAL.
+	// Marks the source as a recording, so that none of its detections is REAL.
 	Replay bool `yaml:"replay,omitempty"`
-	// Accepts observers' reports from over 100 km off the line, which otherwise count as typing errors.
+	// Accepts observers' positions over 100 km from the contact line, which are otherwise rejected as typing errors.
 	Anywhere bool `yaml:"anywhere,omitempty"`
 }
 
 // Identity lists the sensors for which a source, and each of its senders, may report.
 type Identity struct {
-	// The highest trust that this channel can give.
+	// The highest trust level (how well a sensor is authenticated) that this source's detections can get.
 	Trust treaty.Trust `yaml:"trust,omitempty"`
 	// The sensors for which every sender may report. `"acoustic:7*"` matches a prefix.
 	Sensors []treaty.SensorID `yaml:"sensors,omitempty"`
-	// A file with more of them, one on each line. `#` starts a comment.
+	// A file that lists further sensors for which every sender may report, one on each line. `#` starts a comment.
 	SensorsFile string `yaml:"sensors_file,omitempty"`
-	// The sensors of each credential: a token, certificate, topic or address.
+	// The sensors for which each sender may report. A sender is identified by its token, certificate, topic or address.
 	Peers map[string][]treaty.SensorID `yaml:"peers,omitempty"`
 }
 
@@ -73,7 +74,8 @@ func (i *Identity) byAddress() error {
 	return errors.Join(errs...)
 }
 
-// bound holds a source's format and transport. fo and to are the decoded options of the format and of the transport.
+// bound holds a source's format and transport. `fo` holds the decoded options of the format, and `to` those of the
+// transport.
 type bound struct {
 	format    *Format
 	transport *Transport
@@ -132,8 +134,8 @@ func (s *Spec) config() sensorio.SourceConfig {
 	return c
 }
 
-// Check reports all problems in a list of sources, without accessing files or the network. taken lists the ids that the
-// node reserves for itself.
+// Check reports all problems in a list of sources, without accessing files or the network. `taken` lists the ids that
+// the node reserves for itself.
 func (r *Registry) Check(specs []Spec, taken ...string) error {
 	var errs []error
 	seen, once := map[string]bool{}, map[string]bool{}
@@ -226,7 +228,7 @@ func sensorsIn(path string) (out []treaty.SensorID, err error) {
 	return out, nil
 }
 
-// build builds the intake's configuration for s. The argument given is the same source as s, but before its positions
+// build builds the intake's configuration for s. `given` is the same source as s, but before its sensors' positions
 // were filled in from the inventory.
 func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err error) {
 	b, err := r.bind(s)

@@ -123,8 +123,8 @@ func (p TypedOptions) MarshalYAML() (any, error) {
 // decoded separately, so these numbers would not match the lines of node.yaml.
 var lineWords = regexp.MustCompile(`line \d+: `)
 
-// read decodes and validates the options, and rejects unknown keys. The function make supplies the default values. The
-// first argument is "format" or "transport", for error messages.
+// read decodes and validates the options, and rejects unknown keys. `make` supplies the default values. `what` is
+// "format" or "transport", for error messages.
 func (p TypedOptions) read(what string, make func() Options) (Options, error) {
 	if make == nil {
 		if p.options != nil {

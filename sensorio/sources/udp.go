@@ -19,7 +19,7 @@ type udpOptions struct {
 	Listen string `yaml:"listen"`
 	// Interface restricts reception to one network interface.
 	Interface string `yaml:"interface"`
-	// Peers are the addresses or networks that may send. If it is empty, all senders are accepted.
+	// Peers are the addresses or networks that may send. If the list is empty, all senders are accepted.
 	Peers []string `yaml:"peers"`
 	// MaxSize bounds a datagram, in bytes.
 	MaxSize int `yaml:"max_size"`
