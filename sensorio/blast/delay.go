@@ -12,7 +12,7 @@ import (
 // Rock holds the speeds of P and S waves in a region, in m/s.
 type Rock struct{ P, S float64 }
 
-// RockOf returns the wave speeds with which attribution locates explosions under the policy p.
+// RockOf returns the seismic wave speeds that nodes use to locate explosions under the policy p.
 func RockOf(p treaty.Policy) Rock {
 	primary, secondary := p.SeismicWaves()
 	return Rock{float64(primary) / 1000, float64(secondary) / 1000}
@@ -51,7 +51,8 @@ func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
 	}
 	s, _, err := b.findWave("S", r.S, at, onsets)
 	if err != nil {
-		// The onset taken for the P wave may really be the S wave, if the blast's time is wrong.
+		// No S wave was found. If the blast's time is wrong, the onset that was taken for the P wave may really be the
+		// S wave. Look for an earlier onset that would then be the P wave.
 		apart := b.travelTime(r.S) - b.travelTime(r.P)
 		for _, o := range onsets {
 			if (at.Sub(o.Time) - apart).Abs() <= tolerance(apart) {
@@ -64,15 +65,17 @@ func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
 	return out, err
 }
 
-// wrongInputHint explains a delay that is too large for any kind of ground.
+// wrongInputHint is the part of an error message that names the likely causes when a wave arrives further from its
+// predicted time than any kind of ground could explain.
 const wrongInputHint = "the station's clock, the blast's time or a place is wrong"
 
-// maxDelaySigma is the largest uncertainty at which a measured delay is useful. The ground delays a wave by no more
-// than this, so a less certain measurement would correct nothing.
+// maxDelaySigma is the largest uncertainty at which a station's measured delay is useful. Local ground conditions delay
+// a wave by at most this much, so a less certain measurement could not improve the predicted arrival time.
 const maxDelaySigma = time.Second / 2
 
-// findWave finds the onset at which the blast's wave of the given speed arrived, and returns its delay and its time. It
-// considers only onsets later than the argument after, and fails unless exactly one of them matches.
+// findWave finds the onset at which the blast's wave of the given speed arrived, and returns the wave's delay and
+// arrival time. It considers only onsets later than `after`, and fails unless exactly one of them lies near the
+// predicted time.
 func (b Blast) findWave(
 	name string, speed float64, after treaty.Time, all []Onset,
 ) (waveform.Delay, treaty.Time, error) {

@@ -29,7 +29,7 @@ type Station struct {
 type span struct{ from, to treaty.Time }
 
 const (
-	// maxRangeM is the distance beyond which attribution ignores a station's detection of an explosion.
+	// maxRangeM is the distance beyond which nodes do not use a station's detection to locate an explosion.
 	maxRangeM = 250_000
 	// warmUp is the length of recording that a picker needs before it can find onsets.
 	warmUp = 5 * time.Second
@@ -42,8 +42,8 @@ func (s *Station) atPresentPosition(at treaty.Time) bool {
 	})
 }
 
-// Delays returns the station's delays for one blast, as Rock.Delays does. It first checks that the blast is in range,
-// and that a gapless recording covers it.
+// Delays returns how much later than predicted the waves of one blast reached the station, as Rock.Delays does. It
+// first checks that the blast is in range, and that a recording without gaps covers it.
 func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
 	if b.FarM > maxRangeM {
 		return waveform.Delays{}, fmt.Errorf("the blast was %.0f km off, but the range is at most %d km: "+
@@ -69,8 +69,8 @@ type Recordings struct {
 	cfg    waveform.Config
 }
 
-// New returns empty Recordings for the seismic channels of cfg at their present positions. It ignores any corrections
-// of arrival times (delays) that cfg already has.
+// New returns an empty Recordings for the seismic channels of cfg, at the positions where their stations stand now. It
+// ignores any corrections of arrival times (delays) that cfg already has.
 func New(cfg waveform.Config) *Recordings {
 	r := &Recordings{Stations: map[miniseed.SourceID]*Station{}, Others: map[string]bool{}}
 	r.cfg.Channels, r.cfg.Moved = map[miniseed.SourceID]waveform.Channel{}, map[miniseed.SourceID][]waveform.Channel{}

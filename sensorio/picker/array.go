@@ -21,8 +21,8 @@ type Direction struct {
 	// TraceVelocity is the wave's apparent speed along the ground in m/s: 340 for sound from the horizon, and several
 	// thousand for a seismic P wave from below. VelocitySigma is its standard deviation.
 	TraceVelocity, VelocitySigma float64
-	// Misfit is the reduced chi-square of the fit, or 0 for three elements. If it exceeds 1, the sigmas are multiplied
-	// by its square root.
+	// Misfit is the reduced chi-square of the fit, or 0 for an array of only three sensors, which always fits exactly.
+	// If Misfit exceeds 1, both standard deviations have been multiplied by its square root.
 	Misfit float64
 }
 
@@ -35,11 +35,13 @@ const (
 	maxSpread = math.Pi / 3
 )
 
-// PlaneWave fits one plane wave to the delays by weighted least squares:
+// PlaneWave fits one plane wave to the arrival times (delays) at an array's sensors, by weighted least squares:
 //
 //	delay = t0 + slowness . position
 //
-// The errors of the delays count as independent between elements. It needs three elements that do not stand in a line.
+// t0 is an unknown time offset, and the slowness is a vector in the direction of travel whose length is 1/speed. The
+// errors of the delays count as independent between sensors. The fit needs at least three sensors that do not stand in
+// a line.
 func PlaneWave(at []Element, delays []Delay) (Direction, error) {
 	if len(at) != len(delays) || len(at) < 3 || len(at) > maxElements {
 		return Direction{}, fmt.Errorf("%w: %d elements and %d delays, needed are 3 to %d of each", ErrNoDirection,
@@ -55,14 +57,14 @@ func PlaneWave(at []Element, delays []Delay) (Direction, error) {
 		w, e, n, t = w+k, e+k*at[i].East, n+k*at[i].North, t+k*d.Seconds
 	}
 	e, n, t = e/w, n/w, t/w
-	// These sums are taken about the weighted centroid, which eliminates the unknown origin time t0 from the fit.
+	// Measure positions and delays from their weighted means. That removes the unknown time offset t0 from the fit.
 	var ee, en, nn, et, nt float64
 	for i, d := range delays {
 		k, x, y, z := 1/(d.Sigma*d.Sigma), at[i].East-e, at[i].North-n, d.Seconds-t
 		ee, en, nn, et, nt = ee+k*x*x, en+k*x*y, nn+k*y*y, et+k*x*z, nt+k*y*z
 	}
 	det := ee*nn - en*en
-	if !(det > 1e-6*(ee+nn)*(ee+nn)) { // the elements coincide, or the array is some 1,000 times as long as wide
+	if !(det > 1e-6*(ee+nn)*(ee+nn)) { // the sensors coincide, or the array is some 1,000 times as long as wide
 		return Direction{}, fmt.Errorf("%w: the elements stand in one line, or too close to it", ErrNoDirection)
 	}
 	ve, vn, ven := nn/det, ee/det, -en/det // covariance of the slowness

@@ -14,21 +14,21 @@ type Config struct {
 	// Low and High are the corner frequencies of the band-pass filter, in Hz. Low must be positive. High is at most
 	// 0.45 times Rate, or 0 for no upper corner.
 	Low, High float64
-	// Short and Long are the time constants of the short-term and long-term averages of energy (STA and LTA). After a
-	// channel starts, no onset is picked until the duration Long has passed.
+	// `Short` and `Long` are the time constants of the short-term and long-term averages of energy (STA and LTA). After
+	// a channel starts, no onset is picked until one long time constant has passed.
 	Short, Long time.Duration
-	// On is the ratio of the short-term to the long-term average of energy at which the picker triggers. It can trigger
-	// again only after the ratio has fallen below the value Off.
+	// `On` is the ratio of the short-term to the long-term average of energy at which the picker triggers. The picker
+	// can trigger again only after the ratio has fallen below `Off`.
 	On, Off float64
-	// Before and After give the period around a trigger in which the exact onset is searched for. A pick is emitted at
-	// the end of that period.
+	// The exact onset is searched for in a period that begins `Before` earlier than a trigger, and ends `After` later.
+	// A pick is emitted at the end of that period.
 	Before, After time.Duration
-	// Dead is the minimum time between two triggers. It must not be shorter than the field After.
+	// Dead is the dead time: the minimum time between two triggers. It must not be shorter than `After`.
 	Dead time.Duration
 }
 
-// Seismic returns the settings for explosions at 10 to 200 km from short-period stations (Dando et al., Nature 2023: P
-// between 6 and 16 Hz, windows of 0.3 and 3 s).
+// Seismic returns the settings for explosions at 10 to 200 km from short-period seismometers. They follow Dando et al.
+// (Nature 2023): P waves are sought between 6 and 16 Hz, with short-term and long-term averages over 0.3 and 3 s.
 func Seismic(rate float64) Config {
 	return Config{
 		Rate: rate, Low: 6, High: min(16, 0.45*rate), Short: 300 * time.Millisecond, Long: 3 * time.Second, On: 5,

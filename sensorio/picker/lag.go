@@ -13,16 +13,16 @@ type Lag struct {
 }
 
 const (
-	// minCorrelation is the lowest accepted correlation of two waveforms. Below it, the largest peak is often the wrong
-	// one.
+	// minCorrelation is the lowest accepted correlation of two waveforms. Below this value, the highest peak of their
+	// cross-correlation is often not at the true lag.
 	minCorrelation = 0.7
 	// maxNoiseLag bounds the lags, in samples, over which the noise's autocorrelation is summed.
 	maxNoiseLag = 256
 )
 
-// CrossCorrelate returns the lag of the waveform b behind the waveform a. The argument most bounds the lag in samples,
-// in each direction. The waveforms must cover the same frequency band and period, and have no DC offset. The lag is
-// refined by parabolic interpolation, and its sigma is at least a hundredth of a sample.
+// CrossCorrelate returns the lag of waveform b behind waveform a. It searches up to `most` samples in each direction.
+// The waveforms must cover the same frequency band and period, and have no DC offset. The lag is refined by parabolic
+// interpolation, and its sigma is at least a hundredth of a sample.
 //
 // The sigma is derived as follows. Let s be the common signal, s' its derivative, and n the difference between the two
 // waveforms' noises. n is estimated as the residual after aligning the waveforms. The error of the least-squares lag is
@@ -71,7 +71,7 @@ func CrossCorrelate(a, b []float64, most int) (Lag, error) {
 
 // lagVariance returns the variance of the lag l, in samples squared.
 func lagVariance(a, b []float64, l Lag) float64 {
-	var rest, slope []float64 // the residual of the aligned waveforms, and the derivative of a
+	var rest, slope []float64 // the residual of the aligned waveforms, and the derivative of waveform `a`
 	whole := math.Floor(l.Samples)
 	f := l.Samples - whole
 	var aa, ab float64
@@ -88,14 +88,16 @@ func lagVariance(a, b []float64, l Lag) float64 {
 	at := 0
 	for i := 1; i < len(a)-1; i++ {
 		if j := i + int(whole); j >= 1 && j+2 < len(b) {
-			// Scale b to the gain of a, which also scales its noise.
+			// Scale waveform `b` to the amplitude of waveform `a`, and subtract `a`. The scaling applies to the noise
+			// in `b` too.
 			rest[at] = rest[at]*aa/ab - a[i]
 			at++
 		}
 	}
-	// The formula needs the derivative of the pure signal, but slope also contains the noise of the waveform a. That
-	// noise has half the power of the residual. So differentiate the residual too, and subtract half of its
-	// autocorrelation from that of slope.
+	// The variance formula (see CrossCorrelate) needs the autocorrelation of the derivative of the pure signal. `slope`
+	// is the derivative of waveform `a`, and so also contains that waveform's noise. The residual `rest` holds the
+	// noise of both waveforms, which is twice the power. So differentiate the residual too, and subtract half of its
+	// autocorrelation from the autocorrelation of `slope`.
 	noise := make([]float64, len(rest))
 	for i := 1; i < len(rest)-1; i++ {
 		noise[i] = (rest[i+1] - rest[i-1]) / 2
@@ -108,9 +110,10 @@ func lagVariance(a, b []float64, l Lag) float64 {
 	for k := 1; k < min(len(rest), maxNoiseLag); k++ {
 		sum += 2 * autocorrelation(rest, k) * (autocorrelation(slope, k) - autocorrelation(noise, k)/2)
 	}
-	// The sum over all lags cannot be negative, but this truncated sum can, so it is floored at 1 % of its first term.
-	// Aligning the waveforms has absorbed part of the noise, which makes sigma 10 % too small. The factor 1.21, or 1.1
-	// squared, corrects that (TestCrossCorrelate).
+	// Summed over all lags, the variance cannot be negative. `sum` covers only the first lags and can be, so it is
+	// raised to at least 1 % of its term for lag 0. Aligning the waveforms has also absorbed part of the noise, which
+	// makes the standard deviation 10 % too small. The factor 1.21, or 1.1 squared, corrects the variance for this
+	// (TestCrossCorrelate).
 	return 1.21 * max(sum, n0*s0/100) / float64(len(rest)) / (s0 * s0)
 }
 
@@ -123,8 +126,8 @@ func autocorrelation(x []float64, k int) (sum float64) {
 }
 
 // Delays returns the relative arrival time of a wave at each sensor of an array, given one waveform per sensor. A
-// sensor's time is the mean of its lags behind all the sensors. The argument rate is in samples per second, and the
-// argument most bounds each lag in samples.
+// sensor's time is the mean of its lags behind all the sensors. `rate` is in samples per second, and `most` bounds each
+// lag in samples.
 func Delays(waves [][]float64, rate float64, most int) ([]Delay, error) {
 	n := len(waves)
 	if n < 3 || n > maxElements || !(rate > 0) {

@@ -5,18 +5,19 @@ import "math"
 // onset is the point in a series of samples at which noise turns into signal.
 type onset struct {
 	index  float64 // position of the onset, in samples from the start of the series
-	sigma  float64 // standard deviation of index, in samples
+	sigma  float64 // standard deviation of the onset's position, in samples
 	noise  float64 // root mean square before the onset
 	signal float64 // root mean square after the onset
 }
 
-// locate finds the sample at which the variance changes (N. Maeda 1985; Akaike's criterion of two stationary parts):
+// locate finds the sample k at which the variance of the n samples in x changes. It minimises Akaike's information
+// criterion for two stationary parts (N. Maeda 1985):
 //
 //	AIC(k) = k ln var(x[0..k]) + (n-k) ln var(x[k..n])
 //
-// AIC is -2 ln likelihood, so exp(-AIC/2) is the posterior of the change point, and its spread gives the uncertainty. c
-// is the number of filtered samples that equal one independent sample. scratch is a reusable buffer for the AIC values,
-// and is returned.
+// AIC is -2 ln likelihood, so exp(-AIC/2) is proportional to the probability that the change is at k. The spread of
+// that distribution gives the onset's uncertainty. c is the number of filtered samples that count as one independent
+// sample. `scratch` is a reusable buffer for the AIC values, and is returned.
 func locate(x []float64, c float64, scratch []float64) (onset, []float64) {
 	n := len(x)
 	total := 0.0
@@ -53,15 +54,17 @@ func locate(x []float64, c float64, scratch []float64) (onset, []float64) {
 }
 
 // emergent corrects the onset of a signal that rises slowly out of the noise. The noise hides the start of such a
-// signal, so the variance changes late. For a linear rise over r samples to a peak of height h, above noise of height
-// n, the hidden part is about
+// signal, so the onset is found too late. For a linear rise over r samples to a peak of height h, above noise of height
+// n, the number of hidden samples is about
 //
 //	d = r sqrt(n/h)
 //
-// (fitted to synthetic onsets of 10 to 40 dB). The correction fades in as the rise grows from 0.75 to 1.5 periods. The
-// onset moves earlier by 0.7 d, or less if the peak is below 10 n and may be noise, and d/2 is added to sigma in
-// quadrature. A further half sample and a variance of 1/12 place the onset between the last sample of noise and the
-// first of the signal.
+// This formula was fitted to synthetic onsets of 10 to 40 dB. A sharp rise needs no correction, so d is scaled from 0
+// to its full value as the rise grows from 0.75 to 1.5 periods of the wave. The onset moves earlier by 0.7 d, or by
+// less if the peak is below 10 n and may itself be noise. The onset's variance grows by (d/2)².
+//
+// The true onset lies somewhere between the last sample of noise and the first sample of signal. It is therefore moved
+// earlier by a further half sample, and its variance grows by 1/12.
 func (o *onset) emergent(peak, height, period float64) {
 	rise, d := peak-o.index, 0.0
 	if period > 0 {

@@ -13,14 +13,15 @@ type Pick struct {
 	Sigma time.Duration // standard deviation of Time
 	// SNR is the ratio of the filtered signal's mean energy after the onset to that before it, in dB.
 	SNR float64
-	// Peak is the filtered sample of largest magnitude after the onset, with its sign. Period is the period of the
-	// oscillation around it, or 0 if unknown.
-	Peak   float64
+	// Peak is the filtered sample of largest magnitude after the onset, with its sign.
+	Peak float64
+	// Period is the period of the oscillation around the peak, or 0 if unknown.
 	Period time.Duration
 	// Ratio is the largest ratio of the short-term to the long-term average of energy after the trigger.
 	Ratio float64
-	// Cell identifies the onset: it is Time rounded down to a multiple of half of Config.Dead. Two picks of a channel
-	// with the same Cell are the same onset, even if they come from pickers that were started at different samples.
+	// Cell identifies the onset. It is the onset's time, rounded down to a multiple of half the minimum time between
+	// triggers (Config.Dead). Two picks of a channel with the same Cell are the same onset, even if they come from
+	// pickers that were started at different samples.
 	Cell treaty.Time
 }
 
@@ -32,9 +33,9 @@ type Joint struct {
 	Repeated int
 	// Bad is the number of samples that were NaN or too large. The picker restarts after them.
 	Bad int
-	// Flat counts the samples that indicate a dead sensor, or a recorder that fills in missing data. These are runs of
-	// identical values, from the point where a run has lasted for Config.Before. Zeros count from the first sample if
-	// the signal was far from zero before them. The picker restarts after such samples.
+	// Flat counts the samples that indicate a dead sensor, or a recorder that fills in missing data. In a run of
+	// identical values, samples are counted once the run is longer than Config.Before. A run of zeros is counted from
+	// its first sample if the signal jumped to zero from far away. The picker restarts after such samples.
 	Flat int
 }
 
@@ -57,7 +58,7 @@ type Picker struct {
 	previous int64 // sample number of the trigger before the last
 	pending  bool  // the last trigger's onset is still to be located
 	last     float64
-	still    int     // number of consecutive samples whose value equals the field last
+	still    int     // number of consecutive samples whose value equals p.last
 	jitter   float64 // mean difference between neighbouring samples
 	filled   bool    // the current samples are zeros that a recorder inserted for missing data
 	ratio    float64
@@ -106,8 +107,8 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 			p.begun = false
 			continue
 		}
-		// Skip zeros that a recorder inserted for missing data. They are recognised by the jump: a real signal does not
-		// drop from its level to exactly zero.
+		// Skip zeros that a recorder inserted for missing data. They are recognised by a sudden jump to exactly zero
+		// that is far larger than the usual step between samples. A real signal makes no such jump.
 		if p.filled = v == 0 && (p.filled || p.begun && p.n > fillAfter && math.Abs(p.last) > fillJump*p.jitter); p.filled {
 			j.Flat++
 			p.begun = false
@@ -132,8 +133,9 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	return j
 }
 
-// These limits recognise zeros that a recorder inserted for missing data. A zero counts as inserted if at least
-// fillAfter samples precede it, and the jump to it exceeds fillJump times the mean step between samples.
+// These limits recognise zeros that a recorder inserted for missing data. A zero counts as inserted if more than
+// fillAfter samples precede it, and if it differs from the previous sample by more than fillJump times the mean step
+// between samples.
 const fillAfter, fillJump = 16, 20
 
 // begin restarts the picker at the given time, with v as its first sample.
@@ -195,11 +197,12 @@ func (p *Picker) step(v float64, emit func(Pick)) {
 }
 
 // pick locates and emits the onset of the last trigger. When it is called, the ring buffer holds exactly the samples to
-// search, from Config.Before ahead of the trigger to Config.After past it.
+// search: they begin Config.Before earlier than the trigger, and end Config.After later.
 func (p *Picker) pick(emit func(Pick)) {
 	w := p.window[:copy(p.window, p.ring[p.ind:])]
 	w = append(w, p.ring[:p.ind]...)
-	// End the search just after the peak, because the signal's decay would lower the variance after the onset.
+	// Find the peak, so that the search for the onset can end just after it. The onset is found as a rise in variance,
+	// and including the signal's decay would weaken that rise.
 	peak := p.before
 	for i := p.before; i < len(w); i++ {
 		if math.Abs(w[i]) > math.Abs(w[peak]) {
@@ -228,9 +231,9 @@ func (p *Picker) duration(samples float64) time.Duration {
 }
 
 // samplesPerIndependent returns how many filtered samples count as one statistically independent sample. For pure
-// noise, that would be the oversampling factor: half the sample rate divided by the filter's bandwidth. A sharp rise
-// carries more information than noise, so the result is the square root of that factor. The square root gives a valid
-// sigma for both sharp and gradual onsets (TestSigma).
+// noise, that would be the oversampling factor: half the sample rate divided by the filter's bandwidth. A sharp onset
+// can be timed more precisely than that factor implies, so the result is the factor's square root. TestSigma confirms
+// that this gives a valid standard deviation for both sharp and gradual onsets.
 func (p *Picker) samplesPerIndependent() float64 {
 	high := p.cfg.High
 	if high == 0 {

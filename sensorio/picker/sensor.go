@@ -20,7 +20,8 @@ type Sensor struct {
 	// and is combined with the uncertainty of each onset.
 	TimeSource treaty.TimeSource
 	ClockSigma time.Duration
-	// Phase and Class are assigned to every pick. Use PhaseUnknown and ClassUndetermined if they are not known.
+	// Phase (the kind of wave) and Class (the kind of event) are copied into every detection. Use PhaseUnknown and
+	// ClassUndetermined if they are not known.
 	Phase treaty.Phase
 	Class treaty.EventClass
 	// Pascals is the sound pressure of a sample of value 1. It is 0 if unknown, and for ground motion.
@@ -34,12 +35,11 @@ type Sensor struct {
 const statusEvery = 10 * time.Minute
 
 // Works returns a status report that says that the sensor was working at the given time. Call it when samples arrive.
-// At most one report is due in each period of length statusEvery.
+// Time is divided into numbered periods of length statusEvery, and each period gets at most one report.
 //
-// The argument last is the number of the period of the previous report, or 0. The result next is the value to pass as
-// last in the next call. The result due is false if this period already has a report, or if HearsM is unknown. The
-// report's NativeID depends only on the period, so a report that is repeated after a reconnection is dropped as a
-// duplicate.
+// `last` is the number of the period of the previous report, or 0. Pass `next` as `last` in the following call. `due`
+// is false if this period already has a report, or if the sensor's range (HearsM) is unknown. The report's NativeID
+// depends only on the period, so a report that is repeated after a reconnection is dropped as a duplicate.
 func (s Sensor) Works(at, last treaty.Time) (d treaty.Detection, next treaty.Time, due bool) {
 	next = at / treaty.Time(statusEvery)
 	if s.HearsM == 0 || next == last {
@@ -74,11 +74,11 @@ const (
 	maxMillibel      = 100_000
 )
 
-// Detection converts a pick into a detection by this sensor. raw is the digest of the message that holds the samples.
+// Detection converts a pick into a detection by this sensor. `raw` is the digest of the message that holds the samples.
 //
-// The detection's NativeID is derived from Pick.Cell, so if an onset is picked twice, the intake drops the second as a
-// duplicate. Confidence rises with the signal-to-noise ratio from 0.05 at 3 dB to 0.9 at 20 dB, as in package livefire,
-// because weak triggers are mostly wind and traffic.
+// The detection's NativeID is derived from the onset's rounded time (Pick.Cell), so if an onset is picked twice, the
+// intake drops the second detection as a duplicate. Confidence rises with the signal-to-noise ratio from 0.05 at 3 dB
+// to 0.9 at 20 dB, as in package livefire, because weak triggers are mostly wind and traffic.
 func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 	snr := millibel(k.SNR)
 	d := treaty.Detection{
