@@ -43,8 +43,8 @@ type handler struct {
 // source.
 func Handler(in *sensorio.Intake) http.Handler { return HandlerAt(in, nil) }
 
-// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. The
-// argument line returns the vertices of the contact line.
+// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. `line`
+// returns the vertices of the contact line.
 func HandlerAt(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	return newHandler(in, line)
 }
@@ -102,8 +102,8 @@ var metres = regexp.MustCompile(`^\d{2,}(?: ?[-–] ?\d+)?$`)
 // nonce matches the random id that the page gives each report, so that a resent report is recognised as a duplicate.
 var nonce = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// submit stores one report, or responds with its problems. invited is the observer's name if the request came through a
-// personal link.
+// submit stores one report, or responds with its problems. `invited` is the observer's name if the request came through
+// an invited observer's personal URL.
 func (h *handler) submit(w http.ResponseWriter, r *http.Request, invited string, source *sensorio.PushInput) {
 	typed, part, err := readForm(w, r)
 	if err != nil {
@@ -153,13 +153,15 @@ func (h *handler) submit(w http.ResponseWriter, r *http.Request, invited string,
 		refuse(http.StatusBadRequest, p.Text("form.problem.again"))
 		return
 	}
-	// The intake's check of the position is skipped, because the form asks for confirmation itself, below.
+	// Mark the position as confirmed, so that the intake does not reject it as too far from the contact line. The form
+	// makes that check itself below, and asks the observer to confirm a distant position.
 	raw := sensorio.Raw{
 		Peer: peer, MediaType: sensorio.ConfirmedPlace(observer.MediaType),
 		Bytes: observer.Message(cells),
 	}
 	ds, err := source.Try(raw)
-	// Phones capitalize typed text, so retry with the observer's name as it is configured.
+	// Phones capitalize typed text. If the observer's name was refused, retry with the name as the configuration spells
+	// it.
 	if errors.Is(err, sensorio.ErrIdentity) || errors.Is(err, sensorio.ErrClaimed) {
 		if name := configuredName(source.Sensors(peer), cells["observer"]); name != "" {
 			cells["observer"] = name

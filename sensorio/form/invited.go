@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// An invited observer has a personal link. Every report sent through it belongs to the sensor invited:NAME, whichever
-// observer the report names, and no other source may report for that sensor.
+// An invited observer reports through a personal URL. Every report sent through that URL belongs to the sensor
+// invited:NAME, whichever observer the report names, and no other source may report for that sensor.
 
 // InvitedID is the id of the source of invited observers' reports. Every node has this source.
 const InvitedID = "invited"
@@ -29,8 +29,8 @@ const (
 	phonePositionMm = 100_000
 )
 
-// InvitedSource returns the configuration of the source for invited observers' reports. The function who returns the
-// name of the observer who holds a token, or "" if the token is unknown.
+// InvitedSource returns the configuration of the source for invited observers' reports. `who` returns the name of the
+// observer who holds a token, or "" if the token is unknown.
 func InvitedSource(mode treaty.Mode, who func(token string) string) sensorio.SourceConfig {
 	return sensorio.SourceConfig{
 		ID: InvitedID, Sensors: []treaty.SensorID{invitedNames + "*"}, Trust: treaty.TrustNetwork,
@@ -61,7 +61,7 @@ func (d invitedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ds, err
 }
 
-// Invited returns the handler for observers' personal links. The path value {token} identifies the observer.
+// Invited returns the handler for invited observers' personal URLs. The path value {token} identifies the observer.
 func Invited(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	h := newHandler(in, line)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

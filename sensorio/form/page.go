@@ -30,8 +30,8 @@ type page struct {
 	*words.Words
 	answer
 	Nonce, Token string
-	// Invited is the observer's name if the page was opened through a personal link. If it is empty, the form asks for
-	// a name and a token.
+	// Invited is the observer's name if the page was opened through an invited observer's personal URL. If it is empty,
+	// the form asks for a name and a token.
 	Invited  string
 	Exercise bool
 	Cell     map[string]string

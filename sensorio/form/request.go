@@ -13,7 +13,8 @@ import (
 	"truceline/sensorio/observer"
 )
 
-// photoField is the last field of the form, so that the sender can be authenticated before the photo is read.
+// photoField is the name of the form field for a photo. It comes last in the form, so that the sender can be
+// authenticated before the photo is read.
 const photoField = "photo"
 
 // photoTimeout bounds the upload of a photo over a slow mobile connection.

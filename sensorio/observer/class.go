@@ -57,7 +57,7 @@ var classes = []struct {
 	{"flare stack", 0},
 }
 
-// phrases holds each phrase of the table classes split into its words, at the same index.
+// phrases holds the words of each phrase in `classes`, at the same index.
 var phrases = func() (out [][]string) {
 	for _, c := range classes {
 		out = append(out, strings.Fields(c.words))
@@ -68,7 +68,7 @@ var phrases = func() (out [][]string) {
 // A mention is one occurrence, in an observer's description, of a phrase that names an event or a thing, such as
 // "explosion" or "tank".
 type mention struct {
-	rank          int      // the phrase's index in the table classes
+	rank          int      // the phrase's index in `classes`
 	word          string   // the first word of the phrase
 	before, after []string // the neighbouring words, up to the nearest linking word such as "from"
 	denied        bool
@@ -108,8 +108,8 @@ func clauses(text string) []string {
 	})
 }
 
-// phraseAt finds the longest phrase of the table classes that matches the start of the given words. It returns the
-// phrase's index in that table and its number of words, or -1 and 1 if no phrase matches.
+// phraseAt finds the longest phrase in `classes` that matches the start of the given words. It returns the phrase's
+// index and its number of words, or -1 and 1 if no phrase matches.
 func phraseAt(words []string) (rank, n int) {
 	rank, n = -1, 1
 	for k, p := range phrases {
@@ -150,8 +150,8 @@ func denied(words []string) int {
 
 var errSecondHand = errors.New("the report is second-hand or taken back: send only what the observer heard or saw")
 
-// classOf returns the event class that an observer's description names. The result doubted reports whether the
-// description or the remarks express doubt. In that case the class is EXPLOSION or UNDETERMINED, which accuse nobody.
+// classOf returns the event class that an observer's description names. `doubted` is true if the description or the
+// remarks express doubt. In that case the class is EXPLOSION or UNDETERMINED, which accuse nobody.
 func classOf(description, remarks string) (class treaty.EventClass, doubted bool, err error) {
 	if belief.StanceOf(description) >= belief.Hearsay || belief.StanceOf(remarks) == belief.Retracted {
 		return 0, false, errSecondHand
@@ -175,9 +175,10 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	return class, doubted, nil
 }
 
-// strongest chooses a report's class from the events and things that its description names. It ignores those whose
-// meaning the context may change, as in "water tank", and returns the class of highest precedence among the others. The
-// result neutral is EXPLOSION or UNDETERMINED, and is the class to use instead if the report expresses doubt.
+// strongest chooses a report's class from the events and things that its description names. It ignores a name whose
+// meaning the context may change, as in "water tank", and returns the class of highest precedence among the remaining
+// names. It also returns a fallback class for a report that expresses doubt: EXPLOSION if the description names an
+// explosion, and otherwise UNDETERMINED.
 func strongest(named []mention, text string) (class, neutral treaty.EventClass) {
 	class, neutral = treaty.ClassUndetermined, treaty.ClassUndetermined
 	best, words := len(classes), wordsOf(text)

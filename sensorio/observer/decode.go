@@ -32,7 +32,8 @@ type Decoder struct {
 	Offset string
 	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string
-	// Hidden and Struck select the treatment of a workbook's hidden and struck-out rows. By default they are refused.
+	// `Hidden` and `Struck` select whether a workbook's hidden and struck-out rows are read or skipped. By default such
+	// rows are refused.
 	Hidden, Struck Rows
 	// Watch is the standard deviation of the error of observers' watches.
 	Watch time.Duration
@@ -84,8 +85,8 @@ func (c Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// The maps means and observations translate the terms that the OSCE Special Monitoring Mission uses in its tables to
-// canonical values.
+// The `means` and `observations` maps translate the terms that the OSCE Special Monitoring Mission uses in its tables
+// to canonical values.
 var (
 	means = map[string]string{
 		"patrol": "PATROL", "camera": "CAMERA", "uav": "UAV", "drone": "UAV", "static": "STATIC", "post": "STATIC",
@@ -231,7 +232,7 @@ func (c Decoder) defaultOffset(column, date string) string {
 		return cmp.Or(column, c.Offset)
 	}
 	zone, _ := localtime.Read("", c.Zone)
-	noon, _ := day(date) // errors in the zone and the date are reported elsewhere
+	noon, _ := day(date) // an invalid zone or date is reported elsewhere
 	offset, err := zone.Offset(noon.Add(12 * time.Hour))
 	if err != nil {
 		return ""
@@ -261,7 +262,7 @@ func sensorOf(name string) treaty.SensorID {
 	return treaty.SensorID("observer:" + name)
 }
 
-// pose returns the observer's position from the row, or else from the configured Places.
+// pose returns the observer's position from the row, or else the position that c.Places configures for that observer.
 func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	p.SigmaMm = c.PositionMm
 	if s := r["position_sigma_m"]; s != "" {

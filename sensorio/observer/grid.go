@@ -45,7 +45,7 @@ func gridSpot(s string) (p spot, is bool, err error) {
 	return p, false, nil
 }
 
-// inBand reports whether a latitude lies in the given MGRS latitude band. The last argument is a margin in degrees. The
+// inBand reports whether a latitude lies in the given MGRS latitude band, or at most `over` degrees outside it. The
 // northernmost band, X, extends to 84 N.
 func inBand(lat float64, band string, over float64) bool {
 	south := float64(strings.Index(bands, band)*8 - 80)
@@ -94,8 +94,9 @@ func parseMGRS(m []string) (p spot, err error) {
 	return p, fmt.Errorf("%q: square %s%s does not lie in %s%s", m[0], m[3], m[4], m[1], m[2])
 }
 
-// parseUTM converts a UTM reference, as matched by the pattern mercator, to a position. The letter after the zone may
-// name either a latitude band or the hemisphere N or S. The reference is refused if both readings are valid.
+// parseUTM converts a UTM reference to a position. m holds the submatches of the `mercator` pattern. The letter after
+// the zone may name either a latitude band or the hemisphere N or S. The reference is refused if both readings are
+// valid.
 func parseUTM(m []string) (p spot, err error) {
 	zone, _ := strconv.Atoi(m[1])
 	x, _ := strconv.ParseFloat(m[3], 64)

@@ -28,7 +28,7 @@ type photographed struct {
 // photographedBegins is the prefix that distinguishes a report with a photo from a table or GeoJSON.
 var photographedBegins = []byte(`{"report":`)
 
-// WithPhoto returns one message that holds both a photo and a report, as encoded by [Message].
+// WithPhoto returns one message that holds both a report and a photo. The report must have been encoded by [Message].
 func WithPhoto(report, photo []byte) []byte {
 	b, _ := json.Marshal(photographed{string(report), photo}) // cannot fail for a string and bytes
 	return b

@@ -16,8 +16,9 @@ import (
 // whole arc minute, Position is the centre of that area.
 type spot struct {
 	treaty.Position
-	widthMm      float64 // the step of the notation on the ground, such as a grid square; 0 if negligible
-	phoneSigmaMm int64   // the accuracy that a phone reported; 0 if none
+	// widthMm is the resolution of the notation on the ground, such as the side of a grid square, or 0 if negligible.
+	widthMm      float64
+	phoneSigmaMm int64 // the accuracy that a phone reported; 0 if none
 }
 
 // ParsePlace parses a position, written as "latitude,longitude" in decimal degrees or in another supported notation,
@@ -87,7 +88,8 @@ func spotAt(lat, lon string) (p spot, err error) {
 // minuteMm is the length of one arc minute of latitude on the ground, in millimetres.
 const minuteMm = 1_852_000
 
-// degreesE7 parses one coordinate into units of 1e-7 degree, without floating point. letters is "NS" or "EW".
+// degreesE7 parses one coordinate into units of 1e-7 degree, without floating point. `letters` holds the allowed
+// hemispheres: "NS" for a latitude, or "EW" for a longitude.
 func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 	text := strings.ToUpper(strings.TrimSpace(signs.Replace(s)))
 	if m := scientific.FindStringSubmatch(text); m != nil {
@@ -132,7 +134,7 @@ func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 }
 
 // sigmaMm returns the standard deviation of the position p. It is the accuracy that a phone reported, if there is one.
-// Otherwise it combines the argument own, the observer's uncertainty about the position, with the rounding error of the
+// Otherwise it combines two errors: `own`, the observer's uncertainty about the position, and the rounding error of the
 // notation, such as the size of a grid square.
 func (p spot) sigmaMm(own int64) int64 {
 	if p.phoneSigmaMm > 0 {

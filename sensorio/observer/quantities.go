@@ -80,7 +80,7 @@ func arc(hit [16]bool, s string) (*treaty.Angle, error) {
 		if !h {
 			continue
 		}
-		n := 0 // number of points, clockwise from i, needed to cover all named ones
+		n := 0 // number of compass points, clockwise from i, that cover all the points in the text
 		for k := range 16 {
 			if hit[(i+k)%16] {
 				n = k + 1
@@ -125,7 +125,8 @@ func plainNumber(s string) (float64, error) {
 // thousands matches a number such as 1.500 or 1,500, whose separator may mark either decimals or thousands.
 var thousands = regexp.MustCompile(`(^|[^0-9.,])[1-9][0-9]{0,2}[.,][0-9]{3}($|[^0-9.,])`)
 
-// rough is an approximate quantity: a range from lo to hi, its qualifiers, and the remaining text, such as a unit.
+// rough is an approximate quantity as a person wrote it: a range from lo to hi, qualifiers such as "about" or "at
+// least", and the remaining text, such as a unit.
 type rough struct {
 	lo, hi  float64
 	about   bool
@@ -134,8 +135,8 @@ type rough struct {
 	rest    string
 }
 
-// The list about holds the words that mark a number as approximate. The list least holds the words that mark it as a
-// lower bound.
+// `about` lists the words that mark a number as approximate. `least` lists the words that mark a number as a lower
+// bound.
 var (
 	about = []string{"approximately ", "approx. ", "approx ", "about ", "around ", "circa ", "ca. ", "c. ", "~"}
 	least = []string{"at least ", "no less than ", "not less than ", "more than ", "over ", ">=", "≥", ">"}

@@ -13,8 +13,8 @@ import (
 )
 
 // choices lists the allowed values of each structured (multiple-choice) column of a report, in the order in which the
-// web form offers them. Each language translates a value under the key report.COLUMN.VALUE. That translation is a
-// comma-separated list of terms, and a report may use any of them.
+// web form offers them. Each language's translation file has a value's labels under the key report.COLUMN.VALUE,
+// separated by commas. A report may use any of these labels in place of the value.
 var choices = map[string][]string{
 	"what": {
 		"explosion", "artillery", "mortar", "rockets", "tank", "missile", "machine_gun", "small_arms", "drone", "vehicle",
@@ -119,13 +119,14 @@ func statementOf(r row, bad func(column string, err error)) (s statement) {
 
 var modifiers = list(`a an the towed self propelled heavy light medium main battle stationary parked camouflaged mm`)
 
-// isModifier reports whether a word leaves a weapon's class as it is, as in "towed D-30 howitzer".
+// isModifier reports whether a word only qualifies a weapon without changing its type, as "towed" and "D-30" do in
+// "towed D-30 howitzer".
 func isModifier(w string) bool {
 	return modifiers[w] || len(w) == 1 || strings.ContainsAny(w, "0123456789")
 }
 
-// class returns the event class that the report's multiple-choice columns state. The result notFiring is true for a
-// heavy weapon that was seen but did not fire.
+// class returns the event class that the report's multiple-choice columns state. notFiring is true for a heavy weapon
+// that was seen but did not fire.
 func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 	class = subjects[s.what]
 	heavy, small := class.IsHeavyWeapon(), isFire(class)
@@ -152,7 +153,8 @@ func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 	return treaty.ClassExplosion, false
 }
 
-// Caps on the confidence of a report that its author rates as probable, and of one that is hearsay.
+// The highest confidence of a report that its author rates as probable, and the highest confidence of a report that is
+// hearsay.
 const probable, hearsay treaty.PPM = 600_000, 200_000
 
 // classify sets d's class from the report's multiple-choice columns, and reports whether the free-text remarks express

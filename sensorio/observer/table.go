@@ -148,9 +148,9 @@ func (c *rowCounter) isNumber(cell string) bool {
 	return is
 }
 
-// numberRows removes a first column headed "No." from the entries. Such a column could hold either row numbers or
-// counts of events, so a value that is not the row's number makes the row an error. The value 1 is always accepted,
-// because a report without a count also means one event.
+// numberRows removes a first column headed "No." from the given rows. Such a column could hold either row numbers or
+// counts of events. A row whose value differs from its row number is therefore ambiguous, and becomes an error. The
+// value 1 is always accepted, because a report without a count also means one event.
 func numberRows(all []entry) []entry {
 	var c rowCounter
 	for i := range all {

@@ -30,7 +30,7 @@ func day(s string) (time.Time, error) {
 		s)
 }
 
-// clock parses a time of day. width is its resolution: a minute or a second.
+// clock parses a time of day. `width` is the resolution of the text: a minute or a second.
 func clock(s string) (at, width time.Duration, err error) {
 	if len(s) == 3 && strings.Trim(s, "0123456789") == "" {
 		s = "0" + s // spreadsheets drop the leading zero of 0925
@@ -76,8 +76,8 @@ func splitDateTime(s string) (date, hours string, iso bool) {
 // midnight matches the dummy time that programs append to a plain date.
 var midnight = regexp.MustCompile(`^00:00(:00(\.0+)?)?(Z|[+-]\d\d(:?\d\d)?)?$`)
 
-// moment returns the date and the time of day of a row. Programs often add a date to a time cell, or midnight to a date
-// cell. It is an error if the row has two different dates or times.
+// moment returns the date and the time of day of a row. It allows for programs that add a date to a time cell, or the
+// time 00:00 to a date cell. It returns an error if the row has two different dates or times.
 func (r row) moment() (date, hours string, iso bool, err error) {
 	for _, column := range []string{"date", "time", "datetime"} {
 		d, h, t := splitDateTime(r[column])
@@ -124,7 +124,7 @@ func sameHours(a, b string) bool {
 	return a == b || err1 == nil && err2 == nil && one == other
 }
 
-// A span is a parsed time of day, or an interval of times. offset is its UTC offset, or "" if it states none.
+// A span is a parsed time of day, or an interval of times. `offset` is its UTC offset, or "" if the text states none.
 type span struct {
 	begin, width time.Duration
 	end          time.Duration // the end of an interval, as written
@@ -133,8 +133,8 @@ type span struct {
 	local        string // the original text without the offset
 }
 
-// hoursOf parses a time of day or an interval. The argument off is the UTC offset that applies if the text has none, or
-// "" if that offset is unknown.
+// hoursOf parses a time of day or an interval. `off` is the UTC offset that applies if the text has none, or "" if that
+// offset is unknown.
 func hoursOf(hours, off string, iso bool) (s span, err error) {
 	hours = dashes.Replace(hours)
 	for _, end := range []string{"Z", "UTC"} {
@@ -145,7 +145,8 @@ func hoursOf(hours, off string, iso bool) (s span, err error) {
 	if at := strings.LastIndex(hours, "+"); at > 0 {
 		hours, s.offset = strings.TrimSpace(hours[:at]), hours[at:]
 	}
-	// In ISO 8601, or after an interval, a hyphen can only begin a negative offset.
+	// A hyphen usually separates the two ends of an interval. In an ISO 8601 time, or after a complete interval, it can
+	// only begin a negative UTC offset.
 	if at := strings.LastIndex(hours, "-"); at > 0 && (iso || strings.ContainsAny(hours[:at], "-–")) {
 		hours, s.offset = strings.TrimSpace(hours[:at]), hours[at:]
 	}
@@ -201,7 +202,8 @@ func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 }
 
 // zoneOf returns the time zone of a row's time. It uses the UTC offset written with the time, or the row's cell in the
-// column "offset", or else the configuration. It returns an error if the row has both offsets and they differ.
+// column "offset", or else the configuration. It returns an error if the time and the column both state an offset, and
+// the two differ.
 func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 	if stated == "" || column == "" {
 		if stated+column == "" {
@@ -221,8 +223,8 @@ func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 		fmt.Errorf("the time has the offset %s, and the column offset %s: take the wrong one out", stated, column)
 }
 
-// eventTime converts a date and a time of day or interval s to a time with its uncertainty. It also returns the UTC
-// offset used. The argument watch is the standard deviation of the observer's watch.
+// eventTime converts a date and s, which is a time of day or an interval, to a time with its uncertainty. It also
+// returns the UTC offset used. `watch` is the standard deviation of the error of the observer's watch.
 //
 // An event must precede its report, so any part of s after the report's arrival is cut off. If s starts after the
 // arrival by less than the watch's error, the event is dated at the arrival.

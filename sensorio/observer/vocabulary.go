@@ -10,9 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// A class that says that a weapon was fired at a place, such as LAUNCH, accuses the party that holds that ground. A
-// report therefore gets such a class only if every word of its description is on the lists below. For other classes,
-// only the words next to the event's name must be listed, so that "water tank" is not taken for a vehicle.
+// An event class such as LAUNCH says that a weapon was fired at a place, and so accuses the party that holds that
+// ground. A report therefore gets such a class only if every word of its description is on the lists below. For other
+// classes, only the words next to the event's name must be listed, so that "water tank" is not taken for a vehicle.
 
 // list splits a string at white space, and returns the set of its words.
 func list(words string) map[string]bool {
@@ -40,8 +40,8 @@ var (
 		exchange total minimum maximum rumble echo concentration battery direction area side line position post
 		checkpoint village town city outskirts road bridge river hill ridge forest wood tree treeline field farm mill
 		church school station tower trench our us horizon sky air house building`)
-	// links are words such as "from" and "near" that separate an event's name and its adjectives from the rest of a
-	// sentence.
+	// `links` holds linking words, such as "from" and "near", that separate an event's name and its adjectives from the
+	// rest of a sentence.
 	links = list(`from to in into on onto at near towards toward over under above below behind beyond between inside
 		outside across along through with and then after during as by against heard hear hearing saw see seen spotted
 		observed noticed noted recorded detected found filmed assessed located coming came went crossing crossed moved
@@ -63,9 +63,9 @@ var (
 	compass = regexp.MustCompile(`^(?:(?:north|south|east|west)+(?:ern|wards?)?|[nsew]{2,3})$`)
 	// placeName matches capitalised words after a preposition of place.
 	placeName = regexp.MustCompile(`\b(near|at|in|of|from|towards?|behind|beyond|over)(?: \p{Lu}[\p{Ll}'-]+)+`)
-	// unplain matches wording that may not be a plain report of fire, even though each word is acceptable on its own:
-	// symbols, odds such as "50-50", "was shot", "shots of the" (meaning photos), future events, and the observations
-	// of other posts.
+	// unplain matches wording that may mean something other than observed fire, even though each word is acceptable on
+	// its own: symbols, odds such as "50-50", "was shot", "shots of the" (meaning photos), future events, and the
+	// observations of other posts.
 	unplain = regexp.MustCompile(`[^\pL\pN\s,;:.()!°–-]|^0 |\b(?:50.50|(?:was|were|been|is|are) shot|shots? of the|` +
 		`to (?:launch|fire)|next launch|in \w+ minutes?|(?:an)?other post)\b`)
 )
@@ -118,8 +118,8 @@ func isFire(c treaty.EventClass) bool {
 	return c == treaty.ClassLaunch || c == treaty.ClassShot || c == treaty.ClassBurst || c == treaty.ClassMuzzleFlash
 }
 
-// endsIn reports which ends of a shot a description names: the firing, the impact, or both. Negated phrases, such as
-// "no launch", do not count.
+// endsIn reports whether the phrases found in a description name the firing of a weapon, and whether they name an
+// impact. Negated phrases, such as "no launch", do not count.
 func endsIn(mentions []mention) (fire, impact bool) {
 	for _, m := range mentions {
 		fire = fire || !m.denied && isFire(classes[m.rank].class)
@@ -140,9 +140,9 @@ func affirmed(text string) string {
 	}), ",")
 }
 
-// altered reports whether the context may change the meaning of the phrase m, as "water" does for "tank". The argument
-// inPeace says that the description suggests a peaceful cause or an old event. The argument wrecked says that it
-// suggests a wreck or a dummy.
+// altered reports whether the context may change the meaning of the phrase m, as "water" does for "tank". inPeace is
+// true if the description suggests a peaceful cause or an old event. `wrecked` is true if the description suggests a
+// wreck or a dummy.
 func (m *mention) altered(inPeace, wrecked bool) bool {
 	switch class := classes[m.rank].class; {
 	case class == treaty.ClassUAV || class == treaty.ClassPerson || class == treaty.ClassUndetermined:

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// workbook reads the reports in an XLSX file, from every sheet that has the columns of a report. It calls the function
-// skip for each other sheet that is not empty.
+// workbook reads the reports in an XLSX file, from every sheet that has the columns of a report. It calls `skip` for
+// each other sheet that is not empty.
 func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err error) {
 	strikes, err := checkLimits(b)
 	if err != nil {

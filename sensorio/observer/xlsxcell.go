@@ -35,7 +35,7 @@ func (s sheet) text(cell, column string) (string, error) {
 	v, notNumber := strconv.ParseFloat(raw, 64)
 	if kind == excelize.CellTypeDate {
 		if v, notNumber = s.serial(raw); notNumber != nil {
-			return raw, nil // such as a time with a UTC offset, which the caller parses from its text
+			return raw, nil // the cell may be a time with a UTC offset; the caller parses that as text
 		}
 	}
 	switch {
@@ -81,7 +81,8 @@ func (s sheet) text(cell, column string) (string, error) {
 
 const dayForm = "2006-01-02"
 
-// serial converts an ISO 8601 date or time, as Strict Open XML stores it, to a spreadsheet's serial number.
+// serial converts an ISO 8601 date or time, as Strict Open XML stores it, to the number of days by which spreadsheets
+// normally represent it (a serial number).
 func (s sheet) serial(text string) (float64, error) {
 	first := time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
 	if s.date1904 {
@@ -107,7 +108,8 @@ var (
 	notFormat   = regexp.MustCompile(`"[^"]*"|\\.|_.|\[(?i:[^hms\]][^\]]*)\]`)
 )
 
-// dateCodes returns the date and time codes of a cell's format in lower case, or "" for a plain number.
+// dateCodes returns the letters of a cell's number format that stand for parts of a date or time, in lower case, such
+// as "dmy". It returns "" if the cell is formatted as a plain number.
 func (s sheet) dateCodes(cell string) (string, error) {
 	style, err := s.style(cell)
 	if err != nil || style == nil {

@@ -28,7 +28,7 @@ func (r Rows) Check() error {
 // strike is the name of the XML element that marks a font as struck out.
 var strike = []byte("strike")
 
-// canStrike reports whether anything in a part of a workbook may be struck out.
+// canStrike reports whether one of the XML files (parts) inside a workbook may contain struck-out text.
 func canStrike(part []byte) bool { return bytes.Contains(part, strike) }
 
 // skipHidden reports whether the 1-based row is hidden and is to be skipped. It returns an error for a hidden row if no

@@ -19,7 +19,7 @@ import (
 // otherwise exhaust the memory: it trusts the sizes that a zip file declares, and allocates even the empty cells before
 // the last cell of each row.
 const (
-	maxUnpacked = 16 << 20 // all parts together: 4,096 rows of 2 KiB, and pictures
+	maxUnpacked = 16 << 20 // all files in the zip archive together: 4,096 rows of 2 KiB, and pictures
 	maxElements = 400_000
 	maxParts    = 256
 	maxRow      = 16_384
@@ -27,8 +27,8 @@ const (
 	maxCells    = 200_000 // per sheet, counting the empty cells before the last cell of each row
 )
 
-// checkLimits rejects a workbook that would need far more memory than a list of reports should. The result strikes
-// reports whether the workbook may contain struck-out text.
+// checkLimits rejects a workbook that would need far more memory than a list of reports should. `strikes` is true if
+// the workbook may contain struck-out text.
 func checkLimits(b []byte) (strikes bool, err error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
