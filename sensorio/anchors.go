@@ -24,8 +24,9 @@ const (
 	// understate their error near buildings.
 	jitterSigmas, minJumpM = 4, 50
 	// These limits decide whether a sensor that could be on a vehicle or aircraft, such as a camera, is fixed or
-	// mobile. It is fixed once it has stood still for settleAfter. It is mobile if it moves travelMoves times before
-	// that, or if it leaves its fixed position and climbs at least takeOffMm.
+	// mobile. The sensor is fixed once it has stood still for settleAfter. It is mobile if it changes position
+	// travelMoves times before it counts as fixed. A fixed sensor becomes mobile if it leaves its position and climbs
+	// at least takeOffMm.
 	settleAfter, travelMoves, takeOffMm = time.Minute, 3, 50_000
 	// maxAnchors bounds the number of stored reference positions (anchors). Beyond that number, the sensors that have
 	// been silent longest lose their anchors.
@@ -49,13 +50,14 @@ func (e placeError) Unwrap() error { return e.error }
 // anchor for each mode, such as REAL and EXERCISE, so that an exercise cannot set the position of a real sensor.
 type anchor struct {
 	Pose treaty.Pose `json:"pose"`
-	// Since is the time at which the sensor reached Pose, by the sensor's own clock. Changed is the arrival time of the
-	// message that last changed the anchor. Heard is the arrival time of the sensor's latest message.
-	Since   treaty.Time `json:"since"`
+	// Since is the time at which the sensor reached the position in `Pose`, by the sensor's own clock.
+	Since treaty.Time `json:"since"`
+	// Changed is the arrival time of the message that last changed the anchor.
 	Changed treaty.Time `json:"changed"`
-	Heard   treaty.Time `json:"heard"`
-	Fixed   bool        `json:"fixed,omitempty"`
-	Moves   int         `json:"moves,omitempty"`
+	// Heard is the arrival time of the sensor's latest message.
+	Heard treaty.Time `json:"heard"`
+	Fixed bool        `json:"fixed,omitempty"`
+	Moves int         `json:"moves,omitempty"`
 }
 
 // anchors holds the reference positions of a node's sensors. mu guards all fields.
@@ -67,8 +69,8 @@ type anchors struct {
 }
 
 // admit is like decodeAndCheck, but also drops a detection if its sensor has jumped away from its reference position
-// (anchor). It updates the anchors only if learn is set. Only the goroutine that decodes the raw log sets learn, so
-// that the anchors depend only on the order of that log.
+// (anchor). It updates the anchors only if `learn` is true. Only the goroutine that decodes the raw log passes true, so
+// that the anchors depend only on the order of the stored messages.
 func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection, error) {
 	ds, err := decodeAndCheck(c, in.cfg.MaxClockError, r)
 	errs := []error{err}
@@ -112,8 +114,8 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 		next = anchor{Pose: surveyed, Heard: old.Heard, Fixed: true}
 	case !known || isSurveyed && d.Pose == surveyed && old.Fixed && !positionsAgree(old.Pose, surveyed):
 		next = anchor{Pose: d.Pose, Since: d.Time.Value, Changed: recv, Fixed: !canBeMobile(d.Modality)}
-	// The message is older than the anchor's last change, so it is being reread after a restart. It was accepted the
-	// first time.
+	// The message arrived before the sensor's reference position last changed, so the message is being reread after a
+	// restart. Its position was accepted the first time, and is not checked again.
 	case canBeMobile(d.Modality) && recv < old.Changed:
 		return nil
 	}
@@ -154,7 +156,8 @@ func (a *anchor) follow(d *treaty.Detection, recv treaty.Time) bool {
 	return true
 }
 
-// positionsAgree reports whether the horizontal distance between a and b is within their tolerance.
+// positionsAgree reports whether a and b are horizontally close enough to be the same position, given their
+// uncertainties.
 func positionsAgree(a, b treaty.Pose) bool {
 	limit := max(minJumpM, jitterSigmas*math.Hypot(float64(a.SigmaMm), float64(b.SigmaMm))/1000)
 	return a.Position == b.Position || inventory.Apart(a.Position, b.Position) <= limit
@@ -166,9 +169,9 @@ func canBeMobile(m treaty.Modality) bool {
 		m == treaty.ModalityPassiveRF
 }
 
-// needsAnchor reports whether d's position must be checked for jumps, because it may come from a fixed sensor's
-// satellite receiver, which can be spoofed. Simulations and recordings are exempt: they have no receiver, and reuse a
-// sensor's name at different positions.
+// needsAnchor reports whether d's position must be compared with its sensor's reference position (anchor). The check is
+// for positions that may come from a fixed sensor's satellite receiver, which can be spoofed. Simulations and
+// recordings are exempt: they have no receiver, and reuse a sensor's name at different positions.
 func (c *SourceConfig) needsAnchor(d *treaty.Detection) bool {
 	return !c.Unanchored && !c.Replay && d.Mode != treaty.ModeSimulated && d.Mode != treaty.ModeReplay &&
 		d.Gap == nil && d.Human == nil && d.Modality != treaty.ModalityHuman && d.Modality != treaty.ModalitySatellite
@@ -188,7 +191,8 @@ func (a *anchors) forgetSilent() {
 	}
 }
 
-// moved returns the sensors whose position was refused within reportMovedFor, sorted.
+// moved returns, in sorted order, the sensors that have recently (within reportMovedFor) reported a position that was
+// refused.
 func (a *anchors) moved(now treaty.Time) []treaty.SensorID {
 	a.mu.Lock()
 	defer a.mu.Unlock()

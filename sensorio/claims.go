@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// Any sender can write any sensor's name into a message. The configuration therefore lists, for each source or for each
-// of its senders (peers), the sensors for which it may report. No sensor may be listed twice. Without these lists, the
-// holder of any credential could impersonate every sensor of the nation unnoticed. A listed name that ends in "*"
-// matches every name with that prefix.
+// Any sender can write any sensor's name into a message. The configuration therefore lists the sensors for which each
+// source, or each of its senders (peers), may report. No sensor may be listed twice. Without these lists, the holder of
+// any credential could impersonate every sensor of the nation unnoticed. A listed name that ends in "*" matches every
+// name with that prefix.
 
 // A Binding lists the sensors for which one sender (peer) of a source may report.
 type Binding struct {
@@ -41,7 +41,7 @@ func (c *SourceConfig) claims() (out []claim) {
 	return out
 }
 
-// claimant describes the source or peer that holds the claim, for error messages.
+// claimant returns a description, for error messages, of the source or sender that may report for c's sensor.
 func (c claim) claimant() string {
 	if c.peer == "" {
 		return fmt.Sprintf("source %q", c.source)
@@ -66,7 +66,7 @@ func overlap(a, b treaty.SensorID) bool {
 // thousands of names, and every detection is checked.
 type claims struct {
 	exact    map[treaty.SensorID]claim
-	prefixes []claim // claims whose name ends in "*"
+	prefixes []claim // entries whose sensor name ends in "*"
 }
 
 func (cs *claims) add(c claim) {
@@ -95,7 +95,8 @@ func (cs *claims) find(s treaty.SensorID) (claim, bool) {
 	return claim{}, false
 }
 
-// CheckClaims returns an error for every sensor that is claimed by two sources, or by two peers of one source.
+// CheckClaims returns an error for every sensor that the configuration assigns to two sources, or to two senders of one
+// source.
 func CheckClaims(sources []SourceConfig) error {
 	var before claims
 	var errs []error
@@ -128,8 +129,8 @@ func CheckClaims(sources []SourceConfig) error {
 	return errors.Join(errs...)
 }
 
-// bindClaims gives each source an index of the sensors that all sources list. A source that lists no sensors needs the
-// index to refuse the sensors of other sources.
+// bindClaims gives every source a shared index of which source may report for which sensor. A source without a list of
+// its own sensors needs the index to refuse the sensors that belong to other sources.
 func bindClaims(sources []SourceConfig) {
 	all := new(claims)
 	for i := range sources {

@@ -11,9 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// Clock is the sensor clock, on which ingest times, windows and deadlines run. In production it shows real time. A demo
-// or a replay runs it faster, and may change its speed with Then or SetSpeed, while Raft and finality stay on real
-// time. It is safe for concurrent use. It relies only on package time, so it also works in a testing/synctest bubble.
+// Clock is the sensor clock, which times the arrival of messages, the sealing windows and deadlines. In production it
+// shows real time. A demo or a replay runs it faster, and may change its speed with [Clock.Then] or [Clock.SetSpeed],
+// while Raft and finality stay on real time. A Clock is safe for concurrent use. It relies only on the standard package
+// time, so it also works in a testing/synctest bubble.
 type Clock struct {
 	realBase time.Time
 	base     treaty.Time
@@ -29,8 +30,8 @@ const MaxSpeed = 1000
 // RealClock returns a Clock that follows the system clock, including any steps made by NTP.
 func RealClock() *Clock { return new(Clock) }
 
-// NewClock returns a clock that shows base at the real time realBase, and from then on runs speed times as fast as real
-// time. Processes that pass the same arguments agree on the time.
+// NewClock returns a clock that shows the time `base` at the real time realBase, and from then on runs `speed` times as
+// fast as real time. Processes that pass the same arguments agree on the time.
 func NewClock(realBase time.Time, base treaty.Time, speed float64) (*Clock, error) {
 	var errs []error
 	if !(speed > 0 && speed <= MaxSpeed) {
@@ -64,9 +65,9 @@ func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 
 // SetSpeed changes the speed of c from now on, and cancels any change scheduled with [Clock.Then].
 //
-// A running SleepUntil never returns early because the clock slows down, but it may return late if the clock speeds up.
-// On the first call of SetSpeed, a sleeper still sleeps for the real time that it had computed. On later calls, it is
-// late by at most maxSleep.
+// A goroutine that is waiting in SleepUntil never wakes early if the clock slows down, but may wake late if the clock
+// speeds up. If the goroutine went to sleep before the first call of SetSpeed, it sleeps as long as the old speed
+// required. Otherwise it wakes at most maxSleep late.
 func (c *Clock) SetSpeed(speed float64) error {
 	now := time.Now()
 	next, err := NewClock(now, c.At(now), speed)
@@ -137,14 +138,14 @@ func (c *Clock) Until(t treaty.Time) time.Duration {
 	if d <= 0 {
 		return 0
 	}
-	// One nanosecond more, so that rounding never wakes a sleeper before its time.
+	// Add one nanosecond, so that rounding never makes a caller that sleeps for this duration wake before t.
 	return c.Real(d) + 1
 }
 
-// AfterFunc calls f in its own goroutine after d of sensor time.
+// AfterFunc calls f in its own goroutine once the duration d has passed on this clock.
 func (c *Clock) AfterFunc(d time.Duration, f func()) *time.Timer { return time.AfterFunc(c.Real(d), f) }
 
-// NewTimer returns a timer that fires after d of sensor time.
+// NewTimer returns a timer that fires once the duration d has passed on this clock.
 func (c *Clock) NewTimer(d time.Duration) *time.Timer { return time.NewTimer(c.Real(d)) }
 
 // SleepUntil blocks until the clock shows t or ctx is done, and returns ctx.Err().

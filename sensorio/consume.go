@@ -26,7 +26,7 @@ func (in *Intake) consume(ctx context.Context) error {
 	thin := newThinner(in)
 	var batch []treaty.Detection
 	var newest treaty.Time
-	var began time.Time // when the first detection was added to batch
+	var began time.Time // when the first detection was added to `batch`
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
@@ -64,8 +64,8 @@ func (in *Intake) consume(ctx context.Context) error {
 		delete(deadLettered, e.Position)
 		ds, out := in.processMessage(e, old, hasLetter, done)
 		if out.letter != nil {
-			// Store the dead letter first. Once the raw log's checkpoint has passed this message, a restart would not
-			// create the dead letter again.
+			// Store the dead letter before the message is marked as processed. A restart does not process a marked
+			// message again, so a crash between the two steps would otherwise lose the dead letter.
 			if err := in.cfg.RawLog.Dead(*out.letter); err != nil {
 				return err
 			}
@@ -96,12 +96,12 @@ const maxHandover = 256
 // messages keep arriving.
 const maxHandoverDelay = 100 * time.Millisecond
 
-// saveEvery is the number of bytes of the raw log after which its checkpoint (the position at which a restart resumes)
-// is saved even though nothing was sealed. This matters when many messages yield no detections.
+// saveEvery is the number of bytes of the raw log that may be processed before the position at which a restart resumes
+// is saved, even though nothing was sealed. This matters when many messages yield no detections.
 const saveEvery = 4 << 20
 
 // throttle blocks while too many detections are unsealed. After a long run of messages without detections, it also
-// saves the raw log's checkpoint, so that a restart need not read them again.
+// saves the position at which a restart resumes, so that those messages need not be read again.
 func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 	for {
 		in.mu.Lock()
@@ -127,17 +127,17 @@ func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 
 // outcome is the result of processing one message.
 type outcome struct {
-	// waiting holds the ids of the message's detections that still have to be sealed. alreadySealed holds the ids of
-	// those that were sealed before a crash.
+	// `waiting` holds the ids of the message's detections that still have to be sealed. alreadySealed holds the ids of
+	// its detections that were sealed before a crash.
 	waiting, alreadySealed []treaty.Hash
 	letter                 *rawlog.Letter
 }
 
 // processMessage decodes and checks one message, and returns the detections to seal.
 //
-// old means that the message was completely processed before a restart, and is reread only to rebuild the duplicate
-// filter. hasLetter means that an earlier run stored the message as a dead letter. The argument kept then lists the
-// detections that the earlier run could decode, and only those are used.
+// If `old` is true, the message was completely processed before a restart, and is reread only to rebuild the duplicate
+// filter. If hasLetter is true, an earlier run stored the message as a dead letter. In that case `kept` lists the
+// detections that the earlier run could decode, and only those detections are used.
 func (in *Intake) processMessage(
 	e rawlog.Entry, old, hasLetter bool, kept []treaty.Hash,
 ) (ds []treaty.Detection, done outcome) {
@@ -152,7 +152,8 @@ func (in *Intake) processMessage(
 	}
 	if hasLetter {
 		good = slices.DeleteFunc(good, func(d treaty.Detection) bool {
-			// Dead letters from older versions list detections by idOf instead of doneKey.
+			// A dead letter identifies its decoded detections by doneKey, but older versions of the program used idOf.
+			// Accept both.
 			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d))
 		})
 	}
@@ -253,16 +254,17 @@ func (in *Intake) advance(e rawlog.Entry, old bool, done outcome) {
 			}
 		}
 	}
-	// Expire old entries even if this message had no detections. The raw log cannot delete a message while the
-	// duplicate filter still refers to it.
+	// Expire the duplicate filter's old entries even if this message had no detections. The raw log cannot delete a
+	// message while the filter still refers to it.
 	in.dedupe.forget(e.Raw.Recv)
 	if !old {
 		in.track.track(e.Position, e.End, done.waiting, done.alreadySealed)
 	}
 	if in.consumed >= in.caughtUp {
 		in.track.recovering = false
-		// Recovery is over, so the set of detections sealed before the crash is no longer needed. Each of them has been
-		// reread, or lies before the position at which reading resumed.
+		// All messages from before the restart have now been reread, so the set of detections that were sealed before
+		// the crash is no longer needed. Each such detection has been seen again, or came from a message before the
+		// position at which reading resumed.
 		clear(in.track.done)
 	}
 	in.metrics.pending.Set(float64(in.track.pending()))

@@ -20,9 +20,9 @@ type Piece struct {
 	Bytes []byte
 	// Read is the number of bytes of the file that have been consumed so far.
 	Read int64
-	// Time is the capture time of the message, or 0 if the recording has none. The commands `sensor inspect` and
-	// `sensor replay` use it as the arrival time. Formats that state only a time of day take their date from the
-	// arrival time.
+	// Time is the time at which the message was captured, or 0 if the recording has no timestamps. The commands `sensor
+	// inspect` and `sensor replay` use it as the message's arrival time. A message that states only a time of day takes
+	// its date from that arrival time.
 	Time treaty.Time
 	// MediaType, if not empty, overrides the format's media type. A Cutter sets it when it has added context from
 	// earlier messages to this message.
@@ -41,7 +41,7 @@ type Cutter interface {
 type LineCutter struct {
 	// Limit bounds a line, in bytes.
 	Limit int
-	// Header treats the first line as a table's header. Each message is then the header, a newline and one row.
+	// Header, if true, makes the first line a table's header. Each message is then the header, a newline and one row.
 	Header bool
 	// Quoted allows newlines inside quotation marks, as in RFC 4180.
 	Quoted bool
@@ -52,13 +52,13 @@ type LineCutter struct {
 	read   int64
 }
 
-// NewLineCutter returns a LineCutter that reads r with the exported fields of settings.
+// NewLineCutter returns a LineCutter that reads r. It takes its options from the exported fields of `settings`.
 func NewLineCutter(r io.Reader, settings LineCutter) *LineCutter {
 	settings.r = bufio.NewReaderSize(textio.NewReader(r), 64<<10)
 	return &settings
 }
 
-// Next returns the next line, preceded by the header if Header is set.
+// Next returns the next line. If c.Header is true, the table's header line is put before it.
 func (c *LineCutter) Next() (Piece, error) {
 	for {
 		first := c.line + 1

@@ -32,10 +32,10 @@ type DeadLetters struct {
 // MaxListed bounds the dead letters in one response, and so its size to a few MB of JSON.
 const MaxListed = 500
 
-// maxExcerpt bounds an excerpt, in bytes of the message.
+// maxExcerpt bounds the number of bytes of a message that DeadLetter.Excerpt shows.
 const maxExcerpt = 200
 
-// appendBounded appends v to list, and drops the oldest element if list already has MaxListed.
+// appendBounded appends v to the list, and drops the oldest element if the list already has MaxListed elements.
 func appendBounded[T any](list []T, v T) []T {
 	if len(list) == MaxListed {
 		copy(list, list[1:])
@@ -90,7 +90,7 @@ func excerpt(r *Raw) string {
 	return strings.ToValidUTF8(text, "\uFFFD")
 }
 
-// Redriven is the result of Redrive.
+// Redriven is the result of [Intake.Redrive], which decodes all dead letters again.
 type Redriven struct {
 	Letters int `json:"letters"` // dead letters examined
 	Again   int `json:"again"`   // dead letters that now decode, and were put back into the raw log
@@ -104,9 +104,9 @@ type Redone struct {
 	Again bool `json:"again"`
 }
 
-// Redrive decodes every dead letter again with the current configuration, and appends the messages that now pass to the
-// raw log. Run processes these messages as usual, but skips any detections that it accepted from them the first time.
-// Redrive may be called while Run is running; otherwise the next Run processes the messages.
+// Redrive decodes every dead letter again with the current configuration. Each message that now passes the checks is
+// appended to the raw log. [Intake.Run] processes such a message as usual, but skips any detections that were already
+// accepted from it the first time. Redrive may be called during Run; otherwise the next Run processes the messages.
 func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 	in.redrive.Lock()
 	defer in.redrive.Unlock()

@@ -12,9 +12,9 @@ import (
 // take 5 MiB, and decoding them again at startup takes about a second.
 const maxRecent = 1 << 16
 
-// restartGap lets the duplicate filter allow for a sensor that restarts and reuses its ids. Two sound arrivals or
-// status reports with the same id are distinct if their times differ by more than restartGap. No sensor restarts in
-// less time, and none corrects a timestamp by more.
+// restartGap lets the duplicate filter allow for a sensor that restarts and reuses the ids of its detections. Two wave
+// arrivals, or two status reports, with the same id count as distinct if their times differ by more than restartGap.
+// The value assumes that a sensor needs longer than this to restart, and never corrects a resent timestamp by more.
 const restartGap = 10 * time.Second
 
 // dedupe is the duplicate filter: it recognises a detection that arrives again within a set time. Its state depends
@@ -22,8 +22,9 @@ const restartGap = 10 * time.Second
 type dedupe struct {
 	window time.Duration
 	seen   map[treaty.Hash][]treaty.Time // measurement times for each key, in order of arrival
-	order  []recent                      // in the order of the raw log; entries before head have expired
-	head   int
+	// order lists the detections in the order of the raw log. The entries before the index `head` have expired.
+	order []recent
+	head  int
 }
 
 type recent struct {
@@ -36,8 +37,8 @@ func newDedupe(window time.Duration) *dedupe {
 	return &dedupe{window: window, seen: map[treaty.Hash][]treaty.Time{}}
 }
 
-// keyOf returns the key under which two detections are duplicates: the sensor's own id for the detection if there is
-// one, and otherwise a hash of its content without the digest of the raw message.
+// keyOf returns the key by which the duplicate filter recognises d. The key is derived from the id that the sensor gave
+// the detection, if there is one. Otherwise it is a hash of d's content, without the digest of the raw message.
 func keyOf(d *treaty.Detection) treaty.Hash {
 	if d.NativeID != "" {
 		return treaty.HashOf([]byte("native\x00" + string(d.Sensor) + "\x00" + d.NativeID))
@@ -47,12 +48,12 @@ func keyOf(d *treaty.Detection) treaty.Hash {
 	return idOf(&c)
 }
 
-// idOf returns an id for d that ignores two differences that do not make it another detection:
+// idOf returns an id for d that ignores two differences that do not make d another detection:
 //
-//   - It omits Originals, the values as the sender wrote them. A report thus keeps its id if it is spelled differently
-//     ("SE", "south-east"), or if a newer decoder keeps more of these values.
-//   - It replaces a class that rules 0 and 1 lack with the nearest class that they have, because a node under those
-//     rules seals the detection with that class.
+//   - It omits d.Originals, the values as the sender wrote them. A report thus keeps its id if it is spelled
+//     differently ("SE", "south-east"), or if a newer decoder keeps more of these values.
+//   - It replaces an event class that protocol versions 0 and 1 do not define, such as AIRCRAFT, with its nearest
+//     equivalent. A node that runs those versions makes the same replacement when it seals the detection.
 func idOf(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Originals, c.Class = nil, d.Class.BeforeFlights()
@@ -88,7 +89,7 @@ func (u *dedupe) isDuplicate(d *treaty.Detection, recv treaty.Time, pos rawlog.P
 	return false
 }
 
-// oldest returns the raw log position of the oldest detection in the filter, or end if the filter is empty.
+// oldest returns the raw log position of the oldest detection in the filter, or `end` if the filter is empty.
 func (u *dedupe) oldest(end rawlog.Position) rawlog.Position {
 	if u.head < len(u.order) {
 		return u.order[u.head].pos

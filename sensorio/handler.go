@@ -35,11 +35,12 @@ func PushSource(id string) SourceConfig {
 
 // Answer is the JSON response to a POST of detection lines.
 type Answer struct {
-	// Lines is the number of lines that were stored durably. Accepted counts the lines that decode and pass the
-	// intake's checks, including duplicates, which are dropped later. DeadLetters counts the other lines, which must be
-	// corrected and resent.
-	Lines       int `json:"lines"`
-	Accepted    int `json:"accepted"`
+	// Lines is the number of lines that were stored durably.
+	Lines int `json:"lines"`
+	// Accepted counts the lines that decode and pass the intake's checks. It includes duplicates, which are dropped
+	// later.
+	Accepted int `json:"accepted"`
+	// DeadLetters counts the lines that were not accepted. They must be corrected and resent.
 	DeadLetters int `json:"dead_letters"`
 	// Late counts the accepted lines that arrived so long after their measurement that they have reduced weight as
 	// evidence, or none.
@@ -183,7 +184,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 	answer(w, http.StatusOK, a)
 }
 
-// splitLines returns the non-empty lines of body with their 1-based line numbers. The argument most limits their count.
+// splitLines returns up to `most` non-empty lines of the body, with their 1-based line numbers.
 func splitLines(body []byte, most int) (lines [][]byte, numbers []int) {
 	n := 0
 	for line := range bytes.Lines(body) {

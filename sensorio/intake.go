@@ -21,13 +21,14 @@ type IntakeConfig struct {
 	RawLog  *rawlog.Log
 	Clock   *Clock
 	Sources []SourceConfig
-	// Hand passes accepted detections to the sealer, in the order of the raw log. The exceptions are the radar plots of
-	// a fast-moving object and the reports of a weapon radar, which may be held back for some seconds. Hand blocks
-	// while the sealer is not ready. If it returns an error, the intake stops.
+	// Hand passes accepted detections to the sealer, in the order of the raw log. The radar measurements of a
+	// fast-moving object and the reports of a weapon radar may come out of order, because they can be held back for
+	// some seconds. Hand blocks while the sealer is not ready. If it returns an error, the intake stops.
 	Hand func(context.Context, []treaty.Detection) error
 	// MaxClockError is how far a detection's timestamp may lie after its arrival time. The default is 5 s.
 	MaxClockError time.Duration
-	// Dedupe is how long after its arrival a detection's duplicates are dropped. The default is 10 minutes.
+	// Dedupe is how long the intake remembers a detection after its arrival, in order to drop duplicates of it. The
+	// default is 10 minutes.
 	Dedupe time.Duration
 	// MaxPending bounds the detections that were passed to the sealer but are not yet sealed. The default is the
 	// capacity of four batches.
@@ -35,14 +36,14 @@ type IntakeConfig struct {
 	// MaxBacklog bounds the undecoded bytes in the raw log. Above this limit, all sources wait. A single source also
 	// waits if its own undecoded bytes exceed an eighth of the limit. The default is 64 MiB.
 	MaxBacklog int64
-	// Conceal, if not nil, transforms each detection before it is sealed. It must be deterministic. The function Hand
-	// and the method [Intake.Sealed] both receive the transformed detections.
+	// Conceal, if not nil, transforms each detection before it is sealed. It must be deterministic. Both
+	// [IntakeConfig.Hand] and [Intake.Sealed] receive the transformed detections.
 	Conceal func(treaty.Detection) treaty.Detection
-	// Accord, if not nil, supplies the accord's lines. Near those lines, the intake drops fewer plots when it thins out
-	// a radar track.
+	// Accord, if not nil, supplies the contact line and borders. The intake drops redundant measurements from radar
+	// tracks, but drops fewer near those lines.
 	Accord *treaty.Accord
-	// Extrapolate, if not nil, adds the missing origin and impact to a trajectory that was built from a weapon radar's
-	// plots. It must be deterministic.
+	// Extrapolate, if not nil, adds the missing launch and impact points to a trajectory that was built from a weapon
+	// radar's measurements. It must be deterministic.
 	Extrapolate func(*treaty.Detection)
 	// Positions, if not nil, stores the positions of fixed sensors across restarts.
 	Positions  PositionStore
@@ -109,18 +110,19 @@ type Intake struct {
 	inputs  []*input
 	anchors anchors
 
-	mu            sync.Mutex // guards the fields below
-	track         *tracker
-	dedupe        *dedupe
-	consumed      rawlog.Position
-	caughtUp      rawlog.Position // end of the raw log at startup; messages before it may have been decoded already
-	initialRecent rawlog.Position // Checkpoint.Recent at startup
+	mu       sync.Mutex // guards the fields below
+	track    *tracker
+	dedupe   *dedupe
+	consumed rawlog.Position
+	caughtUp rawlog.Position // end of the raw log at startup; messages before it may have been decoded already
+	// initialRecent is the position from which the raw log had to be reread at startup to rebuild the duplicate filter.
+	initialRecent rawlog.Position
 	// releasedTo is the position before which the raw log may delete messages, even if a restart would need them to
 	// rebuild the duplicate filter.
 	releasedTo rawlog.Position
-	progress   chan struct{} // closed and replaced when something was sealed or consumed
+	progress   chan struct{} // closed and replaced whenever a detection is sealed or a message is processed
 	saved      rawlog.Position
-	saving     sync.Mutex // serializes writes of the checkpoint
+	saving     sync.Mutex // serializes writes of the raw log's checkpoint file
 	redrive    sync.Mutex // serializes Redrive, which would otherwise append a dead letter twice
 
 	duplicates, deadLetters, accepted, thinned uint64
@@ -131,7 +133,9 @@ type input struct {
 	cfg   SourceConfig
 	queue *queue
 
-	undecodedBytes int64       // appended since startup and not yet decoded; guarded by Intake.mu
+	// undecodedBytes counts this source's bytes that were appended to the raw log since startup and are not yet
+	// decoded. Intake.mu guards it.
+	undecodedBytes int64
 	quota          unusedQuota // used only by the goroutine that decodes the raw log
 
 	mu        sync.Mutex
@@ -236,8 +240,9 @@ func acknowledge(ctx context.Context, it queued, err error) {
 	}
 }
 
-// Sealed tells the intake that the detections ds are in a batch that is stored together with its seal, so that they are
-// not sealed again after a restart. It syncs this fact to the raw log's checkpoint before it returns.
+// Sealed tells the intake that the detections ds have been sealed, and that their batch and seal are stored. Before it
+// returns, it records this durably in the raw log's checkpoint file, so that the detections are not sealed again after
+// a restart.
 //
 // A crash can occur between storing a batch and this call. At startup, the caller must therefore call Sealed with the
 // node's latest batch before it calls Run.
@@ -259,8 +264,8 @@ func (in *Intake) signal() {
 	in.progress = make(chan struct{})
 }
 
-// saveCheckpoint saves the raw log's checkpoint, which tells a restart which messages are already sealed. Unless the
-// argument always is true, it does so only if Checkpoint.Sealed has changed.
+// saveCheckpoint saves the raw log's checkpoint, which tells a restart which messages are already sealed. If `always`
+// is false, it saves only if the position up to which all messages are sealed has changed.
 func (in *Intake) saveCheckpoint(always bool) error {
 	in.saving.Lock()
 	defer in.saving.Unlock()

@@ -10,8 +10,8 @@ import (
 )
 
 // A Loss reports that messages never arrived. A source returns a Loss when it knows of lost messages, and the intake
-// creates one for a time without a connection (see Live). Sources whose senders resend unacknowledged messages have no
-// losses.
+// creates a Loss for a period in which the source was disconnected (see [Live]). Sources whose senders resend
+// unacknowledged messages have no losses.
 //
 // A Loss passes through the raw log like any other message. It decodes to one gap for each sensor in
 // SourceConfig.Stations. A gap is a detection that states that the sensor's input was lost for a time.
@@ -103,8 +103,8 @@ func (c *SourceConfig) gaps(r Raw) (out []treaty.Detection, err error) {
 	return out, nil
 }
 
-// peerFor returns a sender (peer) of this source that may report for the sensor s. Reports of lost messages have no
-// sender of their own, and use this one to pass the identity check.
+// peerFor returns a sender (peer) of this source that may report for the sensor s. A report of lost messages has no
+// sender of its own, so it uses the returned sender to pass the check of who may report for s.
 func (c *SourceConfig) peerFor(s treaty.SensorID) string {
 	if c.all != nil {
 		if m, ok := c.all.find(s); ok && m.source == c.ID {

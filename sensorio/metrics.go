@@ -89,7 +89,7 @@ func (m *metrics) sensor(id treaty.SensorID) string {
 	return string(id)
 }
 
-// accepted counts a detection that goes to the sealer.
+// accepted updates the metrics for a detection that passed the intake's checks.
 func (m *metrics) accepted(source string, recv treaty.Time, d *treaty.Detection) {
 	m.detections.WithLabelValues(source, d.Modality.String()).Inc()
 	label := m.sensor(d.Sensor)

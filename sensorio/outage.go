@@ -10,14 +10,13 @@ import (
 	"truceline/treaty"
 )
 
-// Live describes a transport whose senders do not wait for it, so that their messages are lost while it is
-// disconnected. That silence must not be mistaken for an absence of fire. The intake therefore records a Loss that
-// starts at the last message received. It does so periodically during the outage, and once more when the connection is
-// back.
+// Live describes a transport whose senders keep sending while it is disconnected, so that their messages are lost. The
+// resulting silence must not be mistaken for an absence of fire. The intake therefore records a Loss that starts at the
+// last message received. It does so periodically during the outage, and once more when the connection is back.
 type Live struct {
 	// Resumed reports, after Connect, whether everything sent since the previous connection will still be delivered. If
-	// so, an outage is recorded only if it delayed the messages too long for them to be judged. If Resumed is nil,
-	// messages sent during an outage are always lost.
+	// so, an outage is recorded only if it lasted so long that the delayed messages are too late to be judged. If
+	// Resumed is nil, messages sent during an outage are always lost.
 	Resumed func() bool
 	// Memory is the path of a file from which a restarted node learns how long it was down. The file's modification
 	// time is set to a watermark: the time, on the sensor clock, up to which every message is either stored or reported
@@ -28,14 +27,14 @@ type Live struct {
 const (
 	causeOutage = "nobody listened"
 	// outageTick is the interval between checks for an outage. An outage is reported at once, and then after 20 s, 40 s
-	// and every minute, even if the connection flaps. The reports are spaced out because they are detections too: they
-	// use up the limited number of a nation's detections that are judged in each 20 s.
+	// and every minute, even if the connection flaps. The reports are spaced out because each is itself a detection.
+	// Only a limited number of a nation's detections are judged in each 20 s, and the reports count towards that limit.
 	outageTick          = 2 * time.Second
 	firstOutageInterval = 20 * time.Second
 	// maxOutageInterval is the longest interval between two reports of an outage. It also bounds the period that the
-	// newest report covers. Judging selects these reports by their start time and looks back little more than two
-	// minutes, so it would miss a report that starts long ago. The earlier part of a longer outage gets a separate
-	// report, of any length.
+	// newest report covers, so a longer outage is split into two reports: one for its last minute, and one for all the
+	// time before. The split is needed because the assessment of an incident finds these reports by their start time,
+	// and looks back little more than two minutes.
 	maxOutageInterval = time.Minute
 	// maxUndetectedOutage is how long a dead connection can go unnoticed: Go's TCP keep-alive probes after 15 s, and
 	// then nine more times.
@@ -52,8 +51,8 @@ type outage struct {
 	wait        time.Duration
 }
 
-// begin resets l at startup. The argument known is the time up to which the previous run either stored all messages or
-// reported them as lost. It is 0 if there is no such time.
+// begin resets l at startup. `known` is the time up to which the previous run either stored all messages or reported
+// them as lost, or 0 if there is no such time.
 func (l *outage) begin(now, known treaty.Time, resumes bool) {
 	*l = outage{lastMessage: now}
 	if known > 0 {
@@ -75,7 +74,8 @@ func (l *outage) down(now treaty.Time, resumes bool) {
 	l.until = 0
 }
 
-// up records that the source is connected. A short outage is discarded if the sender resumes without loss.
+// up records that the source is connected again. A short outage is not reported if `resumed` is true, which means that
+// the messages sent meanwhile will still be delivered.
 func (l *outage) up(now treaty.Time, resumed bool) {
 	if l.until = now; resumed && now.Sub(l.from) <= maxOutageInterval {
 		l.from = 0
@@ -129,8 +129,8 @@ func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 		p.mu.Lock()
 		unreported, raws := p.outage.from, p.outage.due(now)
 		p.mu.Unlock()
-		// Save a time that is one tick earlier than the queue reports, because the source may have received newer
-		// messages that it has not yet queued.
+		// Save, for the next run, the time up to which all messages are stored. Subtract outageTick from the time that
+		// the queue reports, because the source may have received messages that it has not yet queued.
 		if safe := p.queue.storedUntil(now); safe > 0 {
 			p.cfg.Live.storeWatermark(min(safe.Add(-outageTick), cmp.Or(unreported, now)))
 		}
@@ -164,8 +164,8 @@ func (in *Intake) recordConnection(p *input, up bool) {
 	}
 }
 
-// initOutage starts to track a source's outages. The first outage is the node's own downtime, which begins at the time
-// that the previous run saved.
+// initOutage starts to track a source's outages. The first outage is the node's own downtime. It begins at the time up
+// to which the previous run had stored all messages or reported them as lost.
 func (in *Intake) initOutage(p *input) {
 	v := p.cfg.Live
 	p.mu.Lock()

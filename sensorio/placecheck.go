@@ -107,8 +107,8 @@ func withDigitInserted(e7 int64) (out []int64) {
 	return out
 }
 
-// metresFrom returns the distance from p to the nearest point of the line. It is accurate to a few percent, which is
-// enough for a plausibility check.
+// metresFrom returns the distance in metres from p to the nearest point of the given polyline. It is accurate to a few
+// percent, which is enough for a plausibility check.
 func metresFrom(line []treaty.Position, p treaty.Position) float64 {
 	const metre = 6_371_000 * math.Pi / 180
 	lat, lon := p.Degrees()

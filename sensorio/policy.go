@@ -11,7 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Errors with which the intake's checks reject a detection. Their first word appears in the reasons of dead letters.
+// The errors with which the intake's checks reject a detection. The first word of each error's text, such as
+// "identity", appears in the reason that the dead letter records.
 var (
 	// ErrIdentity means that the sensor is not listed for this source.
 	ErrIdentity = errors.New("identity: the sensor is not in this source's list")
@@ -32,8 +33,8 @@ var (
 )
 
 // decodeAndCheck decodes a message and applies all checks that do not depend on earlier messages. It is a pure function
-// of the message and the source's configuration. The HTTP handler's answer therefore agrees with the later decoding
-// from the raw log, even across a crash.
+// of the message and the source's configuration. A posted message is decoded twice, first for the HTTP response and
+// later from the raw log, and so gives the same result both times, even across a crash.
 func decodeAndCheck(c *SourceConfig, maxClockError time.Duration, r Raw) (ok []treaty.Detection, err error) {
 	decode := func(r Raw) ([]treaty.Detection, error) { return Read(c.Decoder, r) }
 	switch r.MediaType {
@@ -73,8 +74,8 @@ func checkPolicy(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty
 	if err := c.speaksFor(peer, d.Sensor); err != nil {
 		return err
 	}
-	// Check only positions that a sensor reported itself. The position in a report of lost messages comes from the
-	// configuration, and so does a position in c.Surveyed.
+	// Check a position against the inventory only if the sensor reported that position itself. The position in a report
+	// of lost messages comes from the node's configuration, and so does a position in c.Surveyed.
 	if r.MediaType != MediaLoss && d.Pose != c.Surveyed[d.Sensor] {
 		if err := c.Inventory.Check(d.Sensor, d.Time.Value, d.Pose); err != nil {
 			return placeError{d.Sensor, err}
@@ -94,7 +95,8 @@ func checkPolicy(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty
 	return nil
 }
 
-// reasonOf returns the metric label for err. The set of labels is fixed, so that senders cannot inflate it.
+// reasonOf returns the metric label for err. The set of labels is fixed, so that senders cannot create an unbounded
+// number of metrics.
 func reasonOf(err error) string {
 	for _, r := range []struct {
 		err  error

@@ -78,7 +78,7 @@ func (s *PushInput) Keep(ctx context.Context, raw Raw) error {
 	}
 }
 
-// Door is the former name of the type PushInput.
+// Door is the former name of the type [PushInput].
 //
 // Deprecated: use PushInput.
 type Door = PushInput

@@ -11,12 +11,12 @@ import (
 // queue holds the messages that a source has read but that are not yet in the raw log. It is bounded in messages and in
 // bytes, except that an empty queue accepts messages of any number and size. It is safe for concurrent use.
 type queue struct {
-	messages, bytes int // capacity
+	messages, bytes int // the capacity, as a number of messages and as their total size
 
 	mu       sync.Mutex
 	items    []queued
 	size     int
-	unstored int         // messages that were offered and are not yet in the raw log
+	unstored int         // messages that were enqueued and are not yet in the raw log
 	last     treaty.Time // arrival time of the last stored message
 	closed   bool
 	changed  chan struct{} // closed and replaced when anything changes
@@ -72,11 +72,11 @@ func (q *queue) put(ctx context.Context, it queued) error {
 	}
 }
 
-// maxTake bounds the messages of one append to the raw log: one write and one fsync for all of them.
+// maxTake bounds the number of messages in one append to the raw log. These messages share one write and one fsync.
 const maxTake = 256
 
-// take blocks until the queue has messages, and dequeues up to maxTake messages and rawlog.MaxRaw bytes. It returns
-// none if the queue is closed and empty.
+// take blocks until the queue has messages, and dequeues up to maxTake messages and rawlog.MaxRaw bytes. It returns nil
+// if the queue is closed and empty.
 func (q *queue) take(ctx context.Context) ([]queued, error) {
 	for {
 		q.mu.Lock()
@@ -121,7 +121,7 @@ func (q *queue) drain() []queued {
 	return out
 }
 
-// kept records that items returned by take are now in the raw log.
+// kept records that the given messages, which were dequeued earlier, are now in the raw log.
 func (q *queue) kept(items []queued) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -129,7 +129,7 @@ func (q *queue) kept(items []queued) {
 	q.last = items[len(items)-1].raw.Recv
 }
 
-// refused records that items returned by take were rejected, and will not be stored.
+// refused records that the given messages, which were dequeued earlier, were rejected and will not be stored.
 func (q *queue) refused(items []queued) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -88,7 +88,7 @@ func (in *Intake) read(ctx context.Context, p *input) {
 	}
 }
 
-// readAll queues the source's messages until Read fails. got reports whether at least one message arrived.
+// readAll queues the source's messages until Read fails. `got` reports whether at least one message arrived.
 func (in *Intake) readAll(ctx context.Context, p *input) (got bool, err error) {
 	for {
 		raw, ack, err := p.cfg.Source.Read(ctx)
@@ -115,7 +115,8 @@ func (in *Intake) readAll(ctx context.Context, p *input) (got bool, err error) {
 	}
 }
 
-// stamp returns raw with the source's id, and with the current time as its arrival time if it has none.
+// stamp returns a copy of the message with the source's id filled in. If the message has no arrival time, the copy gets
+// the current time.
 func (in *Intake) stamp(p *input, raw Raw) Raw {
 	raw.SourceID = p.cfg.ID
 	if raw.Recv == 0 {
@@ -147,8 +148,8 @@ func (in *Intake) store(ctx context.Context, p *input) error {
 		p.undecodedBytes += int64(size)
 		in.mu.Unlock()
 		err = in.cfg.RawLog.Append(raws...)
-		// If the disk is low and the messages were pushed over HTTP, do not wait for space: the client can be told to
-		// retry.
+		// If the disk is almost full and the messages were pushed over HTTP, do not wait for space: the client can be
+		// told to retry.
 		if errors.Is(err, rawlog.ErrLow) && p.cfg.Source == nil {
 			if err = in.releaseSealed(); err == nil {
 				err = in.cfg.RawLog.Append(raws...)
@@ -158,12 +159,14 @@ func (in *Intake) store(ctx context.Context, p *input) error {
 				continue
 			}
 		}
-		var diskOutage outage  // the time for which the disk has no room
-		for isRetryable(err) { // retry until sealing or the operator frees space
+		var diskOutage outage // the time for which the disk has no room
+		// retry until there is space: sealed messages can be deleted, or the operator can free some
+		for isRetryable(err) {
 			in.mu.Lock()
 			moved := in.progress
 			in.mu.Unlock()
-			// releaseSealed writes the raw log's checkpoint file, so call it only if the disk has room for that file.
+			// releaseSealed lets the raw log delete old messages, but must write a small file to do so. Call it only if
+			// the disk has room for that file.
 			if errors.Is(err, rawlog.ErrBacklog) || in.cfg.RawLog.Spare() {
 				if err = in.releaseSealed(); err != nil {
 					break
@@ -244,8 +247,8 @@ func isRetryable(err error) bool {
 // delays the other sources' messages by about ten seconds rather than by minutes.
 const backlogShares = 8
 
-// waitForBacklog blocks while the raw log holds too many undecoded bytes, in total or from this source. The raw log is
-// a queue too, and needs a bound.
+// waitForBacklog blocks while the raw log holds too many undecoded bytes, in total or from this source. Without this
+// limit, messages could pile up in the raw log faster than they are decoded.
 func (in *Intake) waitForBacklog(ctx context.Context, p *input) error {
 	for {
 		in.mu.Lock()

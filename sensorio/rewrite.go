@@ -12,14 +12,14 @@ type rewritten struct {
 	change func(*Raw)
 }
 
-// Rewrite returns a source that applies the function change to every message of s before the message is stored. Some
-// formats send necessary context only occasionally, and the function can copy that context into each message. One
-// goroutine calls the function, in the order of the messages.
+// Rewrite returns a source that applies `change` to every message of s before the message is stored. Some formats send
+// necessary context only occasionally, and `change` can copy that context into each message. One goroutine calls
+// `change`, in the order of the messages.
 func Rewrite(s Source, change func([]byte) []byte) Source {
 	return RewriteRaw(s, func(r *Raw) { r.Bytes = change(r.Bytes) })
 }
 
-// RewriteRaw is like Rewrite, but the function receives the whole Raw, and so may also set the media type.
+// RewriteRaw is like Rewrite, but `change` receives the whole Raw, and so may also set the media type.
 func RewriteRaw(s Source, change func(*Raw)) Source { return &rewritten{s, change} }
 
 // Read returns the next message after transforming it. The source's own notices, such as a Loss, pass unchanged.

@@ -29,8 +29,9 @@ type Source interface {
 	// Connect is retried with backoff until it returns nil.
 	Connect(ctx context.Context) error
 	// Read blocks until the next message arrives. It returns a malformed message like any other, for the decoder to
-	// reject, and reports lost messages as a Loss. The intake sets Raw.SourceID, and Raw.Recv if it is zero. Read may
-	// fail with ErrEnd, ErrNotConnected or the context's error. Any other error is logged and followed by Connect.
+	// reject, and reports lost messages as a [Loss]. The intake fills in Raw.SourceID, and also the arrival time
+	// Raw.Recv if Read leaves it zero. Read may fail with ErrEnd, ErrNotConnected or the context's error. The intake
+	// logs any other error, and calls Connect again.
 	Read(ctx context.Context) (Raw, Ack, error)
 	Close() error
 }
@@ -50,8 +51,9 @@ type Ack func(ctx context.Context, err error) error
 type Decoder interface {
 	// Name returns the decoder's name and version, such as "ndjson/1". Dead letters record it.
 	Name() string
-	// Decode returns the detections that it could decode, and an error with a remedy for the rest. If it returns both,
-	// the detections are used, and the message also becomes a dead letter.
+	// Decode returns the detections that it could decode. For the rest of the message it returns an error that says how
+	// to correct the problem. If it returns both detections and an error, the detections are used, and the message also
+	// becomes a dead letter.
 	Decode(Raw) ([]treaty.Detection, error)
 }
 
@@ -65,20 +67,20 @@ type SourceConfig struct {
 	Decoder Decoder
 	// Replay marks a transport that plays recordings. Detections of mode REAL from it are rejected.
 	Replay bool
-	// Sensors lists the sensors for which any sender of this source may report. Bindings lists the sensors that are
-	// reserved for one sender. A name that ends in "*" matches by prefix. If both lists are empty, the source accepts
-	// any sensor that no other source lists.
-	Sensors  []treaty.SensorID
+	// Sensors lists the sensors for which any sender of this source may report. A name that ends in "*" matches by
+	// prefix. If both `Sensors` and `Bindings` are empty, the source accepts any sensor that no other source lists.
+	Sensors []treaty.SensorID
+	// Bindings lists the sensors that are reserved for a particular sender.
 	Bindings []Binding
 	// Authenticate identifies the sender of an HTTP request that pushes messages to this source. It returns an error if
 	// the request's credential is refused. If Authenticate is nil, all requests are accepted.
 	Authenticate func(*http.Request) (peer string, err error)
-	// Operators, if set, treats every sender as the node's operator, except a sender without a credential (see
-	// UnidentifiedPeer). The operator may report for any sensor that no other source lists.
+	// Operators, if true, makes the source treat every sender as the node's operator, who may report for any sensor
+	// that no other source lists. A sender without a credential is not treated so (see UnidentifiedPeer).
 	Operators bool
-	// Anybody means that the transport checks no credential, certificate or address. FreeNames means that messages name
-	// their own sensors, and the format's options do not restrict the names. If both are set, only the sensors in
-	// Sensors and Bindings may report.
+	// `Anybody` means that the transport checks no credential, certificate or address. FreeNames means that messages
+	// name their own sensors, and the format's options do not restrict the names. If both flags are true, anyone could
+	// invent a sensor, so the source accepts only the sensors listed in `Sensors` and `Bindings`.
 	Anybody, FreeNames bool
 	// Trust is the highest trust level (how well a sensor is authenticated) that this transport can give. A detection
 	// that states a higher level is lowered to this one. If Trust is 0, each detection keeps the level that it states.
@@ -89,17 +91,18 @@ type SourceConfig struct {
 	QueueBytes    int
 	// Stations are the sensors whose input the node reports as lost when the source returns a Loss or is disconnected.
 	Stations []Station
-	// Inventory is the nation's list of sensors, against which their reported positions are checked. A fixed sensor
-	// that is not in the inventory is checked against its position in Surveyed, or else against the first position that
-	// it reported.
+	// Inventory is the nation's list of sensors, against which their reported positions are checked.
 	Inventory *inventory.Inventory
-	Surveyed  map[treaty.SensorID]treaty.Pose
+	// Surveyed holds sensor positions from the source's own configuration. A fixed sensor that is not in the inventory
+	// is checked against its position here, or else against the first position that it reported.
+	Surveyed map[treaty.SensorID]treaty.Pose
 	// Unanchored disables the position check for sensors that are not in the inventory. Set it if all of the source's
 	// sensors move, or if they take their positions from the configuration.
 	Unanchored bool
-	// Line returns the vertices of the contact line at a time. Observers' reports must be near it, unless Line is nil
-	// or Anywhere is set.
-	Line     func(treaty.Time) []treaty.Position
+	// Line returns the vertices of the contact line at a given time. Observers' reports must come from near that line.
+	// If Line is nil, their positions are not checked.
+	Line func(treaty.Time) []treaty.Position
+	// Anywhere, if true, accepts observers' reports however far they are from the contact line.
 	Anywhere bool
 	// Live, if not nil, makes the intake report the times without a connection as lost input. It is nil if senders wait
 	// or resend, as with files, folders and HTTP.

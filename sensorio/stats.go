@@ -20,10 +20,11 @@ type Stats struct {
 	Backlog     int64         `json:"backlog"`      // bytes of the raw log not decoded yet
 	RawBytes    int64         `json:"raw_bytes"`
 	DeadBytes   int64         `json:"dead_bytes"`
-	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full: sensors wait
+	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full, so no messages are accepted
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
-	// Thinned counts the accepted radar plots that were not sealed, because they added nothing to their track.
+	// Thinned counts the radar measurements that were accepted but not sealed, because they added nothing to their
+	// track.
 	Thinned uint64 `json:"thinned,omitempty"`
 }
 
@@ -36,14 +37,14 @@ type SourceStats struct {
 	Heard treaty.Time `json:"heard,omitempty"`
 	Kept  uint64      `json:"kept"`           // messages stored since start
 	Lost  uint64      `json:"lost,omitempty"` // messages counted as lost since start
-	// PassedOver counts the messages since start that the decoder skipped as irrelevant to this node. PassedOverFor is
-	// the reason for the latest of them.
-	PassedOver    uint64 `json:"passed_over,omitempty"`
+	// PassedOver counts the messages since start that the decoder skipped as irrelevant to this node.
+	PassedOver uint64 `json:"passed_over,omitempty"`
+	// PassedOverFor is the decoder's reason for skipping the latest such message.
 	PassedOverFor string `json:"passed_over_for,omitempty"`
 	Queued        int    `json:"queued"` // messages read but not yet stored
 	LastError     string `json:"last_error,omitempty"`
-	// Losses are the times of the last KeptLosses disconnections. They reveal an adapter program that keeps crashing
-	// but restarts so quickly that Connected is almost always true.
+	// Losses are the times of the source's latest disconnections, at most KeptLosses of them. They reveal an external
+	// sensor program (adapter) that keeps crashing, but restarts so quickly that `Connected` is almost always true.
 	Losses []time.Time `json:"losses,omitempty"`
 	// LateAt is the arrival time of the latest detection that came too late to have full weight as evidence. LateBy is
 	// the delay from that detection's measurement to its arrival.
@@ -51,7 +52,7 @@ type SourceStats struct {
 	LateBy time.Duration `json:"late_by_ns,omitempty"`
 	// Unused names the parts of accepted messages, such as unknown fields, that the decoder has ignored since startup.
 	Unused []string `json:"unused,omitempty"`
-	// Anybody reports that the source does not authenticate senders.
+	// Anybody is true if the source accepts messages from anybody, without authenticating the sender.
 	Anybody bool `json:"asks_nobody,omitempty"`
 }
 

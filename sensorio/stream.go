@@ -25,7 +25,7 @@ type Stream struct {
 	stop       chan struct{}
 	ended      bool
 	gotMessage bool  // at least one message was read
-	cutErr     error // the cutter's error; the stream reports it, and then ends
+	cutErr     error // why the input could not be split into messages; Read returns it, and the stream ends
 }
 
 // scanned is one result of Cutter.Next.
@@ -43,8 +43,8 @@ type StreamConfig struct {
 	MediaType string
 	// Peer names the input, for example by its path. It becomes Raw.Peer.
 	Peer string
-	// Again reports whether to reopen the input after it could not be split into messages. Reopening suits a pipe that
-	// still has writers. If Again is nil, the stream ends instead.
+	// Again is called when the input could not be split into messages, and reports whether to reopen the input.
+	// Reopening suits a pipe that still has writers. If Again is nil, the stream ends instead.
 	Again func() bool
 }
 
@@ -78,7 +78,8 @@ func (s *Stream) Connect(ctx context.Context) error {
 	if s.ended {
 		return ErrEnd
 	}
-	// A pipe is reopened before the old descriptor is closed, or its writer would be killed by SIGPIPE.
+	// Reopen a pipe before the old descriptor is closed. If the pipe had no reader for a moment, its writer would be
+	// killed by SIGPIPE.
 	again := s.cfg.Again != nil && s.cfg.Again()
 	if !again {
 		if err := s.Close(); err != nil {
@@ -104,7 +105,7 @@ func (s *Stream) Connect(ctx context.Context) error {
 	return nil
 }
 
-// scan sends the results of c to pieces, until c fails or stop is closed.
+// scan sends each result of c.Next on the channel, until c.Next fails or `stop` is closed.
 func scan(c Cutter, pieces chan<- scanned, stop <-chan struct{}) {
 	for {
 		p, err := c.Next()
@@ -205,7 +206,7 @@ func decodeLines(message []byte) (ds []treaty.Detection, err error) {
 		}
 		d, err := ndjson.Decode(line)
 		if err == nil {
-			d.Raw = hash // the raw log stores the whole message, not its single lines
+			d.Raw = hash // hash the whole message, because the raw log does not store single lines
 			ds = append(ds, d)
 		} else if len(errs) < maxProblems {
 			errs = append(errs, fmt.Errorf("line %d: %w", number, err))

@@ -10,13 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// thinner passes accepted detections through package thinning, which drops redundant radar plots before they reach the
-// sealer. That package may hold a detection back for some seconds. A held detection still counts as unsealed, so a
-// restart decodes its message again. Only the goroutine that decodes the raw log uses a thinner.
+// thinner passes accepted detections through package thinning, which drops redundant measurements (plots) of radar
+// tracks before they reach the sealer. That package may hold a detection back for some seconds. A held detection still
+// counts as unsealed, so a restart decodes its message again. Only the goroutine that decodes the raw log uses a
+// thinner.
 type thinner struct {
 	in   *Intake
 	core *thinning.Thinner[treaty.Hash]
-	// now is the latest arrival time seen. It does not go back when older messages of a recording arrive.
+	// `now` is the latest arrival time of any message so far. It does not decrease when older messages of a recording
+	// arrive.
 	now treaty.Time
 	out []treaty.Detection // detections that are ready for the sealer
 }
@@ -52,20 +54,22 @@ func (t *thinner) add(recv treaty.Time, ds []treaty.Detection, ids []treaty.Hash
 		for i := range ds {
 			t.core.Add(t.now, &ds[i], ids[i])
 		}
-		// While a detection is held back, the raw log's checkpoint must list every later detection that was sealed. The
-		// checkpoint has a size limit, so release the held detections if that list grows too long.
+		// A restart rereads the raw log from the oldest detection that is held back. The log's checkpoint file must
+		// therefore list every later detection that is already sealed. That file has a size limit, so release the held
+		// detections if the list grows too long.
 		if t.core.Held() > 0 && t.in.track.listed > maxListed {
 			t.core.Flush()
 		}
 	})
 }
 
-// maxListed bounds the number of sealed detections that the raw log's checkpoint lists individually. The checkpoint
-// must list a sealed detection as long as an older one is held back for thinning. This many ids take 1 MiB.
+// maxListed bounds the number of sealed detections that the raw log's checkpoint file lists by id. A sealed detection
+// must be listed while an older detection is still held back for thinning, so that a restart does not seal it again.
+// This many ids take 1 MiB.
 const maxListed = 30_000
 
-// wait blocks until the raw log grows beyond p, or until a radar track whose plots are held back may have timed out. It
-// returns the last detections of the tracks that timed out.
+// wait blocks until the raw log grows beyond p, or until a radar track with held-back measurements may have timed out.
+// It returns the last detections of the tracks that timed out.
 func (t *thinner) wait(ctx context.Context, p rawlog.Position) ([]treaty.Detection, error) {
 	if t.core.Held() == 0 {
 		return nil, t.in.cfg.RawLog.Wait(ctx, p)

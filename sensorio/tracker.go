@@ -13,18 +13,18 @@ type tracker struct {
 	open  []*message // the messages from the oldest unsealed one onwards, in the order of the raw log
 	byID  map[treaty.Hash]*message
 	done  map[treaty.Hash]bool // detections sealed before a crash that have not been reread yet
-	limit int                  // maximum size of done
+	limit int                  // maximum number of entries in `done`
 	// recovering is set while messages from before the last start are being reread.
 	recovering bool
 	end        rawlog.Position // all messages before this position have been processed
 
-	held   int // number of detections in byID that the thinner still holds back
-	listed int // number of detections in t.open that are already sealed
-	// replaced maps the id of each unsealed trajectory to the ids of the radar plots that were merged into it.
+	held   int // number of detections in byID that are still held back while radar tracks are thinned
+	listed int // number of already sealed detections that belong to the messages in t.open
+	// `replaced` maps the id of each unsealed trajectory to the ids of the radar measurements that were merged into it.
 	replaced map[treaty.Hash][]treaty.Hash
 	// lastBatch holds the ids of the detections that were sealed just before this run started. It keeps a trajectory
-	// from being sealed twice. The field done cannot do that, because it is cleared once the old messages are reread,
-	// and a trajectory is rebuilt only some seconds after its last radar plot has been read.
+	// that is merged from radar measurements from being sealed twice. The `done` map cannot serve for this: it is
+	// cleared once the old messages are reread, but the trajectory is merged again only some seconds later.
 	lastBatch map[treaty.Hash]bool
 }
 
@@ -43,8 +43,8 @@ func newTracker(limit int) *tracker {
 	}
 }
 
-// track records the detections of the message at pos. The argument ids lists the detections that still have to be
-// sealed. The argument already lists those that were sealed before a crash.
+// track records the detections of the message at pos. `ids` lists the detections that still have to be sealed, and
+// `already` lists the detections that were sealed before a crash.
 func (t *tracker) track(pos, end rawlog.Position, ids, already []treaty.Hash) {
 	t.end = end
 	for _, id := range already {
@@ -73,8 +73,9 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 		}
 		m := t.byID[id]
 		if m == nil {
-			// During recovery from a restart, an unknown id belongs to a message that has not been reread yet, so
-			// remember it. Later, it belongs to a simulated detection that bypassed the raw log, and is ignored.
+			// The id belongs to no tracked message. While old messages are being reread after a restart, its message
+			// has not been reached yet, so remember that the id is sealed. At any other time, the id belongs to a
+			// simulated detection that bypassed the raw log, and is ignored.
 			if t.recovering && len(t.done) < t.limit {
 				t.done[id], t.lastBatch[id] = true, true
 			}
@@ -87,8 +88,8 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 	t.trim()
 }
 
-// drop records that thinning has discarded a detection, which will therefore never be sealed. A restart may decode the
-// detection again, and thinning then discards it again.
+// drop records that a detection was discarded as a redundant part of a radar track, and so will never be sealed. After
+// a restart the detection may be decoded again, and is then discarded again.
 func (t *tracker) drop(id treaty.Hash) {
 	if m := t.byID[id]; m != nil {
 		delete(t.byID, id)
@@ -96,8 +97,8 @@ func (t *tracker) drop(id treaty.Hash) {
 	}
 }
 
-// replace records that the detections in parts were merged into the trajectory with the given id. It reports whether
-// the caller must still pass that trajectory to the sealer.
+// replace records that the detections listed in `parts` were merged into the trajectory with the given id. It reports
+// whether the caller must still pass that trajectory to the sealer.
 func (t *tracker) replace(id treaty.Hash, parts []treaty.Hash) bool {
 	if t.lastBatch[id] {
 		t.sealed(parts)

@@ -22,7 +22,8 @@ var ErrUnidentified = errors.New("credential: the sender is unknown")
 
 const withoutCredential = " without a credential"
 
-// UnidentifiedPeer returns the Raw.Peer for a request without a credential from the address remote (HOST:PORT).
+// UnidentifiedPeer returns the sender's name (Raw.Peer) for a request without a credential. `remote` is the request's
+// address, as HOST:PORT.
 func UnidentifiedPeer(remote string) string {
 	host, _, err := net.SplitHostPort(remote)
 	if err != nil {
@@ -34,15 +35,16 @@ func UnidentifiedPeer(remote string) string {
 	return host + withoutCredential
 }
 
-// unidentified returns ErrUnidentified for an address, with the remedy.
+// unidentified returns ErrUnidentified for a sender's address, wrapped in a text that tells the operator how to admit
+// that sender.
 func unidentified(address string) error {
 	return fmt.Errorf("%w: %s has no token. truceline sensor letters shows the entry for node.yaml that lets it in; with that, "+
 		"truceline sensor redrive takes this line", ErrUnidentified, address)
 }
 
-// suggestEntry returns YAML that the operator can add under the key "sources" in node.yaml. The YAML allows each
-// unidentified sender in raws to report for the sensors that its messages name. suggestEntry returns "" if there are no
-// such senders.
+// suggestEntry returns YAML that the operator can add under the key "sources" in node.yaml. The YAML admits the senders
+// of those given messages that came without a credential, each for the sensors that its messages name. suggestEntry
+// returns "" if there are no such senders.
 func suggestEntry(raws []Raw) string {
 	senders := map[string]map[treaty.SensorID]bool{}
 	for i := range raws {

@@ -54,8 +54,8 @@ func (u *UnusedNames) Add(names ...string) {
 	}
 }
 
-// unusedQuota limits how many messages of one source are examined for ignored parts. It counts those of the current
-// second.
+// unusedQuota limits how many messages of one source are examined each second for parts that the decoder ignores. It
+// counts the messages examined in the current second.
 type unusedQuota struct {
 	since    treaty.Time
 	examined int

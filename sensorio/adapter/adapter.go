@@ -54,19 +54,20 @@ type Source struct {
 // run is one execution of the program. Four goroutines serve it: they read stdout, read stderr, write acknowledgements
 // and wait for the exit. All of them end after the program has exited.
 type run struct {
-	cmd     *exec.Cmd
-	stdin   *os.File
-	pieces  chan sensorio.Piece // closed by read at the end of stdout
-	readErr error               // the cutter's error, if it was not EOF
-	quit    chan struct{}       // closed by Source.Close
-	exited  chan struct{}       // closed when the program and its group are gone
+	cmd   *exec.Cmd
+	stdin *os.File
+	// pieces carries the messages from the program's stdout, and is closed when stdout ends.
+	pieces  chan sensorio.Piece
+	readErr error         // why stdout could not be split into messages; nil at a normal EOF
+	quit    chan struct{} // closed by Source.Close
+	exited  chan struct{} // closed when the program and its group are gone
 	exitErr error
 	wg      sync.WaitGroup
 	count   int // messages read
 
 	mu         sync.Mutex
 	acked      int           // number of messages, counted from the first, that are durable
-	ackChanged chan struct{} // signals that acked has changed
+	ackChanged chan struct{} // signals that `acked` has changed
 	failed     error         // set once a message could not be stored; the program must resend it
 }
 
@@ -131,7 +132,7 @@ func (s *Source) Connect(context.Context) error {
 	s.cfg.Log.Info("the adapter runs", slog.String("program", s.cfg.Command[0]), slog.Int("pid", cmd.Process.Pid))
 	go func() {
 		<-r.exited
-		// A child that left the process group could keep the pipes open forever, so close them after Grace.
+		// A child that left the process group could keep the pipes open forever, so close them after Config.Grace.
 		end := time.AfterFunc(s.cfg.Grace, func() { closeAll([]*os.File{stdout, stderr}) })
 		r.wg.Wait()
 		end.Stop()
@@ -265,7 +266,7 @@ func (r *run) acknowledge(n int, err error) error {
 	switch {
 	case r.failed != nil:
 		return r.failed
-	// An oversized message counts as acknowledged, or the program would resend it forever.
+	// Acknowledge an oversized message although it was not stored. Otherwise the program would resend it forever.
 	case err != nil && !errors.Is(err, rawlog.ErrTooLarge):
 		r.failed = fmt.Errorf("message %d of the adapter was not kept: %w", n, err)
 		return r.failed

@@ -19,7 +19,7 @@ type Config struct {
 	// Interface restricts reception to one network interface. If it is empty, any interface is used for unicast, and
 	// the system chooses one for multicast.
 	Interface string
-	// Peers are the networks that may send. If it is empty, all senders are accepted.
+	// Peers are the networks that may send. If the list is empty, all senders are accepted.
 	Peers []netip.Prefix
 	// MaxSize bounds a datagram, in bytes. A longer one counts as lost. The default is the constant MaxSize.
 	MaxSize int

@@ -37,7 +37,8 @@ type Source struct {
 	queue       chan datagram
 	queuedBytes atomic.Int64 // bytes in queue
 
-	droppedFull, droppedLong atomic.Uint64 // datagrams dropped since lastCheck: queue full, or too long
+	// The numbers of datagrams dropped since lastCheck because the queue was full, and because they were too long.
+	droppedFull, droppedLong atomic.Uint64
 	refused                  prometheus.Counter
 
 	conn        *net.UDPConn
@@ -66,7 +67,7 @@ func New(cfg Config) (*Source, error) {
 	}, nil
 }
 
-// Measure registers the source's own metric.
+// Measure registers the counter of refused datagrams, labelled with the source's id.
 func (s *Source) Measure(reg prometheus.Registerer, source string) error {
 	return prometheus.WrapRegistererWith(prometheus.Labels{"source": source}, reg).Register(s.refused)
 }
@@ -218,15 +219,16 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// lossMargin is added to the duration of a reported loss. The intake timestamps the end of the loss slightly after Read
-// has measured it, which would otherwise shift its start too late.
+// lossMargin is added to the duration of a reported loss. The start of a loss is computed as its end minus its
+// duration, and the intake timestamps the end slightly after Read has measured the duration. Without the margin, the
+// start would be too late.
 const lossMargin = 100 * time.Millisecond
 
 // takeLosses returns the datagrams lost since its previous call, and resets the counters.
 func (s *Source) takeLosses() sensorio.Loss {
 	var kernel uint64
-	// The error means that this system does not count dropped datagrams, and the method prepare has already logged
-	// that.
+	// An error means that this system does not count dropped datagrams. It is ignored here, because s.prepare has
+	// already logged it.
 	if n, err := dropped(s.conn); err == nil {
 		kernel = uint64(n - s.kernelDrops) // correct even if the 32-bit counter has wrapped
 		s.kernelDrops = n

@@ -152,8 +152,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// admit reports whether a message of the file r is new, that is, not yet in the journal. It counts a new message as
-// waiting for its acknowledgement.
+// admit reports whether a message of the file r is new, that is, not yet in the journal of processed messages. It
+// counts a new message as waiting for its acknowledgement.
 func (s *Source) admit(r *reading, key key) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -24,13 +24,14 @@ import (
 //
 // A last line torn by a power cut is dropped. The file is compacted when most of it is obsolete.
 type journal struct {
-	path     string
-	f        *os.File
-	known    map[key]bool
-	order    []key // the keys of known, oldest first, starting at index head
+	path  string
+	f     *os.File
+	known map[key]bool
+	// order holds the keys of the `known` map, oldest first. The entries before the index `head` are obsolete.
+	order    []key
 	head     int
 	files    map[string]fileState
-	size     int // of the file, in bytes
+	size     int // size of the journal's file, in bytes
 	unsynced int // number of messages in buf
 	buf      []byte
 }
@@ -140,8 +141,8 @@ func fileLine(name string, l fileState) string {
 	return fmt.Sprintf("f %d %d %s\n", l.size, l.mod, strconv.QuoteToASCII(name))
 }
 
-// forget removes from the journal every file that is missing from the given listing of the folder. The lines of those
-// files remain on disk until the next rewrite.
+// forget removes from the journal every file that is missing from the given listing of the folder. The journal's lines
+// for those files remain on disk until the journal is next compacted.
 func (m *journal) forget(there map[string]fileState) {
 	for name := range m.files {
 		if _, ok := there[name]; !ok {

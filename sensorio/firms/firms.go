@@ -95,7 +95,8 @@ func row(r *table.Row) treaty.Detection {
 	d := treaty.Detection{
 		Sensor: treaty.SensorID("firms:" + t.Satellite + "/" + instrument), Modality: treaty.ModalitySatellite,
 		Time: treaty.TimeQuantity{Value: at, SigmaNs: int64(sigma)}, TimeSource: treaty.TimeGNSS,
-		// The position is the pixel's centre. Its sigma is that of a uniform distribution over the longer side.
+		// The position is the centre of the satellite's pixel. Its sigma is that of a uniform distribution over the
+		// pixel's longer side.
 		Pose:  treaty.Pose{Position: pos, SigmaMm: max(1, max(t.ScanM, t.TrackM)*1000*289/1000)},
 		Class: class, Confidence: confidence(r, modis), Thermal: t,
 	}
@@ -171,7 +172,7 @@ func parseTwoDigits(s string, most int) (v int, err error) {
 	return v, nil
 }
 
-// confidence returns a row's confidence, which is a word for VIIRS and a percentage for MODIS.
+// confidence returns a row's confidence. The satellite instrument VIIRS states it as a word, and MODIS as a percentage.
 func confidence(r *table.Row, modis bool) treaty.PPM {
 	s := r.Text("confidence")
 	switch strings.ToLower(s) {

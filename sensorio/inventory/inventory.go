@@ -57,16 +57,18 @@ type Clock struct {
 // Calibration is the date and result of a sensor's last calibration.
 type Calibration struct {
 	Date time.Time `yaml:"date" json:"date"`
-	// Sensitivity is the sensor's output per unit of input. The field Unit names its unit, such as "V/Pa".
+	// Sensitivity is the sensor's output per unit of input.
 	Sensitivity float64 `yaml:"sensitivity" json:"sensitivity"`
-	Unit        string  `yaml:"unit" json:"unit"`
+	// Unit is the unit of the sensitivity, such as "V/Pa".
+	Unit string `yaml:"unit" json:"unit"`
 }
 
 const (
 	maxSensors  = 20_000
 	maxElements = 64
 	maxArrayM   = 20_000 // the widest infrasound arrays are some kilometres across
-	// A range beyond maxHearsM is implausible for a howitzer, and suggests a mistake in the unit.
+	// minHearsM and maxHearsM bound the range, in metres, at which a sensor may be said to detect a howitzer. A longer
+	// range is implausible, and suggests a mistake in the unit.
 	minHearsM, maxHearsM = 100, 50_000
 )
 
@@ -122,8 +124,9 @@ func (inv *Inventory) Now(at treaty.Time) (out []Sensor) {
 
 func (s *Sensor) valid(at treaty.Time) bool { return at >= s.From && (s.Until == 0 || at < s.Until) }
 
-// A reported position is accepted within toleranceSigmas times the combined sigma of both positions. It is always
-// accepted within minToleranceM, because maps and receivers differ in their datum.
+// A sensor's reported position is accepted if its distance from the inventory's position is at most toleranceSigmas
+// times their combined sigma. A distance of up to minToleranceM is always accepted, because maps and receivers differ
+// in their geodetic datum.
 const (
 	toleranceSigmas = 4
 	minToleranceM   = 10
@@ -163,7 +166,7 @@ func Apart(a, b treaty.Position) float64 {
 	return 2 * radius * math.Asin(min(1, math.Sqrt(sinLat*sinLat+math.Cos(lat1*rad)*math.Cos(lat2*rad)*sinLon*sinLon)))
 }
 
-// order sorts the entries and reports those of one sensor that overlap.
+// order sorts the entries, and returns an error if two entries of one sensor overlap in time.
 func (inv *Inventory) order() error {
 	slices.SortStableFunc(inv.Sensors, func(a, b Sensor) int {
 		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.From, b.From))

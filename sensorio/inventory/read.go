@@ -32,9 +32,9 @@ type file struct {
 // document refers to a StationXML file, which supplies the positions of the entries that name a channel.
 type document struct {
 	File string `yaml:"file"`
-	// GeoidM is the local height of sea level above the ellipsoid. PoseSigmaM is the uncertainty of positions for which
-	// the file gives none.
-	GeoidM     float64 `yaml:"geoid_m"`
+	// GeoidM is the local height of sea level above the ellipsoid.
+	GeoidM float64 `yaml:"geoid_m"`
+	// PoseSigmaM is the uncertainty to assume for a position whose uncertainty the StationXML file does not state.
 	PoseSigmaM float64 `yaml:"pose_sigma_m"`
 }
 
@@ -80,8 +80,8 @@ func Load(path string) (*Inventory, error) {
 	return inv, nil
 }
 
-// Parse reads an inventory, and rejects unknown fields. If the inventory names a StationXML document, Parse calls the
-// function open to read it. The error lists every problem.
+// Parse reads an inventory, and rejects unknown fields. If the inventory names a StationXML document, Parse calls
+// `open` to read it. The error lists every problem.
 func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*Inventory, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxFile)

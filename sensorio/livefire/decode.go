@@ -21,12 +21,14 @@ type envelope struct {
 	ShiftNs   int64     `json:"shift_ns"` // added to a recorded time to get its time in the replay
 	// Pulse is a pulse, exactly as recorded.
 	Pulse json.RawMessage `json:"pulse,omitempty"`
-	// Weather is the recorded weather report. The fields Serial, At and Where give the sensor, time and position for
-	// which it is replayed.
+	// Weather is the recorded weather report.
 	Weather json.RawMessage `json:"weather,omitempty"`
-	Serial  string          `json:"serial,omitempty"`
-	At      time.Time       `json:"at,omitzero"`
-	Where   *Point          `json:"where,omitempty"`
+	// Serial is the serial number of the sensor for which the weather report is replayed.
+	Serial string `json:"serial,omitempty"`
+	// At is the time for which the weather report is replayed.
+	At time.Time `json:"at,omitzero"`
+	// Where is the position for which the weather report is replayed.
+	Where *Point `json:"where,omitempty"`
 }
 
 // Decoder reads the messages of this package.

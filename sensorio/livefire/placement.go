@@ -9,7 +9,7 @@ import (
 
 // A Placement maps a test site's local coordinates to positions on the Earth.
 type Placement struct {
-	// Anchor is the position to which Origin is mapped.
+	// Anchor is the position on the Earth to which the local point `Origin` is mapped.
 	Anchor treaty.Position `json:"anchor"`
 	// Origin is a reference point in local coordinates, such as the surveyed shooter.
 	Origin Point `json:"origin"`
@@ -17,8 +17,8 @@ type Placement struct {
 	RotateDeg float64 `json:"rotate_deg,omitempty"`
 }
 
-// Position maps a local point to the Earth. The point is taken as east, north and up in the tangent plane at Anchor,
-// and converted through Earth-centred coordinates, which preserves distances.
+// Position maps a point in the test site's local coordinates to the Earth. The point is taken as east, north and up in
+// the tangent plane at p.Anchor, and converted through Earth-centred coordinates, which preserves distances.
 func (p Placement) Position(q Point) treaty.Position {
 	s, c := math.Sincos(p.RotateDeg * math.Pi / 180)
 	dx, dy, up := q.X-p.Origin.X, q.Y-p.Origin.Y, q.Z-p.Origin.Z
@@ -53,9 +53,9 @@ func offset(a treaty.Position, east, north, up float64) treaty.Position {
 	}
 }
 
-// Beside returns a point beside the given line: offM metres to the left of the middle of segment i, at haeMm
-// millimetres above the ellipsoid. A negative offM is to the right. The left of an accord's line is the side of
-// Parties[0].
+// Beside returns a point offM metres to the left of the middle of segment i of the given line, at haeMm millimetres
+// above the ellipsoid. A negative offM is to the right. On an accord's contact line, the left side belongs to the
+// accord's first party.
 func Beside(line []treaty.Position, i int, offM float64, haeMm int64) treaty.Position {
 	a, b := line[i], line[i+1]
 	mid := treaty.Position{LatE7: (a.LatE7 + b.LatE7) / 2, LonE7: (a.LonE7 + b.LonE7) / 2, HAEmm: haeMm}

@@ -22,7 +22,7 @@ type Binding struct {
 }
 
 // Presence describes a topic on which a client is announced as online (MQTT birth message) or offline (last will). A
-// payload equal to the field Up or Down becomes a status report for each sensor in Sensors.
+// payload equal to `Up` (online) or `Down` (offline) becomes a status report for each sensor in `Sensors`.
 //
 // MQTT has no timestamp, so the report gets the arrival time, with the uncertainty SigmaNs. SigmaNs must cover 1.5
 // keep-alive periods, because a broker waits that long before it declares a silent client offline.
@@ -104,7 +104,8 @@ func (d *Decoder) Name() string {
 	return "mqtt/1+" + d.cfg.Payload.Name()
 }
 
-// Decode decodes a message. If its topic matches both a Presence and a Binding, it is decoded as a Presence message.
+// Decode decodes a message. If its topic is configured both for online and offline announcements ([Presence]) and for
+// detections ([Binding]), the message is decoded as an announcement.
 func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	o, err := ParseOrigin(r.Peer)
 	if err != nil {
@@ -144,8 +145,8 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ok, errors.Join(errs...)
 }
 
-// SpeaksFor reports whether Decode would accept the sensor's detections in a message whose Raw.Peer is the given peer.
-// That string encodes the message's topic (see Origin).
+// SpeaksFor reports whether Decode would accept the sensor's detections in a message whose Raw.Peer equals `peer`. For
+// MQTT, Raw.Peer encodes the message's topic (see [Origin]).
 func (d *Decoder) SpeaksFor(peer string, sensor treaty.SensorID) bool {
 	o, err := ParseOrigin(peer)
 	return err == nil && !o.TopicCut && !o.Retained && slices.ContainsFunc(d.cfg.Bindings, func(b Binding) bool {

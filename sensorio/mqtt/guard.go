@@ -13,9 +13,9 @@ import (
 // First, it fails a read when the broker announces a packet over the agreed size (MQTT 5, section 2.1.4), before paho
 // allocates memory for that packet.
 //
-// Second, it holds back all data after the broker's CONNACK until the channel ready is closed. paho starts to read just
-// before it resets its list of pending acknowledgements. A message that the broker redelivers at once could be erased
-// from that list, and would then never be acknowledged.
+// Second, it holds back all data after the broker's CONNACK until the `ready` channel is closed. paho starts to read
+// just before it resets its list of pending acknowledgements. A message that the broker redelivers at once could be
+// erased from that list, and would then never be acknowledged.
 //
 // guard also signals when the connection is closed. The embedded mutex is for paho, which locks the connection around
 // concurrent writes.

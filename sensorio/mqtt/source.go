@@ -18,8 +18,8 @@ import (
 
 const (
 	brokerTimeout = 10 * time.Second // bounds connecting, and each response of the broker
-	// ackEvery is the interval at which acknowledgements are sent, in order. With 1,000 messages in flight it allows
-	// 200,000 messages a second.
+	// ackEvery is the interval at which pending acknowledgements are sent to the broker, in order. The broker sends up
+	// to 1,000 unacknowledged messages by default, so this interval allows 200,000 messages a second.
 	ackEvery = 5 * time.Millisecond
 	// maxReady bounds the messages buffered between the paho library and Read. When the buffer is full, messages of QoS
 	// 0 are dropped, because their senders cannot be throttled.

@@ -166,8 +166,8 @@ func (w *writer) location(name string, l *treaty.Location) {
 	w.close()
 }
 
-// measurement writes d's measurement, such as its arrival or bearing. A valid detection can still fail here:
-// Detection.Check does not bound levels in decibels, but the method num rejects numbers of more than 18 digits.
+// measurement writes d's measurement, such as its arrival or bearing. It can fail even for a valid detection:
+// Detection.Check does not bound levels in decibels, but the writer rejects numbers of more than 18 digits.
 func (w *writer) measurement(d *treaty.Detection) {
 	switch kind := d.Kind(); kind {
 	case "location":

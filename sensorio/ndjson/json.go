@@ -102,7 +102,8 @@ func parse(line []byte) (nodes []node, texts []byte, err error) {
 	return p.nodes, p.texts, nil
 }
 
-// value parses the next value with its descendants. name is the name of its field, if it has one.
+// value parses the next JSON value with its descendants. If the value is a field of an object, `name` is the field's
+// name.
 func (p *parser) value(name text, depth int) (err error) {
 	if depth > maxDepth {
 		return p.fail("nested deeper than %d", maxDepth)

@@ -43,8 +43,8 @@ func (o object) find(name string) []node {
 
 func (o object) has(name string) bool { return o.find(name) != nil }
 
-// get returns the named field as the method find does, and marks the field as used. It records an error and returns nil
-// if the field is not of kind k, or if the field is absent and the argument need is true.
+// get returns the node of the named field followed by its descendants, and marks the field as used. It records an error
+// and returns nil if the field is not of kind k, or if the field is absent although `need` is true.
 func (o object) get(name string, k kind, need bool) []node {
 	n := o.find(name)
 	if n == nil {
@@ -160,7 +160,7 @@ func (o object) angle(name string) treaty.Angle {
 	return treaty.Angle{Urad: o.degrees(name + "_deg"), SigmaUrad: o.degrees(name + "_sigma_deg")}
 }
 
-// maybeAngle is like angle, but returns nil if both fields are absent.
+// maybeAngle reads an optional angle from the fields NAME_deg and NAME_sigma_deg. It returns nil if both are absent.
 func (o object) maybeAngle(name string) *treaty.Angle {
 	if !o.has(name+"_deg") && !o.has(name+"_sigma_deg") {
 		return nil

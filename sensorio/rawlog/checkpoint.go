@@ -20,11 +20,11 @@ type Checkpoint struct {
 	// Sealed is the position before which all messages are completely processed: each of their detections is in a
 	// stored batch, was dropped, or is part of a dead letter.
 	Sealed Position `cbor:"1,keyasint"`
-	// Done lists the ids of the detections that are already sealed although their messages lie at or after the position
-	// Sealed.
+	// Done lists the ids of the detections that are already sealed, but whose messages a restart will process again
+	// because they lie at or after Checkpoint.Sealed.
 	Done []treaty.Hash `cbor:"2,keyasint"`
-	// Recent is the position from which the log must be reread to rebuild the duplicate filter. It is at or somewhat
-	// before the position Sealed.
+	// Recent is the position from which the log must be reread to rebuild the intake's filter for duplicate detections.
+	// It is at or somewhat before Checkpoint.Sealed.
 	Recent Position `cbor:"3,keyasint"`
 }
 

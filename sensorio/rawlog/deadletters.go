@@ -24,12 +24,12 @@ type Letter struct {
 	Raw  Raw
 
 	redriveBegun bool     // Log.Redrive was called for this letter, and may have been interrupted
-	redriveFrom  Position // the end of the raw log at the time of that call
+	redriveFrom  Position // the end of the raw log when Log.Redrive was first called for this letter
 }
 
-// Dead appends dead letters. They become durable at the next SyncDead or SetCheckpoint. After a crash before the next
-// checkpoint, the same messages are decoded again and fail again. To avoid storing them twice, Dead skips a letter
-// unless its message lies later in the raw log than the message of the newest stored letter.
+// Dead appends dead letters. They become durable at the next SyncDead or SetCheckpoint. If the node crashes before
+// SetCheckpoint, the same messages are decoded again and fail again. Dead avoids storing them twice: it stores a letter
+// only if the letter's message lies later in the raw log than the messages of all stored letters.
 func (l *Log) Dead(letters ...Letter) error {
 	var payloads [][]byte
 	l.mu.Lock()
@@ -74,9 +74,9 @@ func (l *Log) SyncDead() error {
 	return l.dead.syncTo(end)
 }
 
-// Redrive appends a dead letter's message to the raw log, so that it is decoded again, and marks the letter as
-// resolved. It first syncs a note that it is about to do so. With that note, a crash between the two steps neither
-// loses the message nor appends it twice.
+// Redrive appends a dead letter's message to the raw log, so that it is decoded again, and then marks the letter as
+// resolved. Before both steps, it durably records its intent. After a crash between the steps, that record lets the
+// next call find out whether the message was appended, so the message is neither lost nor appended twice.
 func (l *Log) Redrive(m Letter) error {
 	done, err := l.redriven(m)
 	if err != nil {
@@ -135,8 +135,8 @@ func (l *Log) mark(payload []byte) error {
 	return l.dead.syncTo(end)
 }
 
-// Letters calls the function do for every dead letter that Redrive has not resolved, oldest first, until the function
-// returns an error. Damaged frames are logged and skipped.
+// Letters calls `do` for every dead letter that Redrive has not resolved, oldest first, until `do` returns an error.
+// Damaged frames are logged and skipped.
 func (l *Log) Letters(do func(Letter) error) error {
 	resolved, begun := map[Position]bool{}, map[Position]Position{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -162,12 +162,12 @@ func (l *Log) Letters(do func(Letter) error) error {
 	})
 }
 
-// Spoiled finds the messages at or after the given position that became dead letters, whether or not these were
-// resolved since. It maps each message's position to the detections that were successfully decoded from it
-// (Letter.Done).
+// Spoiled finds the messages at or after the given position that became dead letters, including letters that Redrive
+// has since resolved. It maps each message's position to the detections that were successfully decoded from the message
+// at the time (Letter.Done).
 //
 // When such a message is reread after a restart, only those detections may be used, even if the message now decodes
-// fully. Its other detections must come from the copy that Redrive appends.
+// fully. Its other detections must come from the copy that Redrive appends, or they would be used twice.
 func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	out := map[Position][]treaty.Hash{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -179,8 +179,8 @@ func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	return out, err
 }
 
-// scanDead calls the function do for each frame in the dead letters' files, starting at the given position. A frame is
-// a dead letter, or a note that Redrive has begun or finished with a letter.
+// scanDead calls `do` for each frame in the dead letters' files, starting at the given position. A frame is a dead
+// letter, or a note that Redrive has begun or finished with a letter.
 func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error {
 	if err := l.SyncDead(); err != nil {
 		return err

@@ -83,8 +83,9 @@ const (
 	kindRaw byte = iota + 1
 	kindLetter
 	kindResolved
-	// kindRedriven is a dead letter's message that Redrive appended to the log again. The frame holds the letter's
-	// position, Letter.Done and the message.
+	// kindRedriven marks a dead letter's message that Log.Redrive appended to the log to be decoded again. The frame
+	// holds the letter's position, the ids of the detections that were decoded the first time (Letter.Done), and the
+	// message.
 	kindRedriven
 	// kindIntent notes that Redrive is about to append a dead letter's message. The frame holds the letter's position
 	// and the current end of the log.
@@ -107,7 +108,7 @@ func appendRaw(b []byte, r *Raw) []byte {
 	return append(b, r.Bytes...)
 }
 
-// cursor reads a payload sequentially. After the first error, bad stays set and all reads return zero values.
+// cursor reads a payload sequentially. After the first error, `bad` stays true and all reads return zero values.
 type cursor struct {
 	b   []byte
 	bad bool

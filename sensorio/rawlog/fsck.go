@@ -27,7 +27,7 @@ type Mend struct {
 	checkpoint bool
 }
 
-// cut describes a damaged segment file that must be truncated. The field good is the length of its intact prefix.
+// cut describes a damaged segment file that must be truncated. `good` is the length of its intact prefix.
 type cut struct {
 	name string
 	good int64

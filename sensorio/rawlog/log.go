@@ -96,7 +96,7 @@ type Log struct {
 
 	mu         sync.Mutex
 	check      Checkpoint
-	lastOrigin Position // Origin of the newest dead letter
+	lastOrigin Position // raw log position of the newest dead letter's message
 	unchecked  int64    // bytes appended since the last check of free space
 	low        bool     // the last check found less than MinFree
 	dropped    int      // number of dead-letter segments removed to stay within MaxDeadBytes
@@ -128,8 +128,9 @@ func Open(cfg Config) (*Log, error) {
 	if l.dead, err = openSegments(cfg.FS, cfg.Dir, "dead", deadSegment, 0, cfg.Log); err != nil {
 		return nil, err
 	}
-	// The log can end before the position that its checkpoint calls sealed only if the disk lost synced bytes. Append
-	// new messages from that position on. At an earlier position, they would be mistaken for sealed ones.
+	// The checkpoint file records the position up to which all messages are sealed. The log can end before that
+	// position only if the disk lost synced bytes. In that case, move the end of the log forward to that position. New
+	// messages at an earlier position would be mistaken for sealed messages.
 	if s := l.raw; s.end < l.check.Sealed {
 		cfg.Log.Error("the raw log ends before its checkpoint: the disk lost synced bytes",
 			slog.Uint64("end", uint64(s.end)), slog.Uint64("sealed", uint64(l.check.Sealed)))
@@ -163,8 +164,9 @@ func (l *Log) Append(raws ...Raw) error {
 	return l.appendSynced(payloads...)
 }
 
-// AppendLow stores a small message even while Append fails with ErrLow, so that the loss of input from a full disk can
-// itself be recorded. Call it rarely, and check [Log.Spare] first, because a failed write disables the log.
+// AppendLow stores a small message even while the disk is so full that Append fails with ErrLow. It is meant for the
+// report that sensor input is being lost for lack of space. Call it rarely, and check [Log.Spare] first, because a
+// failed write disables the log.
 func (l *Log) AppendLow(r Raw) error { return l.appendSynced(appendRaw([]byte{kindRaw}, &r)) }
 
 // Spare reports whether the disk still has room for a small write, by AppendLow or SetCheckpoint.
@@ -245,8 +247,8 @@ func (l *Log) trim(limit int64, keep Position) error {
 	return err
 }
 
-// setLow records whether free space is below MinFree, and reports whether that has changed. While it is low, every
-// Append checks again.
+// setLow records whether free space is below MinFree, and reports whether that state has changed. While space is low,
+// every Append checks the free space again.
 func (l *Log) setLow(low bool) (news bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -290,7 +292,7 @@ type Usage struct {
 	RawBytes, DeadBytes int64
 	TornBytes           int64
 	DroppedDead         int  // dead-letter segments removed since Open to stay within MaxDeadBytes
-	Low                 bool // Append refuses with ErrLow
+	Low                 bool // the disk is almost full, so Append fails with ErrLow
 }
 
 // Usage returns the log's current use of the disk.
@@ -313,8 +315,8 @@ type Entry struct {
 	Position Position
 	End      Position // position of the next message
 	Raw      Raw
-	// Done is set for a message that Redrive appended again. It lists the detections that were decoded from the message
-	// the first time.
+	// Done is set only for a dead letter's message that Redrive appended to the log again. It lists the detections that
+	// were decoded from the message the first time.
 	Done []treaty.Hash
 
 	letter Position // for a message that Redrive appended again, the position of its dead letter

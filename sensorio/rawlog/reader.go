@@ -78,7 +78,7 @@ func (f *frames) open(base Position) error {
 	return nil
 }
 
-// frame reads the frame at pos, which ends at or before stop.
+// frame returns the payload of the frame at f.pos. The frame must end at or before `stop`.
 func (f *frames) frame(stop Position) ([]byte, error) {
 	head, err := f.bytes(f.pos, frameHead, stop)
 	if err != nil {

@@ -28,9 +28,9 @@ type segments struct {
 	log         *slog.Logger
 
 	mu      sync.Mutex
-	changed sync.Cond // signalled when the field synced advances, an fsync ends, or err is set
-	files   []segment // sorted by base; the last may be open for writing
-	cur     vfs.File  // nil until the first append after open
+	changed sync.Cond // signalled when `synced` advances, an fsync ends, or err is set
+	files   []segment // sorted by position; the last may be open for writing
+	cur     vfs.File  // the segment file being written; nil until the first append after opening
 	end     Position  // after the last byte written
 	synced  Position  // everything before this survives a power cut
 	syncing bool
@@ -52,8 +52,8 @@ func (l *segments) name(base Position) string {
 	return l.fs.PathJoin(l.dir, fmt.Sprintf("%s-%016x.seg", l.prefix, uint64(base)))
 }
 
-// openSegments lists the segment files, and truncates a partly written frame at the end of the last file. The argument
-// known is a position before which all bytes are assumed to be synced. The first append always starts a new segment.
+// openSegments lists the segment files, and truncates a partly written frame at the end of the last file. All bytes
+// before the position `known` are assumed to be synced. The first append always starts a new segment.
 func openSegments(fs vfs.FS, dir, prefix string, segBytes int64, known Position, log *slog.Logger) (*segments, error) {
 	l, err := listSegments(fs, dir, prefix, segBytes, log)
 	if err != nil {
@@ -112,8 +112,8 @@ func listSegments(fs vfs.FS, dir, prefix string, segBytes int64, log *slog.Logge
 // repair truncates the last segment after its last intact frame. Package vfs cannot truncate, so the intact part is
 // written to a new file, which atomically replaces the old one.
 //
-// The argument known is a position before which all bytes should be intact. To start quickly, repair checks only the
-// frames from there onwards. If no intact frame begins at that position, it checks the whole segment.
+// All bytes before the position `known` should be intact, so to start quickly, repair checks only the frames from there
+// onwards. If no intact frame begins at that position, it checks the whole segment.
 func (l *segments) repair(known Position) error {
 	n := len(l.files)
 	if n == 0 {
@@ -220,7 +220,7 @@ func (l *segments) append(payloads ...[]byte) (at []Position, end Position, err 
 	if l.cur == nil || l.files[len(l.files)-1].size >= l.segBytes {
 		if err := l.rotate(); err != nil {
 			if u := l.usable(); u != nil {
-				return nil, 0, u // the log was closed or failed while rotate waited
+				return nil, 0, u // the log was closed or failed while l.rotate waited for an fsync
 			}
 			return nil, 0, l.fail(err)
 		}
@@ -230,7 +230,7 @@ func (l *segments) append(payloads ...[]byte) (at []Position, end Position, err 
 		at = append(at, l.end+Position(len(b)))
 		b = appendFrame(b, p)
 	}
-	size := len(b) // taken first, because Write may modify b
+	size := len(b) // measure before writing, because Write may modify b
 	if n, err := l.cur.Write(b); err != nil || n != size {
 		return nil, 0, l.fail(errors.Join(err, short(n, size)))
 	}
@@ -358,8 +358,8 @@ func (l *segments) total() (size int64, first Position) {
 	return size, first
 }
 
-// trim removes the oldest segments until the total size is at most limit. It removes only segments that end at or
-// before the position keep, and never the last segment.
+// trim removes the oldest segments until the total size is at most `limit`. It removes only segments that end at or
+// before the position `keep`, and never the last segment.
 func (l *segments) trim(limit int64, keep Position) (removed int, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

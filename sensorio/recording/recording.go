@@ -117,8 +117,8 @@ const (
 	axis          = 22 // height of the time axis below the trace
 )
 
-// draw returns an SVG plot of the samples' envelope around their mean, with a time axis. Unless the argument mark is
-// negative, it draws a vertical line at the sample with that index. The colours suit both paper and dark screens.
+// draw returns an SVG plot of the samples' envelope around their mean, with a time axis. It draws a vertical line at
+// the sample index `mark`, unless that index is negative. The colours suit both paper and dark screens.
 func draw(samples []float64, rate, mark float64) []byte {
 	mean, most := 0.0, 0.0
 	for _, v := range samples {

@@ -8,8 +8,8 @@
 // for the next seal, at most until the end of the minute. Every seal includes all status reports that have arrived. So
 // when all nations seal a window, the evidence up to that window is the same as if no report had waited.
 //
-// Backdate is the exception to the order of arrival. It moves a backlog of detections to the windows in which they were
-// measured.
+// [Sealer.Backdate] is the exception to the order of arrival. It moves a backlog of detections to the windows in which
+// they were measured.
 //
 // The package is pure: time, salt and the previous seal's id are arguments. The caller syncs the batch, syncs the
 // signed seal, sends the seal, and then informs sensorio.Intake.

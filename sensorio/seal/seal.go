@@ -81,8 +81,8 @@ type Closed struct {
 	Seal  treaty.Seal
 }
 
-// Add queues detections that arrived at the time now. They belong to the window of their arrival, whenever they were
-// measured. The caller must have checked each with treaty.Detection.Check.
+// Add queues detections that arrived at the given time. They belong to the window of their arrival, regardless of when
+// they were measured. The caller must have checked each with treaty.Detection.Check.
 func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 	// If the clock was set back, these detections must neither go into a window that is already sealed, nor get ahead
 	// of detections that were added earlier.
@@ -97,9 +97,9 @@ func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 	}
 }
 
-// Backdate moves each pending detection back to the window in which it was measured. If that window is already sealed,
-// the detection moves to the first unsealed window. Detections that were measured in a window earlier than the given
-// one stay where they are. Backdate is meant for the backlog from a period in which no nation sealed.
+// Backdate moves each pending detection from the window of its arrival back to the window in which it was measured. If
+// that window is already sealed, the detection moves to the first unsealed window. A detection that was measured before
+// the window `open` is not moved. Backdate is meant for the backlog from a period in which no nation sealed.
 func (s *Sealer) Backdate(open treaty.Window) {
 	for i := range s.pending {
 		x := &s.pending[i]
@@ -180,9 +180,10 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	return at
 }
 
-// heartbeat returns the time at which a seal is due even without detections. If the accord has a public log, a seal is
-// also due at each whole minute. Without these regular seals, the public log would grow only when the nations detect
-// something, and so would reveal when that happened.
+// heartbeat returns the time at which a seal is due even without detections: one heartbeat interval of the policy after
+// the last sealed window. If the accord has a public log, a seal is also due at each whole minute. Without these
+// regular seals, the public log would grow only when the nations detect something, and so would reveal the times of
+// detections.
 func (s *Sealer) heartbeat() treaty.Time {
 	p := &s.cfg.Policy
 	end := s.last.End(p.Window())
@@ -216,9 +217,10 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	if len(s.pending) == 0 {
 		return k, ok
 	}
-	// The window k chosen so far may skip earlier windows. Seal an earlier window first if pending detections are due
-	// in it. Do the same if another nation has sealed it, because the search for events in that window needs the status
-	// reports of this nation's sensors.
+	// Sealing window k would skip any earlier unsealed windows. Seal an earlier window first in two cases. The first is
+	// that a pending detection must be sealed in that window. The second is that another nation has sealed that window
+	// while status reports of this nation's sensors were waiting, because the search for events in that window needs
+	// those reports.
 	first := s.deadline()
 	if i, _ := slices.BinarySearch(s.asked, s.pending[0].window); i < len(s.asked) {
 		first = min(first, s.asked[i])
@@ -229,9 +231,9 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	return k, ok
 }
 
-// Close seals the window that is due, or returns false if none is. salt must be fresh from crypto/rand, and prev is the
-// record id of this nation's previous seal. The Sealer forgets the returned detections, so the caller must store them
-// at once.
+// Close seals the window that is due, or returns false if none is. `salt` must be fresh from crypto/rand, and `prev` is
+// the record id of this nation's previous seal. The Sealer forgets the returned detections, so the caller must store
+// them at once.
 func (s *Sealer) Close(now treaty.Time, prev, salt treaty.Hash) (c Closed, ok bool) {
 	k, ok := s.next(now)
 	if !ok {

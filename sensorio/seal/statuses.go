@@ -7,9 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// statusPeriod is the interval at which all nations seal their sensors' waiting status reports together. Coverage is
-// computed per quarter-hour. statusPeriod divides a quarter-hour evenly, so waiting never moves a report into the next
-// quarter-hour.
+// statusPeriod is the interval at which all nations seal their sensors' status reports, which wait for a seal instead
+// of causing one. Coverage is computed from these reports per quarter-hour. statusPeriod divides a quarter-hour evenly,
+// so waiting never moves a report into the next quarter-hour.
 const statusPeriod = time.Minute
 
 // Sensors' status reports may wait for a later seal only while they fill less than a quarter of a batch. They must
@@ -37,8 +37,8 @@ func (s *Sealer) deadline() treaty.Window {
 	return first
 }
 
-// holdUntil returns the latest window in which the status report x must be sealed. That is the last window of the
-// current statusPeriod. It is earlier if the report would by then be too old to count as timely for coverage.
+// holdUntil returns the latest window in which the status report x may be sealed. Normally that is the last window of
+// the statusPeriod in which x arrived. It is an earlier window if x would by then be too old to count towards coverage.
 func (s *Sealer) holdUntil(x *item) treaty.Window {
 	length := s.cfg.Policy.Window()
 	begin := x.window.End(length).Add(-length)

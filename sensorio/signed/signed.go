@@ -54,8 +54,8 @@ func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Until the signature is verified, cap the detection's trust. max picks the lowest trust, because a higher value
-	// means lower trust.
+	// Until the signature is verified, the detection gets the least trusted of three levels: its own, the transport's
+	// and TrustChannel. A higher value means lower trust, hence the use of `max`.
 	d.Trust, d.Raw = max(d.Trust, c.Trust, treaty.TrustChannel), treaty.HashOf(r.Bytes)
 	if key := c.Keys[d.Sensor]; key != nil {
 		if err := verify(&m, key); err != nil {

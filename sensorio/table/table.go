@@ -25,11 +25,12 @@ type Kind struct {
 	Name, About string
 	// Version is the decoder's version. Increase it whenever the same row would yield a different detection.
 	Version int
-	// Columns are the required columns, in lower case. Sniff recognises a file by the first three.
+	// Columns are the names of the required columns, in lower case. [Kind.Sniff] recognises a file by the first three
+	// names.
 	Columns []string
 	// Optional are the columns that may be absent.
 	Optional []string
-	// Check, if not nil, validates the header further. has reports whether a column is present.
+	// Check, if not nil, validates the header further. It can call `has` to ask whether a column is present.
 	Check func(has func(column string) bool) error
 	// Row converts a row to a detection, and reports errors with Row.Bad. It need not set the detection's Mode, Trust
 	// and Raw, because the Decoder sets them.

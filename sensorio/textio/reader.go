@@ -21,7 +21,7 @@ type reader struct {
 	begun bool
 	cr    bool // the last byte was a CR, so an LF must be inserted unless the next byte is an LF
 	rest  []byte
-	err   error // the read error to return once the bytes in the field rest are consumed
+	err   error // the read error to return once the bytes in `rest` are consumed
 }
 
 // NewReader returns a reader that converts r to UTF-8 without a byte-order mark, and adds a line feed after every lone

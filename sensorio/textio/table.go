@@ -48,8 +48,8 @@ type Row struct {
 	Err error
 }
 
-// line is one line of input with its terminator. A line that exceeds Table.Limit is truncated, but stays over the limit
-// so that it is still rejected.
+// line is one line of input with its terminator. A line that exceeds Table.Limit is truncated to a few bytes more than
+// the limit, so that it is still rejected as too long.
 type line struct {
 	text   []byte
 	number int
@@ -66,7 +66,7 @@ const (
 	separators = ",;\t|"
 )
 
-// NewTable returns a Table that reads r with the exported fields of settings.
+// NewTable returns a Table that reads r. It takes its options from the exported fields of `settings`.
 func NewTable(r io.Reader, settings Table) *Table {
 	size := 64 << 10
 	if whole, ok := r.(interface{ Len() int }); ok { // avoid a large buffer for a short input in memory
@@ -188,9 +188,9 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 		"a quotation mark begins a text that does not end before the next %q: take the mark away, or write it twice within a quoted text", t.comma)
 }
 
-// beginsLike reports whether cells look like a new row rather than the continuation of a quoted text. The argument
-// start holds the first cells of the current row. A new row has digits in the same columns, such as those of its date
-// and position, whereas prose with many commas does not.
+// beginsLike reports whether the cells of a line look like a new row rather than the continuation of a quoted text.
+// `start` holds the first cells of the current row. A new row has digits in the same columns as the current row, such
+// as those for the date and position. Prose with many commas does not.
 func beginsLike(cells, start []string) (like bool) {
 	const digits = "0123456789"
 	for i, cell := range cells[:min(len(cells), len(start))] {
@@ -224,7 +224,8 @@ func (t *Table) decode(text []byte, cells []string) ([]string, error) {
 	return cells, nil
 }
 
-// next returns the next line with its terminator. A line longer than Limit is truncated, but stays over the limit.
+// next returns the next line with its terminator. A line longer than t.Limit is truncated to a few bytes more than the
+// limit, so that it is still rejected as too long.
 func (t *Table) next() (l line, err error) {
 	if len(t.ahead) > 0 {
 		l, t.ahead = t.ahead[0], t.ahead[1:]

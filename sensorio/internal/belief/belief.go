@@ -21,10 +21,10 @@ const (
 	Unstated treaty.PPM = 800_000
 )
 
-// UnstatedOf returns the default confidence for a kind of sensor. It is the constant [Unstated], except for a weapon
-// radar, which gets more because it reports a shell only once the shell's track fits a ballistic flight. With the lower
-// value, one nation's radar could not establish that a heavy weapon fired, and a finding on a distant gun would need
-// evidence from one more nation.
+// UnstatedOf returns the default confidence for a kind of sensor. The default is [Unstated], except for a weapon radar.
+// Such a radar reports a shell only once the track fits a ballistic flight, and so gets a higher confidence. With the
+// ordinary default, one nation's radar could not establish that a heavy weapon fired, and a finding on a distant gun
+// would need evidence from one more nation.
 func UnstatedOf(m treaty.Modality) treaty.PPM {
 	if m == treaty.ModalityWeaponRadar {
 		return 900_000
@@ -50,8 +50,8 @@ func Sum(candidates []Candidate) (sums []Candidate) {
 	return sums
 }
 
-// maxTotal is the largest sum of probabilities at which classes count as mutually exclusive. It exceeds 1 to allow for
-// rounding.
+// maxTotal is the largest sum of the probabilities that a sender gives its classes at which those classes still count
+// as mutually exclusive. It exceeds 1 to allow for rounding.
 const maxTotal = 1.02
 
 // Classify gives d the likeliest class among the candidates, and multiplies its confidence by that probability. If no
@@ -65,7 +65,8 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	for _, c := range candidates {
 		total += c.P
 	}
-	// The probabilities are mutually exclusive, so add those of the sender's classes that map to the same class here.
+	// If the probabilities total about 1 or less, the sender's classes are mutually exclusive. Several of them may map
+	// to the same Truceline class, and their probabilities can then be added.
 	if total <= maxTotal {
 		candidates = Sum(candidates)
 	}
@@ -91,8 +92,8 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	d.Class, d.Confidence = best.Class, treaty.PPM(math.Round(float64(d.Confidence)*p))
 }
 
-// Doubt marks a detection whose sender expresses doubt in words. It caps the confidence at Doubtful, and removes the
-// class as DropUnlikely does.
+// Doubt marks a detection whose sender expresses doubt in words. It caps the confidence at [Doubtful], and sets the
+// class to UNDETERMINED unless it is EXPLOSION (see [DropUnlikely]).
 func Doubt(d *treaty.Detection) {
 	d.Confidence = min(d.Confidence, Doubtful)
 	DropUnlikely(d)
